@@ -256,6 +256,7 @@ void Partition::change_role(const replica::Effects& e, Ready& ready) {
         wake_all(ready);
     } else {
         answered_ = 0;
+        has_followed_ = has_followed_ || replica_.has_role();
         fail_all(ErrorCode::not_leader_or_follower, "no longer the leader of this partition",
                  ready);
     }

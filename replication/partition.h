@@ -259,6 +259,9 @@ class Partition {
     std::optional<kafka::Error> refuse(Acks, uint64_t bytes);
     /// Whether batches that its producer has sent before it may still come: see UnknownProducers.
     bool comes_too_early(const kafka::BatchView& header);
+    /// Whether it is the first that a producer sends since this replica has taken over, and out of
+    /// order.
+    bool begins_out_of_order(const kafka::BatchView& header, const storage::ProducerState&);
     void appended(kafka::Outcome<storage::Appended>, uint64_t bytes, Acks,
                   std::chrono::milliseconds timeout, AppendDone done);
     kafka::Error not_in_log(base::Offset) const;
@@ -305,6 +308,7 @@ class Partition {
     Waitings deletions_;
     base::Offset answered_ = 0;  // with acks=0 or 1, up to here in this epoch
     UnknownProducers unknown_producers_;
+    bool has_followed_ = false;  // in this process: clients may come from another leader
     Watchers watchers_;
     Watchers committed_watchers_;  // woken by the last stable offset
     struct Watched {

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "replication/partition.h"
 #include "spdlog/spdlog.h"
+#include "storage/claims.h"
 
 namespace replication {
 
@@ -37,8 +38,7 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
     if (acks == Acks::all && sequences == storage::Sequences::checked &&
         comes_too_early(kafka::BatchView(batch.front()))) {
         return done(Error{ErrorCode::not_enough_replicas,
-                          "the new leader does not know this producer yet, and waits for its "
-                          "first batch"});
+                          "the new leader waits for an earlier batch of this producer"});
     }
     auto outcome = log_->append(batch, leader_epoch(), io::wall_clock(), sequences);
     if (outcome.ok() && !outcome->duplicate && has_followers()) exchange_.appended(id_, batch);
@@ -46,10 +46,23 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
 }
 
 bool Partition::comes_too_early(const kafka::BatchView& batch) {
-    if (!batch.has_producer() || log_->producers().states().contains(batch.producer_id()))
-        return false;
+    if (!batch.has_producer()) return false;
+    const auto& states = log_->producers().states();
+    const auto known = states.find(batch.producer_id());
+    if (known != states.end()) return begins_out_of_order(batch, known->second);
     return unknown_producers_.must_wait(
         {batch.producer_id(), batch.producer_epoch(), batch.base_sequence()}, shard_.now());
+}
+
+bool Partition::begins_out_of_order(const kafka::BatchView& batch,
+                                    const storage::ProducerState& state) {
+    const bool appended_here =
+        !state.batches.empty() && state.batches.back().last_offset >= replica_.epoch_start();
+    if (appended_here || !has_followed_) return false;
+    const auto checked = log_->producers().check(storage::claim_of(batch));
+    if (checked.ok() && !*checked) return false;  // the log will tell that it was here
+    return unknown_producers_.first_heard(batch.producer_id(), shard_.now()) && !checked.ok() &&
+           checked.error().code == ErrorCode::out_of_order_sequence_number;
 }
 
 void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t transaction_version,

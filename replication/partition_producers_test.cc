@@ -30,6 +30,12 @@ class PartitionProducersTest : public PartitionTest {
         shards.settle();
         return take_done();
     }
+    /// Broker 1 leads for an epoch, and then this one again.
+    void take_over() {
+        const auto epoch = partition->leader_epoch();
+        partition->assign(assigned(epoch + 1, epoch + 1, {0, 1}, {1, 0}));
+        partition->assign(led_alone(epoch + 2));
+    }
     static kafka::BatchBuilder::Options numbered_from(int32_t sequence) {
         return {.producer_id = {5}, .producer_epoch = 0, .base_sequence = sequence};
     }
@@ -66,6 +72,29 @@ TEST_F(PartitionProducersTest, WhoIsInTheLogGoesOnAtOnceAfterARestart) {
     reopen({}, 1);
     EXPECT_THAT(produce("gap", 70), ElementsAre("gap!45"));
     EXPECT_THAT(produce("b", 35), ElementsAre("b=35-35"));
+}
+
+/// After error 45 librdkafka would send all that is not acknowledged under a new epoch, to other
+/// partitions too, and so double what they have.
+TEST_F(PartitionProducersTest, WhoComesToANewLeaderOutOfOrderSendsTheSameAgain) {
+    EXPECT_THAT(produce("a", 0, 20), ElementsAre("a=0-19"));
+    take_over();
+    EXPECT_THAT(produce("c", 25), ElementsAre("c!19"));
+    EXPECT_THAT(produce("b", 20, 5), ElementsAre("b=20-24"));
+    EXPECT_THAT(produce("c", 25), ElementsAre("c=25-25"));
+    take_over();
+    EXPECT_THAT(produce("gap", 30), ElementsAre("gap!19")) << "with each new leader";
+    EXPECT_THAT(produce("gap", 30), ElementsAre("gap!45")) << "it means it";
+}
+
+TEST_F(PartitionProducersTest, WhoHasBegunInOrderWithANewLeaderIsToldOfAGap) {
+    EXPECT_THAT(produce("a", 0), ElementsAre("a=0-0"));
+    take_over();
+    EXPECT_THAT(produce("b", 1), ElementsAre("b=1-1"));
+    EXPECT_THAT(produce("gap", 5), ElementsAre("gap!45"));
+    take_over();
+    EXPECT_THAT(produce("again", 1), ElementsAre("again=1-1"));
+    EXPECT_THAT(produce("gap", 5), ElementsAre("gap!45"));
 }
 
 /// What it had alone is not in the log of the leader after it.

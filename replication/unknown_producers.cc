@@ -5,14 +5,12 @@
 namespace replication {
 
 void UnknownProducers::watch(base::InstantMs now) {
+    *this = {};
     watching_since_ = now;
-    waiting_.clear();
 }
 
 void UnknownProducers::look(base::InstantMs now) {
-    if (!watching_since_ || now - *watching_since_ < watched_ms) return;
-    watching_since_.reset();
-    waiting_.clear();
+    if (watching_since_ && now - *watching_since_ >= watched_ms) *this = {};
 }
 
 bool UnknownProducers::must_wait(const Batch& batch, base::InstantMs now) {
@@ -31,6 +29,11 @@ bool UnknownProducers::must_wait(const Batch& batch, base::InstantMs now) {
     if (!later) first = batch;
     // The first one has as long again to come once more. Its producer may have given it up.
     return now - since < (later ? 2 * wait_ms : wait_ms);
+}
+
+bool UnknownProducers::first_heard(base::ProducerId producer, base::InstantMs now) {
+    look(now);
+    return watching_since_ && heard_.size() < most && heard_.insert(producer).second;
 }
 
 /// Who has had its time is kept as long as there is room: a client may pause for longer than that.

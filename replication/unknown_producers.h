@@ -3,13 +3,14 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "base/ids.h"
 #include "base/time.h"
 
 namespace replication {
 
-/// The idempotent producers that a new leader does not know.
+/// The idempotent producers that a new leader does not know, or has not heard from.
 ///
 /// A log takes any sequence number of a producer that it does not know, as what it knew of it may
 /// have expired. But what only the former leader had is sent again, and not always in order. If the
@@ -17,7 +18,13 @@ namespace replication {
 /// would tell that it is there: it takes a batch for appended once a later one is. So for some time
 /// the producer has to send such batches again, until the one with sequence 0 is in the log. If
 /// that does not come, the producer's state was really gone, and the first of those that came is
-/// taken. Bounded; pure.
+/// taken.
+///
+/// Of a producer that it knows, a log refuses such a batch with error 45. librdkafka then takes a
+/// new epoch for all its partitions, and sends again, under sequence numbers that nobody has seen,
+/// also what the former leader had passed on and not answered. It sends out of order only to a
+/// leader that it has just turned to. So the first batch of each producer is refused with an error
+/// after which it sends the same again, in order. Bounded; pure.
 class UnknownProducers {
   public:
     struct Batch {
@@ -31,6 +38,8 @@ class UnknownProducers {
     void watch(base::InstantMs now);
     /// Whether a batch is refused for now; to be asked only if the log does not know its producer.
     bool must_wait(const Batch&, base::InstantMs now);
+    /// Whether it is the first time that this is asked of a producer. Never if there are too many.
+    bool first_heard(base::ProducerId, base::InstantMs now);
     /// Now and then: gives back the memory once nobody has to wait any more.
     void look(base::InstantMs now);
 
@@ -51,6 +60,7 @@ class UnknownProducers {
 
     std::optional<base::InstantMs> watching_since_;
     std::map<base::ProducerId, Waiting> waiting_;
+    std::set<base::ProducerId> heard_;
 };
 
 }  // namespace replication

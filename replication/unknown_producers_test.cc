@@ -27,6 +27,18 @@ TEST_F(UnknownProducersTest, TheBeginningIsTakenAtOnceAndTheRestWaitsForIt) {
     EXPECT_FALSE(waits(0, 0));
 }
 
+TEST_F(UnknownProducersTest, EachIsHeardForTheFirstTimeOnceWhileThereIsRoomAndTime) {
+    EXPECT_TRUE(unknown.first_heard({0}, 0));
+    EXPECT_FALSE(unknown.first_heard({0}, 0));
+    constexpr int64_t most = UnknownProducers::most;
+    for (int64_t producer = 1; producer < most; ++producer)
+        ASSERT_TRUE(unknown.first_heard({producer}, 0));
+    EXPECT_FALSE(unknown.first_heard({most}, 0));
+    unknown.watch(0);
+    EXPECT_TRUE(unknown.first_heard({0}, UnknownProducers::watched_ms - 1));
+    EXPECT_FALSE(unknown.first_heard({1}, UnknownProducers::watched_ms));
+}
+
 TEST_F(UnknownProducersTest, WhereNoBeginningComesTheStateWasGone) {
     EXPECT_TRUE(waits(35, 100));
     EXPECT_TRUE(waits(35, 100 + wait_ms - 1));

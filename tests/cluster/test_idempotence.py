@@ -1,5 +1,7 @@
 """Batches with sequence numbers, and what a producer is told of those that can't be taken."""
 
+import contextlib
+
 import pytest
 from batches import batch
 from calls import leaders, produce
@@ -48,10 +50,15 @@ def test_what_was_sent_behind_a_refused_batch_is_refused_like_it(kept_by_all):
         assert produce(client, TOPIC, numbered(9))[0] == OUT_OF_ORDER
 
 
-def test_a_new_leader_takes_no_later_batch_before_the_first(three):
-    """The one that died had both alone, and they are sent again in the wrong order."""
-    three.start()
-    three("topic", "create", TOPIC, "-r", 3)
+def first_answer(client, records):
+    """Of a broker that is about to lead."""
+    error, = wait_until(lambda: {produce(client, TOPIC, records)[0]} - {NOT_LEADER}, "it is ready to lead")
+    return error
+
+
+@contextlib.contextmanager
+def with_next_leader(three):
+    """Kills the leader; a connection to the one after it."""
     died = partition(three)["leader"]
     three.local("kill", died)
 
@@ -62,7 +69,27 @@ def test_a_new_leader_takes_no_later_batch_before_the_first(three):
     with Connection(three.port + leader) as client:
         # Connections whose clients never asked there may be ended when a leader is lost.
         assert leaders(client, TOPIC)[0] == leader
-        error, = wait_until(lambda: {produce(client, TOPIC, numbered(35))[0]} - {NOT_LEADER}, "it is ready to lead")
-        assert error == NOT_ENOUGH_REPLICAS
+        yield client
+
+
+def test_who_comes_to_a_new_leader_out_of_order_sends_the_same_again(three):
+    """As librdkafka does now and then. After error 45 it would double records, under a new epoch."""
+    three.start()
+    three("topic", "create", TOPIC, "-r", 3)
+    with Connection(three.port + partition(three)["leader"]) as client:
+        assert first_answer(client, numbered(0, 20)) == NONE
+    with with_next_leader(three) as client:
+        assert first_answer(client, numbered(25)) == NOT_ENOUGH_REPLICAS
+        assert produce(client, TOPIC, numbered(20, 5)) == (NONE, 20)
+        assert produce(client, TOPIC, numbered(25)) == (NONE, 25)
+        assert produce(client, TOPIC, numbered(30))[0] == OUT_OF_ORDER
+
+
+def test_a_new_leader_takes_no_later_batch_before_the_first(three):
+    """The one that died had both alone, and they are sent again in the wrong order."""
+    three.start()
+    three("topic", "create", TOPIC, "-r", 3)
+    with with_next_leader(three) as client:
+        assert first_answer(client, numbered(35)) == NOT_ENOUGH_REPLICAS
         assert produce(client, TOPIC, numbered(0, 35)) == (NONE, 0)
         assert produce(client, TOPIC, numbered(35)) == (NONE, 35)
