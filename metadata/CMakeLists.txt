@@ -4,7 +4,7 @@ moldau_library(metadata
         foreign_options.cc group_options.cc image.cc listener_key.cc listener_security.cc migration.cc options_doc.cc partition_state.cc
         properties.cc records.cc restart.cc server_properties.cc slips.cc snapshot.cc templates.cc
         topic_options.cc unicode.cc voters.cc
-    THEN broker_options.cc listener_options.cc listener_view.cc listeners.cc option_rules.cc
+    THEN broker_options.cc coordinator_options.cc listener_options.cc listener_view.cc listeners.cc option_rules.cc
     APART idle_options.cc security_options.cc
     DEPS base identity proto rights)
 
