@@ -11,8 +11,9 @@ bool has(const std::vector<int32_t>& all, int32_t one) {
 
 /// One of these brokers, as its leader or from its ISR.
 bool has_lost(const std::vector<int32_t>& brokers, const Told& before, const Told& now) {
-    if (now.epoch > before.epoch && now.leader != before.leader && has(brokers, before.leader))
-        return true;
+    // Between two looks the leadership may have left it, and come back.
+    const int32_t changes = now.leader == before.leader ? 2 : 1;
+    if (now.epoch >= before.epoch + changes && has(brokers, before.leader)) return true;
     return std::ranges::any_of(
         brokers, [&](int32_t b) { return has(before.in_sync, b) && !has(now.in_sync, b); });
 }

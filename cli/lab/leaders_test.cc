@@ -48,6 +48,9 @@ TEST(LeadersTest, WhoWasStartedAgainSoonHadBeenAwayAllTheSame) {
     EXPECT_FALSE(have_come_back({0}, {before, before}, {{}, {}})) << "nothing happened";
     EXPECT_FALSE(have_come_back({0}, {before, before}, {{away}, {}})) << "it is away";
     EXPECT_TRUE(have_come_back({0}, {before, before}, {{away, back}, {}}));
+    EXPECT_TRUE(have_come_back({0}, {before}, {{back}})) << "nobody looked while it was away";
+    const Told reassigned{.leader = 0, .epoch = 6, .replicas = three, .in_sync = three};
+    EXPECT_FALSE(have_come_back({0}, {before}, {{reassigned}})) << "it has led all the time";
     const Told preferred{.leader = 1, .epoch = 6, .replicas = three, .in_sync = three};
     EXPECT_FALSE(have_come_back({2}, {before}, {{preferred}})) << "another one led it";
     EXPECT_FALSE(have_come_back({0}, {before, before}, {{away, back}, {away}}));
