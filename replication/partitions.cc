@@ -5,8 +5,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "replication/cleaning.h"
+#include "replication/removals.h"
 #include "replication/scrub.h"
 #include "spdlog/spdlog.h"
+#include "storage/destroy.h"
 
 namespace replication {
 
@@ -18,8 +20,6 @@ namespace {
 std::string directory_name(const TopicPartition& id) {
     return id.topic.to_string() + "." + std::to_string(id.index);
 }
-
-constexpr std::string_view doomed_suffix = ".deleted";
 
 std::optional<TopicPartition> parse_directory_name(const std::string& name) {
     const size_t dot = name.find('.');
@@ -44,8 +44,10 @@ Partitions::Partitions(io::Shards& shards, io::Disk& disk, storage::Store& store
       syncs_(log_dirs_.size()) {
     CHECK(!log_dirs_.empty());
     resume_clock();
-    for (const auto& dir : log_dirs_)
+    for (const auto& dir : log_dirs_) {
         shared_.push_back(std::make_shared<LogDir>(shards, disk, dir, reserve_bytes));
+        removals_.push_back(std::make_shared<Removals>(shards, shared_.back()));
+    }
     for (size_t i = 0; i < shards_.count(); ++i) {
         locals_.push_back(std::make_unique<Local>());
         locals_.back()->peers = {&alone_, &alone_};
@@ -186,38 +188,19 @@ void Partitions::remove(const TopicPartition& id, base::Function<void(const base
         entries.erase(found);
         if (partition) partition->abandon();
         local(id).peers.exchange->closed(id);
-        shards_.block(
-            [this, id, dir, partition = std::move(partition), done = std::move(done)]() mutable {
-                partition.reset();
-                const auto status = discard(id, dir);
-                home(id).post([status, done = std::move(done)]() mutable { done(status); });
-            });
+        auto tell = [&shard = home(id), done = std::move(done)](const auto& status) mutable {
+            shard.post([status, done = std::move(done)]() mutable { done(status); });
+        };
+        removals_[dir]->add(
+            {place(id, dir, directory_name(id)), std::move(partition), std::move(tell)});
     });
-}
-
-base::Status Partitions::discard(const TopicPartition& id, size_t dir) {
-    // Renamed first: what a crash leaves half deleted is never taken for a partition.
-    const std::string name = directory_name(id);
-    const auto doomed = place(id, dir, name + std::string(doomed_suffix));
-    auto& disk = *doomed.disk;
-    const std::string directory = directory_path(id, dir);
-    base::Status status;  // a log without records has no directory
-    if (disk.exists(directory)) {
-        status = disk.rename(directory, doomed.directory);
-        if (status.ok()) status = disk.sync_directory(log_dirs_[dir]);
-    }
-    if (status.ok()) status = storage::Log::destroy(doomed);
-    if (status.ok()) return status;
-    // The partition may come back, and find what this process has written and not synced.
-    shared_[dir]->set_synced(false);
-    spdlog::error("failed to delete {}: {}", directory, base::message(status));
-    return status;
 }
 
 void Partitions::remove_strays(const std::function<bool(const TopicPartition&)>& stray) {
     for (size_t dir = 0; dir < log_dirs_.size(); ++dir) {
         const auto names = disk_.list(log_dirs_[dir]);
         if (!names.ok()) continue;
+        std::vector<storage::Log::Place> strays;
         for (const auto& name : *names) {
             const auto id = parse_directory_name(name);
             if (!id || !stray(*id)) continue;
@@ -225,8 +208,9 @@ void Partitions::remove_strays(const std::function<bool(const TopicPartition&)>&
                 "deleting {}/{}: its topic was deleted, or the partition was reassigned to other "
                 "brokers",
                 log_dirs_[dir], name);
-            discard(*id, dir).IgnoreError();
+            strays.push_back(place(*id, dir, directory_name(*id)));
         }
+        removals_[dir]->remove_now(strays);
     }
 }
 
@@ -311,12 +295,14 @@ base::Status Partitions::close() {
 base::Status Partitions::finish_removals() {
     for (size_t dir = 0; dir < log_dirs_.size(); ++dir) {
         ASSIGN_OR_RETURN(const auto names, disk_.list(log_dirs_[dir]));
+        std::vector<storage::Log::Place> doomed;
         for (const auto& name : names) {
-            if (!name.ends_with(doomed_suffix)) continue;
-            const auto id =
-                parse_directory_name(name.substr(0, name.size() - doomed_suffix.size()));
-            if (id) RETURN_IF_ERROR(storage::Log::destroy(place(*id, dir, name)));
+            constexpr auto suffix = Removals::doomed_suffix;
+            if (!name.ends_with(suffix)) continue;
+            if (const auto id = parse_directory_name(name.substr(0, name.size() - suffix.size())))
+                doomed.push_back(place(*id, dir, name));
         }
+        for (const auto& outcome : storage::destroy_logs(doomed)) RETURN_IF_ERROR(outcome);
     }
     return base::ok();
 }

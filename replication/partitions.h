@@ -22,6 +22,7 @@
 namespace replication {
 
 class Cleaning;
+class Removals;
 class Scrub;
 class SyncQueue;
 
@@ -186,8 +187,6 @@ class Partitions {
     void tell_all(Tell);
     storage::Log::Place place(const base::TopicPartition&, size_t log_dir,
                               const std::string& directory) const;
-    /// For good; blocks.
-    base::Status discard(const base::TopicPartition&, size_t log_dir);
     std::string directory_path(const base::TopicPartition&, size_t log_dir) const;
     size_t choose_log_dir(const std::string& name) const;
     base::Result<std::unique_ptr<storage::Log>> open_log(const storage::Log::Place&, size_t log_dir,
@@ -225,8 +224,9 @@ class Partitions {
     const std::vector<std::string> log_dirs_;
     /// Of log_dirs_, in the same order, as are the others. Outlives the partitions.
     std::vector<Syncs> syncs_;
-    std::vector<std::shared_ptr<LogDir>> shared_;  // of log_dirs_, in the same order
-    std::vector<std::unique_ptr<Local>> locals_;   // by shard
+    std::vector<std::shared_ptr<LogDir>> shared_;      // of log_dirs_, in the same order
+    std::vector<std::shared_ptr<Removals>> removals_;  // likewise
+    std::vector<std::unique_ptr<Local>> locals_;       // by shard
     std::unique_ptr<Cleaning> cleaning_;
     bool clock_ahead_ = false;  // as was told; these two on the first shard
     base::TimestampMs clock_stored_ = 0;

@@ -1,9 +1,8 @@
-// What takes records away: truncation, a new beginning, a moved start, retention, and deletion.
+// What takes records away: truncation, a new beginning, a moved start, and retention.
 #include <algorithm>
 
 #include "spdlog/spdlog.h"
 #include "storage/claims.h"
-#include "storage/journal/journal.h"
 #include "storage/partition_log.h"
 
 namespace storage {
@@ -12,34 +11,7 @@ namespace {
 
 constexpr base::TimestampMs at_once = 0;
 
-base::Status empty_directory(io::Disk& disk, const std::string& directory) {
-    if (!disk.exists(directory)) return base::ok();
-    ASSIGN_OR_RETURN(const auto names, disk.list(directory));
-    for (const auto& name : names) {
-        const std::string path = directory + "/" + name;
-        // Somebody may have put directories there.
-        if (!disk.remove(path).ok()) RETURN_IF_ERROR(disk.remove_all(path));
-    }
-    return base::ok();
-}
-
 }  // namespace
-
-base::Status Log::destroy(const Place& place) {
-    // The partition may come back to this broker, under the same id.
-    if (place.journal) RETURN_IF_ERROR(place.journal->forget_for_good(place.id));
-    RETURN_IF_ERROR(empty_directory(*place.disk, place.directory));
-    WriteBatch batch;
-    RETURN_IF_ERROR(
-        place.store->scan(row_prefix(place.id), [&](std::string_view key, std::string_view) {
-            batch.remove(std::string(key));
-            return true;
-        }));
-    if (!batch.empty()) RETURN_IF_ERROR(place.store->write(batch, Store::Durability::synced));
-    // Last, as it tells the next start that there are rows to remove. If these outlived it, the
-    // partition could not come back: all records that they speak of would be missing.
-    return place.disk->remove_all(place.directory);
-}
 
 base::Status PartitionLog::truncate_to(base::Offset offset) {
     RETURN_IF_ERROR(health_);

@@ -11,6 +11,8 @@ namespace storage::journal {
 
 /// Every frame begins at a multiple of it, so that no write touches a block of an earlier one.
 inline constexpr uint64_t block_bytes = 4096;
+/// So many entries that forget a partition make a frame of one block.
+inline constexpr size_t most_forgotten_in_a_block = 192;
 
 /// Bytes of a segment file, and where they belong.
 struct Entry {

@@ -45,6 +45,12 @@ TEST(Frame, HasWhatWasWritten) {
     EXPECT_TRUE(found.entries[1].forget);
 }
 
+TEST(Frame, ForgetsManyPartitionsInOneBlock) {
+    FrameWriter frame;
+    for (size_t i = 0; i < most_forgotten_in_a_block; ++i) frame.forget(orders);
+    EXPECT_EQ(frame.size(), block_bytes);
+}
+
 /// The example in docs/storage-format.md.
 TEST(Frame, LiesOnDiskAsDocumented) {
     FrameWriter frame;

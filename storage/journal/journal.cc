@@ -325,28 +325,32 @@ bool Journal::end(JournalStanding& standing) {
     return standing.ended;
 }
 
-base::Status Journal::forget(const base::TopicPartition& id) {
+base::Status Journal::forget_few(std::span<const base::TopicPartition> ids) {
     const std::lock_guard writing(mutex_);
-    if (!held_[0].contains(id) && !held_[1].contains(id)) return base::ok();
-    RETURN_IF_ERROR(health_);
     journal::FrameWriter frame;
-    frame.forget(id);
+    for (const auto& id : ids)
+        if (held_[0].contains(id) || held_[1].contains(id)) frame.forget(id);
+    if (frame.empty()) return base::ok();
+    RETURN_IF_ERROR(health_);
     if (!space_.takes(frame.size()))
         return base::exhausted("the journal is full until it is written back");
     RETURN_IF_ERROR(keep(make_room(frame.size())));
     RETURN_IF_ERROR(keep(put(frame, space_.add(frame.size()))));
     RETURN_IF_ERROR(keep(sync_file()));
-    for (auto& side : held_) side.erase(id);
+    for (auto& side : held_)
+        for (const auto& id : ids) side.erase(id);
     return base::ok();
 }
 
-base::Status Journal::forget_for_good(const base::TopicPartition& id) {
-    auto forgotten = forget(id);
-    while (absl::IsResourceExhausted(forgotten)) {
-        RETURN_IF_ERROR(write_back_now());
-        forgotten = forget(id);
+base::Status Journal::forget_for_good(std::span<const base::TopicPartition> ids) {
+    while (!ids.empty()) {
+        const auto few = ids.first(std::min(ids.size(), journal::most_forgotten_in_a_block));
+        const auto forgotten = forget_few(few);
+        if (forgotten.ok()) ids = ids.subspan(few.size());
+        else if (absl::IsResourceExhausted(forgotten)) RETURN_IF_ERROR(write_back_now());
+        else return forgotten;
     }
-    return forgotten;
+    return base::ok();
 }
 
 }  // namespace storage

@@ -78,9 +78,9 @@ class Journal final : public SharedSync {
     /// Nothing that was written of this partition counts after a crash. What the segments are to
     /// keep of it must be on disk there, and no standing be left. kResourceExhausted: there is no
     /// room to say so before a write_back(), and nothing was changed.
-    base::Status forget(const base::TopicPartition&);
-    /// The same, waiting for room if need be.
-    base::Status forget_for_good(const base::TopicPartition&);
+    base::Status forget(const base::TopicPartition& id) { return forget_few({&id, 1}); }
+    /// The same for any number of partitions, waiting for room if need be.
+    base::Status forget_for_good(std::span<const base::TopicPartition>);
     /// All frames up to this one are in the segments, and on disk there.
     uint64_t written_back() const { return written_back_.load(std::memory_order_acquire); }
 
@@ -94,6 +94,8 @@ class Journal final : public SharedSync {
     /// Takes syncs from now on.
     void begin();
 
+    /// As many as one block holds.
+    base::Status forget_few(std::span<const base::TopicPartition>);
     base::Status write_group(std::span<Sync>);
     base::Status run_alone(Sync&);
     base::Status write_tails(std::span<Sync>);

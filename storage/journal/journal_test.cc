@@ -78,6 +78,21 @@ TEST_F(JournalTest, APartitionThatComesBackHasNothingOfItsFirstLife) {
     EXPECT_TRUE(base::equal(content(0), all));
 }
 
+TEST_F(JournalTest, ForgetsAPartitionAmongHundredsWithOneSync) {
+    start_with_a_synced_record();
+    append_many(5);
+    share_sync();
+    log.reset();
+    std::vector<base::TopicPartition> ids;
+    for (int index = 0; index < 500; ++index) ids.push_back({{7, 7}, index});
+    ids.push_back(place().id);
+    const uint64_t before = syncs();
+    ASSERT_TRUE(journal->forget_for_good(ids).ok());
+    EXPECT_EQ(syncs(), before + 1);
+    ASSERT_TRUE(journal->forget(place().id).ok());
+    EXPECT_EQ(syncs(), before + 1) << "there is nothing left to forget";
+}
+
 TEST_F(JournalTest, UsesItsSpaceAgain) {
     start_with_a_synced_record();
     for (int i = 0; i < 100; ++i) {

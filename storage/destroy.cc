@@ -1,0 +1,62 @@
+#include "storage/destroy.h"
+
+#include "storage/checkpoint.h"
+#include "storage/journal/journal.h"
+
+namespace storage {
+
+namespace {
+
+/// The partitions may come back to this broker, under the same ids.
+base::Status leave_journal(std::span<const Log::Place> places) {
+    if (places.empty() || places.front().journal == nullptr) return base::ok();
+    std::vector<base::TopicPartition> ids;
+    for (const auto& place : places) ids.push_back(place.id);
+    return places.front().journal->forget_for_good(ids);
+}
+
+base::Status empty_directory(io::Disk& disk, const std::string& directory) {
+    if (!disk.exists(directory)) return base::ok();
+    ASSIGN_OR_RETURN(const auto names, disk.list(directory));
+    for (const auto& name : names) {
+        const std::string path = directory + "/" + name;
+        // Somebody may have put directories there.
+        if (!disk.remove(path).ok()) RETURN_IF_ERROR(disk.remove_all(path));
+    }
+    return base::ok();
+}
+
+/// Removes its files, and then adds the removal of its rows to `rows`: of all of them, or none.
+base::Status remove_content(const Log::Place& place, WriteBatch& rows) {
+    RETURN_IF_ERROR(empty_directory(*place.disk, place.directory));
+    std::vector<std::string> keys;
+    RETURN_IF_ERROR(
+        place.store->scan(row_prefix(place.id), [&](std::string_view key, std::string_view) {
+            keys.emplace_back(key);
+            return true;
+        }));
+    for (auto& key : keys) rows.remove(std::move(key));
+    return base::ok();
+}
+
+}  // namespace
+
+std::vector<base::Status> destroy_logs(std::span<const Log::Place> places) {
+    std::vector<base::Status> out(places.size(), leave_journal(places));
+    WriteBatch rows;
+    for (size_t i = 0; i < places.size(); ++i)
+        if (out[i].ok()) out[i] = remove_content(places[i], rows);
+    const base::Status written =
+        rows.empty() ? base::ok() : places.front().store->write(rows, Store::Durability::synced);
+    for (size_t i = 0; i < places.size(); ++i) {
+        out[i].Update(written);
+        // Last, as it tells the next start that there are rows to remove. If these outlived it, the
+        // partition could not come back: all records that they speak of would be missing.
+        if (out[i].ok()) out[i] = places[i].disk->remove_all(places[i].directory);
+    }
+    return out;
+}
+
+base::Status Log::destroy(const Place& place) { return destroy_logs({&place, 1}).front(); }
+
+}  // namespace storage
