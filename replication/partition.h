@@ -259,9 +259,9 @@ class Partition {
     std::optional<kafka::Error> refuse(Acks, uint64_t bytes);
     /// Whether batches that its producer has sent before it may still come: see UnknownProducers.
     bool comes_too_early(const kafka::BatchView& header);
-    /// Whether it is the first that a producer sends since this replica has taken over, and out of
-    /// order.
-    bool begins_out_of_order(const kafka::BatchView& header, const storage::ProducerState&);
+    /// Whether the log has refused a batch for its sequence, and its producer has only just turned
+    /// to this leader: likewise.
+    bool has_overtaken(base::ProducerId, const kafka::Outcome<storage::Appended>&);
     void appended(kafka::Outcome<storage::Appended>, uint64_t bytes, Acks,
                   std::chrono::milliseconds timeout, AppendDone done);
     kafka::Error not_in_log(base::Offset) const;

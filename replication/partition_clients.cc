@@ -6,7 +6,6 @@
 #include "base/check.h"
 #include "replication/partition.h"
 #include "spdlog/spdlog.h"
-#include "storage/claims.h"
 
 namespace replication {
 
@@ -23,6 +22,10 @@ constexpr milliseconds settle_most{1000};
 Error not_leading() {
     return {ErrorCode::not_leader_or_follower, "not the leader of this partition"};
 }
+Error too_early() {
+    return {ErrorCode::not_enough_replicas,
+            "the new leader waits for an earlier batch of this producer"};
+}
 Error failed(const base::Status& why) {
     return {ErrorCode::kafka_storage_error, base::message(why)};
 }
@@ -35,34 +38,35 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
     if (const auto refused = refuse(acks, batch.size())) return done(*refused);
     // With acks=1 the earlier ones may have been acknowledged and lost: they would not come again.
     // And where an unknown producer has to begin with 0, the log itself lets nothing overtake that.
-    if (acks == Acks::all && sequences == storage::Sequences::checked &&
-        comes_too_early(kafka::BatchView(batch.front()))) {
-        return done(Error{ErrorCode::not_enough_replicas,
-                          "the new leader waits for an earlier batch of this producer"});
-    }
+    const bool may_wait = acks == Acks::all && sequences == storage::Sequences::checked;
+    const kafka::BatchView header(batch.front());
+    if (may_wait && comes_too_early(header)) return done(too_early());
     auto outcome = log_->append(batch, leader_epoch(), io::wall_clock(), sequences);
+    if (may_wait && has_overtaken(header.producer_id(), outcome)) return done(too_early());
     if (outcome.ok() && !outcome->duplicate && has_followers()) exchange_.appended(id_, batch);
     appended(std::move(outcome), batch.size(), acks, timeout, std::move(done));
 }
 
 bool Partition::comes_too_early(const kafka::BatchView& batch) {
-    if (!batch.has_producer()) return false;
-    const auto& states = log_->producers().states();
-    const auto known = states.find(batch.producer_id());
-    if (known != states.end()) return begins_out_of_order(batch, known->second);
+    if (!batch.has_producer() || log_->producers().states().contains(batch.producer_id()))
+        return false;
     return unknown_producers_.must_wait(
         {batch.producer_id(), batch.producer_epoch(), batch.base_sequence()}, shard_.now());
 }
 
-bool Partition::begins_out_of_order(const kafka::BatchView& batch,
-                                    const storage::ProducerState& state) {
-    const bool appended_here =
-        !state.batches.empty() && state.batches.back().last_offset >= replica_.epoch_start();
-    if (appended_here || !has_followed_) return false;
-    const auto checked = log_->producers().check(storage::claim_of(batch));
-    if (checked.ok() && !*checked) return false;  // the log will tell that it was here
-    return unknown_producers_.first_heard(batch.producer_id(), shard_.now()) && !checked.ok() &&
-           checked.error().code == ErrorCode::out_of_order_sequence_number;
+bool Partition::has_overtaken(base::ProducerId producer,
+                              const kafka::Outcome<storage::Appended>& outcome) {
+    const bool out_of_order =
+        !outcome.ok() && outcome.error().code == ErrorCode::out_of_order_sequence_number;
+    const bool repeated = outcome.ok() && outcome->duplicate;
+    if (!has_followed_ || !(out_of_order || repeated)) return false;
+    const auto acknowledged_here = [this](const storage::ProducerBatch& batch) {
+        return batch.first_offset >= replica_.epoch_start() && batch.last_offset < high_watermark();
+    };
+    if (std::ranges::any_of(log_->producers().states().at(producer).batches, acknowledged_here))
+        return false;
+    // Who repeats a batch is in order, and is noted for that.
+    return unknown_producers_.first_heard(producer, shard_.now()) && out_of_order;
 }
 
 void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t transaction_version,

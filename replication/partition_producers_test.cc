@@ -87,6 +87,16 @@ TEST_F(PartitionProducersTest, WhoComesToANewLeaderOutOfOrderSendsTheSameAgain) 
     EXPECT_THAT(produce("gap", 30), ElementsAre("gap!45")) << "it means it";
 }
 
+/// What the former leader has rejected last is missing between the others.
+TEST_F(PartitionProducersTest, AlsoBehindABatchThatIsNotAcknowledgedYet) {
+    EXPECT_THAT(produce("a", 0), ElementsAre("a=0-0"));
+    take_over();
+    append("b", 1, Acks::all, numbered_from(1));
+    EXPECT_THAT(produce("d", 3), ElementsAre("d!19", "b=1-1"));
+    EXPECT_THAT(produce("c", 2), ElementsAre("c=2-2"));
+    EXPECT_THAT(produce("d", 3), ElementsAre("d=3-3"));
+}
+
 TEST_F(PartitionProducersTest, WhoHasBegunInOrderWithANewLeaderIsToldOfAGap) {
     EXPECT_THAT(produce("a", 0), ElementsAre("a=0-0"));
     take_over();

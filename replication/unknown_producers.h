@@ -23,8 +23,8 @@ namespace replication {
 /// Of a producer that it knows, a log refuses such a batch with error 45. librdkafka then takes a
 /// new epoch for all its partitions, and sends again, under sequence numbers that nobody has seen,
 /// also what the former leader had passed on and not answered. It sends out of order only to a
-/// leader that it has just turned to. So the first batch of each producer is refused with an error
-/// after which it sends the same again, in order. Bounded; pure.
+/// leader that it has just turned to. So until this one has acknowledged a batch of the producer,
+/// it answers once with an error after which the same is sent again, in order. Bounded; pure.
 class UnknownProducers {
   public:
     struct Batch {
