@@ -21,8 +21,9 @@ Scan::Scan(const io::File& file, uint64_t from, uint64_t to, Depth depth)
 base::Result<base::View> Scan::bytes(uint64_t at, size_t size) {
     size = static_cast<size_t>(std::min<uint64_t>(size, to_ - at));
     if (at < buffer_at_ || at + size > buffer_at_ + buffered_) {
-        if (buffer_.empty()) buffer_.resize(depth_ == Depth::whole ? whole_piece : header_piece);
-        const auto want = static_cast<size_t>(std::min<uint64_t>(buffer_.size(), to_ - at));
+        const size_t piece = depth_ == Depth::whole ? whole_piece : header_piece;
+        const auto want = static_cast<size_t>(std::min<uint64_t>(piece, to_ - at));
+        if (buffer_.size() < want) buffer_.resize(want);
         ASSIGN_OR_RETURN(buffered_, file_.read_at(at, base::MutableView(buffer_).first(want)));
         buffer_at_ = at;
         if (buffered_ < size) return damage("the file ends early");
