@@ -7,12 +7,16 @@ namespace storage {
 
 namespace {
 
-/// The partitions may come back to this broker, under the same ids.
-base::Status leave_journal(std::span<const Log::Place> places) {
-    if (places.empty() || places.front().journal == nullptr) return base::ok();
+/// The partitions may come back to this broker, under the same ids. A journal that has failed keeps
+/// only those that it has something of.
+std::vector<base::Status> forget_in_journal(std::span<const Log::Place> places) {
+    std::vector<base::Status> out(places.size());
+    Journal* const journal = places.empty() ? nullptr : places.front().journal;
     std::vector<base::TopicPartition> ids;
     for (const auto& place : places) ids.push_back(place.id);
-    return places.front().journal->forget_for_good(ids);
+    if (journal == nullptr || journal->forget_for_good(ids).ok()) return out;
+    for (size_t i = 0; i < ids.size(); ++i) out[i] = journal->forget(ids[i]);
+    return out;
 }
 
 base::Status empty_directory(io::Disk& disk, const std::string& directory) {
@@ -42,7 +46,7 @@ base::Status remove_content(const Log::Place& place, WriteBatch& rows) {
 }  // namespace
 
 std::vector<base::Status> destroy_logs(std::span<const Log::Place> places) {
-    std::vector<base::Status> out(places.size(), leave_journal(places));
+    auto out = forget_in_journal(places);
     WriteBatch rows;
     for (size_t i = 0; i < places.size(); ++i)
         if (out[i].ok()) out[i] = remove_content(places[i], rows);

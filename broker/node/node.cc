@@ -123,8 +123,8 @@ base::Status Node::Parts::wait_for_cluster() {
 base::Status Node::Parts::open_broker() {
     size_t count = settings.shards;
     if (count == 0) count = io::usable_cores();
-    // Each log directory may keep one busy for long: see SyncQueue::write_back_soon.
-    shards = io::Shards::start(count, settings.blocking_threads + settings.log_dirs.size());
+    // Each log directory may keep two busy for long: see SyncQueue::write_back_soon and Removals.
+    shards = io::Shards::start(count, settings.blocking_threads + 2 * settings.log_dirs.size());
     for (size_t i = 0; i < count; ++i)
         locals.push_back(std::make_unique<Local>(shards->at(i), settings));
     partitions = std::make_unique<replication::Partitions>(

@@ -314,6 +314,7 @@ base::Status Journal::close() {
     // Nor is the file being made any more: nobody would remove it.
     const std::scoped_lock all(volume_mutex_, mutex_);
     if (space_.needed()) RETURN_IF_ERROR(keep(release()));
+    held_ = {};  // deletions may still be under way
     // No failure of the disk, for a sync that was still under way when its log was closed.
     health_ = base::precondition("the journal is closed");
     return base::ok();

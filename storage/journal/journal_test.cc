@@ -3,6 +3,7 @@
 
 #include "io/disk_view.h"
 #include "storage/checkpoint.h"
+#include "storage/destroy.h"
 #include "storage/journal/journal_fixture.h"
 
 namespace storage {
@@ -91,6 +92,31 @@ TEST_F(JournalTest, ForgetsAPartitionAmongHundredsWithOneSync) {
     EXPECT_EQ(syncs(), before + 1);
     ASSERT_TRUE(journal->forget(place().id).ok());
     EXPECT_EQ(syncs(), before + 1) << "there is nothing left to forget";
+}
+
+TEST_F(JournalTest, OneThatHasFailedKeepsOnlyItsOwnPartitionsFromBeingDeleted) {
+    start_with_a_synced_record();
+    append_many(1);
+    share_sync();
+    log.reset();
+    std::vector<Log::Place> both(2, place());
+    for (auto& at : both) at.journal = journal.get();
+    both[1].id.index += 1;
+    both[1].directory = "data/other";
+    disk->fail(io::MemoryDisk::Operation::sync, 1, 1, "journal");
+    const auto outcomes = destroy_logs(both);
+    EXPECT_FALSE(outcomes[0].ok());
+    EXPECT_TRUE(disk->exists(both[0].directory));
+    EXPECT_TRUE(outcomes[1].ok()) << outcomes[1];
+}
+
+TEST_F(JournalTest, OneThatIsClosedKeepsNoPartitionFromBeingDeleted) {
+    start_with_a_synced_record();
+    append_many(1);
+    share_sync();
+    log.reset();
+    ASSERT_TRUE(journal->close().ok());
+    EXPECT_TRUE(journal->forget(place().id).ok());
 }
 
 TEST_F(JournalTest, UsesItsSpaceAgain) {
