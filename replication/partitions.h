@@ -207,6 +207,10 @@ class Partitions {
     base::Status close_syncs();
 
     // partitions_maintenance.cc
+    /// Of all partitions of a shard, a few at a time.
+    struct Round;
+    void begin_round(Round);
+    void take_turn(Round);
     void schedule_maintenance(size_t shard, std::chrono::milliseconds interval);
     void schedule_retention(size_t shard, std::chrono::milliseconds after,
                             std::chrono::milliseconds interval);

@@ -20,6 +20,12 @@ constexpr milliseconds first_retention{30'000};
 /// What timers can count.
 constexpr milliseconds longest_interval = std::chrono::years(1);
 
+/// What is done to all partitions of a shard may write to the store, and for thousands take a tenth
+/// of a second. So they take turns, between which requests are served.
+constexpr size_t least_in_a_turn = 32;
+constexpr size_t most_turns = 200;
+constexpr milliseconds between_turns{10};
+
 /// A row of the store: the trusted clock's time, as text. Stored now and then, so that a start
 /// finds out if the clock is far ahead of it.
 constexpr char clock_row[] = "broker/clock";
@@ -46,22 +52,51 @@ void Partitions::maintain_every(milliseconds interval, milliseconds retention) {
         });
 }
 
+struct Partitions::Round {
+    io::Shard& shard;
+    std::unique_ptr<io::Timer>& timer;  // whoever resets it ends the round
+    base::Function<void(Partition&)> visit;
+    base::Function<void()> done;
+    std::vector<base::TopicPartition> left = {};
+    size_t in_a_turn = 0;
+};
+
+void Partitions::begin_round(Round round) {
+    for (const auto& [id, entry] : locals_[round.shard.index()]->entries) round.left.push_back(id);
+    round.in_a_turn = std::max(least_in_a_turn, round.left.size() / most_turns);
+    take_turn(std::move(round));
+}
+
+void Partitions::take_turn(Round round) {
+    for (size_t i = 0; i < round.in_a_turn && !round.left.empty(); ++i, round.left.pop_back())
+        if (const auto found = find(round.left.back()); found.ok()) round.visit(**found);
+    if (round.left.empty()) return round.done();
+    auto& shard = round.shard;
+    auto& timer = round.timer;
+    timer = shard.after(
+        between_turns, [this, round = std::move(round)]() mutable { take_turn(std::move(round)); });
+}
+
 void Partitions::schedule_maintenance(size_t shard, milliseconds interval) {
-    locals_[shard]->maintenance = shards_.at(shard).after(interval, [this, shard, interval] {
+    auto& timer = locals_[shard]->maintenance;
+    timer = shards_.at(shard).after(interval, [this, shard, interval, &timer] {
         const auto now = io::trusted_clock();
         if (shard == 0) watch_clock(now);
         for (const auto& dir : shared_) dir->recheck(io::monotonic_clock());
-        locals_[shard]->each([&](Partition& p) { p.maintain(now); });
-        schedule_maintenance(shard, interval);
+        begin_round({shards_.at(shard), timer, [now](Partition& p) { p.maintain(now); },
+                     [this, shard, interval] { schedule_maintenance(shard, interval); }});
     });
 }
 
 void Partitions::schedule_retention(size_t shard, milliseconds after, milliseconds interval) {
-    locals_[shard]->retention = shards_.at(shard).after(after, [this, shard, interval] {
+    auto& timer = locals_[shard]->retention;
+    timer = shards_.at(shard).after(after, [this, shard, interval, &timer] {
         const auto now = io::trusted_clock();
-        locals_[shard]->each([&](Partition& p) { p.apply_retention(now); });
-        if (shard == 0) write_back_soon();
-        schedule_retention(shard, interval, interval);
+        begin_round({shards_.at(shard), timer, [now](Partition& p) { p.apply_retention(now); },
+                     [this, shard, interval] {
+                         if (shard == 0) write_back_soon();
+                         schedule_retention(shard, interval, interval);
+                     }});
     });
 }
 

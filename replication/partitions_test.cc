@@ -31,12 +31,13 @@ class PartitionsTest : public ::testing::Test {
     ~PartitionsTest() override { partition().abandon(); }
 
     Partition& partition() { return **partitions.find(kId); }
-    void add_old() {
+    void add_old() { add_old(partition()); }
+    void add_old(Partition& to) {
         kafka::BatchBuilder builder(kafka::BatchBuilder::Options{});
         builder.add(io::wall_clock() - 8 * day, "", "value");
         auto bytes = std::move(builder).build();
-        partition().append(bytes, Acks::all, kTimeout,
-                           [](const auto& outcome) { EXPECT_TRUE(outcome.ok()); });
+        to.append(bytes, Acks::all, kTimeout,
+                  [](const auto& outcome) { EXPECT_TRUE(outcome.ok()); });
         shards.settle();
     }
     void maintain(milliseconds retention) {
@@ -85,6 +86,33 @@ TEST_F(PartitionsTest, TheLongestIntervalIsNoneAtAll) {
     add_old();
     pass(seconds(600));
     EXPECT_EQ(partition().log().start(), 1);
+}
+
+TEST_F(PartitionsTest, ManyPartitionsTakeTurnsAndSomeMayGoMeanwhile) {
+    constexpr int many = 100;
+    for (int index = 1; index <= many; ++index) {
+        partitions.open({kId.topic, index}, settings, replication::testing::led_alone(0),
+                        [](const base::Status&) {});
+        shards.settle();
+        add_old(**partitions.find({kId.topic, index}));
+    }
+    const auto with_old_records = [&] {
+        std::vector<base::TopicPartition> out;
+        partitions.each(shards.at(0), [&](const auto& id, size_t, const Partition* p) {
+            if (id != kId && p->log().start() == 0) out.push_back(id);
+        });
+        return out;
+    };
+    maintain(seconds(2));
+    shards.pass(seconds(2));
+    const auto left = with_old_records();
+    ASSERT_THAT(left.size(), ::testing::AllOf(::testing::Gt(1u), ::testing::Lt(size_t{many})));
+    partitions.remove(left.front(), [](const base::Status&) {});
+    pass(seconds(1));
+    EXPECT_THAT(with_old_records(), ::testing::IsEmpty());
+    for (int index = 1; index <= many; ++index)
+        partitions.remove({kId.topic, index}, [](const base::Status&) {});
+    shards.settle();
 }
 
 TEST_F(PartitionsTest, ItsLogIsCalledByTheTopicsName) {
