@@ -20,6 +20,8 @@ namespace {
 
 constexpr int64_t checkpoint_interval_ms = 5000;
 constexpr base::InstantMs take_again_after_ms = 1000;
+/// What is not urgent is seen to after so many, such as memory that can be given back.
+constexpr uint8_t most_ticks_at_rest = 15;
 
 }  // namespace
 
@@ -35,8 +37,8 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
       exchange_(exchange),
       proposals_(proposals),
       dir_(std::move(dir)),
-      replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
       session_end_(identity.session_end),
+      replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
       alive_(std::make_shared<Partition*>(this)) {
     if (log_->damaged()) (void)replica_.set_damaged(true, shard_.now());  // it has no role yet
 }
@@ -164,6 +166,11 @@ void Partition::leader_lost() {
 
 void Partition::tick() {
     CHECK(shard_.here());
+    if (ticks_at_rest_ > 0 && undisturbed()) {
+        --ticks_at_rest_;
+        return;
+    }
+    const bool was_undisturbed = undisturbed();  // first: other threads change it
     if (take_again_at_ && *take_again_at_ <= shard_.now()) {
         take_again_at_.reset();
         leader_lost();
@@ -179,6 +186,13 @@ void Partition::tick() {
     turn_away_if_cut_off();
     wake_if_served_again();
     tell_compacted();
+    const bool rests = was_undisturbed && !take_again_at_ && !cut_again_at_ && replica_.at_rest();
+    ticks_at_rest_ = rests ? most_ticks_at_rest : 0;
+}
+
+/// By what no event tells of: the session may end by the clock, and the directory is shared.
+bool Partition::undisturbed() const {
+    return in_session() && !(dir_ && (dir_->fenced() || dir_->full()));
 }
 
 void Partition::log_compacted() {
@@ -206,6 +220,7 @@ void Partition::look_if_fit() {
 }
 
 void Partition::carry_out(const replica::Effects& e) {
+    ticks_at_rest_ = 0;
     if (!failure_.ok()) return tell(e);
     Ready ready;
     if (e.role_changed) change_role(e, ready);
@@ -290,6 +305,7 @@ base::Status Partition::health() const { return failure_.ok() ? log_->health() :
 void Partition::note(const base::Status& status) {
     if (status.ok() || !failure_.ok()) return;
     failure_ = status;
+    ticks_at_rest_ = 0;
     spdlog::error("{} log failed, partition offline: {}", label(), base::message(status));
     Ready ready;
     fail_all(ErrorCode::kafka_storage_error, base::message(status), ready);

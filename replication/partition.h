@@ -163,7 +163,7 @@ class Partition {
     const storage::Log& log() const { return *log_; }
     io::Shard& shard() { return shard_; }
 
-    /// Every few hundred milliseconds.
+    /// Every few hundred milliseconds. Costs next to nothing where nothing has happened.
     void tick();
     /// Time rolls, producer expiry, checkpoint, and the removal of deleted segments. Every few
     /// seconds. `now` is of io::trusted_clock, as what is deleted does not come back.
@@ -224,6 +224,7 @@ class Partition {
 
     // partition.cc
     bool in_session() const;
+    bool undisturbed() const;
     bool may_be_deposed() const;
     bool cut_off() const;
     void turn_away_if_cut_off();
@@ -296,9 +297,11 @@ class Partition {
     Exchange& exchange_;
     Proposals& proposals_;
     const std::shared_ptr<LogDir> dir_;
-    replica::Replica replica_;
-    bool in_session_ = true;  // as it was told last
+    // Side by side, as a tick at rest reads only these.
     const std::atomic<base::InstantMs>* const session_end_;
+    bool in_session_ = true;     // as it was told last
+    uint8_t ticks_at_rest_ = 0;  // so many more have nothing to do, unless something happens
+    replica::Replica replica_;
     bool was_served_ = false;
     std::shared_ptr<Partition*> alive_;  // a sync that comes back finds this, or nothing
     base::Status failure_;               // of the store; the log keeps its own

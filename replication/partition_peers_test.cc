@@ -108,6 +108,28 @@ TEST_F(LeadingPartitionTest, InAFencedDirectoryItResignsAndCanBeRead) {
     EXPECT_TRUE(peers.last<replica::Attach>().leaves);
 }
 
+TEST_F(LeadingPartitionTest, AtRestItStillNoticesItsDirectoryAtTheNextTick) {
+    dir = std::make_shared<LogDir>(shards, disk, "/data", 0);
+    reopen({}, -1);
+    partition->assign(assigned(1, 2, {0, 1}, {0, 1}, 2));
+    attach();
+    partition->tick();
+    ASSERT_TRUE(partition->replica().at_rest());
+    dir->fence(base::unavailable("EIO"));
+    partition->tick();
+    EXPECT_EQ(peers.proposals.size(), 1u);
+}
+
+TEST_F(LeadingPartitionTest, ARecordEndsItsRest) {
+    attach();
+    partition->tick();
+    ASSERT_TRUE(partition->replica().at_rest());
+    append("a", 1);
+    shards.pass(milliseconds(30'500));
+    partition->tick();
+    EXPECT_EQ(peers.proposals.size(), 1u) << "its follower is silent";
+}
+
 TEST_F(LeadingPartitionTest, AnIsrThatBecomesTooSmallAnswersWhatWaits) {
     attach();
     append("a", 1);

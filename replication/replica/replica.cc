@@ -193,6 +193,18 @@ Effects Replica::tick(InstantMs now) {
     return e;
 }
 
+bool Replica::at_rest() const {
+    const auto* leader = std::get_if<Leader>(&role_);
+    if (leader == nullptr) return following();
+    const auto settled = [&](const Peer& p) {
+        return p.in_isr ? safe_end(p) >= leader->end && !p.left && !p.damaged : !p.attached;
+    };
+    const bool wants_change =
+        leader->pending || gives_up() || damaged_ || row_.recovering || resigns();
+    return !wants_change && high_watermark_ >= leader->end &&
+           std::ranges::all_of(leader->peers, settled);
+}
+
 size_t Replica::least_in_sync() const {
     return std::clamp<size_t>(static_cast<size_t>(std::max(min_isr_, 1)), 1,
                               std::max<size_t>(row_.replicas.size(), 1));

@@ -182,6 +182,8 @@ class Replica {
 
     /// Every few hundred milliseconds.
     Effects tick(InstantMs now);
+    /// Whether tick() has nothing to do before the next event, however much time passes.
+    bool at_rest() const;
 
     // ---------------------------------------------------------------------------------- state
     bool leading() const { return std::holds_alternative<Leader>(role_); }
