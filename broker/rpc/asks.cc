@@ -66,6 +66,11 @@ int32_t int32_of(uint64_t value) { return static_cast<int32_t>(value); }
 
 milliseconds timeout_of(int32_t ms) { return std::min(kMostTimeout, milliseconds(ms)); }
 
+/// The same bytes as `part`, which lies in it.
+base::MutableView within(base::MutableView message, base::View part) {
+    return message.subspan(static_cast<size_t>(part.data() - message.data()), part.size());
+}
+
 /// FetchRequest and FetchStreamRequest have most fields in common.
 template <class Request>
 base::Result<FetchAsk> read(base::View message, Request& in) {
@@ -122,12 +127,10 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
             case varint_tag(timeout):
                 out.timeout = timeout_of(int32_of(fields.value()));
                 break;
-            case bytes_tag(batch): {
-                const auto at = static_cast<size_t>(fields.bytes().data() - message.data());
-                out.batch = message.subspan(at, fields.bytes().size());
+            case bytes_tag(batch):
+                out.batch = within(message, fields.bytes());
                 out.has_batch = true;
                 break;
-            }
             case bytes_tag(records):
                 has_records = true;
                 break;
@@ -151,6 +154,33 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
     if (out.has_batch == has_records) return base::invalid("batch or records is required");
     if (out.has_batch && !out.partition)
         return base::invalid("a batch requires a partition: its keys are not read");
+    return out;
+}
+
+base::Result<ProduceAsks> read_produces(base::MutableView message) {
+    ProduceAsks out;
+    bool other_fields = false;
+    Fields fields(message);
+    while (fields.next()) {
+        if (fields.tag() != bytes_tag(Produce::kBundleFieldNumber)) {
+            // Unknown ones are passed over, as everywhere.
+            other_fields = other_fields || fields.tag() < varint_tag(Produce::kBundleFieldNumber);
+            continue;
+        }
+        if (out.all.size() == ProduceAsks::most)
+            return base::invalid("a bundle has at most " + std::to_string(ProduceAsks::most) +
+                                 " requests");
+        ASSIGN_OR_RETURN(auto ask, read_produce(within(message, fields.bytes())));
+        // No memory was reserved to make one.
+        if (!ask.has_batch) return base::invalid("each request of a bundle requires a batch");
+        out.all.push_back(std::move(ask));
+    }
+    if (!fields.ok()) return unreadable();
+    out.bundled = !out.all.empty();
+    if (out.bundled && other_fields) return base::invalid("a bundle must be the only field");
+    if (out.bundled) return out;
+    ASSIGN_OR_RETURN(auto ask, read_produce(message));
+    out.all.push_back(std::move(ask));
     return out;
 }
 

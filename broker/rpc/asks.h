@@ -40,6 +40,15 @@ struct ProduceAsk {
 /// `message` lasts as long as what is read from it.
 base::Result<ProduceAsk> read_produce(base::MutableView message);
 
+/// What one message of a ProduceStream asks for: one request, or those of its bundle.
+struct ProduceAsks {
+    static constexpr size_t most = 256;
+
+    std::vector<ProduceAsk> all;  // at least one
+    bool bundled = false;
+};
+base::Result<ProduceAsks> read_produces(base::MutableView message);
+
 /// The plain records of a Produce, one after the other, as views into the message.
 class RecordsIn {
   public:

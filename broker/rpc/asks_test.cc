@@ -41,6 +41,53 @@ TEST(Asks, AProduceIsReadWithItsDefaults) {
     EXPECT_FALSE(ask->has_batch);
 }
 
+v1::ProduceRequest bundle_of(size_t requests) {
+    v1::ProduceRequest out;
+    for (size_t i = 0; i < requests; ++i) {
+        auto& one = *out.add_bundle();
+        one.set_topic("t");
+        one.set_partition(static_cast<int32_t>(i));
+        one.set_batch("batch " + std::to_string(i));
+    }
+    return out;
+}
+
+TEST(Asks, AMessageOfAStreamIsOneRequestOrABundle) {
+    auto bytes = encoded(produce_of({"a"}));
+    auto asks = read_produces(bytes);
+    ASSERT_TRUE(asks.ok()) << asks.status();
+    EXPECT_EQ(asks->all.size(), 1u);
+    EXPECT_FALSE(asks->bundled);
+    bytes = encoded(bundle_of(ProduceAsks::most));
+    put_field(bytes, 99, uint64_t{1});  // of a later version
+    asks = read_produces(bytes);
+    ASSERT_TRUE(asks.ok()) << asks.status();
+    EXPECT_TRUE(asks->bundled);
+    ASSERT_EQ(asks->all.size(), ProduceAsks::most);
+    EXPECT_EQ(asks->all[7].partition, 7);
+    EXPECT_EQ(base::as_text(asks->all[7].batch), "batch 7");
+}
+
+TEST(Asks, WhatIsWrongWithABundleIsTold) {
+    const auto why = [](const v1::ProduceRequest& request, size_t missing_bytes = 0) {
+        auto bytes = encoded(request);
+        bytes.resize(bytes.size() - missing_bytes);
+        return base::message(read_produces(bytes).status());
+    };
+    EXPECT_EQ(why(bundle_of(ProduceAsks::most + 1)), "a bundle has at most 256 requests");
+    EXPECT_EQ(why(bundle_of(2), 1), "malformed message");
+    auto beside = bundle_of(1);
+    beside.set_topic("t");
+    EXPECT_EQ(why(beside), "a bundle must be the only field");
+    auto plain = bundle_of(1);
+    *plain.add_bundle() = produce_of({"a"});
+    EXPECT_EQ(why(plain), "each request of a bundle requires a batch");
+    auto nested = bundle_of(1);
+    *nested.add_bundle() = bundle_of(1);
+    EXPECT_EQ(why(nested), "topic or topic_id is required");
+    EXPECT_TRUE(refused(bundle_of(1))) << "outside of a stream";
+}
+
 TEST(Asks, ABatchIsAViewIntoTheMessage) {
     v1::ProduceRequest request;
     request.set_topic_id(std::string(15, '\0') + '\1');

@@ -34,15 +34,6 @@ bool has_producer(base::View batch) {
     return batch.size() >= kafka::batch_header_size && kafka::BatchView(batch).has_producer();
 }
 
-std::string contiguous(const grpc::ByteBuffer& buffer) {
-    std::vector<grpc::Slice> slices;
-    std::string out;
-    if (buffer.Length() > kMostReplyBytes || !buffer.Dump(&slices).ok()) return out;
-    for (const auto& slice : slices)
-        out.append(reinterpret_cast<const char*>(slice.begin()), slice.size());
-    return out;
-}
-
 }  // namespace
 
 Produce::Produce(Host& host, const Client& client, ProduceAsk ask, std::shared_ptr<Message> memory)
@@ -208,11 +199,9 @@ void Produce::forward(base::BrokerId leader) {
 
 void Produce::forwarded(const base::Status& status, const grpc::ByteBuffer& reply) {
     AppendOutcome outcome;
-    if (status.ok()) {
-        const auto bytes = contiguous(reply);
-        if (auto read = read_produce_reply(base::as_bytes(bytes)); read.ok())
+    if (status.ok() && reply.Length() <= kMostReplyBytes)
+        if (auto read = read_produce_reply(contiguous(reply)); read.ok())
             return ended(*std::move(read));
-    }
     const bool late = status.code() == absl::StatusCode::kDeadlineExceeded;
     outcome.error = {late ? ErrorCode::request_timed_out : ErrorCode::network_exception,
                      "the partition's leader: " + base::message(status)};

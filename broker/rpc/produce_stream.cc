@@ -5,19 +5,26 @@
 #include <deque>
 #include <map>
 
+#include "broker/peers/fields.h"
 #include "broker/rpc/call_handle.h"
 #include "broker/rpc/produce.h"
 #include "broker/rpc/reactors.h"
 #include "io/transport/convert.h"
+#include "proto/broker.pb.h"
 
 namespace broker::rpc {
 
 namespace {
 
-constexpr size_t kMostInFlight = 64;
+using ProduceReply = moldau::broker::v1::ProduceReply;
+
+// No further message is read while so many wait for their replies, or so many requests in them.
+constexpr size_t kMostMessages = 64;
+constexpr size_t kMostRequests = 1024;
+constexpr size_t kMostBundledReplyBytes = 64 << 10;
 
 /// The requests of a stream, side by side, but for those of one partition: their order is kept. The
-/// replies leave in the order of the requests, one at a time.
+/// replies leave in the order of the requests, one message at a time.
 class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>,
                             private Work {
   public:
@@ -67,6 +74,7 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
         std::shared_ptr<Produce> produce;
         std::optional<Answer> answer;
         bool in_lane = false;
+        bool ends_message = false;
     };
     /// The requests for one partition. Those that are appended here may be in work side by side,
     /// as the partition keeps their order. One that has left for another broker, or is tried again,
@@ -84,7 +92,8 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     void abort(const base::Status& status) override { call_.abort(status); }
 
     void read() {
-        if (finished_ || reading_ || placing_ || no_more_ || slots_.size() >= kMostInFlight) return;
+        if (finished_ || reading_ || placing_ || no_more_) return;
+        if (messages_ >= kMostMessages || slots_.size() >= kMostRequests) return;
         reading_ = true;
         StartRead(&incoming_);
     }
@@ -99,20 +108,38 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     }
 
     void begin_with(base::Result<std::shared_ptr<Message>> message) {
-        auto ask = message.ok() ? read_produce((*message)->bytes)
-                                : base::Result<ProduceAsk>(message.status());
-        if (!ask.ok()) return refuse(ask.status());
-        const Id id = first_id_ + slots_.size();
-        auto produce =
-            std::make_shared<Produce>(host(), client_, *std::move(ask), *std::move(message));
-        slots_.push_back({.produce = produce, .answer = std::nullopt});
-        placing_ = true;  // so that they are placed in their order
+        if (!message.ok()) return refuse(message.status());
+        auto asks = read_produces((*message)->bytes);
+        if (!asks.ok()) return refuse(asks.status());
+        bundles_ = bundles_ || asks->bundled;
+        for (auto& ask : asks->all)
+            slots_.push_back(
+                {.produce = std::make_shared<Produce>(host(), client_, std::move(ask), *message),
+                 .answer = std::nullopt});
+        slots_.back().ends_message = true;
+        ++messages_;
+        place_all();
+    }
+
+    /// In their order. Most are placed at once, which comes back here: hence the guard and the
+    /// loop.
+    void place_all() {
+        if (std::exchange(placing_all_, true)) return;
+        while (!finished_ && !placing_ && next_to_place_ < first_id_ + slots_.size())
+            place(next_to_place_++);
+        placing_all_ = false;
+        read();
+    }
+
+    void place(Id id) {
+        placing_ = true;
+        const auto produce = slot(id).produce;  // it may be done within the call
         produce->place([this, id](Answer answer) { done(id, std::move(answer)); },
                        [this, id](bool placed) {
                            placing_ = false;
                            if (finished_) return;
                            if (placed) line_up(id);
-                           read();
+                           place_all();
                        });
     }
 
@@ -170,13 +197,36 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
 
     void write() {
         if (writing_ || finished_ || slots_.empty() || !slots_.front().answer) return;
-        const Answer answer = *std::move(slots_.front().answer);
+        if (!has_reply()) return finish(base::Status(slots_.front().answer->status));
+        const bool first = first_id_ == 0;
+        base::Bytes message = take_reply();
+        if (bundles_ && has_reply()) message = bundle_behind(message);
+        if (first) put_field(message, ProduceReply::kTakesBundlesFieldNumber, 1);
+        writing_ = true;
+        reply_ = *to_grpc(message);
+        StartWrite(&reply_);
+    }
+
+    /// For the oldest request.
+    bool has_reply() const {
+        return !slots_.empty() && slots_.front().answer && slots_.front().answer->status.ok();
+    }
+
+    base::Bytes take_reply() {
+        auto reply = contiguous(*slots_.front().answer->reply);
+        if (slots_.front().ends_message) --messages_;
         slots_.pop_front();
         ++first_id_;
-        if (!answer.status.ok()) return finish(answer.status);
-        writing_ = true;
-        reply_ = *answer.reply;
-        StartWrite(&reply_);
+        return reply;
+    }
+
+    /// That reply and those that can follow it.
+    base::Bytes bundle_behind(base::View first) {
+        base::Bytes out;
+        put_field(out, ProduceReply::kBundleFieldNumber, first);
+        while (has_reply() && out.size() < kMostBundledReplyBytes)
+            put_field(out, ProduceReply::kBundleFieldNumber, take_reply());
+        return out;
     }
 
     void finish_if_drained() {
@@ -198,10 +248,14 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     grpc::ByteBuffer reply_;
     std::deque<Slot> slots_;  // requests whose reply has not left, in their order
     Id first_id_ = 0;         // of the first slot
+    Id next_to_place_ = 0;
+    size_t messages_ = 0;  // that the slots came in
     std::map<base::TopicPartition, Lane> lanes_;
     base::Status outcome_;  // of the stream
     bool reading_ = false;
     bool placing_ = false;
+    bool placing_all_ = false;
+    bool bundles_ = false;  // the client has sent one, so it can read them
     bool writing_ = false;
     bool no_more_ = false;  // the client has sent all, or what can't be read
     bool finished_ = false;

@@ -61,6 +61,7 @@ struct FakeCluster::State {
     int64_t next_id = 1000;
     int32_t asked_bytes = 0;
     int missed = 0;
+    int largest_bundle = 0;
     int answers_to_lose = 0;
     std::pair<ErrorCode, int> refusals{ErrorCode::none, 0};
     Held held = Held::none;
@@ -113,6 +114,12 @@ struct FakeCluster::State {
         groups.commit(request, has_partition,
                       of.empty() ? groups.offsets() : transactional[of].offsets, reply);
     }
+    void note_bundle(const v1::ProduceRequest& request, v1::ProduceReply& reply, bool first) {
+        const Lock lock(mutex);
+        largest_bundle = std::max(largest_bundle, request.bundle_size());
+        reply.set_takes_bundles(first && !old);
+    }
+
     ErrorCode append(FakePartition& partition, const v1::ProduceRequest& request, int64_t& offset) {
         const auto epoch = FakePartition::epoch_of(request.batch());
         const auto producer = transactional.find(request.transactional_id());
@@ -159,9 +166,12 @@ class FakeCluster::State::Broker final : public v1::Broker::Service {
         grpc::ServerContext* context,
         grpc::ServerReaderWriter<v1::ProduceReply, v1::ProduceRequest>* stream) override {
         v1::ProduceRequest request;
-        while (stream->Read(&request)) {
+        for (bool first = true; stream->Read(&request); first = false) {
             v1::ProduceReply reply;
-            if (!produce(*context, request, reply)) return kBroken;
+            if (request.bundle().empty() && !produce(*context, request, reply)) return kBroken;
+            for (const auto& one : request.bundle())
+                if (!produce(*context, one, *reply.add_bundle())) return kBroken;
+            state_.note_bundle(request, reply, first);
             stream->Write(reply);
         }
         return grpc::Status::OK;
@@ -423,6 +433,11 @@ void FakeCluster::expire(const std::string& group) {
 int32_t FakeCluster::asked_bytes() const {
     const Lock lock(state_->mutex);
     return state_->asked_bytes;
+}
+
+int FakeCluster::largest_bundle() const {
+    const Lock lock(state_->mutex);
+    return state_->largest_bundle;
 }
 
 int FakeCluster::missed() const {

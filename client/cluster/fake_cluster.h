@@ -38,6 +38,8 @@ class FakeCluster {
     int32_t asked_bytes() const;
     /// How often a topic was asked for that is missing, or a partition that its topic lacks.
     int missed() const;
+    /// The most requests that have come in one bundle.
+    int largest_bundle() const;
 
     /// So many of the next batches are appended, but their connection breaks before the answer.
     void lose_answers(int count);
@@ -56,7 +58,7 @@ class FakeCluster {
     void rebalance(const std::string& group);
     /// How often members have said that they leave.
     int left() const;
-    /// From now on brokers are of a release that can't be told so.
+    /// From now on brokers are of a release that can't be told so, and takes no bundles.
     void age();
     /// Breaks the connections of consumers.
     void cut();

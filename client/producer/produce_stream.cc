@@ -11,11 +11,22 @@
 #include <utility>
 
 #include "client/cluster/buffers.h"
+#include "client/wire/messages.h"
 #include "client/wire/methods.h"
 
 namespace client {
 
 namespace {
+
+/// To copy so much into a bundle costs less than a message of its own.
+constexpr size_t kMostBundledPayload = 16 << 10;
+constexpr size_t kMostBundleBytes = 256 << 10;
+
+struct Request {
+    base::Bytes head;
+    std::shared_ptr<const void> owner;
+    base::View payload;
+};
 
 /// What has come is posted to the loop. What waits to leave follows what has left on gRPC's thread:
 /// over the loop, the connection would be idle after each batch. The hold keeps gRPC from OnDone,
@@ -35,11 +46,14 @@ class ProduceCall final : public ProduceStream,
         StartCall();
     }
 
-    void send(base::View head, std::shared_ptr<const void> owner, base::View payload) override {
-        auto message = buffer_of(head, std::move(owner), payload);
+    void send(base::Bytes head, std::shared_ptr<const void> owner, base::View payload) override {
         const std::scoped_lock lock(mutex_);
-        waiting_.emplace_back().Swap(&message);
+        waiting_.push_back({std::move(head), std::move(owner), payload});
         write();
+    }
+    void allow_bundles() override {
+        const std::scoped_lock lock(mutex_);
+        bundles_ = true;
     }
     void cancel() override { context_.TryCancel(); }
 
@@ -71,13 +85,31 @@ class ProduceCall final : public ProduceStream,
         StartRead(&reply_);
         events_.replied(reply);
     }
-    /// Under the mutex.
+    /// Under the mutex, as the next three.
     void write() {
         if (writing_ || over_ || waiting_.empty()) return;
         writing_ = true;
-        outgoing_.Swap(&waiting_.front());
-        waiting_.pop_front();
+        auto message = may_bundle(0) && may_bundle(1) ? take_bundle() : take_one();
+        outgoing_.Swap(&message);
         StartWrite(&outgoing_);
+    }
+    bool may_bundle(size_t index) const {
+        return bundles_ && index < waiting_.size() &&
+               waiting_[index].payload.size() <= kMostBundledPayload;
+    }
+    grpc::ByteBuffer take_one() {
+        Request first = std::move(waiting_.front());
+        waiting_.pop_front();
+        return buffer_of(first.head, std::move(first.owner), first.payload);
+    }
+    grpc::ByteBuffer take_bundle() {
+        const auto bundle = std::make_shared<base::Bytes>();
+        for (size_t count = 0;
+             count < most_bundled && bundle->size() < kMostBundleBytes && may_bundle(0); ++count) {
+            add_to_bundle(*bundle, waiting_.front().head, waiting_.front().payload);
+            waiting_.pop_front();
+        }
+        return buffer_of({}, bundle, *bundle);
     }
     void done(const base::Status& status) {
         const auto self = std::exchange(self_, nullptr);
@@ -92,7 +124,8 @@ class ProduceCall final : public ProduceStream,
     grpc::ByteBuffer outgoing_;  // of who writes
 
     std::mutex mutex_;
-    std::deque<grpc::ByteBuffer> waiting_;
+    std::deque<Request> waiting_;
+    bool bundles_ = false;
     bool writing_ = false;
     bool over_ = false;
 

@@ -13,8 +13,10 @@ namespace client {
 class ProduceStream {
   public:
     virtual ~ProduceStream() = default;
-    /// `head` is copied; the payload is kept by its owner until it has left.
-    virtual void send(base::View head, std::shared_ptr<const void> owner, base::View payload) = 0;
+    /// The payload is kept by its owner until it has left.
+    virtual void send(base::Bytes head, std::shared_ptr<const void> owner, base::View payload) = 0;
+    /// From now on short requests that wait for their turn leave together.
+    virtual void allow_bundles() = 0;
     virtual void cancel() = 0;
 };
 

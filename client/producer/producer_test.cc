@@ -55,6 +55,35 @@ TEST_F(ProducerTest, RecordsArriveOnceAndInTheirOrderThoughAnswersAreLost) {
     EXPECT_EQ(fake.values("orders"), sent);
 }
 
+/// Rounds of a record for each of many partitions; each must get all of its own, once and in order.
+void send_to_many(FakeCluster& fake, const moldau::Cluster& cluster) {
+    constexpr int partitions = 1200;
+    fake.create("wide", partitions);
+    // They linger until flush(), so that all leave in one round.
+    moldau::Producer producer(cluster, {.linger = std::chrono::minutes(1)});
+    const Values sent{"first", "second", "with a lost answer", "last"};
+    for (const auto& value : sent) {
+        if (value == sent[2]) fake.lose_answers(1);
+        for (int partition = 0; partition < partitions; ++partition)
+            producer.send("wide", {.value = value, .partition = partition});
+        producer.flush();
+    }
+    for (int partition = 0; partition < partitions; ++partition)
+        ASSERT_EQ(fake.values("wide", partition), sent) << partition;
+}
+
+TEST_F(ProducerTest, SmallBatchesOfManyPartitionsLeaveInBundles) {
+    send_to_many(fake, cluster);
+    EXPECT_GT(fake.largest_bundle(), 1);
+    EXPECT_LE(fake.largest_bundle(), 256);
+}
+
+TEST_F(ProducerTest, AnOlderBrokerIsSentNoBundles) {
+    fake.age();
+    send_to_many(fake, cluster);
+    EXPECT_EQ(fake.largest_bundle(), 0);
+}
+
 TEST_F(ProducerTest, ATopicThatIsMadeAgainGetsAllThatIsSentToIt) {
     fake.create("orders");
     moldau::Producer producer(cluster, {.batch_bytes = 200});

@@ -27,6 +27,10 @@ constexpr base::InstantMs kIdentityRetry = 200;
 constexpr base::InstantMs kLeaderRetry = 50;
 /// How often a topic in use is looked at for new partitions.
 constexpr base::InstantMs kPartitionsAge = 60'000;
+/// A round looks at every partition that has anything under way. Where these are thousands, one for
+/// each record and each reply would take all the time: so rounds are a millisecond apart for so
+/// many.
+constexpr size_t kPartitionsAMs = 250;
 
 std::string label(const Partition& partition) {
     return partition.topic.name + "-" + std::to_string(partition.index);
@@ -161,8 +165,10 @@ void Sender::give_up_all(const moldau::Error& why) {
 
 base::InstantMs Sender::round() {
     const auto now = monotonic_ms();
+    if (now < next_round_at_) return next_round_at_;
     wake_at_ = now + kLongestRest;
     working_ = outbox_.collect(now, wake_at_);
+    next_round_at_ = now + static_cast<base::InstantMs>(working_.size() / kPartitionsAMs);
     if (working_.empty()) return now + kIdleRest;
     if (coordinator_ != nullptr) identity_ = outbox_.producer();
     if (identity_.id < 0) ask_identity(now);
@@ -211,7 +217,7 @@ void Sender::depart(Partition& partition, base::InstantMs now) {
         // Those under way together have one way, so that none passes another.
         if (partition.lane.in_flight() == 1) partition.stream = &stream_for(partition);
         partition.stream->sent.push_back({partition, departure->batch, now});
-        partition.stream->call->send(head, departure->batch, payload);
+        partition.stream->call->send(std::move(head), departure->batch, payload);
     }
     if (partition.lane.outgrows(identity_)) ask_identity(now);
     if (partition.lane.pause_until() > now)
@@ -299,15 +305,18 @@ Stream& Sender::stream_for(const Partition& partition) {
 }
 
 void Sender::replied(Stream& stream, base::View reply) {
-    const auto read = read_produce_reply(reply);
-    stream.broken = stream.broken || !read.ok() || stream.sent.empty();
+    const auto read = read_produce_replies(reply);
+    stream.broken = stream.broken || !read.ok() || stream.sent.size() < read->all.size();
     if (stream.broken) return stream.call->cancel();
     if (stream.heard_at == 0) links_->ended(stream.to.first, base::ok());
     stream.heard_at = monotonic_ms();
-    const Stream::Sent sent = std::move(stream.sent.front());
-    stream.sent.pop_front();
-    if (read->leader >= 0) sent.partition.leader = read->leader;
-    settle(sent, read->error, read->base_offset);
+    if (read->takes_bundles) stream.call->allow_bundles();
+    for (const ProduceReply& one : read->all) {
+        const Stream::Sent sent = std::move(stream.sent.front());
+        stream.sent.pop_front();
+        if (one.leader >= 0) sent.partition.leader = one.leader;
+        settle(sent, one.error, one.base_offset);
+    }
 }
 
 /// The first that was not answered may be why; the others are sent again anyway.

@@ -93,6 +93,7 @@ class Sender {
     bool asking_identity_ = false;
     base::InstantMs ask_identity_at_ = 0;
     base::InstantMs wake_at_ = 0;
+    base::InstantMs next_round_at_ = 0;  // not before
     bool closing_ = false;
     std::promise<void> closed_;
 

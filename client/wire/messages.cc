@@ -114,6 +114,15 @@ void take_error(const Fields& f, kafka::Error& error) {
     if (f.number() == 2) error.message = f.text();
 }
 
+bool take_produce_reply(base::View message, std::vector<ProduceReply>& out) {
+    auto& reply = out.emplace_back(ProduceReply{.error = {}, .base_offset = 0, .leader = -1});
+    return each_field(message, [&](const Fields& f) {
+        take_error(f, reply.error);
+        if (f.number() == 4) reply.base_offset = f.value();
+        if (f.number() == 7) reply.leader = leader_in(f.bytes());
+    });
+}
+
 }  // namespace
 
 base::Bytes produce_head(const ProduceTo& to, size_t batch_bytes) {
@@ -127,14 +136,21 @@ base::Bytes produce_head(const ProduceTo& to, size_t batch_bytes) {
     return out;
 }
 
-base::Result<ProduceReply> read_produce_reply(base::View message) {
-    ProduceReply out{.error = {}, .base_offset = 0, .leader = -1};
-    const bool good = each_field(message, [&](const Fields& f) {
-        take_error(f, out.error);
-        if (f.number() == 4) out.base_offset = f.value();
-        if (f.number() == 7) out.leader = leader_in(f.bytes());
+void add_to_bundle(base::Bytes& bundle, base::View head, base::View rest) {
+    put_bytes_head(bundle, 10, head.size() + rest.size());
+    bundle.insert(bundle.end(), head.begin(), head.end());
+    bundle.insert(bundle.end(), rest.begin(), rest.end());
+}
+
+base::Result<ProduceReplies> read_produce_replies(base::View message) {
+    ProduceReplies out;
+    bool good = true;
+    const bool whole = each_field(message, [&](const Fields& f) {
+        if (f.number() == 10) good = good && take_produce_reply(f.bytes(), out.all);
+        if (f.number() == 11) out.takes_bundles = f.value() != 0;
     });
-    if (!good) return unreadable();
+    if (out.all.empty()) good = good && take_produce_reply(message, out.all);
+    if (!whole || !good) return unreadable();
     return out;
 }
 

@@ -27,13 +27,22 @@ struct ProduceTo {
 };
 /// A ProduceRequest up to its batch, which has that many bytes and is to follow.
 base::Bytes produce_head(const ProduceTo&, size_t batch_bytes);
+/// Adds a ProduceRequest, in these two parts, to one that is a bundle.
+void add_to_bundle(base::Bytes& bundle, base::View head, base::View rest);
+/// Requests in one bundle.
+inline constexpr size_t most_bundled = 256;
 
 struct ProduceReply {
     kafka::Error error;
     base::Offset base_offset = -1;
     int32_t leader = -1;  // -1: none is known
 };
-base::Result<ProduceReply> read_produce_reply(base::View);
+/// One message of a ProduceStream.
+struct ProduceReplies {
+    std::vector<ProduceReply> all;  // at least one
+    bool takes_bundles = false;
+};
+base::Result<ProduceReplies> read_produce_replies(base::View);
 
 struct FetchFrom {
     base::Uuid topic;

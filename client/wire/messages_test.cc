@@ -148,12 +148,14 @@ TEST(MessagesTest, RepliesAreReadAsTheBrokerWritesThem) {
     produced.set_error_message("moved");
     produced.set_base_offset(-1);
     produced.mutable_leader()->set_id(2);
-    const auto produce = read_produce_reply(written(produced));
-    ASSERT_TRUE(produce.ok());
-    EXPECT_EQ(produce->error.code, kafka::ErrorCode::not_leader_or_follower);
-    EXPECT_EQ(produce->error.message, "moved");
-    EXPECT_EQ(produce->base_offset, -1);
-    EXPECT_EQ(produce->leader, 2);
+    const auto replies = read_produce_replies(written(produced));
+    ASSERT_TRUE(replies.ok() && replies->all.size() == 1);
+    EXPECT_FALSE(replies->takes_bundles);
+    const ProduceReply& produce = replies->all.front();
+    EXPECT_EQ(produce.error.code, kafka::ErrorCode::not_leader_or_follower);
+    EXPECT_EQ(produce.error.message, "moved");
+    EXPECT_EQ(produce.base_offset, -1);
+    EXPECT_EQ(produce.leader, 2);
 
     v1::FetchReply fetched;
     fetched.mutable_leader()->set_id(2);

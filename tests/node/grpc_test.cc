@@ -286,12 +286,51 @@ TEST_F(GrpcTest, AStreamOfProducesIsAnsweredInOrder) {
     int replies = 0;
     for (; stream->Read(&reply); ++replies) {
         ASSERT_EQ(reply.error_code(), 0) << reply.error_message();
+        EXPECT_EQ(reply.takes_bundles(), replies == 0);
         EXPECT_EQ(reply.partition(), replies % 2);
         EXPECT_EQ(reply.base_offset(), replies / 2) << "in the order of the requests";
     }
     writer.join();
     EXPECT_EQ(replies, count);
     EXPECT_TRUE(stream->Finish().ok());
+}
+
+/// More than are in work at a time, with a topic that has to be made first and a partition that
+/// there is not.
+TEST_F(GrpcTest, TheRequestsOfBundlesAreAnsweredInOrder) {
+    create_topic("t", 2);
+    kafka::BatchBuilder builder(kafka::BatchBuilder::Options{});
+    builder.add(1000, "", "value");
+    const auto bytes = std::move(builder).build();
+    constexpr int bundles = 20, rounds = 50;
+    const std::vector<std::pair<std::string, int>> places{{"t", 0}, {"new", 0}, {"t", 9}, {"t", 1}};
+    v1::ProduceRequest bundle;
+    for (int i = 0; i < rounds; ++i)
+        for (const auto& [topic, partition] : places)
+            (*bundle.add_bundle() = batch(topic, bytes)).set_partition(partition);
+    grpc::ClientContext context;
+    set_deadline(context);
+    const auto stream = broker_->ProduceStream(&context);
+    std::thread writer([&] {
+        for (int i = 0; i < bundles; ++i) EXPECT_TRUE(stream->Write(bundle));
+        stream->WritesDone();
+    });
+    std::vector<v1::ProduceReply> replies;
+    size_t messages = 0;
+    for (v1::ProduceReply reply; stream->Read(&reply); ++messages) {
+        if (reply.bundle().empty()) replies.push_back(reply);
+        replies.insert(replies.end(), reply.bundle().begin(), reply.bundle().end());
+    }
+    writer.join();
+    EXPECT_TRUE(stream->Finish().ok());
+    ASSERT_EQ(replies.size(), bundles * rounds * places.size());
+    EXPECT_LT(messages, replies.size());
+    for (size_t i = 0; i < replies.size(); ++i) {
+        const int partition = places[i % places.size()].second;
+        ASSERT_EQ(replies[i].partition(), partition) << i;
+        ASSERT_EQ(replies[i].error_code(), partition == 9 ? 3 : 0) << replies[i].error_message();
+        ASSERT_EQ(replies[i].base_offset(), partition == 9 ? -1 : int64_t(i / places.size())) << i;
+    }
 }
 
 TEST_F(GrpcTest, AStreamEndsAtWhatCantBeReadAndAnswersWhatCameBefore) {
