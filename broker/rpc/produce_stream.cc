@@ -2,6 +2,7 @@
 #include <grpcpp/support/byte_buffer.h>
 #include <grpcpp/support/server_callback.h>
 
+#include <algorithm>
 #include <deque>
 #include <map>
 
@@ -18,9 +19,11 @@ namespace {
 
 using ProduceReply = moldau::broker::v1::ProduceReply;
 
-// No further message is read while so many wait for their replies, or so many requests in them.
-constexpr size_t kMostMessages = 64;
-constexpr size_t kMostRequests = 1024;
+// 64 requests are in work at a time. Small ones of a bundle count less, by their KiB, unless they
+// are forwarded: so there are no more calls to other brokers, nor more bytes ahead of a client's
+// quota.
+constexpr size_t kFullWeight = 16;
+constexpr size_t kMostWeight = 64 * kFullWeight;
 constexpr size_t kMostBundledReplyBytes = 64 << 10;
 
 /// The requests of a stream, side by side, but for those of one partition: their order is kept. The
@@ -56,7 +59,7 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
             if (finished_) return;
             if (!ok) return finish(absl::CancelledError("the client disconnected"));
             write();
-            read();
+            go_on();
             finish_if_drained();
         });
     }
@@ -74,7 +77,13 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
         std::shared_ptr<Produce> produce;
         std::optional<Answer> answer;
         bool in_lane = false;
-        bool ends_message = false;
+        size_t weight = kFullWeight;
+    };
+    /// Of the message that was read last.
+    struct Unplaced {
+        std::shared_ptr<Message> message;  // null: none is left
+        ProduceAsks asks;
+        size_t next = 0;
     };
     /// The requests for one partition. Those that are appended here may be in work side by side,
     /// as the partition keeps their order. One that has left for another broker, or is tried again,
@@ -91,9 +100,10 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     void end(const base::Status& status) override { finish(status); }
     void abort(const base::Status& status) override { call_.abort(status); }
 
+    bool may_place() const { return !finished_ && !placing_ && weight_ < kMostWeight; }
+
     void read() {
-        if (finished_ || reading_ || placing_ || no_more_) return;
-        if (messages_ >= kMostMessages || slots_.size() >= kMostRequests) return;
+        if (reading_ || no_more_ || !may_place()) return;
         reading_ = true;
         StartRead(&incoming_);
     }
@@ -112,34 +122,37 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
         auto asks = read_produces((*message)->bytes);
         if (!asks.ok()) return refuse(asks.status());
         bundles_ = bundles_ || asks->bundled;
-        for (auto& ask : asks->all)
-            slots_.push_back(
-                {.produce = std::make_shared<Produce>(host(), client_, std::move(ask), *message),
-                 .answer = std::nullopt});
-        slots_.back().ends_message = true;
-        ++messages_;
-        place_all();
+        unplaced_ = {*std::move(message), *std::move(asks)};
+        go_on();
     }
 
-    /// In their order. Most are placed at once, which comes back here: hence the guard and the
-    /// loop.
-    void place_all() {
-        if (std::exchange(placing_all_, true)) return;
-        while (!finished_ && !placing_ && next_to_place_ < first_id_ + slots_.size())
-            place(next_to_place_++);
-        placing_all_ = false;
+    /// Places what was read, in its order, and then reads more. Most are placed at once, which
+    /// comes back here: hence the guard and the loop.
+    void go_on() {
+        if (std::exchange(going_on_, true)) return;
+        while (unplaced_.message && may_place()) place_next();
+        going_on_ = false;
         read();
     }
 
-    void place(Id id) {
+    void place_next() {
+        ProduceAsk ask = std::move(unplaced_.asks.all[unplaced_.next++]);
+        const size_t weight = unplaced_.asks.bundled
+                                  ? std::clamp<size_t>(ask.batch.size() >> 10, 1, kFullWeight)
+                                  : kFullWeight;
+        const auto produce =
+            std::make_shared<Produce>(host(), client_, std::move(ask), unplaced_.message);
+        if (unplaced_.next == unplaced_.asks.all.size()) unplaced_ = {};
+        const Id id = first_id_ + slots_.size();
+        slots_.push_back({.produce = produce, .answer = std::nullopt});
+        weight_ += kFullWeight;
         placing_ = true;
-        const auto produce = slot(id).produce;  // it may be done within the call
         produce->place([this, id](Answer answer) { done(id, std::move(answer)); },
-                       [this, id](bool placed) {
+                       [this, id, weight](bool placed) {
                            placing_ = false;
                            if (finished_) return;
-                           if (placed) line_up(id);
-                           place_all();
+                           if (placed) line_up(id, weight);
+                           go_on();
                        });
     }
 
@@ -150,7 +163,11 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
         finish_if_drained();
     }
 
-    void line_up(Id id) {
+    void line_up(Id id, size_t weight_here) {
+        if (slot(id).produce->here()) {
+            weight_ -= kFullWeight - weight_here;
+            slot(id).weight = weight_here;
+        }
         auto& lane = lanes_[slot(id).produce->at()];
         lane.waiting.push_back(id);
         advance(lane);
@@ -214,7 +231,7 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
 
     base::Bytes take_reply() {
         auto reply = contiguous(*slots_.front().answer->reply);
-        if (slots_.front().ends_message) --messages_;
+        weight_ -= slots_.front().weight;
         slots_.pop_front();
         ++first_id_;
         return reply;
@@ -248,13 +265,13 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     grpc::ByteBuffer reply_;
     std::deque<Slot> slots_;  // requests whose reply has not left, in their order
     Id first_id_ = 0;         // of the first slot
-    Id next_to_place_ = 0;
-    size_t messages_ = 0;  // that the slots came in
+    size_t weight_ = 0;       // of all slots
+    Unplaced unplaced_;
     std::map<base::TopicPartition, Lane> lanes_;
     base::Status outcome_;  // of the stream
     bool reading_ = false;
     bool placing_ = false;
-    bool placing_all_ = false;
+    bool going_on_ = false;
     bool bundles_ = false;  // the client has sent one, so it can read them
     bool writing_ = false;
     bool no_more_ = false;  // the client has sent all, or what can't be read
