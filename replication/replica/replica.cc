@@ -195,7 +195,7 @@ Effects Replica::tick(InstantMs now) {
 
 bool Replica::at_rest() const {
     const auto* leader = std::get_if<Leader>(&role_);
-    if (leader == nullptr) return following();
+    if (leader == nullptr) return following() && !damaged_;
     const auto settled = [&](const Peer& p) {
         return p.in_isr ? safe_end(p) >= leader->end && !p.left && !p.damaged : !p.attached;
     };
