@@ -111,11 +111,10 @@ class Bench:
         with nodes.Moldau(self.options.build / "moldau", self.folder / "client-nodes", PORT) as three:
             start(three)
             load = Load(three, self.options.build, self.seconds, progress)
-            grpc = ",".join(f"127.0.0.1:{three.port(node) + 10_000}" for node in nodes.ALL)
             for durability, configs in DURABILITY.items():
                 load.make_topic(configs[three.name])
                 os.sync()
-                found = self.moved("native", grpc, "produce", TOPIC, "--seconds", self.seconds, "--warmup", 0)
+                found = load.load("produce", TOPIC, "--client", "native", "--seconds", self.seconds, "--warmup", 0)
                 load.topic("delete", TOPIC)
                 self.result["replicated"][durability] = {"produce_mb_s": found["mb_per_s"]}
         bare = pipeline(self.options.build / "moldau_pipeline", self.folder / "pipeline", self.seconds)

@@ -44,8 +44,9 @@ class Load:
             raise RuntimeError(f"{self.nodes.name}: topic {verb} {name}: {done.stderr.strip()}")
 
     def load(self, mode, topic, *arguments):
+        addresses = self.nodes.grpc_addresses() if "native" in arguments else self.nodes.addresses()
         done = subprocess.run(
-            [str(self.program), mode, "-b", self.nodes.addresses(), "-t", topic,
+            [str(self.program), mode, "-b", addresses, "-t", topic,
              *self.login_of_load, *map(str, arguments)], capture_output=True, text=True, timeout=300,
             check=False)
         self.nodes.check()

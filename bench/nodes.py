@@ -82,6 +82,10 @@ class Nodes:
         """As a client takes them."""
         return ",".join(f"{self.host(n)}:{self.port(n)}" for n in ALL)
 
+    def grpc_addresses(self):
+        """Of the controller listeners, for Moldau's own client."""
+        return ",".join(f"{self.host(n)}:{self.port(n) + 10_000}" for n in ALL)
+
     def client(self, node):
         return Node(self.port(node), self.host(node), self.security and self.security.login)
 

@@ -39,6 +39,7 @@ COUNTS: dict[str, Counts] = {"latency": (FEW, MANY, MOST), "throughput": (FEW, M
 KAFKA_COUNTS: dict[str, Counts] = {"latency": (FEW, MANY)}  # the others take it minutes
 # A client that fills no batch for one partition before it turns to the next.
 SPREAD = ("--set", "sticky.partitioning.linger.ms=0")
+NATIVE = ("--client", "native", "--keys", 100_000_000)  # likewise, by the keys
 # The first sync of a partition is dearer than the others. In this time the load has reached all of them, or nearly.
 WARM_UP_SECONDS = {FEW: 6, MANY: 6, MOST: 30}
 CLIENT_SECONDS = 2  # to connect, and to learn who leads what
@@ -71,16 +72,21 @@ def producing(load: Load) -> Iterator[None]:
 
 
 def latency(load: Load, partitions: int, out: Figures) -> None:
-    for linger_ms in (5, 0) if partitions == FEW else (5,):
-        found = load.costed("produce", "--rate", RATE_MB_S, "--linger-ms", linger_ms, *SPREAD,
-                            "--seconds", load.seconds, "--warmup", CLIENT_SECONDS)
+    clients: dict[str, tuple[object, ...]] = {"linger5": ("--linger-ms", 5, *SPREAD)}
+    if partitions == FEW:
+        clients["linger0"] = ("--linger-ms", 0, *SPREAD)
+    elif isinstance(load.nodes, Moldau):
+        clients["native"] = ("--linger-ms", 5, *NATIVE)
+    for client, options in clients.items():
+        found = load.costed("produce", "--rate", RATE_MB_S, *options, "--seconds", load.seconds,
+                            "--warmup", CLIENT_SECONDS)
         if "latency_us" not in found:
             raise RuntimeError(f"{load.nodes.name}: {partitions:,} partitions: nothing was acknowledged")
         figures = {"p50_ms": found["latency_us"]["p50"] / 1000, "p99_ms": found["latency_us"]["p99"] / 1000,
                    "acknowledged_share": found["mb_per_s"] / RATE_MB_S,
                    **{key: found[key] / (load.seconds + CLIENT_SECONDS) for key in ("cpu_s", "client_cpu_s")}}
-        out |= {f"{partitions}_linger{linger_ms}_{key}": value for key, value in figures.items()}
-        progress(f"  {partitions:,} partitions, linger {linger_ms} ms: p50 {figures['p50_ms']:.1f} ms, "
+        out |= {f"{partitions}_{client}_{key}": value for key, value in figures.items()}
+        progress(f"  {partitions:,} partitions, {client}: p50 {figures['p50_ms']:.1f} ms, "
                  f"p99 {figures['p99_ms']:.1f} ms, {figures['cpu_s']:.2f} CPU seconds a second")
 
 

@@ -38,6 +38,10 @@ ROWS = (
     Row("10000_linger5_p50_ms", "with 10,000 partitions, p50", "ms"),
     Row("10000_linger5_p99_ms", "the same, p99", "ms"),
     Row("10000_linger5_p99_ms", "this p99 to that with 12", "times", aim=3, by="12_linger5_p99_ms"),
+    Row("1000_native_p50_ms", "with Moldau's own client, 1,000 partitions, p50", "ms"),
+    Row("1000_native_p99_ms", "the same, p99", "ms"),
+    Row("10000_native_p50_ms", "with Moldau's own client, 10,000 partitions, p50", "ms"),
+    Row("10000_native_p99_ms", "the same, p99", "ms"),
     Row("12_linger0_p50_ms", "without linger, 12 partitions, p50", "ms", aim=3),
     Row("12_linger0_p99_ms", "the same, p99", "ms", aim=15),
     Row("12_linger5_cpu_s", "CPU of the three brokers for a second of 5 MB/s, linger 5 ms, 12 partitions", "s"),
@@ -110,7 +114,8 @@ def section(result: Result) -> str:
         "What an acknowledged record costs when few partitions share a load, and when thousands do. "
         + " and ".join(f"{side} {version}" for side, version in result["versions"].items()) + ": three combined nodes "
         "on one machine, three replicas of each partition, `min.insync.replicas=2`, acks=all; the same client "
-        "(`moldau_load`, on librdkafka) for both. By default Moldau's acknowledgements mean on disk, Apache Kafka's in "
+        "(`moldau_load`, on librdkafka unless a row says otherwise) for both. "
+        "By default Moldau's acknowledgements mean on disk, Apache Kafka's in "
         "memory; `write.caching=true` and `flush.messages=1` make it the other way round. A cell is the median, with "
         "the lowest and highest of the rounds in brackets; a ratio is taken within a round. Raw figures: "
         "[bench/results/partitions.json](../bench/results/partitions.json).", "",
