@@ -261,6 +261,23 @@ def test_any_broker_takes_what_another_leads(three, connect, moldau_pb):
     assert [r.base_offset for r in replies] == [3 + i // 6 for i in range(200)]
 
 
+def test_bundles_keep_their_order_also_for_partitions_that_others_lead(three, connect, moldau_pb):
+    """More of them than may be forwarded at a time."""
+    three.start()
+    partitions, rounds = 200, 3
+    three("topic", "create", "wide", "--partitions", partitions, "--replication-factor", 1)
+    bundles = [moldau_pb.ProduceRequest(bundle=[
+        moldau_pb.ProduceRequest(topic="wide", partition=p, batch=batch(b"%d" % i)) for p in range(partitions)])
+        for i in range(rounds)]
+    stub = connect(three)
+    messages = list(stub.ProduceStream(iter(bundles), timeout=PATIENCE_SECONDS))
+    assert messages[0].takes_bundles
+    replies = [reply for message in messages for reply in message.bundle or [message]]
+    assert [(r.error_code, r.partition, r.base_offset) for r in replies] == [
+        (0, p, i) for i in range(rounds) for p in range(partitions)]
+    assert values_of(stub, moldau_pb, "wide", partitions - 1) == [b"0", b"1", b"2"]
+
+
 def test_a_fetch_through_another_broker_keeps_its_place_in_line(three, connect, moldau_pb):
     """The leader has memory for one reply at a time, and its readers hold it for seconds."""
     three.start("--set", "queued.max.request.bytes=2097152")
