@@ -338,7 +338,7 @@ void LogSim::few_descriptors() {
         if (log_->health().ok()) model_.acked = std::max(model_.acked, log_->synced());
     }
     descriptors_.reset();
-    if (left == 0 && !log_->health().ok())
+    if (left == 0 && !log_->health().ok() && !journal_failed_)
         fail("a want of descriptors fenced the log: " + base::message(log_->health()));
 }
 

@@ -148,6 +148,7 @@ class LogSim {
     bool older_version_ = false;  // is started next, which knows no journal
     uint64_t lives_ = 0;
     std::unique_ptr<Journal> journal_;  // null: none
+    bool journal_failed_ = false;       // in a write-back: the next sync tells the log
     std::unique_ptr<Log> log_;
     LogConfig config_;
     LogModel model_;

@@ -5,7 +5,7 @@ namespace storage {
 
 void LogSim::write_back() {
     trace_.push_back("write back");
-    journal_->write_back().IgnoreError();  // the next sync tells the log
+    if (!journal_->write_back().ok()) journal_failed_ = true;
 }
 
 bool LogSim::open_journal() {
@@ -16,6 +16,7 @@ bool LogSim::open_journal() {
                                 12 * journal::block_bytes);
     if (opened.ok()) {
         journal_ = *std::move(opened);
+        journal_failed_ = false;
         return true;
     }
     if (absl::IsUnavailable(opened.status())) {
