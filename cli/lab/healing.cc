@@ -25,7 +25,9 @@ bool Conductor::has_effect(const Open& open) const {
         case Deed::cut: {
             std::vector<int32_t> both = open.act.brokers;
             add_missing(both, open.act.others);
-            return has_lost_any(both, open.before, now);
+            // After the fault before, it may not have been in sync again yet.
+            return has_lost_any(both, open.before, now) ||
+                   (!target_.is_foreign() && are_out(open.act.brokers, now));
         }
         case Deed::slow_disk:
         case Deed::fail_disk:
