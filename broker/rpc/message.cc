@@ -158,15 +158,4 @@ std::shared_ptr<grpc::ByteBuffer> to_grpc(const base::Bytes& head, const base::S
     return std::make_shared<grpc::ByteBuffer>(slices.data(), slices.size());
 }
 
-base::Bytes contiguous(const grpc::ByteBuffer& buffer) {
-    std::vector<grpc::Slice> slices;
-    base::Bytes out;
-    if (!buffer.Dump(&slices).ok()) return out;
-    for (const auto& slice : slices) {
-        const auto bytes = std::as_bytes(std::span(slice.begin(), slice.size()));
-        out.insert(out.end(), bytes.begin(), bytes.end());
-    }
-    return out;
-}
-
 }  // namespace broker::rpc

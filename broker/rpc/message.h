@@ -52,7 +52,5 @@ class MessageReader {
 
 /// A message of these pieces. The payload is not copied, and its owner held until it has left.
 std::shared_ptr<grpc::ByteBuffer> to_grpc(const base::Bytes& head, const base::Slice& payload = {});
-/// A copy in one piece, for what is short.
-base::Bytes contiguous(const grpc::ByteBuffer&);
 
 }  // namespace broker::rpc

@@ -14,6 +14,7 @@
 #include "broker/rpc/replies.h"
 #include "controller/names.h"
 #include "io/transport/connection.h"
+#include "io/transport/convert.h"
 #include "kafka/records/batch.h"
 
 namespace broker::rpc {
@@ -199,9 +200,11 @@ void Produce::forward(base::BrokerId leader) {
 
 void Produce::forwarded(const base::Status& status, const grpc::ByteBuffer& reply) {
     AppendOutcome outcome;
-    if (status.ok() && reply.Length() <= kMostReplyBytes)
-        if (auto read = read_produce_reply(contiguous(reply)); read.ok())
+    if (status.ok() && reply.Length() <= kMostReplyBytes) {
+        const auto bytes = transport::from_grpc(reply);
+        if (auto read = read_produce_reply(base::as_bytes(bytes)); read.ok())
             return ended(*std::move(read));
+    }
     const bool late = status.code() == absl::StatusCode::kDeadlineExceeded;
     outcome.error = {late ? ErrorCode::request_timed_out : ErrorCode::network_exception,
                      "the partition's leader: " + base::message(status)};

@@ -230,11 +230,12 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     }
 
     base::Bytes take_reply() {
-        auto reply = contiguous(*slots_.front().answer->reply);
+        const auto reply = transport::from_grpc(*slots_.front().answer->reply);
         weight_ -= slots_.front().weight;
         slots_.pop_front();
         ++first_id_;
-        return reply;
+        const auto bytes = base::as_bytes(reply);
+        return {bytes.begin(), bytes.end()};
     }
 
     /// That reply and those that can follow it.
