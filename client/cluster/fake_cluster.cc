@@ -3,375 +3,19 @@
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/server.h>
 #include <grpcpp/server_builder.h>
-#include <grpcpp/server_context.h>
 
-#include <chrono>
-#include <condition_variable>
-#include <map>
-#include <mutex>
-#include <optional>
-#include <thread>
-#include <utility>
-
-#include "base/endian.h"
-#include "client/cluster/fake_groups.h"
-#include "client/cluster/fake_partition.h"
-#include "proto/broker.grpc.pb.h"
+#include "client/cluster/fake_broker.h"
 
 namespace client {
 
-namespace {
-
-namespace v1 = moldau::broker::v1;
-using kafka::ErrorCode;
-using Lock = std::unique_lock<std::mutex>;
-
-template <class Reply>
-grpc::Status answer(Reply& reply, ErrorCode code = ErrorCode::none) {
-    reply.set_error_code(static_cast<int32_t>(code));
-    return grpc::Status::OK;
-}
-
-const grpc::Status kBroken(grpc::StatusCode::UNAVAILABLE, "the connection broke");
-
-struct FakeTopic {
-    std::string id;
-    std::vector<std::unique_ptr<FakePartition>> partitions;
-};
-
-struct FakeProducer {
-    int64_t id = 0;
-    int epoch = 0;
-    int last_epoch = -1;  // that has ended a transaction
-    bool committed = false;
-    FakeGroups::Offsets offsets;  // that wait for the end
-};
-
-}  // namespace
-
-struct FakeCluster::State {
-    class Broker;
-
-    mutable std::mutex mutex;
-    std::condition_variable changed;
-    std::vector<std::string> addresses;
-    std::map<std::string, FakeTopic> topics;
-    std::map<std::string, FakeProducer> transactional;
-    FakeGroups groups;
-    int64_t next_id = 1000;
-    int32_t asked_bytes = 0;
-    int missed = 0;
-    int largest_bundle = 0;
-    int answers_to_lose = 0;
-    std::pair<ErrorCode, int> refusals{ErrorCode::none, 0};
-    Held held = Held::none;
-    bool end_lost = false;
-    bool commit_delayed = false;  // the next one
-    v1::OffsetCommitRequest late_commit;
-    bool old = false;  // of a release without LeaveGroup
-    int cuts = 0;
-
-    std::vector<std::unique_ptr<Broker>> services;
+struct FakeCluster::State : FakeState {
+    std::vector<std::unique_ptr<grpc::Service>> services;
     std::vector<std::unique_ptr<grpc::Server>> servers;  // the first to go
-
-    void make(const std::string& name, int partitions) {
-        auto& topic = topics[name];
-        if (topic.id.empty()) {
-            topic.id.resize(16);
-            base::store_be(reinterpret_cast<std::byte*>(topic.id.data()), ++next_id);
-        }
-        while (std::ssize(topic.partitions) < partitions)
-            topic.partitions.push_back(std::make_unique<FakePartition>());
-    }
-    FakePartition* find(const std::string& topic_id, int partition) {
-        for (auto& [name, topic] : topics)
-            if (topic.id == topic_id && partition < std::ssize(topic.partitions))
-                return topic.partitions[static_cast<size_t>(partition)].get();
-        return nullptr;
-    }
-    /// Waits for a change; false: the call is over.
-    bool wait(Lock& lock, const grpc::ServerContext& context, int cuts_before) {
-        changed.wait_for(lock, std::chrono::milliseconds(10));
-        return !context.IsCancelled() && cuts == cuts_before;
-    }
-    void end_transaction(FakeProducer& producer, bool commit) {
-        for (auto& [name, topic] : topics)
-            for (auto& partition : topic.partitions)
-                partition->end_transaction(producer.id, producer.epoch, commit);
-        if (commit)
-            for (const auto& [place, offset] : producer.offsets) groups.offsets()[place] = offset;
-        producer.offsets.clear();
-        producer.last_epoch = producer.epoch++;
-        producer.committed = commit;
-        changed.notify_all();
-    }
-    void commit(const v1::OffsetCommitRequest& request, v1::OffsetCommitReply& reply) {
-        const auto& of = request.transactional_id();
-        const auto has_partition = [this](const std::string& name, int partition) {
-            const auto topic = topics.find(name);
-            return topic != topics.end() && partition < std::ssize(topic->second.partitions);
-        };
-        groups.commit(request, has_partition,
-                      of.empty() ? groups.offsets() : transactional[of].offsets, reply);
-    }
-    void note_bundle(const v1::ProduceRequest& request, v1::ProduceReply& reply, bool first) {
-        const Lock lock(mutex);
-        largest_bundle = std::max(largest_bundle, request.bundle_size());
-        reply.set_takes_bundles(first && !old);
-    }
-
-    ErrorCode append(FakePartition& partition, const v1::ProduceRequest& request, int64_t& offset) {
-        const auto epoch = FakePartition::epoch_of(request.batch());
-        const auto producer = transactional.find(request.transactional_id());
-        const bool fenced = producer != transactional.end() && producer->second.epoch != epoch;
-        changed.notify_all();
-        return fenced ? ErrorCode::invalid_producer_epoch
-                      : partition.append(request.batch(), offset);
-    }
-};
-
-class FakeCluster::State::Broker final : public v1::Broker::Service {
-  public:
-    explicit Broker(State& state) : state_(state) {}
-
-    grpc::Status Metadata(grpc::ServerContext*, const v1::MetadataRequest* request,
-                          v1::MetadataReply* reply) override {
-        const Lock lock(state_.mutex);
-        for (size_t i = 0; i < state_.addresses.size(); ++i) {
-            auto& row = *reply->add_brokers();
-            row.set_id(static_cast<int32_t>(i));
-            row.set_address(state_.addresses[i]);
-        }
-        for (const auto& name : request->topics()) {
-            auto& row = *reply->add_topics();
-            row.set_name(name);
-            if (request->allow_auto_topic_creation()) state_.make(name, 1);
-            const auto topic = state_.topics.find(name);
-            if (topic == state_.topics.end()) {
-                ++state_.missed;
-                answer(row, ErrorCode::unknown_topic_or_partition);
-                continue;
-            }
-            row.set_topic_id(topic->second.id);
-            for (size_t i = 0; i < topic->second.partitions.size(); ++i) {
-                auto& partition = *row.add_partitions();
-                partition.set_index(static_cast<int32_t>(i));
-                partition.mutable_leader()->set_id(topic->second.partitions[i]->leader);
-            }
-        }
-        return grpc::Status::OK;
-    }
-
-    grpc::Status ProduceStream(
-        grpc::ServerContext* context,
-        grpc::ServerReaderWriter<v1::ProduceReply, v1::ProduceRequest>* stream) override {
-        v1::ProduceRequest request;
-        for (bool first = true; stream->Read(&request); first = false) {
-            v1::ProduceReply reply;
-            if (request.bundle().empty() && !produce(*context, request, reply)) return kBroken;
-            for (const auto& one : request.bundle())
-                if (!produce(*context, one, *reply.add_bundle())) return kBroken;
-            state_.note_bundle(request, reply, first);
-            stream->Write(reply);
-        }
-        return grpc::Status::OK;
-    }
-
-    grpc::Status FetchStream(grpc::ServerContext* context, const v1::FetchStreamRequest* request,
-                             grpc::ServerWriter<v1::FetchReply>* stream) override {
-        Lock lock(state_.mutex);
-        const int cuts = state_.cuts;
-        state_.asked_bytes = request->max_bytes();
-        auto next = std::max<int64_t>(0, request->offset());
-        do {
-            v1::FetchReply reply;
-            const auto* partition = state_.find(request->topic_id(), request->partition());
-            if (partition == nullptr) {
-                const bool has_others = state_.find(request->topic_id(), 0) != nullptr;
-                state_.missed += has_others ? 1 : 0;
-                answer(reply, has_others ? ErrorCode::unknown_topic_or_partition
-                                         : ErrorCode::unknown_topic_id);
-                reply.set_next_offset(next);
-                stream->Write(reply);
-                return grpc::Status::OK;
-            }
-            const int64_t before = next;
-            while (const auto* batch = partition->next(next)) {
-                reply.mutable_batches()->append(batch->bytes);
-                next = batch->next;
-            }
-            if (next == before) continue;
-            reply.mutable_leader()->set_id(partition->leader);
-            reply.set_next_offset(next);
-            lock.unlock();
-            stream->Write(reply);
-            lock.lock();
-        } while (state_.wait(lock, *context, cuts));
-        return kBroken;
-    }
-
-    grpc::Status ListOffsets(grpc::ServerContext*, const v1::ListOffsetsRequest* request,
-                             v1::ListOffsetsReply* reply) override {
-        const Lock lock(state_.mutex);
-        const auto& topic = state_.topics[request->topic()];
-        const auto& partition = *topic.partitions.at(static_cast<size_t>(request->partition()));
-        reply->set_offset(request->timestamp_ms() == -1 ? partition.end() : 0);
-        return grpc::Status::OK;
-    }
-
-    grpc::Status InitProducerId(grpc::ServerContext*, const v1::InitProducerIdRequest* request,
-                                v1::InitProducerIdReply* reply) override {
-        const Lock lock(state_.mutex);
-        constexpr int most_timeout_ms = 900'000;
-        if (request->transaction_timeout_ms() > most_timeout_ms)
-            return answer(*reply, ErrorCode::invalid_transaction_timeout);
-        reply->set_producer_id(++state_.next_id);
-        if (request->transactional_id().empty()) return grpc::Status::OK;
-        auto& producer = state_.transactional[request->transactional_id()];
-        if (producer.id == 0) producer.id = state_.next_id;
-        else state_.end_transaction(producer, false);
-        producer.last_epoch = -1;
-        reply->set_producer_id(producer.id);
-        reply->set_producer_epoch(producer.epoch);
-        return grpc::Status::OK;
-    }
-
-    grpc::Status EndTransaction(grpc::ServerContext*, const v1::EndTransactionRequest* request,
-                                v1::EndTransactionReply* reply) override {
-        const Lock lock(state_.mutex);
-        auto& producer = state_.transactional[request->transactional_id()];
-        if (request->producer_epoch() == producer.epoch)
-            state_.end_transaction(producer, request->commit());
-        else if (request->producer_epoch() != producer.last_epoch)
-            return answer(*reply, ErrorCode::producer_fenced);
-        else if (request->commit() != producer.committed)
-            return answer(*reply, request->commit() ? ErrorCode::producer_fenced
-                                                    : ErrorCode::invalid_txn_state);
-        if (std::exchange(state_.end_lost, false)) return kBroken;
-        reply->set_producer_id(producer.id);
-        reply->set_producer_epoch(producer.epoch);
-        return grpc::Status::OK;
-    }
-
-    grpc::Status OffsetCommit(grpc::ServerContext*, const v1::OffsetCommitRequest* request,
-                              v1::OffsetCommitReply* reply) override {
-        Lock lock(state_.mutex);
-        if (std::exchange(state_.commit_delayed, false)) {
-            state_.late_commit = *request;
-            lock.unlock();
-            std::this_thread::sleep_for(std::chrono::milliseconds(200));
-            return kBroken;
-        }
-        if (state_.refusals.second > 0) {
-            --state_.refusals.second;
-            return answer(*reply->add_offsets(), state_.refusals.first);
-        }
-        state_.commit(*request, *reply);
-        return grpc::Status::OK;
-    }
-
-    grpc::Status OffsetFetch(grpc::ServerContext*, const v1::OffsetFetchRequest* request,
-                             v1::OffsetFetchReply* reply) override {
-        const Lock lock(state_.mutex);
-        for (const auto& row : request->partitions()) {
-            auto& told = *reply->add_offsets();
-            told.set_topic(row.topic());
-            told.set_partition(row.partition());
-            told.set_offset(
-                state_.groups.offset(request->group_id(), row.topic(), row.partition()));
-        }
-        return grpc::Status::OK;
-    }
-
-    /// The group has one member at a time, which gets all partitions; of a missing topic the first,
-    /// as from one that does not know yet that it was deleted.
-    grpc::Status JoinGroup(grpc::ServerContext* context, const v1::JoinGroupRequest* request,
-                           grpc::ServerWriter<v1::JoinGroupReply>* stream) override {
-        Lock lock(state_.mutex);
-        const int cuts = state_.cuts;
-        const int generation = state_.groups.divide(request->group_id());
-        v1::JoinGroupReply reply;
-        reply.set_member_id("member");
-        reply.set_generation_id(generation);
-        for (const auto& name : request->topics()) {
-            const auto topic = state_.topics.find(name);
-            const auto count =
-                topic == state_.topics.end() ? 1 : std::ssize(topic->second.partitions);
-            for (int i = 0; i < count; ++i) {
-                auto& row = *reply.add_partitions();
-                row.set_topic(name);
-                row.set_partition(i);
-            }
-        }
-        stream->Write(reply);
-        while (state_.wait(lock, *context, cuts)) {
-            const bool newest = state_.groups.generation(request->group_id()) == generation;
-            if (newest || reply.revoked()) continue;
-            reply.set_revoked(true);
-            stream->Write(reply);
-        }
-        return kBroken;
-    }
-
-    grpc::Status LeaveGroup(grpc::ServerContext* context, const v1::LeaveGroupRequest* request,
-                            v1::LeaveGroupReply* reply) override {
-        const Lock lock(state_.mutex);
-        if (state_.old) return Service::LeaveGroup(context, request, reply);
-        state_.groups.leave(*request);
-        return answer(*reply);
-    }
-
-    grpc::Status CreateTopic(grpc::ServerContext*, const v1::CreateTopicRequest* request,
-                             v1::CreateTopicReply* reply) override {
-        const Lock lock(state_.mutex);
-        if (state_.topics.contains(request->name()))
-            return answer(*reply, ErrorCode::topic_already_exists);
-        state_.make(request->name(), std::max(1, request->partitions()));
-        return answer(*reply);
-    }
-
-    grpc::Status DeleteTopic(grpc::ServerContext*, const v1::DeleteTopicRequest* request,
-                             v1::DeleteTopicReply* reply) override {
-        const Lock lock(state_.mutex);
-        const bool known = state_.topics.erase(request->name()) > 0;
-        return answer(*reply, known ? ErrorCode::none : ErrorCode::unknown_topic_or_partition);
-    }
-
-  private:
-    /// False: the connection breaks instead.
-    bool produce(const grpc::ServerContext& context, const v1::ProduceRequest& request,
-                 v1::ProduceReply& reply) {
-        Lock lock(state_.mutex);
-        const int cuts = state_.cuts;
-        FakePartition* partition = nullptr;
-        while (true) {
-            partition = state_.find(request.topic_id(), request.partition());
-            const bool held = state_.held == Held::all || (state_.held == Held::without_leader &&
-                                                           partition && partition->leader < 0);
-            if (!held) break;
-            if (!state_.wait(lock, context, cuts)) return false;
-        }
-        reply.mutable_leader()->set_id(partition == nullptr ? -1 : partition->leader);
-        reply.set_base_offset(-1);
-        if (partition == nullptr) return answer(reply, ErrorCode::unknown_topic_id).ok();
-        if (state_.refusals.second > 0) {
-            --state_.refusals.second;
-            return answer(reply, state_.refusals.first).ok();
-        }
-        int64_t offset = -1;
-        answer(reply, state_.append(*partition, request, offset));
-        reply.set_base_offset(offset);
-        if (state_.answers_to_lose == 0) return true;
-        --state_.answers_to_lose;
-        return false;
-    }
-
-    State& state_;
 };
 
 FakeCluster::FakeCluster(int brokers) : state_(std::make_unique<State>()) {
     for (int i = 0; i < brokers; ++i) {
-        auto& service = *state_->services.emplace_back(std::make_unique<State::Broker>(*state_));
+        auto& service = *state_->services.emplace_back(fake_broker(*state_));
         int port = 0;
         grpc::ServerBuilder builder;
         builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(), &port);
@@ -392,12 +36,12 @@ std::string FakeCluster::addresses() const {
 }
 
 void FakeCluster::create(const std::string& topic, int partitions) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->make(topic, partitions);
 }
 
 void FakeCluster::remove(const std::string& topic) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->topics.erase(topic);
     state_->changed.notify_all();
 }
@@ -405,96 +49,96 @@ void FakeCluster::remove(const std::string& topic) {
 void FakeCluster::grow(const std::string& topic, int partitions) { create(topic, partitions); }
 
 void FakeCluster::lag(const std::string& topic, int partitions) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->topics[topic].partitions.resize(static_cast<size_t>(partitions));
 }
 
 void FakeCluster::lead(const std::string& topic, int partition, int broker) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->topics[topic].partitions.at(static_cast<size_t>(partition))->leader = broker;
 }
 
 std::vector<std::string> FakeCluster::values(const std::string& topic, int partition) const {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     return state_->topics[topic].partitions.at(static_cast<size_t>(partition))->values();
 }
 
 int64_t FakeCluster::committed(const std::string& group, const std::string& topic,
                                int partition) const {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     return state_->groups.offset(group, topic, partition);
 }
 
 void FakeCluster::expire(const std::string& group) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->groups.expire(group);
 }
 
 int32_t FakeCluster::asked_bytes() const {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     return state_->asked_bytes;
 }
 
 int FakeCluster::largest_bundle() const {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     return state_->largest_bundle;
 }
 
 int FakeCluster::missed() const {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     return state_->missed;
 }
 
 void FakeCluster::lose_answers(int count) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->answers_to_lose = count;
 }
 
-void FakeCluster::refuse(ErrorCode code, int count) {
-    const Lock lock(state_->mutex);
+void FakeCluster::refuse(kafka::ErrorCode code, int count) {
+    const std::scoped_lock lock(state_->mutex);
     state_->refusals = {code, count};
 }
 
 void FakeCluster::hold(Held held) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->held = held;
     state_->changed.notify_all();
 }
 
 void FakeCluster::lose_end() {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->end_lost = true;
 }
 
 void FakeCluster::delay_commit() {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->commit_delayed = true;
 }
 
 void FakeCluster::carry_out_commit() {
-    const Lock lock(state_->mutex);
-    v1::OffsetCommitReply nobody;
+    const std::scoped_lock lock(state_->mutex);
+    moldau::broker::v1::OffsetCommitReply nobody;
     state_->commit(state_->late_commit, nobody);
 }
 
 int FakeCluster::left() const {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     return state_->groups.left();
 }
 
 void FakeCluster::age() {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->old = true;
 }
 
 void FakeCluster::rebalance(const std::string& group) {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     state_->groups.divide(group);
     state_->changed.notify_all();
 }
 
 void FakeCluster::cut() {
-    const Lock lock(state_->mutex);
+    const std::scoped_lock lock(state_->mutex);
     ++state_->cuts;
     state_->changed.notify_all();
 }

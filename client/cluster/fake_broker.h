@@ -1,0 +1,122 @@
+#pragma once
+#include <grpcpp/impl/service_type.h>
+#include <grpcpp/server_context.h>
+
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/endian.h"
+#include "client/cluster/fake_cluster.h"
+#include "client/cluster/fake_groups.h"
+#include "client/cluster/fake_partition.h"
+
+namespace client {
+
+struct FakeTopic {
+    std::string id;
+    std::vector<std::unique_ptr<FakePartition>> partitions;
+};
+
+struct FakeProducer {
+    int64_t id = 0;
+    int epoch = 0;
+    int last_epoch = -1;  // that has ended a transaction
+    bool committed = false;
+    FakeGroups::Offsets offsets;  // that wait for the end
+};
+
+/// What the brokers of a FakeCluster share.
+struct FakeState {
+    using Lock = std::unique_lock<std::mutex>;
+    using Held = FakeCluster::Held;
+    using ErrorCode = kafka::ErrorCode;
+
+    mutable std::mutex mutex;
+    std::condition_variable changed;
+    std::vector<std::string> addresses;
+    std::map<std::string, FakeTopic> topics;
+    std::map<std::string, FakeProducer> transactional;
+    FakeGroups groups;
+    int64_t next_id = 1000;
+    int32_t asked_bytes = 0;
+    int missed = 0;
+    int largest_bundle = 0;
+    int answers_to_lose = 0;
+    std::pair<ErrorCode, int> refusals{ErrorCode::none, 0};
+    Held held = Held::none;
+    bool end_lost = false;
+    bool commit_delayed = false;  // the next one
+    moldau::broker::v1::OffsetCommitRequest late_commit;
+    bool old = false;  // of a release without LeaveGroup
+    int cuts = 0;
+
+    void make(const std::string& name, int partitions) {
+        auto& topic = topics[name];
+        if (topic.id.empty()) {
+            topic.id.resize(16);
+            base::store_be(reinterpret_cast<std::byte*>(topic.id.data()), ++next_id);
+        }
+        while (std::ssize(topic.partitions) < partitions)
+            topic.partitions.push_back(std::make_unique<FakePartition>());
+    }
+    FakePartition* find(const std::string& topic_id, int partition) {
+        for (auto& [name, topic] : topics)
+            if (topic.id == topic_id && partition < std::ssize(topic.partitions))
+                return topic.partitions[static_cast<size_t>(partition)].get();
+        return nullptr;
+    }
+    /// Waits for a change; false: the call is over.
+    bool wait(Lock& lock, const grpc::ServerContext& context, int cuts_before) {
+        changed.wait_for(lock, std::chrono::milliseconds(10));
+        return !context.IsCancelled() && cuts == cuts_before;
+    }
+    void end_transaction(FakeProducer& producer, bool commit) {
+        for (auto& [name, topic] : topics)
+            for (auto& partition : topic.partitions)
+                partition->end_transaction(producer.id, producer.epoch, commit);
+        if (commit)
+            for (const auto& [place, offset] : producer.offsets) groups.offsets()[place] = offset;
+        producer.offsets.clear();
+        producer.last_epoch = producer.epoch++;
+        producer.committed = commit;
+        changed.notify_all();
+    }
+    void commit(const moldau::broker::v1::OffsetCommitRequest& request,
+                moldau::broker::v1::OffsetCommitReply& reply) {
+        const auto& of = request.transactional_id();
+        const auto has_partition = [this](const std::string& name, int partition) {
+            const auto topic = topics.find(name);
+            return topic != topics.end() && partition < std::ssize(topic->second.partitions);
+        };
+        groups.commit(request, has_partition,
+                      of.empty() ? groups.offsets() : transactional[of].offsets, reply);
+    }
+    void note_bundle(const moldau::broker::v1::ProduceRequest& request,
+                     moldau::broker::v1::ProduceReply& reply, bool first) {
+        const Lock lock(mutex);
+        largest_bundle = std::max(largest_bundle, request.bundle_size());
+        reply.set_takes_bundles(first && !old);
+    }
+
+    ErrorCode append(FakePartition& partition, const moldau::broker::v1::ProduceRequest& request,
+                     int64_t& offset) {
+        const auto epoch = FakePartition::epoch_of(request.batch());
+        const auto producer = transactional.find(request.transactional_id());
+        const bool fenced = producer != transactional.end() && producer->second.epoch != epoch;
+        changed.notify_all();
+        return fenced ? ErrorCode::invalid_producer_epoch
+                      : partition.append(request.batch(), offset);
+    }
+};
+
+/// One broker's answers. `state` outlives it.
+std::unique_ptr<grpc::Service> fake_broker(FakeState& state);
+
+}  // namespace client
