@@ -61,6 +61,4 @@ std::vector<base::Status> destroy_logs(std::span<const Log::Place> places) {
     return out;
 }
 
-base::Status Log::destroy(const Place& place) { return destroy_logs({&place, 1}).front(); }
-
 }  // namespace storage

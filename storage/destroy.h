@@ -7,8 +7,10 @@
 
 namespace storage {
 
-/// Log::destroy for many logs of one log directory, with hardly more syncs than for one. The
-/// outcome of each, in their order: one whose files can't be removed does not keep the others.
+/// Removes the directories and the rows of deleted partitions of one log directory, with hardly
+/// more syncs than for one. No log may be open there. After a crash or an error a log is as before,
+/// or its directory is there yet, and this is to be called again.
+/// The outcome of each, in their order: one whose files can't be removed does not keep the others.
 std::vector<base::Status> destroy_logs(std::span<const Log::Place>);
 
 }  // namespace storage

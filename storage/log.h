@@ -167,10 +167,6 @@ class Log {
     /// Reads only what lies past the stored recovery point: that tail is checked
     /// batch by batch and cut at the first that is torn or fails its checksum.
     static base::Result<std::unique_ptr<Log>> open(Place, const LogConfig&, base::TimestampMs now);
-    /// Removes the directory and the rows of a partition that was deleted. No log may be open
-    /// there. After a crash or an error all is as before, or the directory is there yet, and this
-    /// is to be called again.
-    static base::Status destroy(const Place&);
     virtual ~Log() = default;
 
     /// Appends one validated batch as leader: checks the producer's sequence, writes offset and

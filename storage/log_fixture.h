@@ -8,11 +8,14 @@
 #include "io/disk.h"
 #include "io/memory_disk.h"
 #include "kafka/records/builder.h"
+#include "storage/destroy.h"
 #include "storage/log.h"
 #include "storage/segment.h"
 #include "storage/store/memory_store.h"
 
 namespace storage {
+
+inline base::Status destroy_log(const Log::Place& place) { return destroy_logs({&place, 1})[0]; }
 
 /// A log on a disk and a store in memory, and how tests speak of it.
 class LogTest : public testing::Test {

@@ -396,7 +396,7 @@ TEST_F(LogTest, DestroyLeavesNothing) {
     append_many(9);
     ASSERT_TRUE(log->close(9).ok());
     log.reset();
-    ASSERT_TRUE(Log::destroy(place()).ok());
+    ASSERT_TRUE(destroy_log(place()).ok());
     EXPECT_FALSE(disk->exists("data/topic-0"));
     int rows = 0;
     ASSERT_TRUE(store->scan("", [&](auto, auto) { return ++rows > 0; }).ok());
@@ -444,7 +444,7 @@ TEST_F(LogTest, TheFirstSyncMakesTheDirectoryAndItsRowDurable) {
         open();
         ASSERT_EQ(log->end(), 2) << seed;
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 
@@ -462,7 +462,7 @@ TEST_F(LogTest, WhatAKilledProcessNeverSyncedIsMadeDurableByTheNext) {
         open();
         ASSERT_EQ(log->end(), 9) << seed;
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 

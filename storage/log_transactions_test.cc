@@ -82,7 +82,7 @@ TEST_F(LogTransactionsTest, FollowersLearnAllFromTheRecords) {
     ASSERT_TRUE(sent->slices[0].file->read_at(0, bytes).ok());
     const std::string state = log->producers().serialize();
     log.reset();
-    ASSERT_TRUE(Log::destroy(place()).ok());
+    ASSERT_TRUE(destroy_log(place()).ok());
     open();
     ASSERT_TRUE(log->append_replicated(bytes, 1, now).ok());
     EXPECT_EQ(log->producers().serialize(), state);

@@ -59,7 +59,7 @@ TEST_F(RecoveryTest, ASegmentThatAStartHasFoundIsThereToStay) {
         open();
         lose_power(seed);
         EXPECT_TRUE(content(4) == compacted) << seed;
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 
@@ -98,7 +98,7 @@ TEST_F(RecoveryTest, ATailThatWasSyncedWithAllOthersStaysWithoutASyncOfItsOwn) {
         ASSERT_NO_FATAL_FAILURE(open()) << seed;
         EXPECT_EQ(log->end(), 3) << seed;
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 
@@ -270,7 +270,7 @@ TEST_F(RecoveryTest, IndexesAreRebuilt) {
         ASSERT_TRUE(read.ok()) << read.status();
         EXPECT_EQ(read->bytes, batch_bytes);
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 
@@ -345,7 +345,7 @@ TEST_F(RecoveryTest, ARestartIsFinishedAfterACrashAtAnyStep) {
         EXPECT_EQ(log->start(), 100) << steps;
         EXPECT_EQ(log->end(), 100) << steps;
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
         if (done) return;
     }
     FAIL() << "more steps than expected";
@@ -394,7 +394,7 @@ TEST_F(RecoveryTest, TheRecoveryPointMovesToAnEmptySegmentOnlyOnceItsFileIsSynce
         ASSERT_NO_FATAL_FAILURE(open()) << seed;
         ASSERT_EQ(log->end(), 3) << seed;
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 
@@ -416,7 +416,7 @@ TEST_F(RecoveryTest, SnapshotsOutlastTheFilesThatTheyStandFor) {
         ASSERT_EQ(log->end(), 7);
         ASSERT_EQ(log->producers().states().size(), 1u) << seed;
         log.reset();
-        ASSERT_TRUE(Log::destroy(place()).ok());
+        ASSERT_TRUE(destroy_log(place()).ok());
     }
 }
 
@@ -435,11 +435,11 @@ TEST_F(RecoveryTest, APartitionComesBackAfterACrashInItsDeletion) {
         log.reset();
         ASSERT_TRUE(disk->rename(place().directory, doomed().directory).ok());
         store->fail_write(1);
-        EXPECT_FALSE(Log::destroy(doomed()).ok());
+        EXPECT_FALSE(destroy_log(doomed()).ok());
         ASSERT_TRUE(disk->sync_directory("data").ok());
         lose_power(seed);
         if (disk->exists(doomed().directory)) {  // the next start ends it
-            ASSERT_TRUE(Log::destroy(doomed()).ok());
+            ASSERT_TRUE(destroy_log(doomed()).ok());
         }
         ASSERT_NO_FATAL_FAILURE(open()) << seed;
         ASSERT_EQ(log->end(), 0) << seed;

@@ -34,7 +34,7 @@ TEST_F(PassDeletesTest, ALogThatBeginsAnewIsCompactedAnew) {
         clean();
         EXPECT_EQ(content(), "3:b=1 4:b=2 ");
         log.reset();
-        ASSERT_TRUE(Log::destroy({"data/t-0", id, disk.get(), store.get()}).ok());
+        ASSERT_TRUE(destroy_log({"data/t-0", id, disk.get(), store.get()}).ok());
         open();
         EXPECT_EQ(log->cleaned(), 0);
     }

@@ -68,7 +68,7 @@ TEST_F(JournalTest, APartitionThatComesBackHasNothingOfItsFirstLife) {
     log.reset();
     Log::Place at = place();
     at.journal = journal.get();
-    ASSERT_TRUE(Log::destroy(at).ok());
+    ASSERT_TRUE(destroy_log(at).ok());
     open_log();
     ASSERT_EQ(log->end(), 0);
     ASSERT_TRUE(log->append_replicated(numbered(0, 9), 9, now).ok());

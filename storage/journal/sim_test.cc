@@ -14,6 +14,7 @@
 #include "base/sim/seed_tests.h"
 #include "io/disk_view.h"
 #include "kafka/records/builder.h"
+#include "storage/destroy.h"
 #include "storage/journal/prepared.h"
 #include "storage/log_sim.h"
 
@@ -209,7 +210,7 @@ class SharedJournalSim {
         doomed.directory += ".deleted";
         if (disk_->exists(at.directory) && !disk_->rename(at.directory, doomed.directory).ok())
             return fail("rename");
-        if (!disk_->sync_directory("data").ok() || !Log::destroy(doomed).ok() ||
+        if (!disk_->sync_directory("data").ok() || !destroy_logs({&doomed, 1})[0].ok() ||
             !disk_->sync_directory("data").ok())
             return fail("deletion");
         one = One{};
