@@ -147,6 +147,7 @@ Outbound::~Outbound() {
 }
 
 void Outbound::dial() {
+    woken_ = false;
     if (cut_) {
         timer_ =
             home_.after(options_.handshake_timeout, [this] { fail(Trouble::silent, cut_off()); });
@@ -173,7 +174,9 @@ std::shared_ptr<grpc::Channel> Outbound::connect() const {
 }
 
 void Outbound::wake() {
-    if (call_ == nullptr && !cut_) dial();
+    if (cut_) return;
+    if (call_ == nullptr) dial();
+    else woken_ = true;
 }
 
 void Outbound::set_cut(bool cut) {
@@ -215,13 +218,13 @@ void Outbound::opened() {
 
 std::chrono::milliseconds Outbound::next_pause(Trouble trouble) {
     if (trouble == Trouble::rejected || trouble == Trouble::distrusted)
-        return options_.backoff_most;
+        return woken_ ? std::chrono::milliseconds(0) : options_.backoff_most;
     // A stream that ends as soon as it is open is no better than none. Any other break may be the
     // peer's end, and whether it is must be known at once, also if it came back just before.
     const bool held = open_ && io::monotonic_clock() - opened_at_ >= options_.backoff_least.count();
     if (held) attempts_ = 0;
     const int attempt = attempts_++;
-    if (attempt == 0) return std::chrono::milliseconds(0);
+    if (attempt == 0 || woken_) return std::chrono::milliseconds(0);
     auto pause = options_.backoff_least;
     for (int i = 1; i < attempt && pause < options_.backoff_most; ++i) pause *= 2;
     pause = std::min(pause, options_.backoff_most);

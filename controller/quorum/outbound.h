@@ -28,7 +28,8 @@ class Outbound {
     ~Outbound();
 
     void send(raft::Message);
-    /// The peer is known to be up: a pause before the next attempt ends now.
+    /// The peer is known to be up: a pause before the next attempt ends now, and none follows
+    /// the attempt or the stream that is under way.
     void wake();
     /// Cut off, nobody answers: an open stream is lost in the time that its probes take, and no
     /// attempt comes to an end before its time-out. No event comes at once.
@@ -60,6 +61,7 @@ class Outbound {
     bool cut_;
     bool open_ = false;
     bool timed_out_ = false;
+    bool woken_ = false;  // since the last dial, which may have been too early
     base::InstantMs opened_at_ = 0;
     uint64_t dropped_ = 0;              // while nobody is there to send to
     int attempts_ = 0;                  // in vain, one after another

@@ -115,6 +115,13 @@ class TestNode {
     void wait_connected(const raft::Member& to) {
         wait([&] { return std::erase(connected_, to) > 0; });
     }
+    void wait_troubles(size_t count) {
+        wait([&] { return troubles_.size() >= count; });
+    }
+    void forget_troubles() {
+        std::scoped_lock lock(mutex_);
+        troubles_.clear();
+    }
     /// The next trouble of that kind, or of any.
     Seen wait_trouble(std::optional<Trouble> trouble = std::nullopt) {
         Seen found;
@@ -164,6 +171,7 @@ inline void introduce(const std::vector<TestNode*>& nodes) {
     for (auto* node : nodes)
         for (auto* other : nodes)
             if (node != other) node->wait_connected(other->self());
+    for (auto* node : nodes) node->forget_troubles();  // of who dialled before it was known
 }
 
 }  // namespace quorum

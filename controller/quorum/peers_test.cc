@@ -68,10 +68,9 @@ TEST(Peers, CarriesALargeSnapshotChunk) {
 }
 
 TEST(Peers, TellsAtOnceThatNobodyListens) {
-    auto gone = std::make_unique<TestNode>(member(1));
+    const io::SilentPort nobody;
     TestNode a(member(0), 0, {.handshake_timeout = 1h});  // which is not what tells it
-    const auto address = gone->address();
-    gone.reset();
+    const auto address = nobody.text();
     a.set_roster({.members = {{member(1), address}}});
     const auto seen = a.wait_trouble(Trouble::refused);
     EXPECT_EQ(seen.member, member(1));
@@ -107,6 +106,8 @@ TEST(Peers, ReconnectsToAPeerThatRestartsOnTheSamePort) {
     b.reset();
     a.wait_trouble(Trouble::refused);
     a.send(member(1), 1);
+    // It may have waited for a dial that was under way.
+    while (a.states().front().dropped == 0) a.wait_trouble();
     b = std::make_unique<TestNode>(member(1), port);
     b->know({&a, b.get()});
     a.wait_connected(b->self());
@@ -126,17 +127,29 @@ TEST(Peers, ABreakIsFollowedByADialAtOnce) {
     a.wait_connected(b.self());  // woken by the one that came, without a pause
 }
 
+TEST(Peers, ADialThatFailsAfterThePeerCameIsRepeatedAtOnce) {
+    TestNode a(member(0), 0, {.handshake_timeout = 1h, .backoff_least = 1h, .backoff_most = 1h});
+    TestNode b(member(1)), slow_to_reject(member(1));
+    slow_to_reject.on_shard([&] { slow_to_reject.peers().set_cut({a.self().id}); });
+    a.set_roster({.members = {{b.self(), slow_to_reject.address()}}});
+    b.know({&a});
+    b.wait_connected(a.self());
+    slow_to_reject.on_shard([&] { slow_to_reject.peers().set_cut({}); });
+    a.wait_troubles(2);
+}
+
 TEST(Peers, WhoWasLongAwayIsStillFoundGoneAtOnce) {
     TestNode a(member(0), 0, {.backoff_least = 50ms, .backoff_most = 60s});
     auto b = std::make_unique<TestNode>(member(1));
     introduce({&a, b.get()});
     const auto port = b->port();
     b.reset();
-    for (int i = 0; i < 7; ++i) a.wait_trouble(Trouble::refused);
+    a.wait_troubles(8);  // the break, and seven refusals
     b = std::make_unique<TestNode>(member(1), port);
     b->know({&a, b.get()});
     a.wait_connected(b->self());
     std::this_thread::sleep_for(200ms);
+    a.forget_troubles();
     b.reset();
     const auto gone = std::chrono::steady_clock::now();
     a.wait_trouble(Trouble::refused);
