@@ -1,5 +1,6 @@
 #pragma once
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <cstdint>
@@ -27,8 +28,11 @@ class SilentPort {
 
     /// As the kernel does for a process that is paused.
     void take_connections() { CHECK(::listen(socket_.get(), 8) == 0); }
-    void accept_and_close() const {
-        const Descriptor one(::accept(socket_.get(), nullptr, nullptr));
+    /// The next connection; none if none comes for long.
+    Descriptor accept() const {
+        pollfd waiting{.fd = socket_.get(), .events = POLLIN, .revents = 0};
+        const bool came = ::poll(&waiting, 1, 20'000) == 1;
+        return Descriptor(came ? ::accept(socket_.get(), nullptr, nullptr) : -1);
     }
 
     uint16_t number() const { return number_; }

@@ -55,7 +55,7 @@ TEST(Socket, AClosedConnectionIsUnavailable) {
     server.take_connections();
     auto socket = Socket::connect(at(server), soon());
     ASSERT_TRUE(socket.ok());
-    server.accept_and_close();
+    ASSERT_TRUE(server.accept().is_open());
     base::Bytes answer(4);
     EXPECT_TRUE(absl::IsUnavailable(socket->read(answer, soon())));
 }

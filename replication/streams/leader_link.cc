@@ -150,7 +150,8 @@ void LeaderLink::attach(const base::TopicPartition& id, const replica::Attach& a
     asked_.erase(id);
     outbox_.put(id, attach);
     if (state_ == State::open) wake();
-    else if (state_ == State::idle && (timer_ == nullptr || begins)) dial();
+    else if (state_ == State::dialling) heard_of_ = heard_of_ || begins;
+    else if (timer_ == nullptr || begins) dial();
 }
 
 void LeaderLink::acknowledge(const base::TopicPartition& id,
@@ -193,6 +194,7 @@ void LeaderLink::dial() {
     auto inside = door_.enter();
     if (inside == nullptr) return;
     state_ = State::dialling;
+    heard_of_ = false;
     timer_ = home_.after(options_.handshake_timeout,
                          [this] { call_->cancel(base::unavailable("no answer")); });
     // Anew for each attempt: it knows nothing of earlier failures, and makes one attempt.
@@ -258,7 +260,8 @@ std::chrono::milliseconds LeaderLink::next_pause(const base::Status& status) {
         state_ == State::open && home_.now() - opened_at_ >= options_.backoff_least.count();
     if (held) attempts_ = 0;
     const int attempt = attempts_++;
-    if (attempt == 0 && !rejected(status)) return std::chrono::milliseconds(0);
+    const bool too_early = heard_of_ && state_ == State::dialling;
+    if (too_early || (attempt == 0 && !rejected(status))) return std::chrono::milliseconds(0);
     auto pause = rejected(status) ? options_.backoff_most : options_.backoff_least;
     for (int i = 1; i < attempt && pause < options_.backoff_most; ++i) pause *= 2;
     pause = std::min(pause, options_.backoff_most);

@@ -74,7 +74,8 @@ class LeaderLink {
     Outbox outbox_;
     absl::flat_hash_set<base::TopicPartition> asked_;  // on this stream
     bool woken_ = false;
-    bool losing_ = false;  // tells what was lost
+    bool heard_of_ = false;  // the leader, since the last dial began
+    bool losing_ = false;    // tells what was lost
     base::InstantMs opened_at_ = 0;
     int attempts_ = 0;                  // in vain, one after another
     std::string told_;                  // of the last trouble, so that it is told once

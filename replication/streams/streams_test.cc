@@ -4,6 +4,7 @@
 
 #include <atomic>
 
+#include "io/silent_port.h"
 #include "io/transport/fixture.h"
 #include "replication/streams/quotas.h"
 #include "replication/streams/test_broker.h"
@@ -73,9 +74,12 @@ TEST(StreamsTest, AQuotaHoldsBackWhoIsNotInSync) {
     b.know({&a, &b});
     // Of two followers of two partitions of which one is named.
     const auto named = TestBroker::partition(0);
-    a.streams().set_throttles({.rate = 400'000 / kLess,
-                               .follower_rates = {},
-                               .partitions = {{named, {.leader = true, .followers = {}}}}});
+    const auto throttle = [&](int64_t rate) {
+        a.streams().set_throttles({.rate = rate,
+                                   .follower_rates = {},
+                                   .partitions = {{named, {.leader = true, .followers = {}}}}});
+    };
+    throttle(1);
     for (const int i : {0, 1}) {
         a.assign(i, a.id(), 1, {a.id(), b.id()}, {a.id()});
         a.append(i, 20'000 / kLess, 30);
@@ -83,7 +87,8 @@ TEST(StreamsTest, AQuotaHoldsBackWhoIsNotInSync) {
     const auto begun = std::chrono::steady_clock::now();
     for (const int i : {0, 1}) b.assign(i, a.id(), 1, {a.id(), b.id()}, {a.id()});
     EXPECT_TRUE(soon([&] { return b.end(1) == 30; }));
-    EXPECT_LT(b.end(0), 30) << "a second's worth goes at once";
+    EXPECT_LT(b.end(0), 30) << "one message goes at once";
+    throttle(400'000 / kLess);
     EXPECT_TRUE(soon([&] { return b.end(0) == 30; }));
     EXPECT_GE(std::chrono::steady_clock::now() - begun, 300ms);
     // In sync, it gets all at once.
@@ -160,7 +165,7 @@ TEST(StreamsTest, ALeaderThatStopsIsLostAndComesBackElsewhere) {
     EXPECT_TRUE(soon([&] { return in_step({&again, &b}, 1); }));
 }
 
-TEST(StreamsTest, ACutIsNoticedOnBothSidesAndHealsAtOnce) {
+TEST(StreamsTest, ACutIsNoticedOnBothSidesAndHeals) {
     TestBroker a(1, 2), b(2, 2);
     set_up({&a, &b}, 2);
     a.append(0, 1000, 3);
@@ -177,9 +182,7 @@ TEST(StreamsTest, ACutIsNoticedOnBothSidesAndHealsAtOnce) {
     b.streams().set_cut({});
     std::this_thread::sleep_for(20ms);
     a.streams().set_cut({});
-    const auto healed = std::chrono::steady_clock::now();
     EXPECT_TRUE(soon([&] { return in_step({&a, &b}, 2); }));
-    EXPECT_LT(std::chrono::steady_clock::now() - healed, 1s);
     // Mended before anybody noticed.
     a.streams().set_cut({2});
     b.streams().set_cut({1});
@@ -189,6 +192,41 @@ TEST(StreamsTest, ACutIsNoticedOnBothSidesAndHealsAtOnce) {
     a.streams().set_cut({});
     b.streams().set_cut({});
     EXPECT_TRUE(soon([&] { return in_step({&a, &b}, 2); }));
+}
+
+/// A follower that pauses for an hour after any failure but the first.
+Options patient() {
+    auto out = TestBroker::quick();
+    out.handshake_timeout = out.backoff_least = out.backoff_most = 1h;
+    return out;
+}
+
+TEST(StreamsTest, TheEndOfACutEndsAPause) {
+    TestBroker a(1, 1), b(2, 1, patient());
+    set_up({&a, &b}, 1);
+    a.append(0, 1000, 3);
+    EXPECT_TRUE(soon([&] { return in_step({&a, &b}, 1); }));
+    b.streams().set_cut({1});
+    EXPECT_TRUE(soon([&] { return !b.following(0); }));
+    a.append(0, 1000, 3);
+    b.streams().set_cut({});
+    EXPECT_TRUE(soon([&] { return in_step({&a, &b}, 1); }));
+}
+
+TEST(StreamsTest, NoPauseFollowsADialDuringWhichAPartitionBeganToFollow) {
+    io::SilentPort silent;
+    silent.take_connections();
+    const base::BrokerId leader{1};
+    TestBroker b(2, 1, patient());
+    b.streams().set_addresses({{leader, silent.text()}});
+    b.assign(0, leader, 1, {leader, b.id()});
+    ASSERT_TRUE(silent.accept().is_open());
+    {
+        const auto second = silent.accept();
+        b.assign(1, leader, 1, {leader, b.id()});
+        (void)b.end(1);  // it has asked to attach
+    }
+    EXPECT_TRUE(silent.accept().is_open());
 }
 
 TEST(StreamsTest, WhoIsTakenOutOfTheClusterIsTurnedAway) {

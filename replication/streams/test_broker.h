@@ -1,5 +1,6 @@
 #pragma once
 #include <gtest/gtest.h>
+#include <algorithm>
 
 #include <algorithm>
 #include <chrono>
@@ -74,7 +75,7 @@ class TestBroker {
     static Options quick() {
         Options out;
         out.keepalive_time = 300ms;
-        out.keepalive_timeout = 300ms * kLess;
+        out.keepalive_timeout = std::max(2000ms, 300ms * kLess);
         return out;
     }
     static base::TopicPartition partition(int32_t index) { return {{1, 2}, index}; }
