@@ -109,10 +109,11 @@ load::GrpcAccess LocalCluster::grpc() const {
     return out;
 }
 
-/// Below those that the kernel gives to connections, also with 10,000 added for controllers. Where
-/// to begin differs from run to run, so that two may start at once.
+/// Below those that the kernel gives to connections, also with 10,000 added for controllers, and
+/// apart from those of the tests, whose brokers may be down for the moment. Where to begin differs
+/// from run to run, so that two may start at once.
 base::Status LocalCluster::choose_ports() {
-    constexpr uint16_t first = 12'000, last = 22'000;
+    constexpr uint16_t first = 13'000, last = 20'900;
     std::mt19937 random(std::random_device{}());
     base::Status why;
     for (int attempt = 0; attempt < 50; ++attempt) {
