@@ -86,7 +86,8 @@ TEST(Timer, RingsOnceInOrderOnItsShard) {
     std::vector<std::unique_ptr<Timer>> timers;
     std::latch done(3);
     run_on(shard, [&] {
-        for (int ms : {20, 1, 10}) {
+        // Each reads the clock anew, so they are further apart than a thread is held up.
+        for (int ms : {1000, 1, 500}) {
             timers.push_back(shard.after(std::chrono::milliseconds(ms), [&, ms] {
                 EXPECT_TRUE(shard.here());
                 rung.push_back(ms);
@@ -96,7 +97,7 @@ TEST(Timer, RingsOnceInOrderOnItsShard) {
     });
     done.wait();
     run_on(shard, [&] { timers.clear(); });
-    EXPECT_THAT(rung, testing::ElementsAre(1, 10, 20));
+    EXPECT_THAT(rung, testing::ElementsAre(1, 500, 1000));
 }
 
 TEST(Timer, DoesNotRingOnceDestroyedEvenIfItIsDue) {

@@ -211,7 +211,7 @@ TEST_F(ProducerTest, AFullBufferMakesSendWaitAndThenThrow) {
     fake.create("orders");
     fake.hold(FakeCluster::Held::all);
     // The first record waits as long for its topic to be known.
-    moldau::Producer producer(cluster, {.buffer_bytes = 1, .max_block = milliseconds(1000)});
+    moldau::Producer producer(cluster, {.buffer_bytes = 1, .max_block = milliseconds(4000)});
     producer.send("orders", {.value = "a"});
     EXPECT_THAT(error_of_call([&] { producer.send("orders", {.value = "b"}); }),
                 HasSubstr("buffer is full"));

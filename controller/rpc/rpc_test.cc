@@ -56,8 +56,8 @@ TEST(Rpc, ATransferIsAnswered) {
     EXPECT_TRUE(client.transfer(node.address(), {"abc", {1}}).ok());
     EXPECT_EQ(node.asked(), (TransferRequest{"abc", {1}}));
     EXPECT_EQ(client.transfer(node.address(), {"abc", {2}}), base::not_found("no voter 2"));
-    const auto nobody = TestEndpoint().address();
-    EXPECT_EQ(client.transfer(nobody, {"abc", {1}}).code(), StatusCode::kUnavailable);
+    const io::SilentPort nobody;
+    EXPECT_EQ(client.transfer(nobody.text(), {"abc", {1}}).code(), StatusCode::kUnavailable);
 }
 
 TEST(Rpc, ManyCallsShareAConnection) {
@@ -97,7 +97,8 @@ TEST(Rpc, ALongMessageIsCut) {
 }
 
 TEST(Rpc, TellsAtOnceThatNobodyListens) {
-    const auto address = TestEndpoint().address();
+    const io::SilentPort nobody;
+    const auto address = nobody.text();
     TestClient client;
     const Stopwatch watch;
     const auto status = client.call(address, a_call()).status();

@@ -13,6 +13,7 @@ import pytest
 from batches import batch
 from conftest import PATIENCE_SECONDS, ROOT, forget_peak, memory_bytes, wait_until
 from ports import controller_port
+from web import Metrics
 from wire import Body, Connection
 
 EXAMPLE = ROOT / "examples/grpc/produce_consume.py"
@@ -294,10 +295,17 @@ def test_a_fetch_through_another_broker_keeps_its_place_in_line(three, connect, 
         time.sleep(.2)  # it is in line
         return stream
 
+    def reply_is_held():
+        return Metrics(three, leader)("moldau_memory_used_bytes", budget="responses") >= 900_000
+
+    other, far = connect(three, (leader + 1) % 3), moldau_pb.FetchRequest(topic="far")
+    wait_until(lambda: other.Fetch(far, timeout=PATIENCE_SECONDS).error_code == 0,
+               "that another broker knows the new topic")
+    wait_until(lambda: not reply_is_held(), "that reply has left")
     before = reader_that_does_not_read()
-    fetch = connect(three, (leader + 1) % 3).Fetch.future(moldau_pb.FetchRequest(topic="far"),
-                                                          timeout=PATIENCE_SECONDS)
-    time.sleep(.2)
+    wait_until(reply_is_held, "the reader holds the memory")
+    fetch = other.Fetch.future(far, timeout=PATIENCE_SECONDS)
+    time.sleep(1.5)  # it is in line
     behind = [reader_that_does_not_read() for _ in range(3)]
     assert len(fetch.result().records[0].value) == 900_000
     with pytest.raises(grpc.RpcError) as gave_way:

@@ -9,7 +9,7 @@ from conftest import wait_until
 from wire import Connection
 
 TOPIC = "events"
-NONE, NOT_LEADER, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER = 0, 6, 19, 45
+NONE, UNKNOWN_TOPIC, NOT_LEADER, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER = 0, 3, 6, 19, 45
 
 
 def numbered(sequence, count=1):
@@ -29,14 +29,29 @@ def partition(cluster, to=0):
     return cluster("topic", "describe", TOPIC, "-o", "json", to=to).json[0]["partitions"][0]
 
 
+def first_answer(client, records):
+    """Of a broker that is about to lead."""
+    error, = wait_until(lambda: {produce(client, TOPIC, records)[0]} - {UNKNOWN_TOPIC, NOT_LEADER},
+                        "it is ready to lead")
+    return error
+
+
+@contextlib.contextmanager
+def to_leader(cluster, leader):
+    with Connection(cluster.port + leader) as client:
+        # Connections whose clients never asked there may be ended when a leader is lost.
+        assert leaders(client, TOPIC)[0] == leader
+        yield client
+
+
 def test_what_was_sent_behind_a_refused_batch_is_refused_like_it(kept_by_all):
     leads = partition(kept_by_all)["leader"]
-    with (Connection(kept_by_all.port + leads) as client,
-          Connection(kept_by_all.port + leads) as other):
-        assert produce(client, TOPIC, numbered(0, 2)) == (NONE, 0)
-        gone = next(b for b in (0, 1, 2) if b != leads)
-        kept_by_all.local("kill", gone)
-        wait_until(lambda: gone not in partition(kept_by_all, leads)["isr"], "too few are in sync")
+    with Connection(kept_by_all.port + leads) as first:
+        assert first_answer(first, numbered(0, 2)) == NONE
+    gone = next(b for b in (0, 1, 2) if b != leads)
+    kept_by_all.local("kill", gone)
+    wait_until(lambda: gone not in partition(kept_by_all, leads)["isr"], "too few are in sync")
+    with to_leader(kept_by_all, leads) as client, to_leader(kept_by_all, leads) as other:
         assert produce(client, TOPIC, numbered(2))[0] == NOT_ENOUGH_REPLICAS
         kept_by_all("topic", "alter", TOPIC, "--set", "min.insync.replicas=2", to=leads)
         # What a client that may have five requests under way has sent behind it.
@@ -50,13 +65,6 @@ def test_what_was_sent_behind_a_refused_batch_is_refused_like_it(kept_by_all):
         assert produce(client, TOPIC, numbered(9))[0] == OUT_OF_ORDER
 
 
-def first_answer(client, records):
-    """Of a broker that is about to lead."""
-    error, = wait_until(lambda: {produce(client, TOPIC, records)[0]} - {NOT_LEADER}, "it is ready to lead")
-    return error
-
-
-@contextlib.contextmanager
 def with_next_leader(three):
     """Kills the leader; a connection to the one after it."""
     died = partition(three)["leader"]
@@ -66,10 +74,7 @@ def with_next_leader(three):
         with Connection(three.port + broker) as asked:
             return leaders(asked, TOPIC)[0] == broker
     leader, = wait_until(lambda: [b for b in (0, 1, 2) if b != died and leads(b)], "another one leads")
-    with Connection(three.port + leader) as client:
-        # Connections whose clients never asked there may be ended when a leader is lost.
-        assert leaders(client, TOPIC)[0] == leader
-        yield client
+    return to_leader(three, leader)
 
 
 def test_who_comes_to_a_new_leader_out_of_order_sends_the_same_again(three):

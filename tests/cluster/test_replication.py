@@ -125,8 +125,10 @@ def test_both_python_programs_outlive_the_leader(three):
                               env=environment(), capture_output=True, text=True, check=False)
     produced = run(PRODUCER)
     assert produced.returncode == 0, produced.stderr
-    found = partitions(three, topic="test")
+    found = wait_until(lambda: partitions(three, topic="test"), "the new topic is known")
     assert len(found[0]["replicas"]) == 3, found
+    # This client's default is acks=1.
+    wait_until(lambda: three.consume("test") == ["test message"], "the followers have the record")
     dead = found[0]["leader"]
     three.local("kill", dead)
     consumed = run(CONSUMER)

@@ -11,6 +11,13 @@ MANY = 1000
 def test_each_method_goes_on_where_another_ended(cluster, killed):
     values = []
     journal = cluster.folder / "broker-0/data/journal"
+
+    def produce_many():
+        """With keys, so that all partitions sync."""
+        more = [str(len(values) + i) for i in range(MANY)]
+        cluster.produce("orders", [f"{value}:{value}" for value in more], "--batch", 1, "--key-separator", ":")
+        values.extend(more)
+
     for number, method in enumerate(METHODS):
         cluster.start(f"--set=log.sync.method={method}")
         wait_until(lambda: cluster.run("topic", "list").code == 0, "the broker serves")
@@ -18,13 +25,11 @@ def test_each_method_goes_on_where_another_ended(cluster, killed):
             cluster("topic", "create", "orders", "--partitions", 50)
         # Overlayfs, on which containers have their files, can't have a journal: then that has no effect.
         possible = "log.sync.method has no effect" not in cluster.log()
-        for part in "ab":
-            more = [f"{method}-{number}{part}-{i}" for i in range(MANY)]
-            cluster.produce("orders", more, "--batch", 1)
-            values += more
-            # It is made once there are many syncs a second, and has only what comes later.
-            if method == "journal" and possible:
-                wait_until(journal.exists, "there is a journal")
+        produce_many()
+        # It is made once there are many syncs a second, and has only what comes later.
+        if method == "journal" and possible:
+            wait_until(lambda: journal.exists() or produce_many(), "there is a journal")
+        produce_many()
         assert journal.exists() == (method == "journal" and possible)
         assert sorted(cluster.consume("orders")) == sorted(values)
         if killed:

@@ -116,6 +116,7 @@ def test_topics_are_made_and_seen_through_any_broker(three):
     for broker in ALL:
         three("topic", "create", f"by-{broker}", "-p", 6, to=broker)
     for broker in ALL:
+        wait_until(lambda asked=broker: three("topic", "list", to=asked).out.count("by-") == 3, "all are known")
         for topic in ALL:
             described = three("topic", "describe", f"by-{topic}", "-o", "json", to=broker).json
             leaders = {p["leader"] for p in described[0]["partitions"]}
@@ -379,6 +380,8 @@ def test_a_start_can_be_stopped_whatever_it_waits_for(three, tmp_path):
             time.sleep(delay)
             three.local("kill", 0)
             three.local("kill", 1)
+            threads = pathlib.Path(f"/proc/{starting.pid}/task")
+            wait_until(lambda of=threads: len(list(of.iterdir())) > 1, "its start has begun")
             starting.terminate()
             try:
                 assert starting.wait(timeout=PATIENCE_SECONDS) == 0

@@ -22,16 +22,6 @@ namespace {
 
 cli::Deadline soon() { return std::chrono::steady_clock::now() + std::chrono::seconds(30); }
 
-/// In memory, where there is enough of it: the metadata is synced with each change, which takes
-/// long on a disk that others keep busy.
-std::filesystem::path folder_for_tests() {
-    const std::filesystem::path memory = "/dev/shm";
-    std::error_code none;
-    const auto space = std::filesystem::space(memory, none);
-    const bool enough = !none && space.available >= uintmax_t{4} << 30;
-    return enough ? memory : std::filesystem::temp_directory_path();
-}
-
 cli::Socket connect_to(const std::string& address) {
     const auto endpoints = cli::parse_endpoints(address);
     CHECK(endpoints.ok());
@@ -41,6 +31,14 @@ cli::Socket connect_to(const std::string& address) {
 }
 
 }  // namespace
+
+std::filesystem::path folder_for_tests() {
+    const std::filesystem::path memory = "/dev/shm";
+    std::error_code none;
+    const auto space = std::filesystem::space(memory, none);
+    const bool enough = !none && space.available >= uintmax_t{4} << 30;
+    return enough ? memory : std::filesystem::temp_directory_path();
+}
 
 Peer::Peer(const std::string& address) : socket_(connect_to(address)) {}
 

@@ -1,6 +1,7 @@
 #pragma once
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -10,6 +11,10 @@
 #include "kafka/header.h"
 
 namespace tests {
+
+/// In memory, where there is enough of it: the metadata is synced with each change, which takes
+/// long on a disk that others keep busy.
+std::filesystem::path folder_for_tests();
 
 /// A client's connection that sends what it is told to, several requests at once if need be.
 class Peer {

@@ -1,9 +1,7 @@
 // A disk that stalls or fails under one of two nodes.
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
+#include <array>
 #include <condition_variable>
 #include <filesystem>
 #include <future>
@@ -13,6 +11,7 @@
 #include "broker/node/node.h"
 #include "io/disk_view.h"
 #include "io/posix_disk.h"
+#include "io/silent_port.h"
 #include "kafka/messages/add_offsets_to_txn.h"
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/end_txn.h"
@@ -87,26 +86,14 @@ class StallingDisk final : public io::DiskView {
     std::string failing_, preferred_;
 };
 
-uint16_t free_port() {
-    const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof address;
-    CHECK(::bind(fd, reinterpret_cast<sockaddr*>(&address), size) == 0);
-    CHECK(::getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size) == 0);
-    ::close(fd);
-    return ntohs(address.sin_port);
-}
-
 class TwoNodes : public testing::Test {
   protected:
     TwoNodes() {
-        std::string path = std::filesystem::temp_directory_path() / "moldau-stall-XXXXXX";
+        std::string path = folder_for_tests() / "moldau-stall-XXXXXX";
         CHECK(::mkdtemp(path.data()) != nullptr);
         folder_ = path;
-        for (int32_t id : {0, 1})
-            voters_.push_back({base::BrokerId{id}, "127.0.0.1:" + std::to_string(free_port())});
+        for (int32_t id = 0; const auto& port : std::array<io::SilentPort, 2>())
+            voters_.push_back({base::BrokerId{id++}, port.text()});
         auto other = std::async(std::launch::async, [&] { return start(1, io::posix_disk()); });
         nodes_.push_back(start(0, disk));
         nodes_.push_back(other.get());
