@@ -10,7 +10,7 @@ moldau_library(replication
 moldau_test(replication_test
     SOURCES cleaning_test.cc log_dir_test.cc partition_peers_test.cc partition_producers_test.cc
         partition_test.cc partition_transactions_test.cc partitions_test.cc removals_test.cc
-        scrub_test.cc sync_queue_test.cc unknown_producers_test.cc
+        scrub_test.cc sync_pace_test.cc sync_queue_test.cc unknown_producers_test.cc
     DEPS replication records
     THREADS)
 

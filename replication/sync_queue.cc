@@ -10,11 +10,15 @@ namespace replication {
 
 namespace {
 
-constexpr std::chrono::milliseconds least_interval{1};
 // Of syncs that a partition carries out by itself. Below that nobody would notice the difference.
 constexpr int many_a_second = 100;
 constexpr base::InstantMs second_ms = 1000;
 constexpr base::InstantMs prepare_again_ms = 60'000;
+
+std::chrono::microseconds since(std::chrono::steady_clock::time_point then) {
+    return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() -
+                                                                 then);
+}
 
 /// All from there on.
 template <class T>
@@ -91,16 +95,20 @@ base::Status SyncQueue::carry_out(std::span<storage::Sync> syncs) {
     return outcome;
 }
 
+/// The smallest group takes a block of a journal, so fewer of them make its room last.
+std::chrono::microseconds SyncQueue::interval() const {
+    return writing_back_ && way_->crowded() ? SyncPace::slowest : pace_->interval();
+}
+
 void SyncQueue::run() {
-    std::this_thread::sleep_until(began_ + least_interval);
+    std::this_thread::sleep_until(began_ + interval());
     Group group = take();
     began_ = Clock::now();
     while (!group.syncs.empty()) {
         Group part = take_part(group);
         const auto began = Clock::now();
         const auto outcome = carry_out(part.syncs);
-        const auto took =
-            std::chrono::duration_cast<std::chrono::microseconds>(Clock::now() - began);
+        const auto took = since(began);
         if (group.syncs.empty() && go_on()) run_soon();
         tell(std::move(part), outcome, took);
         if (way_->wants_write_back()) write_back_soon();
@@ -118,9 +126,11 @@ void SyncQueue::tell(Group group, const base::Status& outcome, std::chrono::micr
         by_shard[group.waiting[i].shard].push_back(
             {std::move(group.syncs[i]), std::move(group.waiting[i].done)});
     for (auto& [shard, all] : by_shard)
-        shard->post([all = std::move(all), outcome, took]() mutable {
-            for (auto& done : all) done.tell(std::move(done.sync), outcome, took);
-        });
+        shard->post(
+            [pace = pace_, all = std::move(all), outcome, took, told = Clock::now()]() mutable {
+                pace->heard_after(since(told));
+                for (auto& done : all) done.tell(std::move(done.sync), outcome, took);
+            });
 }
 
 void SyncQueue::write_back_soon() {

@@ -11,6 +11,7 @@
 #include "base/time.h"
 #include "io/shard.h"
 #include "replication/log_dir.h"
+#include "replication/sync_pace.h"
 #include "storage/log.h"
 #include "storage/shared_sync.h"
 
@@ -21,9 +22,6 @@ namespace replication {
 ///
 /// A group may have to go in parts, each of which is told once it is done: where a journal is full,
 /// its partitions sync one after the other, and together they may take seconds.
-///
-/// Each group wakes threads of this broker, and of others that hear of it. So that there are not
-/// too many, they begin a millisecond apart.
 class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
   public:
     /// Gets the sync back, its outcome, and how long the group's took.
@@ -62,10 +60,11 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     /// One group, so that others who use the pool have their turn.
     void run();
     void run_soon();
+    std::chrono::microseconds interval() const;
     void prepare();
     void write_back_while_wanted();
     base::Status carry_out(std::span<storage::Sync>);
-    static void tell(Group, const base::Status&, std::chrono::microseconds took);
+    void tell(Group, const base::Status&, std::chrono::microseconds took);
     Group take();
     /// The part of the group that goes next.
     Group take_part(Group&) const;
@@ -78,6 +77,7 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     std::mutex mutex_;  // the partitions of all shards wait in one group
     Group waiting_;
     bool running_ = false;
+    const std::shared_ptr<SyncPace> pace_ = std::make_shared<SyncPace>();
     Clock::time_point began_;  // the last group; of who runs one
     std::atomic<bool> write_back_wanted_ = false;
     std::atomic<bool> writing_back_ = false;

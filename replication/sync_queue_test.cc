@@ -36,7 +36,15 @@ class Groups final : public storage::SharedSync {
         return outcome;
     }
 
+    bool crowded() const override { return is_crowded; }
+    base::Status write_back() override {
+        writing_back();
+        return outcome;
+    }
+
     base::Function<void()> during;
+    std::function<void()> writing_back = [] {};
+    bool is_crowded = false;
     std::function<void()> between = [] {};
     size_t most = 100;
     base::Status outcome;
@@ -89,6 +97,22 @@ TEST_F(SyncQueueTest, WhatWaitsGoesTogether) {
     add();
     shards.settle();
     EXPECT_THAT(sizes, ::testing::ElementsAre(3, 2, 1));
+}
+
+TEST_F(SyncQueueTest, GroupsAreFewWhileAJournalRunsOutOfRoom) {
+    constexpr int kGroups = 50;
+    groups->is_crowded = true;
+    groups->writing_back = [&] {
+        const auto began = std::chrono::steady_clock::now();
+        for (int i = 0; i <= kGroups; ++i) {
+            add();
+            shards.settle();
+        }
+        EXPECT_GE(std::chrono::steady_clock::now() - began, kGroups * SyncPace::slowest);
+    };
+    queue->write_back_soon();
+    shards.settle();
+    EXPECT_EQ(done, kGroups + 1);
 }
 
 /// Else nobody hears of any before all are done, and the disk seems to have stalled.

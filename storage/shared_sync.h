@@ -43,6 +43,8 @@ class SharedSync {
     virtual base::Status write_back() { return base::ok(); }
     /// The same for who waits for it, also where one is under way that gives way to others.
     virtual base::Status write_back_now() { return write_back(); }
+    /// Whether there is room for only few more runs, unless the write-back under way ends first.
+    virtual bool crowded() const { return false; }
     /// To be called once all logs are closed. Nothing is taken after.
     virtual base::Status close() { return base::ok(); }
 };

@@ -64,6 +64,7 @@ class Journal final : public SharedSync {
     /// As many as there is room for. Without any, each is carried out in its segment.
     size_t together(std::span<const Sync>) const override;
     base::Status run(std::span<Sync>) override;
+    bool crowded() const override { return crowded_; }
     bool wants_write_back() override { return wants_write_back_.exchange(false); }
     base::Status write_back() override;
     base::Status write_back_now() override;

@@ -407,10 +407,12 @@ TEST_F(JournalTest, WithoutRoomSyncsGoByTheirSegments) {
         return failed;
     };
     EXPECT_FALSE(syncs_segment());
+    EXPECT_FALSE(journal->crowded());
     for (int i = 0; i < 30; ++i) {
         append_many(1);
         share_sync();
     }
+    EXPECT_TRUE(journal->crowded());
     EXPECT_TRUE(syncs_segment());
     ASSERT_TRUE(journal->write_back().ok());
     EXPECT_FALSE(syncs_segment()) << "there is room again";
