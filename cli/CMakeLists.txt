@@ -62,7 +62,8 @@ moldau_test(cli_test
 # the only threads are those of the broker and of librdkafka.
 if(NOT MOLDAU_SANITIZE STREQUAL "thread")
     moldau_test(cli_broker_test
-        SOURCES client/access_test.cc cluster/hanging_test.cc lab/controllers_test.cc lab/traces_test.cc load/load_test.cc
+        SOURCES client/access_test.cc cluster/hanging_test.cc cluster/topics_test.cc lab/controllers_test.cc
+            lab/traces_test.cc load/load_test.cc
         DEPS cli cli_lab
         THREADS)
 endif()

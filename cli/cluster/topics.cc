@@ -56,4 +56,11 @@ base::Status delete_topic(KafkaClient& client, const std::string& name) {
     return base::ok();
 }
 
+base::Status find_and_delete_topic(KafkaClient& client, const std::string& name) {
+    RETURN_IF_ERROR(client.topic(name).status());
+    const base::Status status = client.retry([&] { return delete_topic(client, name); });
+    // A request that is sent again, to the next controller, finds done what it has done itself.
+    return absl::IsNotFound(status) ? base::ok() : status;
+}
+
 }  // namespace cli

@@ -22,5 +22,7 @@ base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_no
 base::Status look_for_new_topic(KafkaClient& client, const std::string& name);
 /// kNotFound: there is no such topic.
 base::Status delete_topic(KafkaClient& client, const std::string& name);
+/// With retries. kNotFound only if there was no such topic before.
+base::Status find_and_delete_topic(KafkaClient& client, const std::string& name);
 
 }  // namespace cli

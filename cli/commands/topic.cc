@@ -126,10 +126,7 @@ struct Delete {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        for (const std::string& name : names) {
-            RETURN_IF_ERROR(client.topic(name).status());
-            RETURN_IF_ERROR(client.retry([&] { return delete_topic(client, name); }));
-        }
+        for (const std::string& name : names) RETURN_IF_ERROR(find_and_delete_topic(client, name));
         print_done(common.format, names, "deleted");
         return base::ok();
     }
