@@ -20,7 +20,7 @@ import nodes
 from at_rest import start
 from brokers import Moldau, cpu_seconds
 from client_report import CLIENTS, section, table
-from loads import DURABILITY, TOPIC, Load, pipeline
+from loads import DURABILITY, Load, copied
 from report import CLIENT, tell_failures
 from run import machine
 
@@ -106,21 +106,19 @@ class Bench:
             finally:
                 write_json(self.path, self.result)
 
-    def replicated(self) -> None:
-        """To three replicas, in MB/s, beside what a program copies that does nothing else."""
-        with nodes.Moldau(self.options.build / "moldau", self.folder / "client-nodes", PORT) as three:
+    def replicated(self, durability: str) -> None:
+        """To three replicas, in MB/s, and then by a program that copies and does nothing else."""
+        three = nodes.Moldau(self.options.build / "moldau", self.folder / "client-nodes", PORT)
+        with three:
             start(three)
             load = Load(three, self.options.build, self.seconds, progress)
-            for durability, configs in DURABILITY.items():
-                load.make_topic(configs[three.name])
-                os.sync()
-                found = load.load("produce", TOPIC, "--client", "native", "--seconds", self.seconds, "--warmup", 0)
-                load.topic("delete", TOPIC)
-                self.result["replicated"][durability] = {"produce_mb_s": found["mb_per_s"]}
-        bare = pipeline(self.options.build / "moldau_pipeline", self.folder / "pipeline", self.seconds)
-        for durability, found in self.result["replicated"].items():
-            found["pipeline_mb_s"] = bare[durability]["produce_mb_s"]
-            progress(f"three replicas, {durability}: {found['produce_mb_s']:.0f} of {found['pipeline_mb_s']:.0f} MB/s")
+            load.make_topic(DURABILITY[durability][three.name])
+            own = load.costed("produce", "--client", "native", "--seconds", self.seconds, "--warmup", 0)["mb_per_s"]
+        three.settle()
+        bare = copied(self.options.build / "moldau_pipeline", self.folder / "pipeline", self.seconds,
+                      durability)["produce_mb_s"]
+        self.result["replicated"].setdefault(durability, []).append({"produce_mb_s": own, "pipeline_mb_s": bare})
+        progress(f"three replicas, {durability}: {own:.0f} of {bare:.0f} MB/s")
 
     def run(self) -> dict[str, Any]:
         try:
@@ -133,7 +131,8 @@ class Bench:
                 self.round(number)
         finally:
             self.node.stop()
-        self.replicated()
+        for durability in list(DURABILITY) * self.options.rounds:
+            self.replicated(durability)
         write_json(self.path, self.result)
         return self.result
 

@@ -45,12 +45,16 @@ def table(result: Result) -> str:
         ratio = spread(ratios) + "×" if both else ""
         lines.append(f"| {what} | {unit}, {'more' if more else 'less'} is better | {aim} | "
                      f"{' | '.join(cells)} | {ratio} |")
-    for durability, found in result["replicated"].items():
-        share = found["produce_mb_s"] / found["pipeline_mb_s"]
-        lines.append(f"| produce to three replicas, {durability}: share of the bare pipeline, which copies "
-                     f"{number(found['pipeline_mb_s'])} MB/s | | ≥ {LEAST_SHARE:.0%}{missed(share < LEAST_SHARE)} | "
-                     f"{share:.0%} | | |")
-    return "\n".join(lines)
+    return "\n".join([*lines, *(share_row(*one) for one in result["replicated"].items())])
+
+
+def share_row(durability: str, rounds: list[dict[str, float]]) -> str:
+    shares = [one["produce_mb_s"] / one["pipeline_mb_s"] for one in rounds]
+    share = statistics.median(shares)
+    return (f"| produce to three replicas, {durability}: share of the bare pipeline, which copies "
+            f"{spread([one['pipeline_mb_s'] for one in rounds])} MB/s | | "
+            f"≥ {LEAST_SHARE:.0%}{missed(share < LEAST_SHARE)} | "
+            f"{share:.0%} ({min(shares):.0%}–{max(shares):.0%}) | | |")
 
 
 def missed(so: bool) -> str:

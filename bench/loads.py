@@ -121,17 +121,20 @@ class Load:
                        "cpu_s": sum(self.nodes.cpu_seconds())}
 
 
-def pipeline(program, folder, seconds):
-    """The bare copying, with and without sync: MB/s."""
+def copied(program, folder, seconds, durability):
+    """The bare copying: MB/s, and its CPU seconds for a GB."""
     folder.mkdir(parents=True, exist_ok=True)
-    out = {}
-    for name, more in (("cached", []), ("synced", ["sync"])):
-        os.sync()
-        done = subprocess.run([str(program), str(folder), str(seconds), *more],
-                              capture_output=True, text=True, timeout=300, check=False)
-        if done.returncode != 0:
-            raise RuntimeError(f"moldau_pipeline: {done.stderr.strip()}")
-        found = json.loads(done.stdout)
-        out[name] = {"produce_mb_s": found["mb_per_s"],
-                     "cpu_s_gb": found["cpu_seconds"] / (found["mb_per_s"] * found["seconds"] / 1000)}
-    return out
+    os.sync()
+    more = ["sync"] if durability == "synced" else []
+    done = subprocess.run([str(program), str(folder), str(seconds), *more],
+                          capture_output=True, text=True, timeout=300, check=False)
+    if done.returncode != 0:
+        raise RuntimeError(f"moldau_pipeline: {done.stderr.strip()}")
+    found = json.loads(done.stdout)
+    return {"produce_mb_s": found["mb_per_s"],
+            "cpu_s_gb": found["cpu_seconds"] / (found["mb_per_s"] * found["seconds"] / 1000)}
+
+
+def pipeline(program, folder, seconds):
+    """With and without sync."""
+    return {name: copied(program, folder, seconds, name) for name in DURABILITY}

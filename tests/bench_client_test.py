@@ -12,8 +12,8 @@ from report import CLIENT, with_part  # noqa: E402
 RESULT = {
     "machine": {"cores": 2, "cpu": "some", "memory_gb": 8, "kernel": "6"}, "quick": False, "notes": ["A note."],
     "failed": {"native, round 2": "no answer"}, "version": "0.1.0",
-    "replicated": {"cached": {"produce_mb_s": 90, "pipeline_mb_s": 100},
-                   "synced": {"produce_mb_s": 70, "pipeline_mb_s": 100}},
+    "replicated": {"cached": [{"produce_mb_s": own, "pipeline_mb_s": 100} for own in (30, 90, 95)],
+                   "synced": [{"produce_mb_s": 70, "pipeline_mb_s": 100}]},
     "rounds": [{"native": {"produce_mb_s": 800, "p99_ms": 2}, "librdkafka": {"produce_mb_s": 400, "p99_ms": 3}},
                {"native": {}, "librdkafka": {"produce_mb_s": 500, "p99_ms": 3}}]}
 
@@ -24,7 +24,8 @@ def test_a_ratio_says_how_many_times_better_the_own_client_is():
     latency, = [line for line in lines if "p99" in line]
     assert latency.endswith("| ms, less is better | ≥ 1× | 2.00 | 3.00 (3.00–3.00) | 1.50× |")
     cached, synced = lines[-2:]
-    assert cached.endswith("| ≥ 80% | 90% | | |") and synced.endswith("| ≥ 80%, **missed** | 70% | | |")
+    assert cached.endswith("| ≥ 80% | 90% (30%–95%) | | |")
+    assert synced.endswith("| ≥ 80%, **missed** | 70% (70%–70%) | | |")
     assert len(lines) == 2 + len(list(rows())) + 2, "what was not measured has its row, too"
 
 
