@@ -87,7 +87,7 @@ TEST(Timer, RingsOnceInOrderOnItsShard) {
     std::latch done(3);
     run_on(shard, [&] {
         // Each reads the clock anew, so they are further apart than a thread is held up.
-        for (int ms : {1000, 1, 500}) {
+        for (int ms : {2400, 1, 1200}) {
             timers.push_back(shard.after(std::chrono::milliseconds(ms), [&, ms] {
                 EXPECT_TRUE(shard.here());
                 rung.push_back(ms);
@@ -97,7 +97,7 @@ TEST(Timer, RingsOnceInOrderOnItsShard) {
     });
     done.wait();
     run_on(shard, [&] { timers.clear(); });
-    EXPECT_THAT(rung, testing::ElementsAre(1, 500, 1000));
+    EXPECT_THAT(rung, testing::ElementsAre(1, 1200, 2400));
 }
 
 TEST(Timer, DoesNotRingOnceDestroyedEvenIfItIsDue) {

@@ -233,6 +233,8 @@ std::chrono::milliseconds Outbound::next_pause(Trouble trouble) {
 }
 
 void Outbound::ended(const base::Status& status) {
+    // Two that say they are the same member would take each other's place without a pause.
+    if (open_ && absl::IsAborted(status)) woken_ = false;
     fail(trouble_of(status, open_, timed_out_), status);
 }
 

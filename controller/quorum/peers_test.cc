@@ -138,6 +138,21 @@ TEST(Peers, ADialThatFailsAfterThePeerCameIsRepeatedAtOnce) {
     a.wait_troubles(2);
 }
 
+TEST(Peers, WhoseTwinTakesItsPlacePauses) {
+    const PeerOptions patient{.backoff_least = 1h, .backoff_most = 1h};
+    TestNode a(member(0)), b(member(1), 0, patient), twin(member(1), 0, patient);
+    a.know({&b});
+    b.know({&a});
+    b.wait_connected(a.self());
+    a.wait_connected(b.self());
+    twin.know({&a});
+    EXPECT_EQ(b.wait_trouble(Trouble::rejected).status.code(), absl::StatusCode::kAborted);
+    twin.wait_connected(a.self());
+    std::this_thread::sleep_for(200ms);
+    EXPECT_FALSE(b.states().front().connected);
+    EXPECT_TRUE(twin.states().front().connected);
+}
+
 TEST(Peers, WhoWasLongAwayIsStillFoundGoneAtOnce) {
     TestNode a(member(0), 0, {.backoff_least = 50ms, .backoff_most = 60s});
     auto b = std::make_unique<TestNode>(member(1));

@@ -201,7 +201,7 @@ Options patient() {
     return out;
 }
 
-TEST(StreamsTest, TheEndOfACutEndsAPause) {
+TEST(StreamsTest, TheEndOfACutIsFollowedByADialAtOnce) {
     TestBroker a(1, 1), b(2, 1, patient());
     set_up({&a, &b}, 1);
     a.append(0, 1000, 3);

@@ -1,6 +1,5 @@
 #pragma once
 #include <gtest/gtest.h>
-#include <algorithm>
 
 #include <algorithm>
 #include <chrono>

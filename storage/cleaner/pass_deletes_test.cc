@@ -1,5 +1,6 @@
 // What compaction makes of deletes, and of logs that are deleted themselves.
 #include "storage/cleaner/pass_fixture.h"
+#include "storage/destroy.h"
 
 namespace storage::cleaner {
 namespace {
@@ -34,7 +35,8 @@ TEST_F(PassDeletesTest, ALogThatBeginsAnewIsCompactedAnew) {
         clean();
         EXPECT_EQ(content(), "3:b=1 4:b=2 ");
         log.reset();
-        ASSERT_TRUE(destroy_log({"data/t-0", id, disk.get(), store.get()}).ok());
+        const Log::Place at{"data/t-0", id, disk.get(), store.get()};
+        ASSERT_TRUE(destroy_logs({&at, 1})[0].ok());
         open();
         EXPECT_EQ(log->cleaned(), 0);
     }
