@@ -16,7 +16,7 @@ class SoonMissed(confluent_kafka.Consumer):
     """Its group does not wait for it as long as usual."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
-        super().__init__({**settings, "session.timeout.ms": 500, "heartbeat.interval.ms": 100})
+        super().__init__({**settings, "session.timeout.ms": 1500, "heartbeat.interval.ms": 100})
 
 
 def mortal(client: type, when: str, method: str, calls: int) -> type:

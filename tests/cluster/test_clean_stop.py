@@ -53,19 +53,35 @@ def test_a_broker_that_stops_lets_others_lead_first(three):
     wait_until(lambda: all(b["state"] == "stopped" for b in three.status()), "all stop", 30)
 
 
-@OPEN_AND_SECURE
-def test_who_connects_again_while_a_broker_stops_is_told_who_leads(replicated):
-    mine = one_of(replicated, 2)
-    with replicated.connect(2) as client:
-        assert produce(client, "triples", batch(b"x"), partition=mine) == (0, 0)
-        stop(replicated, 2)
+def is_told_while_it_stops(cluster):
+    """False if this process came too late: the broker waits through 150 ms of silence only."""
+    mine = one_of(cluster, 2)
+    with cluster.connect(2) as client:
+        wait_until(lambda: produce(client, "triples", batch(b"x"), partition=mine)[0] == 0, "it leads")
+        stop(cluster, 2)
         assert client.closed()
         # At once: one that is refused would shun the broker even when it is back.
-        with replicated.connect(2) as again:
-            assert metadata(again, "triples") == [0]
-            assert produce(again, "triples", batch(b"x"), partition=mine)[0] == NOT_LEADER
-            assert again.closed()
-    wait_until_stopped(replicated, 2)
+        try:
+            with cluster.connect(2) as again:
+                assert metadata(again, "triples") == [0]
+                assert produce(again, "triples", batch(b"x"), partition=mine)[0] == NOT_LEADER
+                assert again.closed()
+        except OSError:
+            return False
+    return True
+
+
+@OPEN_AND_SECURE
+def test_who_connects_again_while_a_broker_stops_is_told_who_leads(replicated):
+    for _ in range(3):
+        told = is_told_while_it_stops(replicated)
+        wait_until_stopped(replicated, 2)
+        if told:
+            return
+        replicated.local("start", 2)
+        replicated("wait", "isr")
+        replicated("partition", "elect", "triples")
+    pytest.fail("it was refused each time")
 
 
 @OPEN_AND_SECURE

@@ -49,10 +49,9 @@ def test_a_flood_of_connections(broker, bystander):
 
 def test_a_flood_from_one_address(cluster):
     cluster.start("--set=max.connections.per.ip=3")
-    with Connection(cluster.port) as first, Connection(cluster.port) as second, \
-            Connection(cluster.port) as third:
-        held = (first, second, third)
-        assert all(metadata(connection, "bystander") == [0] for connection in held)
+    # The connection by which the start saw it serve may count for a moment longer.
+    held = [wait_until(lambda: served(cluster.port), "a connection is taken") for _ in range(3)]
+    with held[0], held[1], held[2]:
         assert served(cluster.port) is None
         assert all(metadata(connection, "bystander") == [0] for connection in held)
         with Connection(cluster.port, source="127.0.0.2") as other:

@@ -108,7 +108,7 @@ def test_a_drained_broker_leads_nothing_until_it_may_again(replicated):
 
 
 def test_the_next_start_ends_a_drain(replicated):
-    replicated("broker", "drain", 1)
+    replicated("broker", "drain", 1, to=1)
     assert replicated("broker", "describe", 1, "-o", "json").json["config"]["broker.drained"] == {
         "value": "true", "from": "broker, dynamic"}
     replicated.local("restart", 1)
@@ -129,11 +129,11 @@ def test_whether_one_can_be_stopped(replicated):
     assert not told["can_restart"] and len(told["blocked_by"]) == 6
     assert told["blocked_by"][0]["min_isr"] == 2 and sorted(told["blocked_by"][0]["isr"]) == [0, 1]
 
-    late = replicated("broker", "drain", 0, "--wait", "--timeout", "500ms", code=TIMEOUT)
+    late = replicated("broker", "drain", 0, "--wait", "--timeout", "2000ms", code=TIMEOUT)
     assert f"{TOPIC}-0 ISR" in late.err and "broker undrain 0" in late.err
-    late = replicated("wait", "isr", "--timeout", "0.5s", code=TIMEOUT)
+    late = replicated("wait", "isr", "--timeout", "1.5s", code=TIMEOUT)
     assert "6 partitions of 6 have replicas that are not in sync" in late.err
-    late = replicated("wait", "ready", "--timeout", 0.5, code=TIMEOUT)
+    late = replicated("wait", "ready", "--timeout", 1.5, code=TIMEOUT)
     assert "2 of 3 brokers are in service" in late.err
 
     replicated.local("start", 2)
@@ -158,10 +158,10 @@ def test_a_node_finds_itself(replicated):
         assert answer.code == code, answer
         return answer
     assert "broker 1 is drained" in own("drain", "--self", "--config", config, "--wait").out
-    assert 1 not in led(replicated)
+    assert 1 not in led(replicated, to=1)
     own("can-restart", "--self", "--config", config)
     own("undrain", "--self", "--config", config)
-    assert 1 in led(replicated)
+    assert 1 in led(replicated, to=1)
     controller = own("drain", "--self", "--set", "process.roles=controller", "--set", "node.id=7",
                      "--set", f"listeners=CONTROLLER://127.0.0.1:{port}",
                      "--set", f"controller.quorum.voters=7@127.0.0.1:{port}")

@@ -82,6 +82,7 @@ def test_whether_a_broker_can_be_taken_down(three):
         ("t", 0, [0, 1], 2), ("t", 1, [0, 1], 2)]
     under = get_json(three, "/v1/partitions?state=under-replicated&topic=t")
     assert [p["partition"] for p in under["partitions"]] == [0, 1] and under["next"] is None
+    wait_until(lambda: get(three, "/v1/brokers/1/can-restart", 1)[0] == 409, "broker 1 has heard of it too")
     cluster = get_json(three, "/v1/cluster", broker=1)
     assert [b["state"] for b in cluster["brokers"]] == ["serving", "serving", "fenced"]
     assert cluster["offline"] == 1 and cluster["under_replicated"] >= 2

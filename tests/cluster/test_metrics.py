@@ -65,8 +65,8 @@ def test_the_lag_of_a_group(three):
     found = coordinators[0]
     assert found("kafka_consumergroup_members", consumergroup="readers") == 1
     assert found("kafka_consumergroup_current_offset", **position) == COMMITTED
-    before = found("kafka_consumergroup_lag", **position)
-    assert before >= MESSAGES - COMMITTED
+    assert found("kafka_consumergroup_lag", **position) >= MESSAGES - COMMITTED
+    before = len(three.consume("orders")) - COMMITTED
     three.produce("orders", ["a", "b", "c"])
     # The coordinator may follow the partition, and hear of the new end a moment later.
     wait_until(lambda: total(everywhere(three), "kafka_consumergroup_lag", **position) == before + 3,
@@ -93,18 +93,19 @@ def test_a_failover_shows(three):
     def lost():
         told = [Metrics(three, broker) for broker in there]
         return (told if total(told, controllers + "offlinepartitionscount") == 1 and
+                total(told, "kafka_cluster_partition_atminisr", topic="orders", partition="0") == 1 and
                 total(told, "kafka_server_replicamanager_underreplicatedpartitions") > 1 and
                 total(told, "kafka_server_replicamanager_isrshrinks_total") > 1 else None)
     told = wait_until(lost, "what that takes is told")
     assert total(told, controllers + "fencedbrokercount") == 1
     assert total(told, "moldau_isr_changes_total", change="shrink", reason="fenced") > 0
-    assert total(told, "kafka_cluster_partition_atminisr", topic="orders", partition="0") == 1
     unavailable = "moldau_partition_unavailable_seconds_total"
     wait_until(lambda: Metrics(three, active)(unavailable, topic="single") > 0.1, "time without a leader counts")
     three.local("start", killed)
     wait_until(lambda: ready(three, killed), "it is back in sync")
+    wait_until(lambda: total(everywhere(three), "kafka_server_replicamanager_underreplicatedpartitions") == 0,
+               "all leaders have heard of it")
     told = everywhere(three)
-    assert total(told, "kafka_server_replicamanager_underreplicatedpartitions") == 0
     assert total(told, "moldau_isr_changes_total", change="expand", reason="caught_up") > 0
     assert told[killed]("moldau_broker_state", state="serving") == 1
 
