@@ -21,11 +21,18 @@ namespace {
 /// To copy so much into a bundle costs less than a message of its own.
 constexpr size_t kMostBundledPayload = 16 << 10;
 constexpr size_t kMostBundleBytes = 256 << 10;
+/// Behind so many unanswered messages small requests gather. A busy broker reads one message at a
+/// time: more of them would only wait there, one by one.
+constexpr size_t kMostUnanswered = 4;
 
 struct Request {
     base::Bytes head;
     std::shared_ptr<const void> owner;
     base::View payload;
+
+    bool small() const { return payload.size() <= kMostBundledPayload; }
+    /// Any other fills a message.
+    size_t share_of_bundle() const { return small() ? payload.size() : kMostBundleBytes; }
 };
 
 /// What has come is posted to the loop. What waits to leave follows what has left on gRPC's thread:
@@ -49,11 +56,18 @@ class ProduceCall final : public ProduceStream,
     void send(base::Bytes head, std::shared_ptr<const void> owner, base::View payload) override {
         const std::scoped_lock lock(mutex_);
         waiting_.push_back({std::move(head), std::move(owner), payload});
+        waiting_bytes_ += waiting_.back().share_of_bundle();
         write();
     }
     void allow_bundles() override {
         const std::scoped_lock lock(mutex_);
         bundles_ = true;
+    }
+    void answered(size_t requests) override {
+        const std::scoped_lock lock(mutex_);
+        answered_ += requests;
+        while (!unanswered_.empty() && unanswered_.front() <= answered_) unanswered_.pop_front();
+        write();
     }
     void cancel() override { context_.TryCancel(); }
 
@@ -85,29 +99,39 @@ class ProduceCall final : public ProduceStream,
         StartRead(&reply_);
         events_.replied(reply);
     }
-    /// Under the mutex, as the next three.
+    /// Under the mutex, as all up to done().
     void write() {
-        if (writing_ || over_ || waiting_.empty()) return;
+        if (writing_ || over_ || waiting_.empty() || gathers()) return;
         writing_ = true;
         auto message = may_bundle(0) && may_bundle(1) ? take_bundle() : take_one();
+        unanswered_.push_back(taken_);
         outgoing_.Swap(&message);
         StartWrite(&outgoing_);
     }
-    bool may_bundle(size_t index) const {
-        return bundles_ && index < waiting_.size() &&
-               waiting_[index].payload.size() <= kMostBundledPayload;
+    bool gathers() const {
+        return unanswered_.size() >= kMostUnanswered && bundles_ &&
+               waiting_.size() < most_bundled && waiting_bytes_ < kMostBundleBytes;
     }
-    grpc::ByteBuffer take_one() {
+    bool may_bundle(size_t index) const {
+        return bundles_ && index < waiting_.size() && waiting_[index].small();
+    }
+    Request take() {
         Request first = std::move(waiting_.front());
         waiting_.pop_front();
+        waiting_bytes_ -= first.share_of_bundle();
+        ++taken_;
+        return first;
+    }
+    grpc::ByteBuffer take_one() {
+        Request first = take();
         return buffer_of(first.head, std::move(first.owner), first.payload);
     }
     grpc::ByteBuffer take_bundle() {
         const auto bundle = std::make_shared<base::Bytes>();
         for (size_t count = 0;
              count < most_bundled && bundle->size() < kMostBundleBytes && may_bundle(0); ++count) {
-            add_to_bundle(*bundle, waiting_.front().head, waiting_.front().payload);
-            waiting_.pop_front();
+            const Request next = take();
+            add_to_bundle(*bundle, next.head, next.payload);
         }
         return buffer_of({}, bundle, *bundle);
     }
@@ -125,6 +149,9 @@ class ProduceCall final : public ProduceStream,
 
     std::mutex mutex_;
     std::deque<Request> waiting_;
+    size_t waiting_bytes_ = 0;           // as share_of_bundle() counts them
+    uint64_t taken_ = 0, answered_ = 0;  // requests
+    std::deque<uint64_t> unanswered_;    // for each message, how many were taken up to its end
     bool bundles_ = false;
     bool writing_ = false;
     bool over_ = false;

@@ -17,6 +17,8 @@ class ProduceStream {
     virtual void send(base::Bytes head, std::shared_ptr<const void> owner, base::View payload) = 0;
     /// From now on short requests that wait for their turn leave together.
     virtual void allow_bundles() = 0;
+    /// So many more requests have their reply, for which others may have waited.
+    virtual void answered(size_t requests) = 0;
     virtual void cancel() = 0;
 };
 

@@ -78,6 +78,22 @@ TEST_F(ProducerTest, SmallBatchesOfManyPartitionsLeaveInBundles) {
     EXPECT_LE(fake.largest_bundle(), 256);
 }
 
+TEST_F(ProducerTest, SmallBatchesGatherWhileABrokerIsBehind) {
+    constexpr int partitions = 200;
+    fake.create("wide", partitions);
+    moldau::Producer producer(cluster);
+    producer.send("wide", {.value = "the answer allows bundles"});
+    producer.flush();
+    fake.hold(FakeCluster::Held::all);
+    for (int partition = 0; partition < partitions; ++partition) {
+        producer.send("wide", {.value = "a", .partition = partition});
+        std::this_thread::sleep_for(milliseconds(1));  // in which it could leave alone
+    }
+    fake.hold(FakeCluster::Held::none);
+    producer.flush();
+    EXPECT_GE(fake.largest_bundle(), partitions / 10);
+}
+
 TEST_F(ProducerTest, AnOlderBrokerIsSentNoBundles) {
     fake.age();
     send_to_many(fake, cluster);

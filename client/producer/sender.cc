@@ -311,6 +311,7 @@ void Sender::replied(Stream& stream, base::View reply) {
     if (stream.heard_at == 0) links_->ended(stream.to.first, base::ok());
     stream.heard_at = monotonic_ms();
     if (read->takes_bundles) stream.call->allow_bundles();
+    stream.call->answered(read->all.size());
     for (const ProduceReply& one : read->all) {
         const Stream::Sent sent = std::move(stream.sent.front());
         stream.sent.pop_front();
