@@ -17,7 +17,8 @@ using kafka::ErrorCode;
 using std::chrono::milliseconds;
 
 /// How long a leader may wait for the other replicas, and a broker for a leader. What takes longer
-/// is sent again, and known again; until then it holds up the answers to others.
+/// is sent again, and known again; until then it holds up the answers to others, and their small
+/// batches.
 constexpr int32_t kReplicaPatienceMs = 5000;
 /// A broker has answered something by then, or else its connection is given up.
 constexpr base::InstantMs kReplyPatience = kReplicaPatienceMs + 10'000;
