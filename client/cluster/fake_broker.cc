@@ -1,5 +1,8 @@
 #include "client/cluster/fake_broker.h"
 
+#include <grpcpp/server_context.h>
+
+#include <chrono>
 #include <thread>
 
 #include "proto/broker.grpc.pb.h"
@@ -96,7 +99,7 @@ class FakeBroker final : public v1::Broker::Service {
             lock.unlock();
             stream->Write(reply);
             lock.lock();
-        } while (state_.wait(lock, *context, cuts));
+        } while (wait(lock, *context, cuts));
         return kBroken;
     }
 
@@ -194,7 +197,7 @@ class FakeBroker final : public v1::Broker::Service {
             }
         }
         stream->Write(reply);
-        while (state_.wait(lock, *context, cuts)) {
+        while (wait(lock, *context, cuts)) {
             const bool newest = state_.groups.generation(request->group_id()) == generation;
             if (newest || reply.revoked()) continue;
             reply.set_revoked(true);
@@ -228,6 +231,13 @@ class FakeBroker final : public v1::Broker::Service {
     }
 
   private:
+    /// Waits for a change; false: the call is over.
+    bool wait(std::unique_lock<std::mutex>& lock, const grpc::ServerContext& context,
+              int cuts_before) {
+        state_.changed.wait_for(lock, std::chrono::milliseconds(10));
+        return !context.IsCancelled() && state_.cuts == cuts_before;
+    }
+
     /// False: the connection breaks instead.
     bool produce(const grpc::ServerContext& context, const v1::ProduceRequest& request,
                  v1::ProduceReply& reply) {
@@ -239,7 +249,7 @@ class FakeBroker final : public v1::Broker::Service {
             const bool held = state_.held == Held::all || (state_.held == Held::without_leader &&
                                                            partition && partition->leader < 0);
             if (!held) break;
-            if (!state_.wait(lock, context, cuts)) return false;
+            if (!wait(lock, context, cuts)) return false;
         }
         reply.mutable_leader()->set_id(partition == nullptr ? -1 : partition->leader);
         reply.set_base_offset(-1);

@@ -1,9 +1,5 @@
 #pragma once
-#include <grpcpp/impl/service_type.h>
-#include <grpcpp/server_context.h>
-
 #include <algorithm>
-#include <chrono>
 #include <condition_variable>
 #include <map>
 #include <memory>
@@ -16,6 +12,10 @@
 #include "client/cluster/fake_cluster.h"
 #include "client/cluster/fake_groups.h"
 #include "client/cluster/fake_partition.h"
+
+namespace grpc {
+class Service;
+}
 
 namespace client {
 
@@ -34,7 +34,6 @@ struct FakeProducer {
 
 /// What the brokers of a FakeCluster share.
 struct FakeState {
-    using Lock = std::unique_lock<std::mutex>;
     using Held = FakeCluster::Held;
     using ErrorCode = kafka::ErrorCode;
 
@@ -72,11 +71,6 @@ struct FakeState {
                 return topic.partitions[static_cast<size_t>(partition)].get();
         return nullptr;
     }
-    /// Waits for a change; false: the call is over.
-    bool wait(Lock& lock, const grpc::ServerContext& context, int cuts_before) {
-        changed.wait_for(lock, std::chrono::milliseconds(10));
-        return !context.IsCancelled() && cuts == cuts_before;
-    }
     void end_transaction(FakeProducer& producer, bool commit) {
         for (auto& [name, topic] : topics)
             for (auto& partition : topic.partitions)
@@ -100,7 +94,7 @@ struct FakeState {
     }
     void note_bundle(const moldau::broker::v1::ProduceRequest& request,
                      moldau::broker::v1::ProduceReply& reply, bool first) {
-        const Lock lock(mutex);
+        const std::scoped_lock lock(mutex);
         largest_bundle = std::max(largest_bundle, request.bundle_size());
         reply.set_takes_bundles(first && !old);
     }
