@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# ./dev lint: formatting, shell scripts and Python of everything; clang-tidy of what differs from
+# ./dev lint: formatting (C++, Go), shell scripts and Python of everything; clang-tidy of what differs from
 # the main branch, of everything with --all, of nothing with --quick. build/debug holds the compile commands.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -48,6 +48,14 @@ fi
 if ((${#typed[@]})); then
     build/lint/bin/mypy --strict --allow-untyped-calls --ignore-missing-imports --follow-imports=silent \
         --cache-dir build/lint/mypy "${typed[@]}" || failed=1
+fi
+
+mapfile -t go_files < <(checked '*.go')
+note "gofmt on ${#go_files[@]} files"
+go_bin=$(PYTHONPATH=tests/clients /usr/bin/python3 -B -c 'import registries; print(registries.go_toolchain())')
+if ! unformatted=$("$go_bin/gofmt" -d "${go_files[@]}") || [[ -n $unformatted ]]; then
+    printf '%s\n' "$unformatted"
+    failed=1
 fi
 
 if [[ ${1:-} == --quick ]]; then
