@@ -57,6 +57,10 @@ if ! unformatted=$("$go_bin/gofmt" -d "${go_files[@]}") || [[ -n $unformatted ]]
     printf '%s\n' "$unformatted"
     failed=1
 fi
+if [[ ${1:-} != --quick ]]; then
+    note "go vet on tests/clients/go"
+    CGO_ENABLED=0 "$go_bin/go" -C tests/clients/go vet ./... || failed=1
+fi
 
 if [[ ${1:-} == --quick ]]; then
     tidy=()

@@ -27,7 +27,7 @@ sys.path.insert(1, str(HERE.parent / "cluster"))
 import brokers
 import one_address
 import ports
-from registries import Skip, install_step, mark, node_modules, python_environment, up_to_date
+from registries import Skip, go_program, install_step, mark, node_modules, python_environment, up_to_date
 
 BUILD = brokers.ROOT / "build" / "clients"
 SUITE_SECONDS = 600
@@ -106,6 +106,19 @@ class Java:
         return self.argv
 
 
+class Go:
+    """A library of go/go.mod; one program drives all three."""
+
+    def __init__(self, library: str) -> None:
+        self.environment = {"MOLDAU_TEST_LIBRARY": library}
+
+    def install(self) -> None:
+        self.environment["MOLDAU_TEST_DRIVER"] = str(go_program(HERE / "go" / "driver"))
+
+    def command(self) -> list[str]:
+        return ["/usr/bin/python3", str(HERE / "go" / "suite.py")]
+
+
 CLIENTS = {
     "kafka-python-2.0.2": DebianPython("kafka_python", "kafka"),
     "kafka-python-3.0.12": VenvPython("kafka_python"),
@@ -114,6 +127,9 @@ CLIENTS = {
     "kcat-1.7.1": DebianPython("kcat", "/usr/bin/kcat"),
     "kafkajs-2.2.4": Node(),
     "aiokafka-0.14.0": VenvPython("aiokafka"),
+    "franz-go-1.22.3": Go("franz-go"),
+    "sarama-1.62.0": Go("sarama"),
+    "kafka-go-0.4.51": Go("kafka-go"),
     # Nothing here runs for long enough to be worth a better compiler.
     "java-4.3.1": Java(["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp",
                         f"{Java.folder}/classes:{Java.folder}/lib/*", "moldau.Suite"]),

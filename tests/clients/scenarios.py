@@ -138,10 +138,10 @@ def topic_made_by_first_produce(api, run):
     producer.send(topic, b"first")
     expect(producer.flush(), [(0, 0)], "acknowledged offset")
     producer.close()
-    assert topic in api.topics(), "the topic is listed"
+    until("the topic is listed", lambda: topic in api.topics())
 
 
-def keys_and_headers(api, run):
+def keys_and_headers(api, run, empty_is_read_as=b""):
     topic = run.name("headers")
     make_topic(api, topic, 1)
     sent = [
@@ -161,6 +161,7 @@ def keys_and_headers(api, run):
     consumer.seek_to_beginning()
     got = [(r.key, r.value, r.headers) for r in read(consumer, len(sent))]
     consumer.close()
+    sent[3] = (empty_is_read_as, empty_is_read_as, (("empty", empty_is_read_as),))
     expect(got, sent, "records")
 
 

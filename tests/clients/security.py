@@ -37,6 +37,13 @@ def of_librdkafka():
             "sasl.username": LOGIN.user, "sasl.password": LOGIN.password}
 
 
+def of_go() -> dict[str, str] | None:
+    if not LOGIN:
+        return None
+    return {"Authority": pathlib.Path(LOGIN.authority).read_text(encoding="ascii"), "User": LOGIN.user,
+            "Password": LOGIN.password}
+
+
 @contextlib.contextmanager
 def as_holder(token, hmac):
     """The properties of Java's clients, for who has a delegation token."""

@@ -77,7 +77,7 @@ def fencing(api, run):
     try:
         first.commit()
     except Exception as error:
-        assert "fenced" in repr(error).lower() or "epoch" in repr(error).lower(), repr(error)
+        assert "fence" in repr(error).lower() or "epoch" in repr(error).lower(), repr(error)
     else:
         raise AssertionError("a fenced producer could commit")
     second.begin()

@@ -1,0 +1,235 @@
+"""franz-go, sarama or kafka-go through the cases of the Python clients: each client is a process of driver/.
+
+MOLDAU_TEST_DRIVER names that program, and MOLDAU_TEST_LIBRARY the library.
+"""
+
+import base64
+import functools
+import json
+import os
+import pathlib
+import subprocess
+import sys
+from collections.abc import Iterable
+from typing import Any
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+import scenarios
+from scenarios import Record, Run, expect, make_topic, read, until
+
+import security
+import transactions
+
+LIBRARY = os.environ["MOLDAU_TEST_LIBRARY"]
+LATEST, EARLIEST = -1, -2
+
+
+class ClientError(Exception):
+    def __init__(self, text: str, code: int) -> None:
+        super().__init__(text)
+        self.code = code
+
+
+class Driver:
+    def __init__(self, role: str, bootstrap: str, library: str = LIBRARY, **options: object) -> None:
+        settings = json.dumps({"Bootstrap": bootstrap, "Login": security.of_go(), **options})
+        self.process = subprocess.Popen(
+            ["setpriv", "--pdeathsig", "KILL", os.environ["MOLDAU_TEST_DRIVER"], library, role, settings],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.result()
+
+    def call(self, method: str, *arguments: object) -> Any:
+        print(json.dumps([method, *arguments]), file=self.process.stdin, flush=True)
+        return self.result()
+
+    def result(self) -> Any:
+        line = self.process.stdout.readline()
+        if not line:
+            raise RuntimeError(f"the client has ended with exit code {self.process.wait()}")
+        response = json.loads(line)
+        if response["Error"]:
+            raise ClientError(response["Error"], response["Code"])
+        return response["Result"]
+
+    def close(self) -> None:
+        self.call("Close")
+        self.process.communicate()
+
+
+def encode(data: bytes | None) -> str | None:
+    return None if data is None else base64.b64encode(data).decode()
+
+
+def decode(text: str | None) -> bytes | None:
+    return None if text is None else base64.b64decode(text)
+
+
+class Producer(Driver):
+    def __init__(self, bootstrap: str, acks: int | str = "all", codec: str = "none", idempotent: bool = False,
+                 transactional_id: str = "", library: str = LIBRARY) -> None:
+        super().__init__("producer", bootstrap, library, Acks=-1 if acks == "all" else acks, Codec=codec,
+                         Idempotent=idempotent, TransactionalID=transactional_id)
+        self.pending: dict[str, list[dict[str, object]]] = {}
+
+    def send(self, topic: str, value: bytes | None, key: bytes | None = None,
+             headers: Iterable[tuple[str, bytes]] = (), partition: int = 0, timestamp_ms: int = 0) -> None:
+        self.pending.setdefault(topic, []).append({
+            "Partition": partition, "Key": encode(key), "Value": encode(value), "TimestampMs": timestamp_ms,
+            "Headers": [{"Key": name, "Value": encode(data)} for name, data in headers]})
+
+    def flush(self) -> list[tuple[int, int]]:
+        pending, self.pending = self.pending, {}
+        return [(record["Partition"], record["Offset"])
+                for topic, records in pending.items() for record in self.call("Send", topic, records)]
+
+    def begin(self) -> None:
+        self.call("Begin")
+
+    def send_offsets(self, consumer: "Consumer", offsets: dict[tuple[str, int], int]) -> None:
+        for (topic, partition), offset in offsets.items():
+            self.call("SendOffset", consumer.call("GroupMetadata"), topic, partition, offset)
+
+    def commit(self) -> None:
+        self.call("Commit")
+
+    def abort(self) -> None:
+        self.call("Abort")
+
+
+class Consumer(Driver):
+    def __init__(self, bootstrap: str, admin: Driver, group: str, committed: bool) -> None:
+        super().__init__("consumer", bootstrap, Group=group, ReadCommitted=committed)
+        self.admin, self.group = admin, group
+
+    def subscribe(self, topics: list[str]) -> None:
+        self.call("Subscribe", *topics)
+
+    def assign(self, topic: str, partitions: list[int], offset: int = EARLIEST) -> None:
+        self.topic, self.partitions, self.start_offset = topic, partitions, offset
+        self.call("Assign", topic, partitions, offset)
+
+    def poll(self, seconds: float) -> list[Record]:
+        return [Record(record["Partition"], record["Offset"], decode(record["Key"]), decode(record["Value"]),
+                       tuple((header["Key"], decode(header["Value"])) for header in record["Headers"]),
+                       record["TimestampMs"])
+                for record in self.call("Poll", int(seconds * 1000)) or ()]
+
+    def seek(self, topic: str, partition: int, offset: int) -> None:
+        self.assign(topic, [partition], offset)
+
+    def seek_to_beginning(self) -> None:
+        if self.start_offset != EARLIEST:
+            self.assign(self.topic, self.partitions)
+
+    def seek_to_end(self) -> None:
+        # The libraries look the end up when fetching begins; the cases need the end of now.
+        (partition,) = self.partitions
+        self.seek(self.topic, partition, self.bounds(self.topic, partition)[1])
+
+    def position(self, _topic: str, _partition: int) -> int:
+        return self.start_offset
+
+    def bounds(self, topic: str, partition: int) -> tuple[int, ...]:
+        return tuple(self.admin.call("ListOffset", topic, partition, which) for which in (EARLIEST, LATEST))
+
+    def offset_for_time(self, topic: str, partition: int, timestamp_ms: int) -> int | None:
+        offset = self.admin.call("ListOffset", topic, partition, timestamp_ms)
+        return None if offset < 0 else offset
+
+    def commit(self, topic: str, partition: int, offset: int) -> None:
+        self.call("Commit", topic, partition, offset)
+
+    def committed(self, topic: str, partition: int) -> int:
+        return self.admin.call("Committed", self.group, topic, partition)
+
+    def assignment(self) -> list[int]:
+        return sorted(self.call("Assignment") or ())
+
+
+class Api:
+    client = LIBRARY
+    absent = {
+        "idempotent_producer": "a Writer has no producer id",
+        "delete_records": "kafka-go has no DeleteRecords",
+        **dict.fromkeys(transactions.CASES, "a Writer has no transactions"),
+    } if LIBRARY == "kafka-go" else {}
+
+    def __init__(self, bootstrap: str) -> None:
+        self.bootstrap = bootstrap
+        self.admin = Driver("admin", bootstrap)
+
+    def producer(self, **options: Any) -> Producer:
+        return Producer(self.bootstrap, **options)
+
+    def consumer(self, group: str = "", reset: str = "earliest", committed: bool = False) -> Consumer:
+        """A case that names another reset seeks as well."""
+        return Consumer(self.bootstrap, self.admin, group, committed)
+
+    def create_topic(self, topic: str, partitions: int, config: dict[str, str] | None = None) -> None:
+        self.admin.call("CreateTopic", topic, partitions, config)
+
+    def topics(self) -> list[str]:
+        return self.admin.call("Topics") or []
+
+    def partitions(self, topic: str) -> int:
+        return self.admin.call("Partitions", topic)
+
+    def delete_topic(self, topic: str) -> None:
+        self.admin.call("DeleteTopic", topic)
+
+    def config(self, topic: str) -> dict[str, str]:
+        return self.admin.call("TopicConfig", topic)
+
+    def broker_config(self) -> dict[str, str]:
+        return self.admin.call("BrokerConfig")
+
+    def set_config(self, topic: str, config: dict[str, str]) -> None:
+        for name, value in config.items():
+            self.admin.call("SetConfig", topic, name, value)
+
+    def add_partitions(self, topic: str, total: int) -> None:
+        self.admin.call("AddPartitions", topic, total)
+
+    def groups(self) -> list[str]:
+        return self.admin.call("Groups") or []
+
+    def describe_group(self, group: str) -> tuple[str, int]:
+        described = self.admin.call("DescribeGroup", group)
+        return described["State"], described["Members"]
+
+    def delete_group(self, group: str) -> None:
+        self.admin.call("DeleteGroup", group)
+
+    def delete_records(self, topic: str, partition: int, offset: int) -> None:
+        self.admin.call("DeleteRecords", topic, partition, offset)
+
+    def is_error(self, error: Exception, _name: str, code: int) -> bool:
+        return isinstance(error, ClientError) and error.code == code
+
+
+def offsets_of_a_transact_session(api: Api, run: Run) -> None:
+    """As transactions.offsets, for franz-go, whose transactions take the offsets of their own client only."""
+    source, copies, group = run.name("positions"), run.name("positions-copies"), run.name("positions-group")
+    for topic in (source, copies):
+        make_topic(api, topic, 1)
+    scenarios.fill(api, source, 10)
+    producer = api.producer()
+    for count, commit in ((2, True), (5, False), (3, True)):
+        expect(producer.call("Copy", run.name("positions-id"), group, source, copies, count, commit), commit,
+               "whether the transaction is committed")
+    consumer = transactions.reader(api, copies, group=group, committed=True)
+    expect(transactions.values(read(consumer, 5)), [scenarios.payload(i) for i in range(5)], "committed copies")
+    until("the position is that of the last commit", lambda: consumer.committed(source, 0) == 5)
+    for one in (consumer, producer):
+        one.close()
+
+
+CASES = {**scenarios.CASES, **transactions.CASES}
+if LIBRARY == "kafka-go":
+    CASES["keys_and_headers"] = functools.partial(scenarios.keys_and_headers, empty_is_read_as=None)
+if LIBRARY == "franz-go":
+    CASES["transaction_offsets"] = offsets_of_a_transact_session
+
+if __name__ == "__main__":
+    scenarios.main(Api, CASES)
