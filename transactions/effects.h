@@ -41,15 +41,13 @@ struct AddPartitions {
     std::set<Partition> partitions;
     /// 2 if a partition's leader asks on behalf of a produce (version 4 and above), else 0.
     int16_t client_version = 0;
-    base::InstantMs connected = 0;  // when the client's connection was opened; 0: nobody knows
 };
 
 struct EndTransaction {
     std::string transactional_id;
     Producer producer;
     bool commit = false;
-    int16_t client_version = 0;     // 2 from EndTxn version 5 on, else 0
-    base::InstantMs connected = 0;  // as above
+    int16_t client_version = 0;  // 2 from EndTxn version 5 on, else 0
 };
 
 // Effects.

@@ -15,7 +15,7 @@ bool go_together(const Request& a, const Request& b) {
     const auto* one = std::get_if<AddPartitions>(&a);
     const auto* other = std::get_if<AddPartitions>(&b);
     return one != nullptr && other != nullptr && one->producer == other->producer &&
-           one->client_version == other->client_version && one->connected == other->connected;
+           one->client_version == other->client_version;
 }
 
 }  // namespace

@@ -59,19 +59,6 @@ Given Transactions::given(Now now) const {
             .new_id = unused_producer_ids_.empty() ? -1 : unused_producer_ids_.back()};
 }
 
-/// Whether the client has connected anew since, and gone on. By the old protocol transactions share
-/// an epoch, so that nothing else tells a late request from one for the next of them (KAFKA-17754).
-template <class Request>
-bool Transactions::comes_late(Entry& entry, const Request& request) {
-    if (request.client_version >= 2 || request.connected == 0 || !entry.value ||
-        request.producer != entry.value->producer)
-        return false;
-    auto& newest = entry.connection;
-    if (newest.producer == request.producer && request.connected < newest.opened) return true;
-    newest = {request.producer, request.connected};
-    return false;
-}
-
 // ------------------------------------------------------------------------------------ requests
 
 Effects Transactions::initialize(Now now, const InitProducerId& request, RequestId to) {
@@ -106,7 +93,6 @@ Effects Transactions::add(Now now, const AddPartitions& request, RequestId to) {
 
 void Transactions::decide(One& one, const AddPartitions& request, RequestId to, Turn& turn) {
     auto& [id, entry] = one;
-    if (comes_late(entry, request)) return turn.answer(to, ErrorCode::producer_fenced);
     // All partitions have the markers of the last transaction: the next one need not wait for the
     // record that says so, as its own says it too.
     const bool completes = entry.completes();
@@ -128,7 +114,6 @@ void Transactions::decide(const EndTransaction& request, RequestId to, Turn& tur
     if (request.transactional_id.empty()) return turn.answer(to, ErrorCode::invalid_request);
     if (it == ids_.end()) return turn.answer(to, ErrorCode::invalid_producer_id_mapping);
     auto& [id, entry] = *it;
-    if (comes_late(entry, request)) return turn.answer(to, ErrorCode::producer_fenced);
     if (entry.pending) return turn.answer(to, while_pending(find(id), request));
     auto decision = transactions::end(*entry.value, request, given(turn.now));
     if (has_producer_id(decision, request, to, turn)) carry_out(id, std::move(decision), to, turn);

@@ -123,11 +123,6 @@ class Transactions {
         /// Ongoing: when it times out. Prepared: when to try again what has failed.
         base::InstantMs due = never;
         base::InstantMs alarm = never;  // as it stands in alarms_
-        /// Of the connections by which its producer has asked, the one that was opened last.
-        struct {
-            Producer producer;
-            base::InstantMs opened = 0;
-        } connection;
 
         /// Only the record that says so is not committed yet.
         bool completes() const {
@@ -139,8 +134,6 @@ class Transactions {
     using NeedsProducerId = std::variant<InitProducerId, EndTransaction>;
 
     Given given(Now) const;
-    template <class Request>
-    static bool comes_late(Entry&, const Request&);
     void decide(const InitProducerId&, RequestId, Turn&);
     void decide(One&, const AddPartitions&, RequestId, Turn&);
     void decide(const EndTransaction&, RequestId, Turn&);

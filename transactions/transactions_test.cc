@@ -55,39 +55,6 @@ TEST_F(TransactionsTest, TheOldProtocolKeepsTheEpoch) {
     EXPECT_EQ(error(end(p, true, 0)), ErrorCode::invalid_txn_state);
 }
 
-// KAFKA-17754
-TEST_F(TransactionsTest, WhatComesByAReplacedConnectionIsNotForTheNextTransaction) {
-    const auto p = begin({{"a", 0}}, 0);
-    const auto end_by = [&](base::InstantMs connected, Producer who) {
-        take(ids->end(now(), {"ord", who, true, 0, connected}, ++last));
-        return last;
-    };
-    const auto add_by = [&](base::InstantMs connected, Producer who) {
-        take(ids->add(now(), {"ord", who, {{"a", 0}}, 0, connected}, ++last));
-        return last;
-    };
-    end_by(20, p);
-    persist();
-    mark();
-    persist();
-    EXPECT_EQ(error(add_by(10, p)), ErrorCode::producer_fenced);
-    EXPECT_EQ(state(), State::complete_commit);
-    add_by(20, p);
-    persist();
-    EXPECT_EQ(error(end_by(10, p)), ErrorCode::producer_fenced);
-    EXPECT_EQ(state(), State::ongoing);
-    // Another client of that id may have connected earlier.
-    initialize();
-    persist();
-    mark();
-    persist();
-    const auto next = initialize();
-    persist();
-    const auto added = add_by(10, answer(next).producer);
-    persist();
-    EXPECT_EQ(error(added), ErrorCode::none);
-}
-
 TEST_F(TransactionsTest, RequestsThatMakeNoSenseAreRefused) {
     const auto refused = [&](InitProducerId request) {
         take(ids->initialize(now(), request, ++last));

@@ -70,8 +70,7 @@ ErrorCode why_not(const Call& call, const std::map<std::string, ErrorCode>& refu
 void add_partitions(const CallPtr& call, AddRequest::Transaction asked,
                     base::Function<void(AddResults)> done) {
     transactions::AddPartitions add{.transactional_id = std::move(asked.transactional_id),
-                                    .producer = {asked.producer_id, asked.producer_epoch},
-                                    .connected = call->connected};
+                                    .producer = {asked.producer_id, asked.producer_epoch}};
     const auto refused = refusals(*call, asked.topics);
     bool any_refused = false;
     for (const auto& topic : asked.topics)
@@ -174,8 +173,7 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
         if (index < 0) return reply({.error_code = ErrorCode::coordinator_not_available});
         transactions::AddPartitions add{.transactional_id = std::move(request.transactional_id),
                                         .producer = {request.producer_id, request.producer_epoch},
-                                        .partitions = {{std::string(offsets_topic), index}},
-                                        .connected = call->connected};
+                                        .partitions = {{std::string(offsets_topic), index}}};
         auto& coordinators = call->services.transactions;
         coordinators.add(call->local.shard, std::move(add),
                          [call, reply = std::move(reply)](const transactions::Answer& a) mutable {

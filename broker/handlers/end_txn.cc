@@ -16,8 +16,7 @@ void end_txn(CallPtr call, kafka::EndTxnRequest request, Reply<kafka::EndTxnResp
         .transactional_id = std::move(request.transactional_id),
         .producer = {request.producer_id, request.producer_epoch},
         .commit = request.committed,
-        .client_version = call->version >= with_new_epoch ? int16_t{2} : int16_t{0},
-        .connected = call->connected};
+        .client_version = call->version >= with_new_epoch ? int16_t{2} : int16_t{0}};
     auto& coordinators = call->services.transactions;
     coordinators.end(call->local.shard, std::move(end),
                      [call, reply = std::move(reply)](const transactions::Answer& answer) mutable {

@@ -283,8 +283,7 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
                                     .frame = std::move(frame),
                                     .leaders_told = leaders_told_,
                                     .refused_batches = refused_batches_,
-                                    .relay = relay_,
-                                    .connected = visitor_.origin == Origin::client ? began_ : 0});
+                                    .relay = relay_});
     const bool limited = (!login_ || login_->who()) && limits_request_time(*call);
     const auto slot =
         std::make_shared<Slot>(shared_from_this(), place, *request.api, limited ? call : nullptr);

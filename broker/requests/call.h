@@ -44,8 +44,6 @@ struct Call {
     std::shared_ptr<RefusedBatches> refused_batches = nullptr;
     /// What other brokers answer for this one; null where each client asks whom it means.
     std::shared_ptr<Relay> relay = nullptr;
-    /// When the client's connection was opened; 0 if it has none to this broker.
-    base::InstantMs connected = 0;
 };
 using CallPtr = std::shared_ptr<Call>;
 

@@ -45,6 +45,18 @@ TEST_F(TransactionsTest, ANewClientsPartitionsAreAddedByItsRecords) {
     EXPECT_EQ(producer.end(false, 5), ErrorCode::none);
 }
 
+/// Flink's committer uses the writer's producer id and epoch on a connection of its own.
+TEST_F(TransactionsTest, AConnectionOlderThanTheWritersMayCommit) {
+    auto newer = connect();
+    Transactional writer(newer);
+    EXPECT_EQ(writer.add(0), ErrorCode::none);
+    EXPECT_EQ(writer.put("a", 9), ErrorCode::none);
+    producer.id = writer.id;
+    producer.epoch = writer.epoch;
+    EXPECT_EQ(producer.end(true, 3), ErrorCode::none);
+    EXPECT_EQ(stable(0, 0, 1), (std::vector<std::string>{"a"}));
+}
+
 TEST_F(TransactionsTest, AnOlderClientsPartitionsMustBeInItsTransaction) {
     EXPECT_EQ(producer.put("a", 9), ErrorCode::invalid_txn_state);
     EXPECT_EQ(producer.put("a", 11), ErrorCode::transaction_abortable) << "it has none yet";

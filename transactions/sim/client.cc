@@ -11,7 +11,6 @@ Cluster::Reply Client::expect(void (Client::*on)(const Answer*)) {
         const auto act = [this, on, step, has = answer != nullptr,
                           copy = answer == nullptr ? Answer() : *answer] {
             if (step != step_) return;
-            if (!has) ++connected_;
             (this->*on)(has ? &copy : nullptr);
         };
         if (paused_until_ <= world_.now()) return act();
@@ -41,7 +40,6 @@ bool Client::is_to_retry(const Answer* answer) {
 
 void Client::start() {
     up_ = true;
-    ++connected_;
     producer_ = {};
     initialize();
 }
@@ -93,8 +91,7 @@ void Client::go_on() {
     if (traits_.client_version >= 2 || added_.contains(left_.back())) return produce();
     cluster_.ask(AddPartitions{.transactional_id = traits_.transactional_id,
                                .producer = producer_,
-                               .partitions = {{"t", left_.back()}},
-                               .connected = connected_},
+                               .partitions = {{"t", left_.back()}}},
                  expect(&Client::added));
 }
 
@@ -133,8 +130,7 @@ void Client::end(bool commit) {
     cluster_.ask(EndTransaction{.transactional_id = traits_.transactional_id,
                                 .producer = producer_,
                                 .commit = commit,
-                                .client_version = traits_.client_version,
-                                .connected = connected_},
+                                .client_version = traits_.client_version},
                  expect(&Client::ended));
 }
 

@@ -29,12 +29,7 @@ void Simulation::transport(Told told, Reply reply, Serve serve) {
     const bool repeated = told == Told::by_epoch;
     for (int copies = lost() ? 0 : repeated && lost() ? 2 : 1; copies > 0; --copies) {
         const bool late = told != Told::by_nothing && !quiet_ && world_.chance(late_);
-        world_.after(late ? world_.below(latest) : delay(),
-                     [this, told, serve, back, life = epoch_] {
-                         // The connection was to the coordinator before.
-                         if (told == Told::by_connection && life != epoch_) return;
-                         serve(back);
-                     });
+        world_.after(late ? world_.below(latest) : delay(), [serve, back] { serve(back); });
     }
 }
 
@@ -50,7 +45,7 @@ void Simulation::at_coordinator(const Reply& reply,
 }
 
 void Simulation::ask(InitProducerId request, int16_t client_version, Reply reply) {
-    const auto told = told_by(client_version, Told::by_nothing);
+    const auto told = told_by(client_version);
     transport(told, std::move(reply), [this, request](const Reply& back) {
         const Reply noted = [this, back, id = request.transactional_id](const Answer* answer) {
             if (answer->error == ErrorCode::none) ghost_.initialized(id, answer->producer);
@@ -63,7 +58,7 @@ void Simulation::ask(InitProducerId request, int16_t client_version, Reply reply
 }
 
 void Simulation::ask(AddPartitions request, Reply reply) {
-    const auto told = told_by(request.client_version, Told::by_connection);
+    const auto told = told_by(request.client_version);
     transport(told, std::move(reply), [this, request](const Reply& back) {
         at_coordinator(back, [this, &request](RequestId id) {
             return ids_->add(world_.clocks(), request, id);
@@ -72,7 +67,7 @@ void Simulation::ask(AddPartitions request, Reply reply) {
 }
 
 void Simulation::ask(EndTransaction request, Reply reply) {
-    const auto told = told_by(request.client_version, Told::by_connection);
+    const auto told = told_by(request.client_version);
     transport(told, std::move(reply), [this, request](const Reply& back) {
         at_coordinator(back, [this, &request](RequestId id) {
             return ids_->end(world_.clocks(), request, id);
@@ -81,7 +76,7 @@ void Simulation::ask(EndTransaction request, Reply reply) {
 }
 
 void Simulation::ask(Produce record, Reply reply) {
-    const auto told = told_by(record.client_version, Told::by_nothing);
+    const auto told = told_by(record.client_version);
     transport(told, std::move(reply), [this, record](const Reply& back) {
         lead(record, back, world_.now() + request_timeout);
     });

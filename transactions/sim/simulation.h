@@ -50,9 +50,9 @@ class Simulation final : public Cluster {
     int64_t delay() { return 1 + world_.below(quiet_ ? 10 : slowest_); }
     /// By what one that arrives after its sender has given it up is told from those of the next
     /// transaction; where by nothing, none does.
-    enum class Told : uint8_t { by_nothing, by_connection, by_epoch };
-    static Told told_by(int16_t client_version, Told before_kip_890) {
-        return client_version >= 2 ? Told::by_epoch : before_kip_890;
+    enum class Told : uint8_t { by_nothing, by_epoch };
+    static Told told_by(int16_t client_version) {
+        return client_version >= 2 ? Told::by_epoch : Told::by_nothing;
     }
     /// Takes a request there and its answer back.
     void transport(Told, Reply, Serve);
