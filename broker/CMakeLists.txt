@@ -34,7 +34,7 @@ moldau_library(broker
         replicas/assignments.cc replicas/cleaning.cc replicas/isr_changes.cc replicas/log_reporter.cc
         replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc
         requests/append.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc requests/leader_watch.cc
-        requests/lost_leaders.cc requests/markers.cc
+        requests/known_leaders.cc requests/leader_view.cc requests/lost_leaders.cc requests/markers.cc
         requests/nearer_replicas.cc requests/produce_routing.cc requests/quotas.cc requests/refused_batches.cc
         requests/relay.cc requests/resolve.cc requests/rights.cc requests/transaction_gate.cc requests/transaction_links.cc
         requests/tunnel.cc
@@ -90,7 +90,7 @@ moldau_test(broker_test
     THEN
         membership/older_controller_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc
-        requests/lost_leaders_test.cc requests/produce_window_test.cc
+        requests/leader_view_test.cc requests/lost_leaders_test.cc requests/produce_window_test.cc
         rpc/produce_queues_test.cc
     APART requests/markers_test.cc requests/resolve_test.cc
     DEPS broker

@@ -129,6 +129,8 @@ Settings settings_from(const metadata::ServerProperties& properties) {
              .advertised_port = l.advertised_port,
              .protocol = l.protocol});
     out.single_endpoint = !view.broker_string("single.endpoint").empty();
+    out.differences = metadata::Differences(view.broker_list("disabled.differences"));
+    out.librdkafka_names = view.broker_list("librdkafka.software.names");
     out.http = http_settings(properties, view);
     out.log_dirs = view.broker_list("log.dirs");
     if (view.broker_set("metadata.log.dir"))
@@ -157,6 +159,8 @@ Settings settings_from(const metadata::ServerProperties& properties) {
     out.transactions_partitions =
         static_cast<int32_t>(view.broker_int("transaction.state.log.num.partitions"));
     out.transactions = transaction_config(view);
+    if (!out.differences.applies(metadata::Difference::wait_for_coordinator))
+        out.transactions.load_timeout_ms = out.transactions.busy_timeout_ms = 0;
     out.authorizer = authorizer_settings(view);
     out.quota_windows = {.count = static_cast<int>(view.broker_int("quota.window.num")),
                          .ms = view.broker_int("quota.window.size.seconds") * 1000};

@@ -8,6 +8,7 @@
 
 #include "base/ids.h"
 #include "groups/config.h"
+#include "metadata/differences.h"
 #include "metadata/image.h"
 #include "metadata/protocol.h"
 #include "metadata/server_properties.h"
@@ -77,10 +78,12 @@ struct Settings {
     /// Clients know one address for all brokers, which the listeners advertise (single.endpoint):
     /// any of them takes every request, and passes on what others must answer.
     bool single_endpoint = false;
-    std::optional<HttpSettings> http;    // http.listener; nothing: not served
-    std::vector<std::string> log_dirs;   // log.dirs
-    std::string metadata_dir;            // metadata.log.dir; the first log dir by default
-    uint64_t storage_reserve_bytes = 0;  // storage.reserve.bytes
+    metadata::Differences differences;          // disabled.differences
+    std::vector<std::string> librdkafka_names;  // librdkafka.software.names
+    std::optional<HttpSettings> http;           // http.listener; nothing: not served
+    std::vector<std::string> log_dirs;          // log.dirs
+    std::string metadata_dir;                   // metadata.log.dir; the first log dir by default
+    uint64_t storage_reserve_bytes = 0;         // storage.reserve.bytes
     /// log.sync.method
     storage::SyncMethod sync_method = storage::SyncMethod::partition;
     replication::ScrubOptions scrub;  // log.scrub.bytes.per.second, log.scrub.interval.ms

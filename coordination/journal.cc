@@ -42,6 +42,9 @@ class PartitionJournal final : public Journal {
 
     bool leading() const override { return partition_.serving(); }
     bool knows_end() const override { return partition_.knows_end(); }
+    std::chrono::milliseconds until_confirmation_check() const override {
+        return std::min(partition_.unconfirmed_for(), replication::Partition::confirmation_poll);
+    }
     base::LeaderEpoch epoch() const override { return partition_.leader_epoch(); }
     base::Offset start() const override { return partition_.log().start(); }
     base::Offset end() const override { return partition_.log().end(); }

@@ -46,6 +46,8 @@ class Journal {
     virtual bool leading() const = 0;
     /// Nor can another lead: what is not in this log is in nobody's.
     virtual bool knows_end() const { return leading(); }
+    /// While a leader that has lost the controller finds that out: when to check again. Else 0.
+    virtual std::chrono::milliseconds until_confirmation_check() const { return {}; }
     /// Of the newest leader that the replica knows; -1: none.
     virtual base::LeaderEpoch epoch() const = 0;
     virtual base::Offset start() const = 0;

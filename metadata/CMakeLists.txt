@@ -4,13 +4,15 @@ moldau_library(metadata
         foreign_options.cc group_options.cc image.cc listener_key.cc listener_security.cc migration.cc options_doc.cc partition_state.cc
         properties.cc records.cc restart.cc server_properties.cc slips.cc snapshot.cc templates.cc
         topic_options.cc unicode.cc voters.cc
-    THEN broker_options.cc coordinator_options.cc listener_options.cc listener_view.cc listeners.cc option_rules.cc
+    THEN
+        broker_options.cc coordinator_options.cc difference_rows.cc differences.cc
+        listener_options.cc listener_view.cc listeners.cc option_rules.cc
     APART idle_options.cc security_options.cc
     DEPS base identity proto rights)
 
 moldau_test(metadata_test
     SOURCES
-        config_test.cc delta_test.cc environment_test.cc features_test.cc migration_test.cc
+        config_test.cc delta_test.cc differences_test.cc environment_test.cc features_test.cc migration_test.cc
         options_doc_test.cc persistent_map_test.cc properties_test.cc restart_test.cc
         security_options_test.cc security_records_test.cc server_properties_test.cc templates_test.cc
         voters_test.cc

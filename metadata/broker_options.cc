@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "metadata/coordinator_options.h"
+#include "metadata/differences.h"
 #include "metadata/security_options.h"
 
 namespace metadata {
@@ -25,6 +26,14 @@ constexpr std::string_view kWithTemplates[] = {
     "controller.quorum.voters", "listeners", "node.id"};
 
 const char* const kSyncedAnyway = "every acks=all produce is synced, unless write.caching is on";
+
+Option disabled_differences() {
+    auto option = list("disabled.differences", "",
+                       "Differences from Kafka to switch off, by their names in compatibility.md.")
+                      .own();
+    option.choices = switchable_differences();
+    return option;
+}
 
 std::vector<Option> identity() {
     return {
@@ -129,6 +138,12 @@ std::vector<Option> network() {
         list("advertised.listeners", std::nullopt,
              "Addresses that clients are told to connect to. Not set: those of listeners, with the "
              "name of the host where they have none."),
+        disabled_differences(),
+        list("librdkafka.software.names", "rdkafka,confluent-kafka,karafka,clickhouse",
+             "A client counts as librdkafka if the software name or version in its ApiVersions "
+             "request contains one of these, in any case. Add a wrapper that sets its own "
+             "client.software.name.")
+            .own(),
         string("single.endpoint", "",
                "One address for all brokers, as host:port: that of a load balancer or a tunnel in "
                "front of them. Clients are told it instead of advertised.listeners, and every "

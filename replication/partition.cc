@@ -78,6 +78,7 @@ void Partition::set_config(const storage::LogConfig& config, const Options& opti
 
 void Partition::set_in_session(bool in_session) {
     CHECK(shard_.here());
+    if (in_session_ && !in_session) session_lost_at_ = shard_.now();
     in_session_ = in_session;
     turn_away_if_cut_off();
     wake_if_served_again();
@@ -98,7 +99,17 @@ bool Partition::cut_off() const {
 }
 
 bool Partition::may_be_deposed() const {
-    return replica_.resigns() || (!in_session() && has_followers());
+    return replica_.resigns() || (cut_off() && has_followers()) || unconfirmed_for().count() > 0;
+}
+
+std::chrono::milliseconds Partition::unconfirmed_for() const {
+    // The streams of a leader that is cut off break within their keepalive's four seconds, of which
+    // the session's end has taken one at least. Counted from when this process learned of that end,
+    // because a paused process has not noticed broken streams either.
+    constexpr base::InstantMs streams_break_ms = 3000;
+    if (in_session() || !has_followers() || cut_off()) return {};
+    const auto waited = in_session_ ? 0 : shard_.now() - session_lost_at_;
+    return std::chrono::milliseconds(std::max<base::InstantMs>(streams_break_ms - waited, 0));
 }
 
 /// What waits may wait for ever, and its client with it.

@@ -79,8 +79,9 @@ class Partition {
     // ---------------------------------------------------------------------------- for clients
     /// Appends one validated batch, which is used only during the call (offset and epoch are
     /// written into it). `done` runs when `acks` is satisfied, or with 6, 7, 19, 20, 45, 47, 56 …
+    /// `guards_order`: see UnknownProducers.
     void append(const kafka::BatchBytes&, Acks, std::chrono::milliseconds timeout, AppendDone done,
-                storage::Sequences = storage::Sequences::checked);
+                storage::Sequences = storage::Sequences::checked, bool guards_order = true);
     /// Ends a producer's transaction here, with acks=all. Errors as of append(), and 52. See
     /// storage::Log::append_marker.
     void append_marker(const kafka::TransactionMarker&, int16_t transaction_version,
@@ -89,7 +90,8 @@ class Partition {
     /// Runs `then` once what was acknowledged counts: with acks=1 a produce is answered at the
     /// append, but can be read only once it is on disk. Where no other replica is in sync clients
     /// rely on finding it at once, as in Kafka, so whoever tells where the log ends waits for the
-    /// sync that is out. False: it takes too long, or this replica leads no more.
+    /// sync that is out, and for unconfirmed_for(). False: it takes too long, or this replica leads
+    /// no more.
     void settle(base::Function<void(bool settled)> then);
     bool settled() const { return answered_ <= high_watermark() || !replica_.alone(); }
 
@@ -155,6 +157,11 @@ class Partition {
     bool knows_newest() const { return replica_.knows_committed() && !may_be_deposed(); }
     /// Whether what is not in its log is in nobody's: it leads, and no other can.
     bool knows_end() const { return serving() && !may_be_deposed(); }
+    /// How long until a leader that has lost its session, but not its followers, can trust that
+    /// they still follow; 0 for every other replica.
+    std::chrono::milliseconds unconfirmed_for() const;
+    /// How often a request that waits for that checks again: the session may return sooner.
+    static constexpr std::chrono::milliseconds confirmation_poll{50};
     /// Leading, and not cut off from those who say so.
     bool serving() const { return leading() && !cut_off(); }
     base::LeaderEpoch leader_epoch() const { return replica_.epoch(); }
@@ -324,8 +331,9 @@ class Partition {
     uint8_t ticks_at_rest_ = 0;  // so many more have nothing to do, unless something happens
     replica::Replica replica_;
     bool was_served_ = false;
-    std::shared_ptr<Partition*> alive_;  // a sync that comes back finds this, or nothing
-    base::Status failure_;               // of the store; the log keeps its own
+    base::InstantMs session_lost_at_ = 0;  // when in_session_ became false
+    std::shared_ptr<Partition*> alive_;    // a sync that comes back finds this, or nothing
+    base::Status failure_;                 // of the store; the log keeps its own
     mutable base::Function<void(base::Offset)> suspect_;
 
     Waitings waiting_;

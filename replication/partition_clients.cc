@@ -1,5 +1,6 @@
 // What clients ask for, and what waits for the high watermark.
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -33,12 +34,13 @@ Error failed(const base::Status& why) {
 }  // namespace
 
 void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds timeout,
-                       AppendDone done, storage::Sequences sequences) {
+                       AppendDone done, storage::Sequences sequences, bool guards_order) {
     CHECK(shard_.here());
     if (const auto refused = refuse(acks, batch.size())) return done(*refused);
     // With acks=1 the earlier ones may have been acknowledged and lost: they would not come again.
     // And where an unknown producer has to begin with 0, the log itself lets nothing overtake that.
-    const bool may_wait = acks == Acks::all && sequences == storage::Sequences::checked;
+    const bool may_wait =
+        guards_order && acks == Acks::all && sequences == storage::Sequences::checked;
     const kafka::BatchView header(batch.front());
     if (may_wait && comes_too_early(header)) return done(too_early());
     auto outcome = log_->append(batch, leader_epoch(), io::wall_clock(), sequences);
@@ -92,6 +94,14 @@ void Partition::appended(kafka::Outcome<storage::Appended> outcome, uint64_t byt
 
 void Partition::settle(base::Function<void(bool)> then) {
     CHECK(shard_.here());
+    // Waits for no offset, so that only the timeout or the loss of leadership ends it.
+    if (!in_session_ && unconfirmed_for().count() > 0)
+        return wait(waiting_, {.last = std::numeric_limits<Offset>::max()}, confirmation_poll,
+                    [this, then = std::move(then)](const auto& outcome) mutable {
+                        if (outcome.error().code != ErrorCode::request_timed_out)
+                            return then(false);
+                        settle(std::move(then));
+                    });
     if (settled()) return then(true);
     wait(waiting_, {.last = answered_ - 1}, settle_most,
          [then = std::move(then)](const auto& outcome) mutable { then(outcome.ok()); });

@@ -207,6 +207,22 @@ TEST_F(LeadingPartitionTest, ASessionThatIsOverByTheClockIsOver) {
     EXPECT_FALSE(partition->knows_end()) << "a follower may lag";
 }
 
+TEST_F(LeadingPartitionTest, WithoutAControllerAttachedFollowersConfirmTheLeader) {
+    attach();
+    partition->set_in_session(false);
+    std::optional<bool> settled;
+    partition->settle([&](bool ok) { settled = ok; });
+    shards.pass(partition->unconfirmed_for() - milliseconds(1));
+    EXPECT_FALSE(partition->knows_end()) << "its streams may not have broken yet";
+    EXPECT_EQ(settled, std::nullopt);
+    shards.pass(2 * Partition::confirmation_poll);
+    EXPECT_EQ(settled, true);
+    EXPECT_TRUE(partition->knows_newest());
+    EXPECT_TRUE(partition->knows_end());
+    partition->follower_lost({1});
+    EXPECT_FALSE(partition->knows_newest());
+}
+
 /// One that was in sync when there were enough may be elected.
 TEST_F(LeadingPartitionTest, WhoIsAloneInSyncAndUnheardOfTurnsClientsAwayIfTwoAreNeeded) {
     partition->assign(assigned(1, 2, {0, 1}, {0}, 2));

@@ -82,6 +82,9 @@ class FailingJournal final : public Journal {
     void unwatch(uint64_t key) override { of_->unwatch(key); }
     bool leading() const override { return of_->leading(); }
     bool knows_end() const override { return of_->knows_end(); }
+    std::chrono::milliseconds until_confirmation_check() const override {
+        return of_->until_confirmation_check();
+    }
     base::LeaderEpoch epoch() const override { return of_->epoch(); }
     base::Offset start() const override { return of_->start(); }
     base::Offset end() const override { return of_->end(); }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "broker/handlers/controlled.h"
+#include "broker/membership/controller_link.h"
+#include "broker/requests/cluster_view.h"
 #include "broker/requests/resolve.h"
 #include "spdlog/spdlog.h"
 
@@ -45,13 +47,17 @@ Request::CreatableTopic creatable(const Call& call, const std::string& name) {
     return topic;
 }
 
-}  // namespace
+/// Errors that a client which only named a topic does not expect. It retries on error 3.
+bool is_not_created_yet(kafka::ErrorCode code) {
+    using enum kafka::ErrorCode;
+    return code == throttling_quota_exceeded || code == request_timed_out || code == not_controller;
+}
 
-void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
-                        base::Function<void(std::map<std::string, kafka::Error>)> done) {
+void request_auto_creation(const CallPtr& call, const std::set<std::string>& names,
+                           base::Function<void(std::map<std::string, kafka::Error>)> done) {
     Request request;
     for (const auto& name : names) request.topics.push_back(creatable(*call, name));
-    request.timeout_ms = 30'000;
+    request.timeout_ms = 5'000;
     const bool for_client = std::ranges::none_of(names, internal_topic);
     handlers::ask_controller(
         call, std::move(request),
@@ -62,16 +68,40 @@ void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
                 if (topic.error_code == kafka::ErrorCode::none)
                     spdlog::info("[{}] topic auto-created for client {} at {}", topic.name, client,
                                  host);
-                // Who did not ask for a topic knows no such refusal, but asks again for this one.
-                else if (topic.error_code == kafka::ErrorCode::throttling_quota_exceeded)
+                else if (is_not_created_yet(topic.error_code))
                     failed[topic.name] = {kafka::ErrorCode::unknown_topic_or_partition,
-                                          "not created yet: controller_mutation_rate is exceeded"};
+                                          "not created yet: " + topic.error_message.value_or("")};
                 else if (topic.error_code != kafka::ErrorCode::topic_already_exists)
                     failed[topic.name] = {topic.error_code, topic.error_message.value_or("")};
             }
             done(std::move(failed));
         },
         std::nullopt, for_client);
+}
+
+/// As in Kafka, a topic is requested once at a time however often clients name it.
+void auto_create_in_background(const CallPtr& call, const std::set<std::string>& names) {
+    constexpr size_t max_topics = 1000;
+    auto& creating = call->local.auto_creating;
+    std::set<std::string> added;
+    for (const auto& name : names)
+        if (creating.size() < max_topics && creating.insert(name).second) added.insert(name);
+    if (added.empty()) return;
+    request_auto_creation(call, added, [&creating, added](const auto&) {
+        for (const auto& name : added) creating.erase(name);
+    });
+}
+
+}  // namespace
+
+void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
+                        base::Function<void(std::map<std::string, kafka::Error>)> done) {
+    // Waiting for an absent controller would hold up the connection's later responses.
+    const bool waits = differs(*call, metadata::Difference::wait_for_new_topic) &&
+                       in_session(*call) && call->services.controller.controller_id() >= 0;
+    if (waits) return request_auto_creation(call, names, std::move(done));
+    auto_create_in_background(call, names);
+    done({});
 }
 
 }  // namespace broker

@@ -14,6 +14,7 @@ namespace broker {
 /// say for the internal ones.
 /// `done` runs on the call's shard, once they are in effect here or known not to be: with the
 /// errors of those that could not be made. One that somebody else made meanwhile is no error.
+/// While no controller is reachable it runs at once, without errors.
 void auto_create_topics(const CallPtr&, const std::set<std::string>& names,
                         base::Function<void(std::map<std::string, kafka::Error>)> done);
 

@@ -114,6 +114,8 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
             item.place = resolve(*call_->local.image, *call_->local.newest,
                                  {t.name, t.topic, by_id()}, t.index, call_->services.settings.id);
             item.error = item.place.error;
+            if (const auto& view = call_->leader_view; view && view->watches_topics())
+                view->used(item.place.id.topic, io::monotonic_clock());
             const auto forbidden = refused == ErrorCode::none ? refusal_of(item) : refused;
             if (forbidden != ErrorCode::none) item.error = forbidden;
             else if (request_.max_bytes < 0 || item.want.max_bytes < 0)

@@ -6,9 +6,8 @@
 
 #include "broker/handlers/auto_create_topics.h"
 #include "broker/handlers/handlers.h"
-#include "broker/replicas/metadata_follower.h"
-#include "broker/requests/cluster_view.h"
-#include "broker/requests/lost_leaders.h"
+#include "broker/replicas/awaited_elections.h"
+#include "broker/requests/known_leaders.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "metadata/features.h"
@@ -92,8 +91,8 @@ FindCoordinatorResponse::Coordinator locate(const Call& call, int8_t key_type,
     const auto* partition = partition_of(image, key_type, key);
     if (partition == nullptr)
         return no_coordinator(key, ErrorCode::coordinator_not_available, no_topic);
-    if (may_have_lost(call, *partition)) {
-        if (call.leaders_told) call.leaders_told->know_nothing();
+    if (call.isolated.contains({image.topic(topic_of(key_type))->id, partition->index})) {
+        if (call.leader_view) call.leader_view->mark_stale();  // another broker knows more
         return no_coordinator(key, ErrorCode::coordinator_not_available,
                               "this broker has no session with the controller");
     }
@@ -128,6 +127,7 @@ FindCoordinatorResponse respond(const Call& call,
 std::set<base::BrokerId> replaceable_coordinators(const Call& call, int8_t key_type,
                                                   const std::vector<std::string>& keys) {
     std::set<base::BrokerId> out;
+    if (!elections_awaited(call)) return out;
     for (const auto& key : keys)
         if (const auto* p = partition_of(*call.local.image, key_type, key); p && has_successor(*p))
             out.insert(p->leader);
@@ -171,11 +171,8 @@ void find_coordinator(CallPtr call, FindCoordinatorRequest request,
             refused.push_back(no_coordinator(key, why->first, why->second));
         return reply(respond(*call, refused));
     }
-    AwaitedElections& elections = call->services.metadata.elections();
-    if (!elections.any())
-        return create_and_tell(call, type, keys, std::move(refused), std::move(reply));
-    elections.when_over(
-        replaceable_coordinators(*call, type, keys), call->local.shard,
+    when_leaders_known(
+        call, replaceable_coordinators(*call, type, keys),
         [call, type, keys, refused = std::move(refused), reply = std::move(reply)]() mutable {
             create_and_tell(call, type, keys, std::move(refused), std::move(reply));
         });

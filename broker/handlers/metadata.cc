@@ -5,8 +5,9 @@
 
 #include "broker/handlers/auto_create_topics.h"
 #include "broker/handlers/handlers.h"
-#include "broker/replicas/metadata_follower.h"
+#include "broker/replicas/awaited_elections.h"
 #include "broker/requests/cluster_view.h"
+#include "broker/requests/known_leaders.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "controller/names.h"
@@ -42,7 +43,8 @@ MetadataResponse::MetadataResponseTopic describe(const Call& call, const metadat
     for (const auto& p : topic.partitions) {
         auto& shown = out.partitions.emplace_back(
             shown_partition<MetadataResponse::MetadataResponsePartition>(image, *p));
-        if (!may_have_lost(call, *p)) continue;
+        if (!call.isolated.contains({topic.id, p->index})) continue;
+        if (call.leader_view) call.leader_view->mark_stale();  // another broker knows more
         shown.leader_id = metadata::kNoBroker.value;
         shown.error_code = ErrorCode::leader_not_available;
     }
@@ -121,15 +123,13 @@ MetadataResponse answer(const Call& call, const MetadataRequest& request,
 /// The answer, of which the connection keeps in mind whom it sends the client to.
 MetadataResponse tell(const Call& call, const MetadataRequest& request, const Failures& failures) {
     auto response = answer(call, request, failures);
-    if (!call.leaders_told) return response;
+    if (!call.leader_view) return response;
     std::set<int32_t> leaders;
     for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) leaders.insert(p.leader_id);
     const auto now = io::monotonic_clock();
-    if (!response.topics.empty()) call.leaders_told->answered(call.local.image->position().index);
-    for (const auto id : leaders) call.leaders_told->told(base::BrokerId{id}, now);
-    if (!in_session(call) && leaders.contains(metadata::kNoBroker.value))
-        call.leaders_told->know_nothing();
+    if (!response.topics.empty()) call.leader_view->refreshed(call.local.image->position().index);
+    for (const auto id : leaders) call.leader_view->named(base::BrokerId{id}, now);
     return response;
 }
 
@@ -154,6 +154,7 @@ std::set<std::string> new_topics(const Call& call, const MetadataRequest& reques
 /// Whom the answer would send the client to, where others can take over.
 std::set<base::BrokerId> replaceable_leaders(const Call& call, const MetadataRequest& request) {
     std::set<base::BrokerId> out;
+    if (!elections_awaited(call)) return out;
     const MetadataResponse response = answer(call, request, {});
     for (const auto& topic : response.topics)
         for (const auto& shown : topic.partitions)
@@ -178,13 +179,11 @@ void create_and_tell(const CallPtr& call, MetadataRequest request, Reply<Metadat
 }  // namespace
 
 void metadata(CallPtr call, MetadataRequest request, Reply<MetadataResponse> reply) {
-    AwaitedElections& elections = call->services.metadata.elections();
-    if (!elections.any()) return create_and_tell(call, std::move(request), std::move(reply));
     auto leaders = replaceable_leaders(*call, request);
-    elections.when_over(std::move(leaders), call->local.shard,
-                        [call, request = std::move(request), reply = std::move(reply)]() mutable {
-                            create_and_tell(call, std::move(request), std::move(reply));
-                        });
+    when_leaders_known(call, std::move(leaders),
+                       [call, request = std::move(request), reply = std::move(reply)]() mutable {
+                           create_and_tell(call, std::move(request), std::move(reply));
+                       });
 }
 
 }  // namespace broker::handlers

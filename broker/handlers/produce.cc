@@ -16,6 +16,7 @@ namespace broker::handlers {
 namespace {
 
 using kafka::ErrorCode;
+using metadata::Difference;
 using Request = kafka::ProduceRequest;
 using Response = kafka::ProduceResponse;
 
@@ -29,10 +30,7 @@ constexpr auto to_produce_as = kafka::right(kafka::ApiKey::produce, rights::Oper
 class Produce : public std::enable_shared_from_this<Produce> {
   public:
     Produce(CallPtr call, Request request, Reply<Response> reply)
-        : call_(std::move(call)),
-          request_(std::move(request)),
-          reply_(std::move(reply)),
-          bytes_(call_->frame.bytes.size()) {}
+        : call_(std::move(call)), request_(std::move(request)), reply_(std::move(reply)) {}
 
     void run() {
         response_.responses.resize(request_.topic_data.size());
@@ -42,6 +40,8 @@ class Produce : public std::enable_shared_from_this<Produce> {
                               .knows_abortable = call_->version >= 11};
             why_no_transaction_ = why_no_transaction();
         }
+        redirected_ = is_redirected();
+        if (!redirected_) charge_quota();
         left_ = 1;  // until all are begun
         for (size_t t = 0; t < request_.topic_data.size(); ++t) {
             auto& topic = request_.topic_data[t];
@@ -57,6 +57,27 @@ class Produce : public std::enable_shared_from_this<Produce> {
     }
 
   private:
+    /// Whether the client must refresh its metadata first. librdkafka then retries the batches
+    /// without counting an attempt, and keeps their order because the connection closes.
+    bool is_redirected() const {
+        auto* view = call_->leader_view.get();
+        if (view == nullptr || request_.acks == 0) return false;
+        if (!view->watches_topics()) return view->stale();
+        for (const auto& topic : request_.topic_data)
+            if (const auto known =
+                    find_topic(*call_->local.image, {topic.name, topic.topic_id, by_id()}))
+                view->used(known->id, io::monotonic_clock());
+        return view->stale();
+    }
+
+    /// On arrival: pipelined requests behind this one would all pass before it completes.
+    void charge_quota() {
+        const auto bytes = static_cast<double>(call_->frame.bytes.size());
+        const auto ms = throttle_ms(*call_, rights::Quota::producer_byte_rate, bytes);
+        response_.throttle_time_ms = ms;
+        if (ms > 0) reply_.pause(std::chrono::milliseconds(ms));
+    }
+
     /// Why nothing of the request is taken, if some of it belongs to a transaction.
     std::optional<kafka::Error> why_no_transaction() const {
         std::optional<std::pair<base::ProducerId, int16_t>> one;
@@ -84,6 +105,9 @@ class Produce : public std::enable_shared_from_this<Produce> {
     /// Why nothing is written to the topic, whether there is one or not. Which topic an id means
     /// may not be known here yet: then append() asks.
     std::optional<kafka::Error> why_refused(const Request::TopicProduceData& topic) const {
+        if (redirected_)
+            return kafka::Error{ErrorCode::not_leader_or_follower,
+                                "leaders have changed, refresh metadata"};
         if (why_no_transaction_) return why_no_transaction_;
         if (!by_id()) return broker::why_refused(*call_, to_produce, topic.name);
         const auto known = call_->local.image->topic(topic.topic_id);
@@ -107,7 +131,9 @@ class Produce : public std::enable_shared_from_this<Produce> {
                           .timeout = std::chrono::milliseconds(request_.timeout_ms),
                           .zstd_allowed = call_->version >= 7,
                           .transactional = transactional_,
-                          .refused_batches = call_->refused_batches};
+                          .refused_batches = call_->refused_batches,
+                          .guards_order = differs(*call_, Difference::order_at_new_leader),
+                          .waits_for_topic = differs(*call_, Difference::wait_for_new_topic)};
         if (by_id() && !call_->local.image->topic(topic.topic_id))
             ask.why_refused = [call = call_](const std::string& name) {
                 return broker::why_refused(*call, to_produce, name);
@@ -153,8 +179,6 @@ class Produce : public std::enable_shared_from_this<Produce> {
 
     void done_one() {
         if (--left_ > 0) return;
-        response_.throttle_time_ms =
-            throttle_ms(*call_, rights::Quota::producer_byte_rate, static_cast<double>(bytes_));
         if (request_.acks != 0) return reply_(response_);
         // Without an answer this is the only way to tell the client.
         if (failed_) reply_.close("a produce with acks=0 failed");
@@ -169,12 +193,12 @@ class Produce : public std::enable_shared_from_this<Produce> {
     CallPtr call_;
     Request request_;
     Reply<Response> reply_;
-    const size_t bytes_;  // of the whole request
     Response response_;
     std::optional<TransactionalClient> transactional_;  // none: it named no transactional id
     std::optional<kafka::Error> why_no_transaction_;
     size_t left_ = 0;
     bool failed_ = false;
+    bool redirected_ = false;
 };
 
 }  // namespace

@@ -16,12 +16,16 @@ namespace broker {
 
 namespace {
 
-/// For what is in work when the connection is to end, and for the client to end it too.
-constexpr std::chrono::milliseconds leaving_patience{1000}, ended_patience{10'000};
-/// For another request, so that it fails: librdkafka asks once when a connection breaks, maybe the
-/// very broker that hangs, but again and again when a request breaks with it.
-constexpr std::chrono::milliseconds request_patience{100};
-constexpr size_t discard_bytes = 16 << 10;
+using metadata::Difference;
+
+/// A producer's next request is awaited, to be rejected: after a closed connection librdkafka
+/// requests metadata once, maybe from the frozen broker, but after error 6 until it gets it.
+constexpr std::chrono::milliseconds next_produce_wait{100};
+/// A rejected producer backs off. Closing in that silence leaves no request without a response.
+constexpr std::chrono::milliseconds produce_silence{20};
+constexpr base::InstantMs max_close_delay_ms = 200;
+/// For the client to close its side too, counted from its last bytes.
+constexpr base::InstantMs half_closed_timeout_ms = 10'000;
 /// After that a client that has added offsets to its transaction may be stranded.
 constexpr base::InstantMs stranded_after_ms = 500;
 /// metadata.max.age.ms of librdkafka, for which it keeps a coordinator in mind.
@@ -77,7 +81,10 @@ class Connection::Slot : public Answers {
         for (auto& piece : with_length(std::move(frame))) out.pieces.emplace_back(std::move(piece));
         finish(std::move(out));
     }
-    void no_answer() override { finish(std::nullopt); }
+    void no_answer() override {
+        connection_->leader_view_->pin();  // clients don't read a connection with acks=0
+        finish(std::nullopt);
+    }
     int32_t throttle_ms(int32_t ms) override {
         return limited_ ? broker::throttle_ms(*limited_, busy(), ms) : ms;
     }
@@ -108,6 +115,7 @@ class Connection::Slot : public Answers {
     void finish(std::optional<Answer> answer) {
         const auto connection = std::exchange(connection_, nullptr);
         connection->local_.counters.answered(api_, std::chrono::steady_clock::now() - began_);
+        if (api_.key == kafka::ApiKey::fetch) connection->fetches_by_quota_ = false;
         if (produce_bytes_ > 0)
             connection->produce_window_.complete(produce_bytes_, connection->local_.shard.now());
         connection->finish(place_, std::move(answer));
@@ -136,11 +144,19 @@ Connection::Connection(Services& services, Local& local, std::unique_ptr<io::Str
       login_(visitor_.logins == nullptr ? nullptr
                                         : std::make_shared<ClientLogin>(local, *visitor_.logins,
                                                                         visitor_.listener, peer_)),
+      family_(visitor_.family),
+      refused_batches_(differs(Difference::reject_behind_rejected)
+                           ? std::make_shared<RefusedBatches>()
+                           : nullptr),
       last_active_(began_) {
     if (login_) frames_.set_most(std::min(most_before_login, services.settings.max_request_bytes));
 }
 
 void Connection::start() { pump(); }
+
+bool Connection::differs(Difference difference) const {
+    return services_.settings.differences.applies(difference, family_);
+}
 
 const std::shared_ptr<const Who>& Connection::who() const {
     return login_ && login_->who() ? login_->who() : visitor_.who;
@@ -149,7 +165,7 @@ const std::shared_ptr<const Who>& Connection::who() const {
 std::shared_ptr<Relay> Connection::make_relay() {
     const auto weak = weak_from_this();
     return std::make_shared<Relay>(
-        services_, local_, rpc::RelayedClient{stream_->peer(), visitor_.listener, who()},
+        services_, local_, rpc::RelayedClient{stream_->peer(), visitor_.listener, who(), family_},
         Relay::Events{.room = [this] { return answer_bytes_ < most_answer_bytes; },
                       .lost =
                           [weak](const std::string& why) {
@@ -158,11 +174,14 @@ std::shared_ptr<Relay> Connection::make_relay() {
 }
 
 bool Connection::may_take_more() const {
-    return leaving_ == Leaving::no && !pause_timer_ && pipeline_.size() < most_requests &&
-           answer_bytes_ < most_answer_bytes;
+    const size_t max_requests = differs(Difference::concurrent_requests) ? most_requests : 1;
+    return !pause_timer_ && pipeline_.size() < max_requests && answer_bytes_ < most_answer_bytes;
 }
 
-bool Connection::admits(Effect effect) const {
+bool Connection::admits(kafka::ApiKey key) const {
+    // A Fetch is charged when it completes: those behind it would pass the quota meanwhile.
+    if (key == kafka::ApiKey::fetch && fetches_by_quota_) return false;
+    const auto effect = effect_of(key);
     return pipeline_.admits(effect) &&
            (effect != Effect::appends || produce_window_.admits(local_.shard.now()));
 }
@@ -183,8 +202,10 @@ void Connection::pump() {
     if (pumping_) return;
     pumping_ = true;
     while (open_ && may_take_more() && !memory_wait_) {
+        const bool login_failed = login_ && login_->failed();
+        if (login_failed) held_.reset();
         if (held_) {
-            if (!admits(effect_of(held_->request.api->key))) break;
+            if (!admits(held_->request.api->key)) break;
             auto next = *std::exchange(held_, std::nullopt);
             begin(std::move(next.frame), next.request);
             continue;
@@ -193,6 +214,7 @@ void Connection::pump() {
         if (state == FrameReader::State::ready) {
             Frame frame = frames_.take();
             frame_progress_.reset();
+            if (login_failed) continue;
             if (login_ && login_->headless()) {
                 take_token(frame);
                 continue;
@@ -214,6 +236,7 @@ void Connection::pump() {
         break;
     }
     pumping_ = false;
+    continue_close();
 }
 
 void Connection::read() {
@@ -223,14 +246,11 @@ void Connection::read() {
     stream_->read_some(frames_.space(), [self = shared_from_this()](base::Result<size_t> n) {
         self->reading_ = false;
         if (!self->open_) return;
-        self->unread_ = true;
-        if (self->leaving_ == Leaving::ended && n.ok() && *n > 0) return self->discard();
         if (!n.ok() || *n == 0)
             return self->close(n.ok() ? "closed by the client" : base::message(n.status()));
         self->last_active_ = io::monotonic_clock();
         self->frames_.received(*n);
         self->pump();
-        self->end_if_answered();
     });
 }
 
@@ -257,37 +277,50 @@ void Connection::take_token(const Frame& frame) {
     });
 }
 
+void Connection::note_request(const kafka::Request& request) {
+    using enum kafka::ApiKey;
+    const auto key = request.api->key;
+    if (key == api_versions && visitor_.origin == Origin::client)
+        family_ = family_named_by(request, services_.settings);
+    if (key == join_group || key == sync_group || key == heartbeat || key == offset_commit)
+        leader_view_->pin();
+    if (key == add_offsets_to_txn) offsets_added_ = true;
+    if (key == end_txn) offsets_added_ = false;
+    if (key != produce) return;
+    produces_ = true;
+    if (closing_ == Closing::draining) delay_close(produce_silence);
+}
+
 void Connection::begin(Frame frame, const kafka::Request& request) {
     const auto key = request.api->key;
     // A version that is too new is asked for once more, in one that is not.
     if (login_ && request.version_served && !login_->admits(key))
         return login_->who() ? close("its session has expired, and the client did not log in again")
                              : refuse(std::string(request.api->name) + " before a log-in by SASL");
+    note_request(request);
     if (!relay_ && services_.settings.single_endpoint && visitor_.origin == Origin::client &&
         (!login_ || login_->who()))
         relay_ = make_relay();
-    carries_records_ |= key == kafka::ApiKey::produce || key == kafka::ApiKey::fetch;
-    asked_who_leads_ |= key == kafka::ApiKey::metadata;
-    if (key == kafka::ApiKey::add_offsets_to_txn) offsets_added_ = true;
-    if (key == kafka::ApiKey::end_txn) offsets_added_ = false;
     const auto place = pipeline_.begin(effect_of(key));
-    auto call =
-        std::make_shared<Call>(Call{.services = services_,
-                                    .local = local_,
-                                    .version = request.header.api_version,
-                                    .client_id = request.header.client_id.value_or(""),
-                                    .client_host = peer_,
-                                    .listener = visitor_.listener,
-                                    .who = who(),
-                                    .login = login_,
-                                    .frame = std::move(frame),
-                                    .leaders_told = leaders_told_,
-                                    .refused_batches = refused_batches_,
-                                    .relay = relay_});
+    auto call = std::make_shared<Call>(Call{.services = services_,
+                                            .local = local_,
+                                            .version = request.header.api_version,
+                                            .client_id = request.header.client_id.value_or(""),
+                                            .client_host = peer_,
+                                            .listener = visitor_.listener,
+                                            .who = who(),
+                                            .login = login_,
+                                            .frame = std::move(frame),
+                                            .family = family_,
+                                            .leader_view = leader_view_,
+                                            .refused_batches = refused_batches_,
+                                            .relay = relay_});
     const bool limited = (!login_ || login_->who()) && limits_request_time(*call);
     const auto slot =
         std::make_shared<Slot>(shared_from_this(), place, *request.api, limited ? call : nullptr);
     if (key == kafka::ApiKey::produce) slot->enter_produce_window(call->frame.bytes.size());
+    if (key == kafka::ApiKey::fetch)
+        fetches_by_quota_ = has_quota(*call, rights::Quota::consumer_byte_rate);
     dispatch(request, std::move(call), slot);
     slot->handled();
 }
@@ -295,14 +328,14 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
 void Connection::finish(Pipeline<Answer>::Slot place, std::optional<Answer> answer) {
     CHECK(local_.shard.here());
     if (!open_) return;
+    if (closing_ == Closing::half_closed) answer.reset();
     if (answer) answer_bytes_ += answer->memory_bytes;
     pipeline_.finish(place, std::move(answer));
     if (login_ && login_->who()) frames_.set_most(services_.settings.max_request_bytes);
     write();
-    if (login_ && login_->failed() && leaving_ == Leaving::no) leave({});
-    if (leaders_told_->knows_nothing() && leaving_ == Leaving::no) leave(request_patience);
+    if (login_ && login_->failed()) begin_close({});
+    if (leader_view_->stale()) begin_close(produce_silence);
     pump();
-    end_if_answered();
 }
 
 void Connection::write() {
@@ -322,86 +355,64 @@ void Connection::write() {
         self->write();
         if (self->relay_) self->relay_->resume();
         self->pump();
-        self->end_if_answered();
     });
 }
 
-void Connection::leave_if_outdated(base::BrokerId lost, base::InstantMs since, int64_t decided) {
+void Connection::leader_lost(const LostLeader& lost) {
     // Of another broker's clients that one takes care.
-    if (!open_ || leaving_ != Leaving::no || visitor_.origin == Origin::broker) return;
+    if (!open_ || closing_ != Closing::no || visitor_.origin == Origin::broker) return;
     // Any broker takes what they send, whomever they mean.
-    if (relay_) return relay_->give_up(lost);
-    // Who never asked here was told elsewhere, perhaps by the one that hangs.
-    const bool told_elsewhere = since <= 0 && carries_records_ && !asked_who_leads_;
-    if (!told_elsewhere && !leaders_told_->outdated(lost, since, decided)) return;
-    // A member of a group that waits for the others has not asked to be sent away.
-    if (pipeline_.changing()) return;
-    spdlog::debug("closing the connection from {}: it may have been told that broker {} leads",
-                  peer_, lost.value);
-    leave(request_patience);
+    if (relay_) return relay_->give_up(lost.id);
+    if (!differs(Difference::refresh_on_lost_leader)) return;
+    leader_view_->lost(lost, io::monotonic_clock());
+    if (!leader_view_->stale()) return;
+    spdlog::debug("closing the connection from {}: it was told that broker {} leads", peer_,
+                  lost.id.value);
+    begin_close(next_produce_wait);
 }
 
 void Connection::leave_if_stranded(base::InstantMs now) {
-    if (!offsets_added_ || leaving_ != Leaving::no || visitor_.origin == Origin::broker) return;
+    if (!offsets_added_ || closing_ != Closing::no || visitor_.origin == Origin::broker) return;
+    if (!differs(Difference::close_stalled_transaction)) return;
     if (pipeline_.size() > 0 || now - last_active_ < stranded_after_ms) return;
     if (!local_.departures.any_since(now - coordinator_kept_ms)) return;
     spdlog::debug("closing the connection from {}: it may wait for a coordinator that is gone",
                   peer_);
-    leave({});
+    send_away();
 }
 
 void Connection::send_away() {
-    if (open_ && leaving_ == Leaving::no) leave({});
+    leader_view_->mark_stale();
+    if (leader_view_->stale()) begin_close(produce_silence);
 }
 
 bool Connection::served_after(base::InstantMs at) const {
-    return leaving_ == Leaving::answers || (leaving_ == Leaving::no && last_active_ > at);
+    return closing_ == Closing::draining || (closing_ == Closing::no && last_active_ > at);
 }
 
-void Connection::leave(std::chrono::milliseconds for_a_request) {
-    leaving_ = Leaving::answers;
-    request_patience_ = for_a_request;
-    unread_ = held_.has_value();
-    leaving_timer_ = local_.shard.after(leaving_patience, [this] { stay(); });
-    end_if_answered();
+void Connection::begin_close(std::chrono::milliseconds delay) {
+    if (!open_ || closing_ != Closing::no) return;
+    closing_ = Closing::draining;
+    closing_since_ = io::monotonic_clock();
+    if (produces_) delay_close(delay);
+    continue_close();
 }
 
-/// Something takes longer: the client waits for that, and must be able to ask for more.
-void Connection::stay() {
-    leaving_ = Leaving::no;
-    pump();
-}
-
-void Connection::end_if_answered() {
-    if (!open_ || leaving_ != Leaving::answers) return;
-    if (pipeline_.size() > 0 || !writing_.empty()) return;
-    if (reading_ && !unread_ && request_patience_.count() > 0) {
-        leaving_timer_ = local_.shard.after(request_patience_, [this] { end(); });
-        return;
-    }
-    end();
-}
-
-void Connection::end() {
-    leaving_ = Leaving::ended;
-    memory_wait_.reset();
-    stream_->end_writing();
-    leaving_timer_ = local_.shard.after(
-        ended_patience, [this] { close("the client was to refresh its metadata"); });
-    discard();
-}
-
-/// What is left unread when a connection is closed makes TCP take back what was sent.
-void Connection::discard() {
-    if (reading_) return;
-    reading_ = true;
-    discarded_.resize(discard_bytes);
-    stream_->read_some(discarded_, [self = shared_from_this()](base::Result<size_t> n) {
-        self->reading_ = false;
-        if (!self->open_) return;
-        if (!n.ok() || *n == 0) return self->close("the client was to refresh its metadata");
-        self->discard();
+void Connection::delay_close(std::chrono::milliseconds delay) {
+    if (io::monotonic_clock() - closing_since_ >= max_close_delay_ms) return;
+    close_delay_ = local_.shard.after(delay, [this] {
+        close_delay_.reset();
+        continue_close();
     });
+}
+
+void Connection::continue_close() {
+    if (!open_ || closing_ != Closing::draining || close_delay_) return;
+    // A pending read means that every request received so far has begun.
+    if (pumping_ || !reading_ || pipeline_.size() > 0 || !writing_.empty()) return;
+    closing_ = Closing::half_closed;
+    last_active_ = io::monotonic_clock();
+    stream_->end_writing();
 }
 
 /// Of responses that are held in memory, which are those of other brokers.
@@ -442,7 +453,7 @@ void Connection::check_login(base::InstantMs now) {
 
 void Connection::look_after(base::InstantMs now) {
     if (!open_) return;
-    refused_batches_->look(now);
+    if (refused_batches_) refused_batches_->look(now);
     check_frame();
     if (open_) check_login(now);
     if (!open_) return;
@@ -453,6 +464,9 @@ void Connection::look_after(base::InstantMs now) {
     const bool idle = pipeline_.size() == 0 || !writing_.empty();
     if (idle && idle_limit >= 0 && now - last_active_ > idle_limit)
         return close("idle for longer than connections.max.idle.ms");
+    const auto served_at = login_ && login_->failed() ? closing_since_ : last_active_;
+    if (closing_ == Closing::half_closed && now - served_at > half_closed_timeout_ms)
+        return close("the client did not close its side");
     leave_if_stranded(now);
 }
 
@@ -472,7 +486,7 @@ void Connection::close(const std::string& why) {
     open_ = false;
     spdlog::debug("connection from {} closed: {}", peer_, why);
     memory_wait_.reset();
-    leaving_timer_.reset();
+    close_delay_.reset();
     pause_timer_.reset();
     held_.reset();
     if (relay_) relay_->close();

@@ -9,7 +9,7 @@
 #include "broker/requests/call.h"
 #include "broker/requests/client_login.h"
 #include "broker/requests/frames.h"
-#include "broker/requests/lost_leaders.h"
+#include "broker/requests/leader_view.h"
 #include "broker/requests/pipeline.h"
 #include "broker/requests/produce_window.h"
 #include "broker/shard/client_delay.h"
@@ -27,6 +27,8 @@ struct Visitor {
     /// As its certificate, or the other broker, says.
     std::shared_ptr<const Who> who = Call::anonymous();
     const identity::LoginRules* logins = nullptr;  // null: it has no SASL to log in by
+    /// As the other broker says; a client names its own by ApiVersions.
+    metadata::ClientFamily family = metadata::ClientFamily::other;
 };
 
 /// One client's connection: cuts requests out of its bytes, gives each to its handler as soon as
@@ -46,13 +48,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     /// Drops the connection if it has been idle or slow for too long. Once in
     /// ClientDelay::interval.
     void look_after(base::InstantMs now);
-    /// Ends the connection if it has sent its client to `lost`, as LeadersTold::outdated() has it,
-    /// or carries records for one that was told of leaders elsewhere, and `since` is no limit (0):
-    /// once what is in work is answered, and if that is soon. What was not begun is not done, so no
-    /// client need wonder whether it was.
-    void leave_if_outdated(base::BrokerId lost, base::InstantMs since, int64_t decided);
-    /// Ends the connection likewise, whatever its client was told, and as soon as what is in work
-    /// is answered.
+    /// Closes the connection in order if its client is librdkafka and may wait for that broker.
+    void leader_lost(const LostLeader&);
+    /// Closes the connection in order, unless it carries a group's requests or acks=0 records.
     void send_away();
     /// Whether a request or an answer has passed since, or an answer is still owed before its end.
     bool served_after(base::InstantMs) const;
@@ -66,13 +64,15 @@ class Connection : public std::enable_shared_from_this<Connection> {
     };
     class Slot;
 
+    bool differs(metadata::Difference) const;
     void pump();
     void read();
     bool may_take_more() const;
-    bool admits(Effect) const;
+    bool admits(kafka::ApiKey) const;
     void pause(std::chrono::milliseconds);
     std::shared_ptr<Relay> make_relay();
     void begin(Frame, const kafka::Request&);
+    void note_request(const kafka::Request&);
     void take_token(const Frame&);
     const std::shared_ptr<const Who>& who() const;
     void check_login(base::InstantMs now);
@@ -85,11 +85,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     /// opens or ends (its issue 5511). Its transaction has the group's offsets then, and neither
     /// goes on nor ends. Ends the connection where it looks like that.
     void leave_if_stranded(base::InstantMs now);
-    void leave(std::chrono::milliseconds for_a_request);
-    void stay();
-    void end_if_answered();
-    void end();
-    void discard();
+    /// An orderly close: produces are rejected, everything that has arrived is answered, and then
+    /// only the sending side ends. Not before `delay` has passed.
+    void begin_close(std::chrono::milliseconds delay);
+    void delay_close(std::chrono::milliseconds);
+    void continue_close();
     /// Drops the connection for what the client sent: counted, and told in the log now and then.
     void refuse(const std::string& why);
 
@@ -108,22 +108,21 @@ class Connection : public std::enable_shared_from_this<Connection> {
         Frame frame;
         kafka::Request request;  // its body is a view into the frame
     };
-    const std::shared_ptr<LeadersTold> leaders_told_ = std::make_shared<LeadersTold>();
-    const std::shared_ptr<RefusedBatches> refused_batches_ = std::make_shared<RefusedBatches>();
-    std::shared_ptr<Relay> relay_;  // null where nothing is passed on
-    /// Takes no more requests, as it will end; has ended what it sends, and waits for the client to
-    /// do the same.
-    enum class Leaving : uint8_t { no, answers, ended };
-    Leaving leaving_ = Leaving::no;
-    bool carries_records_ = false;
-    bool asked_who_leads_ = false;
-    bool offsets_added_ = false;  // to a transaction that its client has not ended yet
-    std::chrono::milliseconds request_patience_{0};
-    bool unread_ = false;  // something has come since it leaves, and won't be looked at
-    std::unique_ptr<io::Timer> leaving_timer_;
+    metadata::ClientFamily family_;
+    const std::shared_ptr<LeaderView> leader_view_ = std::make_shared<LeaderView>();
+    const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that is switched off
+    std::shared_ptr<Relay> relay_;                           // null where nothing is passed on
+    /// Requests are still read when half closed: acks=0 records are stored, and TCP would take back
+    /// unread responses if the socket were closed with bytes in it.
+    enum class Closing : uint8_t { no, draining, half_closed };
+    Closing closing_ = Closing::no;
+    base::InstantMs closing_since_ = 0;
+    std::unique_ptr<io::Timer> close_delay_;
+    bool produces_ = false;
+    bool offsets_added_ = false;              // to a transaction that its client has not ended yet
+    bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in work
     std::unique_ptr<io::Timer> pause_timer_;  // while the client is over its quota
     base::InstantMs paused_until_ = 0;
-    base::Bytes discarded_;
     std::optional<Held> held_;  // read, but its predecessors must finish first
     std::vector<Answer> writing_;
     ClientDelay writing_delay_;

@@ -38,15 +38,18 @@ Connections::Connections(Services& services, std::vector<std::unique_ptr<Local>>
 Connections::~Connections() = default;
 
 void Connections::accept(std::unique_ptr<io::Stream> stream, const std::string& listener,
-                         std::shared_ptr<const Who> told) {
+                         const rpc::RelayedClient* relayed) {
     auto& home = services_.shards.at(0);
     const std::string address = io::host_of(stream->peer());
     auto& shard = stream->shard();
     const int descriptor = stream->descriptor();  // a relayed one has none
     const bool affordable = descriptor < 0 || io::leaves_enough_for_a_connection(descriptor);
     Visitor visitor{.listener = listener};
-    if (told) visitor.origin = Origin::broker;
-    if (told) visitor.who = std::move(told);
+    if (relayed != nullptr) {
+        visitor.origin = Origin::broker;
+        visitor.who = relayed->who;
+        visitor.family = relayed->family;
+    }
     home.run([this, visitor = std::move(visitor), address, affordable, &shard,
               stream = std::move(stream)]() mutable {
         const Entry entry = affordable
@@ -223,11 +226,11 @@ void Connections::look_after(size_t shard) {
                                                               [this, shard] { look_after(shard); });
 }
 
-void Connections::leave_if_outdated(base::BrokerId lost, base::InstantMs since, int64_t decided) {
+void Connections::leader_lost(const LostLeader& lost) {
     for (size_t i = 0; i < of_shard_.size(); ++i)
-        services_.shards.at(i).post([this, i, lost, since, decided] {
+        services_.shards.at(i).post([this, i, lost] {
             const auto all = of_shard_[i].connections;  // closing changes the set
-            for (const auto& connection : all) connection->leave_if_outdated(lost, since, decided);
+            for (const auto& connection : all) connection->leader_lost(lost);
         });
 }
 

@@ -13,6 +13,7 @@
 #include "broker/network/connection.h"
 #include "broker/network/connection_counts.h"
 #include "broker/network/idle_heap.h"
+#include "broker/peers/relayed_client.h"
 #include "broker/services.h"
 
 namespace broker {
@@ -25,15 +26,14 @@ class Connections {
     ~Connections();
 
     /// Takes a new connection, or closes it if there are too many. No request is read before
-    /// start(). `told`: whose it is, if another broker brings a client of its own. On the stream's
-    /// shard.
+    /// start(). `relayed`: whose it is, if another broker brings a client of its own. On the
+    /// stream's shard.
     void accept(std::unique_ptr<io::Stream>, const std::string& listener,
-                std::shared_ptr<const Who> told = nullptr);
+                const rpc::RelayedClient* relayed = nullptr);
     /// Serves, and watches over idle and slow connections, from now on.
     void start();
-    /// Ends those that have sent their clients to a broker that is lost, as
-    /// Connection::leave_if_outdated() has it. From any thread.
-    void leave_if_outdated(base::BrokerId lost, base::InstantMs since, int64_t decided);
+    /// See Connection::leader_lost(). From any thread.
+    void leader_lost(const LostLeader&);
     /// Ends every connection, as Connection::send_away() does, and serves those that come in their
     /// place until no client asks for anything any more, for a second at most; blocks until then.
     /// For when others lead what was led here: a client whose connection breaks asks who leads, but

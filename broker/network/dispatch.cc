@@ -90,10 +90,14 @@ void close_for(const kafka::Request& in, const base::Status& why, Answers& answe
 template <class Request>
 bool passed_on(const CallPtr& call, const Request& request, std::shared_ptr<Answers>& answers) {
     if (!call->relay) return false;
+    bool answered = true;
+    if constexpr (std::is_same_v<Request, kafka::ProduceRequest>) {
+        answered = request.acks != 0;
+        // A closing connection rejects it here.
+        if (answered && call->leader_view && call->leader_view->stale()) return false;
+    }
     const auto to = who_answers(*call, request);
     if (!to) return false;
-    bool answered = true;
-    if constexpr (std::is_same_v<Request, kafka::ProduceRequest>) answered = request.acks != 0;
     call->relay->pass_on(*to, std::move(call->frame), answered ? answers : nullptr);
     if (!answered) answers->no_answer();
     return true;
@@ -234,5 +238,13 @@ void dispatch(const kafka::Request& request, CallPtr call, std::shared_ptr<Answe
 }
 
 Effect effect_of(kafka::ApiKey key) { return row_of(key).effect; }
+
+metadata::ClientFamily family_named_by(const kafka::Request& in, const Settings& settings) {
+    if (!in.version_served) return metadata::ClientFamily::other;
+    const auto request = read_body<kafka::ApiVersionsRequest>(in.body, in.header.api_version);
+    if (!request.ok()) return metadata::ClientFamily::other;
+    return metadata::client_family(request->client_software_name, request->client_software_version,
+                                   settings.librdkafka_names);
+}
 
 }  // namespace broker

@@ -16,4 +16,7 @@ void dispatch(const kafka::Request&, CallPtr, std::shared_ptr<Answers>);
 /// How the request gets along with others on its connection.
 Effect effect_of(kafka::ApiKey);
 
+/// The client family that an ApiVersions request names.
+metadata::ClientFamily family_named_by(const kafka::Request&, const Settings&);
+
 }  // namespace broker

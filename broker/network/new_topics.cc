@@ -26,7 +26,8 @@ using rights::Operation;
 
 /// Whether there is somebody who may know more.
 bool may_be_behind(const Call& call) {
-    return call.local.image->brokers().size() > 1 && in_session(call);
+    return differs(call, metadata::Difference::wait_for_new_topic) &&
+           call.local.image->brokers().size() > 1 && in_session(call);
 }
 
 /// Nobody knows more of a topic for those that have no right to it: they would see by the time that

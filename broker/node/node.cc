@@ -143,13 +143,16 @@ base::Status Node::Parts::open_broker() {
     health = std::make_unique<Health>(*shards, *partitions, settings.cluster.stall,
                                       settings.cluster.heartbeat);
     registration->ask_if_fit([this] { return health->fit(); });
-    registration->on_session(settings.cluster.session, [this](bool in_session) {
-        partitions->set_in_session(in_session);
+    const bool isolates = settings.differences.applies(metadata::Difference::isolated_leader);
+    registration->on_session(settings.cluster.session, [this, isolates](bool in_session) {
+        if (isolates) partitions->set_in_session(in_session);
         monitor->set_in_session(in_session);
         for (auto& local : locals)
             local->shard.post([&l = *local, in_session] { l.in_session = in_session; });
     });
-    registration->on_session_end([this](base::InstantMs end) { partitions->set_session_end(end); });
+    if (isolates)
+        registration->on_session_end(
+            [this](base::InstantMs end) { partitions->set_session_end(end); });
     follower->on_progress([this](int64_t index) {
         const auto image = member->service().image();
         // A broker that stops waits until all others know who leads in its place.
@@ -165,9 +168,7 @@ base::Status Node::Parts::open_broker() {
     connections = std::make_unique<Connections>(*services, locals);
     lost_leaders = std::make_unique<LostLeaders>(
         home(), settings.id, [this](base::BrokerId id) { return member->gone(id); },
-        [this](base::BrokerId lost, base::InstantMs since, int64_t decided) {
-            connections->leave_if_outdated(lost, since, decided);
-        });
+        [this](const LostLeader& lost) { connections->leader_lost(lost); });
     follower->on_change([this](const metadata::Image& before, const metadata::Image& after) {
         lost_leaders->changed(before, after);
         const auto* was = before.broker(settings.id);

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "broker/access/who.h"
+#include "metadata/differences.h"
 
 namespace broker::rpc {
 
@@ -11,6 +12,7 @@ struct RelayedClient {
     std::string address;   // ADDRESS:PORT
     std::string listener;  // the name of the listener that it has come to
     std::shared_ptr<const Who> who = std::make_shared<const Who>();
+    metadata::ClientFamily family = metadata::ClientFamily::moldau;
 };
 
 /// In the metadata of a Relay; binary, as they are not bound to be plain text.
@@ -18,5 +20,8 @@ inline constexpr char kClientKey[] = "client-bin";
 inline constexpr char kListenerKey[] = "listener-bin";
 inline constexpr char kPrincipalKey[] = "principal-bin";  // where the client is known
 inline constexpr char kTokenKey[] = "by-token";           // there if it has logged in by one
+/// Present for ClientFamily::other. Older nodes never send it, and their clients keep the
+/// differences that apply to librdkafka and Moldau's own clients alike.
+inline constexpr char kOtherFamilyKey[] = "other-family";
 
 }  // namespace broker::rpc

@@ -46,12 +46,13 @@ class Appending : public std::enable_shared_from_this<Appending> {
             refused_batches_ = request.refused_batches;
             if (refused_batches_) refusals_told_ = refused_batches_->refusals_told;
             asked_ = as_asked(request);
+            guards_order_ = request.guards_order;
         }
         // Another broker may have told the client of it.
         const bool unheard_of = (found.error == ErrorCode::unknown_topic_or_partition ||
                                  found.error == ErrorCode::unknown_topic_id) &&
                                 request.partition >= 0 && local_.image->brokers().size() > 1;
-        if (unheard_of && local_.topic_waits.may_wait(waits_since))
+        if (unheard_of && request.waits_for_topic && local_.topic_waits.may_wait(waits_since))
             return local_.topic_waits.wait(
                 waits_since, [self = shared_from_this(), request = AppendRequest(request),
                               name = std::string(request.topic.name)](auto since) mutable {
@@ -152,7 +153,7 @@ class Appending : public std::enable_shared_from_this<Appending> {
                 const auto start = done.ok() ? partition->log().start() : -1;
                 self->finish(done, refused, start);
             },
-            sequences_);
+            sequences_, guards_order_);
         inside_ = false;
     }
 
@@ -232,6 +233,7 @@ class Appending : public std::enable_shared_from_this<Appending> {
     base::TopicPartition asked_;                   // the same for refused_batches_
     std::optional<TransactionQuestion> question_;  // of a transactional batch, until it is asked
     storage::Sequences sequences_ = storage::Sequences::checked;
+    bool guards_order_ = false;
     AppendOutcome out_;
     bool inside_ = false;  // of the call of Partition::append; on its shard
 };

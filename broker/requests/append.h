@@ -36,6 +36,8 @@ struct AppendRequest {
     std::optional<TransactionalClient> transactional = std::nullopt;
     /// Of the connection that it came on; null if there is none.
     std::shared_ptr<RefusedBatches> refused_batches = nullptr;
+    bool guards_order = true;     // see replication::UnknownProducers
+    bool waits_for_topic = true;  // see TopicWaits
     /// Whether the client may write to a topic that this broker has heard of only while the request
     /// has waited for it. Null: it may write to any.
     std::function<std::optional<kafka::Error>(const std::string& topic)> why_refused = nullptr;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,7 +11,7 @@
 #include "base/check.h"
 #include "broker/access/who.h"
 #include "broker/requests/frames.h"
-#include "broker/requests/lost_leaders.h"
+#include "broker/requests/leader_view.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/services.h"
 #include "kafka/header.h"
@@ -38,14 +39,23 @@ struct Call {
     std::shared_ptr<const Who> who = anonymous();
     std::shared_ptr<ClientLogin> login = nullptr;  // null: the listener has no SASL
     Frame frame;  // record views of the request point into it; it may be written to
-    /// What clients of this connection have been told of leaders; null if there is no connection.
-    std::shared_ptr<LeadersTold> leaders_told = nullptr;
+    metadata::ClientFamily family = metadata::ClientFamily::moldau;
+    /// What the client of this connection knows of leaders; null if there is no connection.
+    std::shared_ptr<LeaderView> leader_view = nullptr;
     /// What was refused on this connection; null likewise.
     std::shared_ptr<RefusedBatches> refused_batches = nullptr;
     /// What other brokers answer for this one; null where each client asks whom it means.
     std::shared_ptr<Relay> relay = nullptr;
+    /// Partitions that this broker leads by its metadata, but in which it may have been replaced.
+    /// Filled in by when_leaders_known().
+    std::set<base::TopicPartition> isolated = {};
 };
 using CallPtr = std::shared_ptr<Call>;
+
+/// Whether a difference from Kafka applies to the call's client.
+inline bool differs(const Call& call, metadata::Difference difference) {
+    return call.services.settings.differences.applies(difference, call.family);
+}
 
 /// Configs as this broker sees them, by the call's image.
 inline metadata::ConfigView configs(const Call& call) {
@@ -113,6 +123,8 @@ class Reply {
     }
     /// The client may go on with something else, whatever the response tells it to wait for.
     void let_go_on() { pauses_ = false; }
+    /// No further request of the connection begins for so long.
+    void pause(std::chrono::milliseconds time) { to_->pause(time); }
     bool wanted() const { return to_->wanted(); }
     /// `throttle_time_ms`: what a response would say.
     void none(int32_t throttle_time_ms = 0) {

@@ -38,10 +38,6 @@ bool in_session(const Call& call) {
     return call.local.in_session && io::monotonic_clock() < call.services.partitions.session_end();
 }
 
-bool may_have_lost(const Call& call, const metadata::Partition& p) {
-    return !in_session(call) && p.leader == call.services.settings.id && p.replicas.size() > 1;
-}
-
 std::vector<int32_t> offline_replicas(const metadata::Image& image, const metadata::Partition& p) {
     std::vector<int32_t> out;
     for (const auto id : p.replicas) {

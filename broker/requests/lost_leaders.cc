@@ -17,22 +17,17 @@ constexpr int kTurns = 4;
 /// only those who were answered before the controller knew are misled.
 constexpr base::InstantMs kJustToldMs = 1000;
 
+std::shared_ptr<const std::set<base::TopicId>> topics_led_by(const metadata::Image& image,
+                                                             base::BrokerId leader) {
+    auto topics = std::make_shared<std::set<base::TopicId>>();
+    for (const auto& [name, topic] : image.topics())
+        if (std::ranges::any_of(topic->partitions,
+                                [&](const auto& p) { return p->leader == leader; }))
+            topics->insert(topic->id);
+    return topics;
+}
+
 }  // namespace
-
-void LeadersTold::told(base::BrokerId leader, base::InstantMs now) {
-    for (auto& [id, at] : leaders_)
-        if (id == leader) {
-            at = now;
-            return;
-        }
-    leaders_.emplace_back(leader, now);
-}
-
-bool LeadersTold::outdated(base::BrokerId lost, base::InstantMs since, int64_t decided) const {
-    if (answered_by_ >= decided) return false;
-    return std::ranges::any_of(
-        leaders_, [&](const auto& one) { return one.first == lost && one.second >= since; });
-}
 
 std::vector<base::BrokerId> lost_brokers(const metadata::Image& before,
                                          const metadata::Image& after, base::BrokerId self) {
@@ -64,13 +59,15 @@ void LostLeaders::stop() {
 void LostLeaders::changed(const metadata::Image& before, const metadata::Image& after) {
     if (stopped_) return;
     const auto now = home_.now();
-    for (const auto lost : lost_brokers(before, after, self_)) {
-        const auto end = [this, lost, decided = after.position().index](base::InstantMs since) {
-            end_(lost, since, decided);
-        };
-        timers_[lost] = home_.after(kFirst, [this, lost, now, end, turn = turn(after, self_)] {
-            if (gone_(lost)) return end(now - kJustToldMs);
-            timers_[lost] = home_.after(turn - kFirst, [end] { end(0); });
+    for (const auto id : lost_brokers(before, after, self_)) {
+        const LostLeader frozen{
+            .id = id, .replaced_at = after.position().index, .topics = topics_led_by(before, id)};
+        timers_[id] = home_.after(kFirst, [this, frozen, now, turn = turn(after, self_)] {
+            if (gone_(frozen.id))
+                return end_({.id = frozen.id,
+                             .named_since = now - kJustToldMs,
+                             .replaced_at = frozen.replaced_at});
+            timers_[frozen.id] = home_.after(turn - kFirst, [this, frozen] { end_(frozen); });
         });
     }
 }

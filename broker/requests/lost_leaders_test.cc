@@ -44,27 +44,6 @@ TEST(LostBrokers, AreThoseThatWereInServiceAndDidNotAskToStop) {
     EXPECT_THAT(lost({{0, active}}, {{0, fenced}}), IsEmpty()) << "this broker itself";
 }
 
-TEST(LeadersTold, AreOutdatedUntilMoreIsAsked) {
-    LeadersTold told;
-    EXPECT_FALSE(told.outdated(BrokerId{1}, 0, 7));
-    told.answered(5);
-    told.told(BrokerId{1}, 50);
-    EXPECT_TRUE(told.outdated(BrokerId{1}, 0, 7));
-    EXPECT_FALSE(told.outdated(BrokerId{2}, 0, 7)) << "nobody was sent there";
-    EXPECT_FALSE(told.outdated(BrokerId{1}, 51, 7)) << "that is too long ago";
-    told.answered(6);
-    EXPECT_TRUE(told.outdated(BrokerId{1}, 0, 7)) << "another topic, perhaps";
-    told.answered(7);
-    EXPECT_FALSE(told.outdated(BrokerId{1}, 0, 7));
-}
-
-TEST(LeadersTold, TheLastTimeCounts) {
-    LeadersTold told;
-    told.told(BrokerId{1}, 50);
-    told.told(BrokerId{1}, 90);
-    EXPECT_TRUE(told.outdated(BrokerId{1}, 80, 7));
-}
-
 TEST(LostLeaders, BrokersTakeTurns) {
     using enum State;
     const auto image = brokers({{0, active}, {1, fenced}, {2, active}, {3, active}});
@@ -77,19 +56,12 @@ TEST(LostLeaders, BrokersTakeTurns) {
 class LostLeadersTest : public testing::Test {
   protected:
     using enum State;
-    struct Ended {
-        BrokerId lost;
-        base::InstantMs since;
-        int64_t decided;
-    };
 
     /// Broker 1 is lost, as broker `self` sees it.
     void lose(int self) {
         leaders = std::make_unique<LostLeaders>(
             home, BrokerId{self}, [this](BrokerId) { return gone; },
-            [this](BrokerId id, base::InstantMs since, int64_t decided) {
-                ended.push_back({id, since, decided});
-            });
+            [this](const LostLeader& leader) { ended.push_back(leader); });
         leaders->changed(*before, *after);
     }
 
@@ -99,7 +71,7 @@ class LostLeadersTest : public testing::Test {
     io::FakeShards shards;
     io::Shard& home = shards.at(0);
     std::unique_ptr<LostLeaders> leaders;
-    std::vector<Ended> ended;
+    std::vector<LostLeader> ended;
 };
 
 TEST_F(LostLeadersTest, WhoHangsIsForgottenByAllWhoWereSentThere) {
@@ -108,8 +80,9 @@ TEST_F(LostLeadersTest, WhoHangsIsForgottenByAllWhoWereSentThere) {
     EXPECT_THAT(ended, IsEmpty()) << "broker 0 goes first";
     shards.pass(milliseconds(600));
     ASSERT_EQ(ended.size(), 1);
-    EXPECT_EQ(ended[0].lost, BrokerId{1});
-    EXPECT_LE(ended[0].since, 0);
+    EXPECT_EQ(ended[0].id, BrokerId{1});
+    EXPECT_LE(ended[0].named_since, 0);
+    EXPECT_NE(ended[0].topics, nullptr);
 }
 
 TEST_F(LostLeadersTest, WhoIsGoneMisleadsOnlyThoseWhoWereToldLast) {
@@ -118,8 +91,8 @@ TEST_F(LostLeadersTest, WhoIsGoneMisleadsOnlyThoseWhoWereToldLast) {
     gone = true;
     shards.pass(milliseconds(100));
     ASSERT_EQ(ended.size(), 1);
-    EXPECT_EQ(ended[0].since, lost_at - 1000);
-    EXPECT_EQ(ended[0].decided, after->position().index);
+    EXPECT_EQ(ended[0].named_since, lost_at - 1000);
+    EXPECT_EQ(ended[0].replaced_at, after->position().index);
 }
 
 TEST_F(LostLeadersTest, NothingIsEndedOnceStopped) {

@@ -40,8 +40,10 @@ int32_t throttle_ms(const Call& call, rights::Quota quota, double amount) {
     return ms;
 }
 
+bool has_quota(const Call& call, rights::Quota quota) { return limit_of(call, quota).has_value(); }
+
 bool limits_request_time(const Call& call) {
-    return limit_of(call, rights::Quota::request_percentage).has_value();
+    return has_quota(call, rights::Quota::request_percentage);
 }
 
 void spend_request_time(const Call& call, std::chrono::nanoseconds busy) { spend(call, busy); }

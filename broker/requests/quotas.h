@@ -11,6 +11,7 @@ namespace broker {
 /// responses tell it; 0: it keeps to its quota, or has none.
 int32_t throttle_ms(const Call&, rights::Quota, double amount);
 
+bool has_quota(const Call&, rights::Quota);
 /// Whether the time that the client's requests take is limited (request_percentage).
 bool limits_request_time(const Call&);
 /// Counts the time that an event loop was busy with a request of such a client.

@@ -209,6 +209,8 @@ void Produce::attempt() {
 void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
+    request.guards_order = host_.services.settings.differences.applies(
+        metadata::Difference::order_at_new_leader, metadata::ClientFamily::moldau);
     if (!ask_.transactional_id.empty())
         request.transactional = {
             .id = ask_.transactional_id, .version = 2, .knows_abortable = true};

@@ -43,7 +43,9 @@ class Relayed final : public ByteFlow,
         who.known = trusted && context_.client_metadata().contains(kPrincipalKey);
         if (who.known) who.principal = told(kPrincipalKey);
         who.by_token = who.known && context_.client_metadata().contains(kTokenKey);
-        return {told(kClientKey), told(kListenerKey), std::make_shared<const Who>(std::move(who))};
+        const bool other = context_.client_metadata().contains(kOtherFamilyKey);
+        return {told(kClientKey), told(kListenerKey), std::make_shared<const Who>(std::move(who)),
+                other ? metadata::ClientFamily::other : metadata::ClientFamily::moldau};
     }
     std::string told(const char* key) const {
         const auto& metadata = context_.client_metadata();

@@ -154,8 +154,7 @@ class Service::Methods final : public RawMethods {
         return admit<Reactor>(state_.relays, [&](Calls& calls, Pass pass) {
             return take_relay(calls, std::move(pass), *context,
                               [this](std::unique_ptr<io::Stream> stream, const RelayedClient& of) {
-                                  state_.connections->accept(std::move(stream), of.listener,
-                                                             of.who);
+                                  state_.connections->accept(std::move(stream), of.listener, &of);
                               });
         });
     }

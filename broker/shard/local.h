@@ -1,4 +1,7 @@
 #pragma once
+#include <set>
+#include <string>
+
 #include "absl/random/random.h"
 #include "base/time.h"
 #include "broker/settings.h"
@@ -50,7 +53,8 @@ struct Local {
     bool in_session = true;
     TopicRules topic_rules;
     TopicWaits topic_waits;
-    SharedQuestion newest_metadata;  // how far the controller has come
+    std::set<std::string> auto_creating;  // topics for which no client waits
+    SharedQuestion newest_metadata;       // how far the controller has come
     FetchSessions fetch_sessions;
     absl::BitGen random;
     metrics::Counters counters;

@@ -9,6 +9,7 @@
 #include "cli/terminal/output.h"
 #include "io/host.h"
 #include "metadata/config_problems.h"
+#include "metadata/differences.h"
 #include "metadata/options_doc.h"
 
 namespace cli {
@@ -20,6 +21,13 @@ struct Docs {
     static base::Status run() {
         const std::string text = metadata::options_markdown();
         std::fwrite(text.data(), 1, text.size(), stdout);
+        return base::ok();
+    }
+};
+
+struct DifferencesTable {
+    static base::Status run() {
+        std::fputs(metadata::differences_markdown().c_str(), stdout);
         return base::ok();
     }
 };
@@ -106,6 +114,8 @@ void add_config(CLI::App& app, Chosen& chosen) {
     add_config_explain(*config, chosen);
     add_config_migrate(*config, chosen);
     add_command<Docs>(*config, chosen, "docs", "Options reference, as in docs/options.md");
+    add_command<DifferencesTable>(*config, chosen, "differences",
+                                  "Differences from Kafka, as in docs/compatibility.md");
 }
 
 }  // namespace cli

@@ -53,6 +53,21 @@ def create_topics(connection, *names, partitions=1):
     return [error for _, error, _ in answer.array(lambda a: (a.string(), a.i16(), a.string()))]
 
 
+def create_on(connection, name, replicas):
+    """A topic of one partition on these brokers; the first leads."""
+    body = Body("CreateTopics", 2).array([name], lambda b, n: b.string(n).i32(-1).i16(-1).array(
+        [0], lambda b, p: b.i32(p).array(replicas, Body.i32)).i32(0)).i32(30_000).i8(0)
+    answer = connection.call(body)
+    answer.i32()
+    assert answer.array(lambda a: (a.string(), a.i16(), a.string())) == [(name, 0, None)]
+
+
+def as_librdkafka(connection):
+    """The connection, after it has named its client's software."""
+    assert connection.call(Body("ApiVersions", 3).string("librdkafka", "2.0.2").tags()).i16() == 0
+    return connection
+
+
 def metadata(connection, *names, create=True):
     """The error of each topic."""
     return [error for error, *_ in _metadata_topics(connection, names, create)]

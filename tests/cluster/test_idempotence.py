@@ -4,7 +4,7 @@ import contextlib
 
 import pytest
 from batches import batch
-from calls import leaders, produce
+from calls import as_librdkafka, leaders, produce
 from conftest import wait_until
 from wire import Connection
 
@@ -38,7 +38,7 @@ def first_answer(client, records):
 
 @contextlib.contextmanager
 def to_leader(cluster, leader):
-    with Connection(cluster.port + leader) as client:
+    with as_librdkafka(Connection(cluster.port + leader)) as client:
         # Connections whose clients never asked there may be ended when a leader is lost.
         assert leaders(client, TOPIC)[0] == leader
         yield client
@@ -98,3 +98,11 @@ def test_a_new_leader_takes_no_later_batch_before_the_first(three):
         assert first_answer(client, numbered(35)) == NOT_ENOUGH_REPLICAS
         assert produce(client, TOPIC, numbered(0, 35)) == (NONE, 0)
         assert produce(client, TOPIC, numbered(35)) == (NONE, 35)
+
+
+def test_other_clients_are_not_made_to_wait_at_a_new_leader(three):
+    """sarama gives up within 0.3 s, and its state may just have expired."""
+    three.start()
+    three("topic", "create", TOPIC, "-r", 3)
+    with with_next_leader(three) as asked, Connection(asked.socket.getpeername()[1]) as client:
+        assert first_answer(client, numbered(35)) == NONE

@@ -1,14 +1,20 @@
-"""A leader that hangs: its clients learn from the others that they must look for another one."""
+"""A frozen leader: librdkafka is made to refresh its metadata, and no other client notices."""
 
+import time
+
+import confluent_kafka
 import pytest
 from batches import batch
-from calls import fetch_body, metadata, produce
+from calls import as_librdkafka, create_on, end_offset, fetch_body, metadata, produce, produce_body
 from cluster_state import others
 from conftest import OPEN_AND_SECURE, wait_until
-from wire import Answer, request
+from wire import Answer, Body, request
 
 TOPIC = "events"
 PARTITIONS = 3
+NOT_LEADER = 6
+# Longer than the last broker waits for its turn to close connections.
+TURNS_SECONDS = 1.5
 
 
 @pytest.fixture
@@ -18,81 +24,143 @@ def replicated(three):
     return three
 
 
-def leaders(cluster, to=0):
-    answer = cluster("topic", "describe", TOPIC, "-o", "json", to=to)
+def leaders(cluster, to=0, topic=TOPIC):
+    answer = cluster("topic", "describe", topic, "-o", "json", to=to)
     return {p["partition"]: p["leader"] for p in answer.json[0]["partitions"]}
 
 
 def one_that_hangs(cluster):
-    """Who is to hang, one who lives on, and a partition that it leads."""
+    """The broker to freeze, a healthy one, and a partition that the healthy one leads."""
     leader_of = leaders(cluster)
     living = others(leader_of[0])[0]
     return leader_of[0], living, next(p for p, leader in leader_of.items() if leader == living)
+
+
+def wait_until_replaced(cluster, frozen):
+    for broker in others(frozen):
+        wait_until(lambda b=broker: frozen not in leaders(cluster, b).values(), "others lead")
+    time.sleep(TURNS_SECONDS)
 
 
 def still_serves(connection):
     return metadata(connection, TOPIC) == [0]
 
 
+def test_librdkafka_leaves_a_frozen_leader(replicated):
+    """Its own timeouts would take five minutes. Only batches sent to the frozen broker may fail."""
+    frozen, living, _ = one_that_hangs(replicated)
+    producer = confluent_kafka.Producer({"bootstrap.servers": replicated.address(living), "retries": 0,
+                                         "socket.timeout.ms": 300_000, "log_level": 0})
+    healthy = {p for p, leader in leaders(replicated).items() if leader != frozen}
+    delivered, failed = [], []
+
+    def report(error, message):
+        (failed if error else delivered).append(message.partition())
+
+    def delivers_to_the_frozen_partition():
+        for partition in range(PARTITIONS):
+            producer.produce(TOPIC, b"x", partition=partition, on_delivery=report)
+        producer.poll(0)
+        return 0 in delivered
+
+    wait_until(delivers_to_the_frozen_partition, "it delivers")
+    assert producer.flush(60) == 0
+    replicated.local("pause", frozen)
+    delivered.clear()
+    wait_until(delivers_to_the_frozen_partition, "it delivers to the new leader")
+    assert not healthy & set(failed)
+    replicated.local("resume", frozen)
+    producer.purge()
+
+
 @OPEN_AND_SECURE
-def test_who_was_sent_to_a_leader_that_hangs_is_made_to_ask_again(replicated):
-    before = leaders(replicated)
-    hangs = before[0]
-    told = [replicated.connect(b) for b in others(hangs)]
-    untold = [replicated.connect(b) for b in others(hangs)]
-    for connection in told:
+def test_only_librdkafka_connections_that_named_the_frozen_leader_close(replicated):
+    frozen, living, mine = one_that_hangs(replicated)
+    named = [as_librdkafka(replicated.connect(b)) for b in others(frozen)]
+    idle, member = (as_librdkafka(replicated.connect(living)) for _ in range(2))
+    other_client = replicated.connect(living)
+    member.call(Body("Heartbeat", 0).string("group").i32(1).string("member"))
+    for connection in [*named, member, other_client]:
         assert metadata(connection, TOPIC) == [0]
-    replicated.local("pause", hangs)
-    assert all(connection.closed() for connection in told)
-    for broker in others(hangs):
-        wait_until(lambda b=broker: hangs not in leaders(replicated, b).values(), "others lead")
-    assert all(still_serves(connection) for connection in untold)
-    replicated.local("resume", hangs)
-    for connection in told + untold:
+    replicated.local("pause", frozen)
+    assert all(connection.closed() for connection in named)
+    wait_until_replaced(replicated, frozen)
+    assert produce(other_client, TOPIC, batch(b"x"), partition=mine) == (0, 0)
+    assert all(still_serves(connection) for connection in (idle, member, other_client))
+    replicated.local("resume", frozen)
+    for connection in [*named, idle, member, other_client]:
         connection.socket.close()
 
 
-def test_who_was_told_elsewhere_is_made_to_ask_too(replicated):
-    hangs, living, mine = one_that_hangs(replicated)
-    with replicated.connect(living) as connection:
-        assert produce(connection, TOPIC, batch(b"x"), partition=mine) == (0, 0)
-        replicated.local("pause", hangs)
+def test_a_connection_that_never_asked_closes_only_if_it_uses_an_affected_topic(replicated):
+    frozen, living, mine = one_that_hangs(replicated)
+    with as_librdkafka(replicated.connect(living)) as connection:
+        create_on(connection, "elsewhere", [living])
+        replicated.local("pause", frozen)
+        wait_until_replaced(replicated, frozen)
+        assert produce(connection, "elsewhere", batch(b"x")) == (0, 0)
+        wait_until(lambda: produce(connection, TOPIC, batch(b"x"), partition=mine)[0] == NOT_LEADER,
+                   "it is redirected")
         assert connection.closed()
-    replicated.local("resume", hangs)
+    replicated.local("resume", frozen)
+
+
+def test_the_option_keeps_librdkafka_connections_open(three):
+    three.start("--set", "disabled.differences=refresh-on-lost-leader")
+    three("topic", "create", TOPIC, "-p", PARTITIONS, "-r", 3)
+    frozen, living, mine = one_that_hangs(three)
+    with as_librdkafka(three.connect(living)) as connection:
+        assert metadata(connection, TOPIC) == [0]
+        three.local("pause", frozen)
+        wait_until_replaced(three, frozen)
+        assert produce(connection, TOPIC, batch(b"x"), partition=mine) == (0, 0)
+    three.local("resume", frozen)
 
 
 @OPEN_AND_SECURE
-def test_what_is_in_work_is_answered_first(replicated):
-    hangs, living, mine = one_that_hangs(replicated)
-    with replicated.connect(living) as connection:
+def test_every_produce_is_answered_and_only_acknowledged_ones_are_stored(replicated):
+    frozen, living, mine = one_that_hangs(replicated)
+    with as_librdkafka(replicated.connect(living)) as connection:
         assert metadata(connection, TOPIC) == [0]
-        replicated.local("pause", hangs)
-        # These wait until the one that hangs is out of the in-sync replicas.
+        replicated.local("pause", frozen)
+        # The first waits until the frozen broker is out of the in-sync replicas.
         count = 0
         try:
-            while True:
-                assert produce(connection, TOPIC, batch(b"x"), partition=mine) == (0, count)
+            while (outcome := produce(connection, TOPIC, batch(b"x"), partition=mine))[0] == 0:
+                assert outcome[1] == count
                 count += 1
-        except (ConnectionError, BrokenPipeError):
-            pass
+            assert outcome[0] == NOT_LEADER
+            assert connection.closed()
+        except ConnectionError:
+            pass  # this process was too slow: the broker had closed an idle connection
     assert count > 0
-    replicated.local("resume", hangs)
-    # Each was answered, and none that was not is in the log.
+    replicated.local("resume", frozen)
     assert len(replicated.consume(TOPIC)) == count
 
 
+def test_records_without_acks_are_stored_whatever_happens_to_the_connection(replicated):
+    frozen, living, mine = one_that_hangs(replicated)
+    unacknowledged = request(produce_body(TOPIC, batch(b"x"), mine, acks=0))
+    with as_librdkafka(replicated.connect(living)) as early, as_librdkafka(replicated.connect(living)) as late:
+        early.send(unacknowledged)
+        assert metadata(early, TOPIC) == metadata(late, TOPIC) == [0]
+        replicated.local("pause", frozen)
+        assert late.closed()
+        late.send(unacknowledged)
+        early.send(unacknowledged)
+        wait_until(lambda: end_offset(early, TOPIC, mine) == (0, 3), "all are stored")
+    replicated.local("resume", frozen)
+
+
 def test_a_waiting_fetch_is_answered_with_nothing_lost(replicated):
-    hangs, living, mine = one_that_hangs(replicated)
-    with replicated.connect(living) as connection:
-        assert metadata(connection, TOPIC) == [0]
-        replicated.local("pause", hangs)
-        try:
+    frozen, living, mine = one_that_hangs(replicated)
+    with as_librdkafka(replicated.connect(living)) as connection:
+        replicated.local("pause", frozen)
+        with pytest.raises(ConnectionError):
             while True:
                 connection.send(request(fetch_body(TOPIC, 0, partition=mine, wait_ms=300), 7))
                 assert Answer(connection.receive()).i32() == 7
-        except (ConnectionError, BrokenPipeError):
-            pass
-    replicated.local("resume", hangs)
+    replicated.local("resume", frozen)
 
 
 def sends_away(cluster, broker):

@@ -3,10 +3,11 @@
 import time
 
 import pytest
-from calls import metadata
+from batches import batch
+from calls import end_offset, metadata, produce_body
 from conftest import wait_until
 from web import Metrics, ready
-from wire import Body, Connection
+from wire import Body, Connection, request
 
 
 @pytest.fixture
@@ -45,6 +46,16 @@ def test_the_time_of_requests(running, client):
     for _ in range(10):
         metadata(client, "orders")
     assert throttled(running, "request_percentage") == before
+
+
+def test_pipelined_produces_stop_at_the_quota(running, client):
+    """The first is worth minutes of the quota, so none behind it may be appended."""
+    assert metadata(client, "backlog") == [0]
+    running("quota", "set", "producer_byte_rate=100", "--client-id", "bulk")
+    with Connection(running.port) as producer:
+        producer.send(request(produce_body("backlog", batch(b"x" * 20_000)), client_id="bulk") * 4)
+        producer.receive()
+        assert end_offset(client, "backlog") == (0, 1)
 
 
 def test_the_creation_of_topics(running, client):

@@ -13,6 +13,7 @@
 #include "io/posix_disk.h"
 #include "io/silent_port.h"
 #include "kafka/messages/add_offsets_to_txn.h"
+#include "kafka/messages/api_versions.h"
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/end_txn.h"
 #include "kafka/messages/metadata.h"
@@ -178,6 +179,7 @@ class TwoNodes : public testing::Test {
         s.cluster.heartbeat = milliseconds(100);
         s.cluster.session = milliseconds(6000);
         s.cluster.stall = milliseconds(1000);
+        s.librdkafka_names = {"rdkafka"};
         s.listeners = {
             {.host = "127.0.0.1", .port = 0, .advertised_host = "127.0.0.1", .advertised_port = 0}};
         s.log_dirs = {folder_ + "/" + std::to_string(id),
@@ -212,10 +214,14 @@ TEST_F(TwoNodes, ALeaderWhoseDiskStallsLosesLeadershipAndComesBack) {
 /// As librdkafka waits when its group's coordinator is gone. Only what it has sent here tells.
 TEST_F(TwoNodes, AConnectionEndsWhoseTransactionStandsStillOnceABrokerIsLost) {
     create("t", 0);
-    auto stands_still = connect(1), goes_on = connect(1);
+    auto stands_still = connect(1), goes_on = connect(1), other_client = connect(1);
+    const kafka::ApiVersionsRequest hello{.client_software_name = "librdkafka",
+                                          .client_software_version = "2.14"};
+    for (auto* peer : {&stands_still, &goes_on}) peer->call<kafka::ApiVersionsResponse>(hello, 3);
     const kafka::AddOffsetsToTxnRequest add{
         .transactional_id = "tx", .producer_id = 1, .producer_epoch = 0, .group_id = "g"};
-    for (auto* peer : {&stands_still, &goes_on}) peer->call<kafka::AddOffsetsToTxnResponse>(add, 3);
+    for (auto* peer : {&other_client, &stands_still, &goes_on})
+        peer->call<kafka::AddOffsetsToTxnResponse>(add, 3);
     const kafka::EndTxnRequest end{
         .transactional_id = "tx", .producer_id = 1, .producer_epoch = 0, .committed = true};
     goes_on.call<kafka::EndTxnResponse>(end, 3);
@@ -224,7 +230,8 @@ TEST_F(TwoNodes, AConnectionEndsWhoseTransactionStandsStillOnceABrokerIsLost) {
     const auto batch = batch_of({"waits for the disk"});
     client(0).send(produce("t", 0, batch), 9);
     EXPECT_TRUE(stands_still.closed());
-    EXPECT_NE(goes_on.call<kafka::EndTxnResponse>(end, 3).error_code, ErrorCode::none);
+    for (auto* peer : {&other_client, &goes_on})
+        EXPECT_NE(peer->call<kafka::EndTxnResponse>(end, 3).error_code, ErrorCode::none);
 }
 
 TEST_F(TwoNodes, ALogDirectoryThatFailsLosesItsLeadershipsAndNoOthers) {

@@ -78,7 +78,7 @@ class Client {
     Cluster& cluster_;
     const Traits traits_;
     bool up_ = false, retired_ = false;
-    uint64_t step_ = 0;              // a reply reaches it only in the step that asked for it
+    uint64_t step_ = 0;  // a reply reaches it only in the step that asked for it
     base::InstantMs paused_until_ = 0;
     Producer producer_;
     uint64_t transaction_ = 0, value_ = 0;

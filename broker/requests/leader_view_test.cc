@@ -1,0 +1,76 @@
+#include "broker/requests/leader_view.h"
+
+#include <gtest/gtest.h>
+
+namespace broker {
+namespace {
+
+class LeaderViewTest : public testing::Test {
+  protected:
+    static constexpr base::TopicId kLedByLost{1, 1}, kOther{2, 2};
+    const LostLeader frozen{
+        .id = base::BrokerId{1},
+        .replaced_at = 7,
+        .topics = std::make_shared<const std::set<base::TopicId>>(std::set{kLedByLost})};
+    LeaderView view;
+};
+
+TEST_F(LeaderViewTest, IsStaleOnlyIfTheLostLeaderWasNamed) {
+    view.named(base::BrokerId{2}, 50);
+    view.lost(frozen, 100);
+    EXPECT_FALSE(view.stale());
+    view.named(frozen.id, 50);
+    view.refreshed(6);
+    view.lost(frozen, 100);
+    EXPECT_TRUE(view.stale());
+}
+
+TEST_F(LeaderViewTest, IsFreshIfTheClientHasSeenTheSuccessors) {
+    view.named(frozen.id, 50);
+    view.refreshed(7);
+    view.lost(frozen, 100);
+    view.used(kLedByLost, 100);
+    EXPECT_FALSE(view.stale());
+}
+
+TEST_F(LeaderViewTest, AKilledLeaderMisleadsOnlyClientsThatWereJustSentThere) {
+    const LostLeader killed{.id = frozen.id, .named_since = 80, .replaced_at = 7};
+    view.named(killed.id, 50);
+    view.lost(killed, 100);
+    view.used(kLedByLost, 100);
+    EXPECT_FALSE(view.stale());
+    view.named(killed.id, 90);
+    view.lost(killed, 100);
+    EXPECT_TRUE(view.stale());
+}
+
+TEST_F(LeaderViewTest, BecomesStaleByUsingATopicOfTheLostLeader) {
+    view.lost(frozen, 100);
+    view.used(kOther, 101);
+    EXPECT_FALSE(view.stale());
+    view.used(kLedByLost, 102);
+    EXPECT_TRUE(view.stale());
+}
+
+TEST_F(LeaderViewTest, StopsWatchingAfterARefreshOrTheClientsTimeout) {
+    view.lost(frozen, 100);
+    view.refreshed(7);
+    EXPECT_FALSE(view.watches_topics());
+
+    LeaderView idle;
+    idle.lost(frozen, 100);
+    idle.used(kLedByLost, 100 + LeaderView::kWatchMs);
+    EXPECT_FALSE(idle.stale());
+    EXPECT_FALSE(idle.watches_topics());
+}
+
+TEST_F(LeaderViewTest, APinnedViewNeverBecomesStale) {
+    view.pin();
+    view.named(frozen.id, 50);
+    view.lost(frozen, 100);
+    view.mark_stale();
+    EXPECT_FALSE(view.stale());
+}
+
+}  // namespace
+}  // namespace broker
