@@ -18,18 +18,18 @@ JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-Xmx256m"
        "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"]
 
 
-def install() -> None:
-    """Raises registries.Skip where Maven Central can't be reached."""
-    inputs = [HERE / "pom.xml", *sorted((HERE / "src").rglob("*.java")), *sorted((HERE / "resources").rglob("*.*"))]
-    if up_to_date(BUILD, *inputs):
+def install(source: pathlib.Path = HERE, build: pathlib.Path = BUILD) -> None:
+    """Builds the Maven project in source. Raises registries.Skip where Maven Central can't be reached."""
+    inputs = [source / "pom.xml", *sorted(source.glob("src/**/*.java")), *sorted(source.glob("resources/**/*.*"))]
+    if up_to_date(build, *inputs):
         return
-    shutil.rmtree(BUILD, ignore_errors=True)
-    install_step(["mvn", "-q", "-B", "-f", str(inputs[0]), "compile", f"-Dout={BUILD}"])
-    mark(BUILD, *inputs)
+    shutil.rmtree(build, ignore_errors=True)
+    install_step(["mvn", "-q", "-B", "-f", str(inputs[0]), "compile", f"-Dout={build}"])
+    mark(build, *inputs)
 
 
-def command(main: str, *arguments: object, jvm: Sequence[str] = JVM) -> list[object]:
-    return ["java", *jvm, "-cp", f"{BUILD}/classes:{BUILD}/lib/*", main, *arguments]
+def command(main: str, *arguments: object, jvm: Sequence[str] = JVM, build: pathlib.Path = BUILD) -> list[object]:
+    return ["java", *jvm, "-cp", f"{build}/classes:{build}/lib/*", main, *arguments]
 
 
 def launch(log: pathlib.Path, program: Sequence[object], **how: int) -> subprocess.Popen[str]:

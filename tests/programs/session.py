@@ -18,7 +18,7 @@ sys.path.insert(1, str(java.ROOT / "bench"))
 
 from asking import NONE, TOPIC_EXISTS, until  # noqa: E402
 from brokers import ApacheKafka  # noqa: E402
-from kills import healthy  # noqa: E402
+from kills import healthy, taken_over  # noqa: E402
 from nodes import ALL, Kafka, Moldau, Nodes  # noqa: E402
 
 AWAY_SECONDS = 1.0
@@ -142,9 +142,21 @@ class Session:
         self.nodes.kill(node)
         time.sleep(AWAY_SECONDS)
         self.nodes.start(node)
+        self.wait_for_return(node)
+
+    def freeze_broker(self, seconds: float) -> None:
+        """One is stopped (SIGSTOP) until others lead its partitions, and for so many seconds more."""
+        node = self.chance.choice(ALL)
+        self.say(f"freezing broker {node}")
+        taken_over(self.nodes, node, self.topics, self.nodes.pause)
+        time.sleep(seconds)
+        self.nodes.resume(node)
+        self.wait_for_return(node)
+
+    def wait_for_return(self, node: int) -> None:
         began = time.monotonic()
         self.settle()
-        self.say(f"broker {node} is in sync {time.monotonic() - began:.1f} s after its start")
+        self.say(f"broker {node} is in sync {time.monotonic() - began:.1f} s after its return")
 
     def settle(self, topics: Collection[str] = ()) -> None:
         healthy(self.nodes)

@@ -6,6 +6,7 @@ import random
 import subprocess
 import sys
 
+import flink
 import java
 import pytest
 import supervisor
@@ -20,12 +21,16 @@ from conftest import free_port  # noqa: E402
 SEED = int(os.environ.get("MOLDAU_SEED", random.randrange(1 << 31)))
 
 
-@pytest.fixture(scope="module", autouse=True)
-def programs():
+def install_or_skip(install):
     try:
-        java.install()
+        install()
     except Skip as why:
         pytest.skip(str(why))
+
+
+@pytest.fixture(scope="module")
+def programs():
+    install_or_skip(java.install)
 
 
 def run(tmp_path, program, *arguments):
@@ -36,23 +41,25 @@ def run(tmp_path, program, *arguments):
     return done.stdout
 
 
-def test_streams_counts_each_word_once(tmp_path):
+def test_streams_counts_each_word_once(programs, tmp_path):
     assert "killing broker" in run(tmp_path, "word_count.py", "--minutes", "0.2", "--kill-every", "7", "--kills", "1")
 
 
-def test_connect_copies_each_number_once(tmp_path):
+def test_connect_copies_each_number_once(programs, tmp_path):
     assert "killing worker" in run(tmp_path, "connect.py", "--minutes", "0.1", "--kill-every", "3", "--kills", "1")
 
 
-@pytest.fixture(scope="module")
-def clients():
-    try:
-        supervisor.install()
-    except Skip as why:
-        pytest.skip(str(why))
+def test_flink_commits_each_order_once_with_and_without_chaining(tmp_path):
+    install_or_skip(flink.install)
+    out = run(tmp_path, "flink.py", "--minutes", "0", "--kill-every", "2", "--frozen-for", "0")
+    assert "killing broker" in out and "freezing broker" in out
+    log = (tmp_path / "program" / "flink.log").read_text(encoding="utf-8")
+    for job in flink.JOBS:
+        assert f"planned failure of {job}" in log
 
 
-def test_clients_process_each_order_once(clients, tmp_path):
+def test_clients_process_each_order_once(tmp_path):
+    install_or_skip(supervisor.install)
     out = run(tmp_path, "transactions.py", "--minutes", "0.2", "--kill-every", "4", "--kills", "1")
     assert "killing broker" in out
     for client in supervisor.COMMANDS:

@@ -1,4 +1,4 @@
-"""What became of a client's orders in transactions.py, as readers of committed records see it."""
+"""What became of a client's orders (order_topics.py), as readers of committed records see it."""
 
 import collections
 
@@ -9,10 +9,13 @@ class Results:
         self.of_transaction: collections.Counter[tuple[str, int]] = collections.Counter()
 
     def add(self, value: str, where: str) -> None:
-        """value: the order, the transaction that this result is of, and how many that one has."""
-        order, transaction, count = value.split()
-        self.of_order[int(order)].append(f"{where} by transaction {transaction}")
-        self.of_transaction[transaction, int(count)] += 1
+        """value: the order and, if the client knows them, this result's transaction and how many that one has."""
+        order, *origin = value.split()
+        if origin:
+            transaction, count = origin
+            self.of_transaction[transaction, int(count)] += 1
+            where += f" by transaction {transaction}"
+        self.of_order[int(order)].append(where)
 
     def missing(self, orders: int) -> int:
         """How many have no result yet, of so many."""

@@ -1,0 +1,100 @@
+#!/usr/bin/env python3
+"""./dev program flink: Flink copies orders, exactly once, while brokers are killed and frozen.
+
+    flink.py --minutes 10        exit code 0: each order has one result; 1: something is wrong, and named
+
+Two jobs (flink_job/) read orders with a KafkaSource and write them with an exactly-once KafkaSink. In the job with
+operator chaining, the producer that wrote a transaction commits it. In the other one a second producer does, with the
+writer's producer id and epoch and over a connection of its own; so do both after they have restored a checkpoint.
+
+Every ten seconds one of three brokers, drawn from the seed, is killed (-9) or frozen (SIGSTOP), in turns. However
+short the run, each of the two happens once.
+"""
+
+import functools
+import itertools
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+
+import java
+import session
+from order_topics import LOOK_SECONDS, PARTITIONS, PATIENCE_SECONDS, Orders, Results, final_results, named
+
+BUILD = java.ROOT / "build" / "flink"
+JVM = [*java.JVM, "-Xmx512m", "--add-opens=java.base/java.lang=ALL-UNNAMED",
+       "--add-opens=java.base/java.util=ALL-UNNAMED",
+       # Each checkpoint makes new producers, and each of them would log its configuration.
+       "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.producer.ProducerConfig=warn"]
+JOBS = ("chained", "unchained")
+TOPICS = named(JOBS, "orders", "results")
+SHOWN = 5
+
+
+def install() -> None:
+    java.install(java.HERE / "flink_job", BUILD)
+
+
+class Flink(session.Session):
+    topics = (*TOPICS, "__transaction_state")
+    install = staticmethod(install)
+
+    def act(self) -> bool:
+        self.make_topics(TOPICS, PARTITIONS)
+        self.start_flink()
+        orders = Orders(self.nodes.addresses(), JOBS)
+        self.results = Results(self.nodes.addresses(), JOBS)
+        session.until(self.all_committed, "each job commits a transaction", session.END_SECONDS)
+        self.say("each job has committed a transaction")
+        self.inject_faults()
+        count = orders.end()
+        self.say(f"each job was given {count} orders")
+        self.read_results(PATIENCE_SECONDS, lambda: not any(job.missing(count) for job in self.results.of.values()))
+        return self.judge(count)
+
+    def start_flink(self) -> None:
+        command = java.command("moldau.CopyOrders", self.nodes.addresses(), self.options.fail_every,
+                               jvm=[*JVM, f"-Djava.io.tmpdir={self.folder}"], build=BUILD)
+        self.flink = java.launch(self.folder / "flink.log", command, stdout=subprocess.DEVNULL)
+        self.programs.append(self.flink)
+
+    def read_results(self, seconds: float, enough: Callable[[], bool] = lambda: False) -> None:
+        deadline = time.monotonic() + seconds
+        while not enough() and time.monotonic() < deadline:
+            self.results.read(LOOK_SECONDS)
+            if self.flink.poll() is not None:
+                raise session.Wrong(f"Flink has ended by itself, with exit code {self.flink.returncode}")
+
+    def all_committed(self) -> bool:
+        self.read_results(LOOK_SECONDS)
+        return all(job.of_order for job in self.results.of.values())
+
+    def inject_faults(self) -> None:
+        faults = (self.kill_broker, functools.partial(self.freeze_broker, self.options.frozen_for))
+        end = time.monotonic() + 60 * self.options.minutes
+        for number, fault in enumerate(itertools.cycle(faults)):
+            self.read_results(self.options.kill_every)
+            if number >= len(faults) and time.monotonic() >= end:
+                return
+            if self.may_kill():
+                fault()
+
+    def judge(self, count: int) -> bool:
+        results, wrong = final_results(self.nodes.addresses(), JOBS)
+        for job, found in results.of.items():
+            kinds = found.wrong(count)
+            self.say(f"{job}: of {count} orders {len(kinds['lost'])} lost, {len(kinds['doubled'])} doubled")
+            wrong += [f"{job}: {one}" for those in kinds.values() for one in those[:SHOWN]]
+        for one in wrong:
+            self.say(f"WRONG: {one}")
+        return not wrong
+
+
+if __name__ == "__main__":
+    parser = session.parser((__doc__ or "").splitlines()[0])
+    parser.add_argument("--frozen-for", type=float, default=10, metavar="SECONDS",
+                        help="how long a broker stays frozen after it has lost its partitions")
+    parser.add_argument("--fail-every", type=int, default=30, metavar="CHECKPOINTS",
+                        help="each job throws an exception soon after its start and then this often, and recovers")
+    sys.exit(session.run(Flink, parser.parse_args()))

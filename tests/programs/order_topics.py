@@ -1,0 +1,98 @@
+"""Numbered orders that clients turn into results: each client reads NAME-orders and writes NAME-results."""
+
+import threading
+import time
+from collections.abc import Collection
+
+import confluent_kafka
+import session
+import verdict
+
+PARTITIONS = 3
+BURST, BURST_SECONDS = 10, 0.1  # so many orders for each client, this often
+LOOK_SECONDS = 0.5
+PATIENCE_SECONDS = 120  # twice what a transaction may stay open
+
+
+def named(clients: Collection[str], *kinds: str) -> list[str]:
+    return [f"{client}-{kind}" for kind in kinds for client in clients]
+
+
+class Orders:
+    """Writes the numbers from 0 on to the orders of each client, each once, until end()."""
+
+    def __init__(self, bootstrap: str, clients: Collection[str]) -> None:
+        self.topics = named(clients, "orders")
+        self.count = 0
+        self.refused: confluent_kafka.KafkaError | None = None
+        self.producer = confluent_kafka.Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True,
+                                                  "message.timeout.ms": 0, "log_level": 0})
+        self.ended = threading.Event()
+        self.thread = threading.Thread(target=self.write, daemon=True)
+        self.thread.start()
+
+    def write(self) -> None:
+        while not self.ended.wait(BURST_SECONDS):
+            for number in range(self.count, self.count + BURST):
+                for topic in self.topics:
+                    self.producer.produce(topic, b"%d" % number, partition=number % PARTITIONS,
+                                          on_delivery=self.delivered)
+            self.count += BURST
+            self.producer.poll(0)
+
+    def delivered(self, error: confluent_kafka.KafkaError | None, _message: confluent_kafka.Message) -> None:
+        self.refused = self.refused or error
+
+    def end(self) -> int:
+        """How many there are."""
+        self.ended.set()
+        self.thread.join()
+        left = self.producer.flush(PATIENCE_SECONDS)
+        if left or self.refused:
+            raise session.Wrong(f"the orders can't be written: {left} are left, the first error was {self.refused}")
+        return self.count
+
+
+def result_partitions(clients: Collection[str]) -> list[tuple[str, int]]:
+    return [(topic, partition) for topic in named(clients, "results") for partition in range(PARTITIONS)]
+
+
+class Results:
+    """What all clients have committed, from its beginning."""
+
+    def __init__(self, bootstrap: str, clients: Collection[str]) -> None:
+        self.of = {client: verdict.Results() for client in clients}
+        self.consumer = session.reader(bootstrap, result_partitions(clients), **{"enable.partition.eof": True})
+        self.at_end: set[tuple[str, int]] = set()
+        self.heard = time.monotonic()
+
+    def read(self, seconds: float) -> bool:
+        """For so long; whether the end of each partition was seen."""
+        for message in self.consumer.consume(10_000, seconds):
+            topic, partition = message.topic(), message.partition()
+            if not message.error():
+                self.heard = time.monotonic()
+                written = time.strftime("%H:%M:%S", time.localtime(message.timestamp()[1] / 1000))
+                self.of[topic.removesuffix("-results")].add(
+                    message.value().decode(), f"{topic}-{partition} offset {message.offset()} at {written}")
+            elif message.error().code() == confluent_kafka.KafkaError._PARTITION_EOF:
+                self.at_end.add((topic, partition))
+        return len(self.at_end) == len(result_partitions(self.of))
+
+
+def open_transactions(bootstrap: str, clients: Collection[str]) -> list[str]:
+    """Results to whose end readers of committed records don't come."""
+    stable, ends = (session.ends(bootstrap, result_partitions(clients), level)
+                    for level in ("read_committed", "read_uncommitted"))
+    return [f"{topic}-{partition} has an open transaction: last stable offset {stable[topic, partition]}, end {end}"
+            for (topic, partition), end in ends.items() if stable[topic, partition] != end]
+
+
+def final_results(bootstrap: str, clients: Collection[str]) -> tuple[Results, list[str]]:
+    """All results once more, as what was committed must have stayed, and the transactions that do not end."""
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while (still_open := open_transactions(bootstrap, clients)) and time.monotonic() < deadline:
+        time.sleep(LOOK_SECONDS)
+    results = Results(bootstrap, clients)
+    session.until(lambda: results.read(LOOK_SECONDS), "the end of all results is read", session.END_SECONDS)
+    return results, still_open
