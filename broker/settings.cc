@@ -32,6 +32,10 @@ transactions::Config transaction_config(const metadata::ConfigView& view) {
     transactions::Config out;
     out.max_timeout_ms = static_cast<int32_t>(view.broker_int("transaction.max.timeout.ms"));
     out.expiration_ms = view.broker_int("transactional.id.expiration.ms");
+    out.timeout_check_ms =
+        view.broker_int("transaction.abort.timed.out.transaction.cleanup.interval.ms");
+    out.expiration_check_ms =
+        view.broker_int("transaction.remove.expired.transaction.cleanup.interval.ms");
     return out;
 }
 

@@ -38,6 +38,16 @@ TEST(Settings, EverybodyMayDoEverythingUnlessAnAuthorizerIsNamed) {
     EXPECT_FALSE(named->allow_if_no_acl);
 }
 
+TEST(Settings, TransactionsAreCheckedAtKafkasIntervals) {
+    EXPECT_EQ(settings("").transactions.timeout_check_ms, 10'000);
+    EXPECT_EQ(settings("").transactions.expiration_check_ms, 3'600'000);
+    const auto set = settings(
+        "transaction.abort.timed.out.transaction.cleanup.interval.ms=5\n"
+        "transaction.remove.expired.transaction.cleanup.interval.ms=7\n");
+    EXPECT_EQ(set.transactions.timeout_check_ms, 5);
+    EXPECT_EQ(set.transactions.expiration_check_ms, 7);
+}
+
 TEST(Settings, AnEmptyRackIsNone) {
     EXPECT_EQ(settings("broker.rack=\n").rack, std::nullopt);
     EXPECT_EQ(settings("broker.rack=north\n").rack, "north");

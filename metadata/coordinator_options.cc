@@ -41,6 +41,13 @@ std::vector<base::Option> coordinator_options() {
         int32("transaction.max.timeout.ms", 900'000,
               "The longest transaction a producer may ask for.")
             .at_least(1),
+        int32("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10'000,
+              "Interval between checks for transactions that have timed out. Until the next check "
+              "such a transaction can still commit.")
+            .at_least(1),
+        int32("transaction.remove.expired.transaction.cleanup.interval.ms", 3'600'000,
+              "Interval between checks for expired transactional ids.")
+            .at_least(1),
         boolean("transaction.partition.verification.enable", true,
                 "Whether the leader of a partition verifies that a transaction of an older client "
                 "includes the partition before it accepts records of it. Without this, a "

@@ -9,6 +9,8 @@ namespace transactions {
 struct Config {
     int32_t max_timeout_ms = 900'000;             // transaction.max.timeout.ms
     int64_t expiration_ms = 7ll * 24 * 3600'000;  // transactional.id.expiration.ms
+    /// transaction.abort.timed.out.transaction.cleanup.interval.ms
+    int64_t timeout_check_ms = 10'000;
     /// The cluster's finalized level of the feature `transaction.version`. By 2 the coordinator
     /// itself ends transactions as KIP-890 has it; below 1 records have their oldest format.
     int16_t transaction_version = 2;
@@ -40,8 +42,9 @@ struct Config {
     /// Requests that wait for the first of these, and for the others; beyond it they are refused,
     /// with 14 or 51.
     size_t requests_max = 20'000;
-    int64_t expiration_check_ms = 3600'000;  // how often unused ids are looked for
-    int32_t load_buffer_bytes = 5 << 20;     // one read while loading
+    /// transaction.remove.expired.transaction.cleanup.interval.ms
+    int64_t expiration_check_ms = 3600'000;
+    int32_t load_buffer_bytes = 5 << 20;  // one read while loading
 };
 
 }  // namespace transactions

@@ -107,7 +107,8 @@ class TransactionCoordinatorTest : public testing::Test {
     TransactionCoordinatorTest() {
         auto own = std::make_unique<TestClocks>();
         clocks = own.get();
-        coordinators = std::make_unique<Coordinators>(shards, Config{}, outside, std::move(own));
+        coordinators = std::make_unique<Coordinators>(shards, Config{.timeout_check_ms = 1},
+                                                      outside, std::move(own));
         coordinators->topic_exists(1);
         open();
         lead(0);

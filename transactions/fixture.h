@@ -100,7 +100,7 @@ class TransactionsTest : public testing::Test {
     State state() { return ids->find("ord")->state; }
     Producer producer() { return ids->find("ord")->producer; }
 
-    Config config;
+    Config config{.timeout_check_ms = 1};
     base::InstantMs time = 0;
     int64_t wall_step = 0;  // by which somebody has set the wall clock
     base::LeaderEpoch epoch = 3;

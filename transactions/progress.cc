@@ -18,10 +18,13 @@ ErrorCode answer_for_failed_write(ErrorCode error) {
 }
 
 /// By the record's start, as the transaction may have begun under another coordinator; but no
-/// later than if it began now, whatever the wall clock has done since.
-base::InstantMs time_out_of(const TransactionValue& value, Now now) {
+/// later than if it began now, whatever the wall clock has done since. As in Kafka it
+/// takes effect at the next periodic check: applications that overrun a little rely on that.
+base::InstantMs time_out_of(const TransactionValue& value, Now now, const Config& config) {
     const int64_t left = value.start + value.timeout_ms - now.wall;
-    return now.instant + std::clamp<int64_t>(left, 0, value.timeout_ms);
+    const base::InstantMs due = now.instant + std::clamp<int64_t>(left, 0, value.timeout_ms);
+    const int64_t interval = config.timeout_check_ms;
+    return (due + interval - 1) / interval * interval;
 }
 
 }  // namespace
@@ -53,7 +56,7 @@ Effects Transactions::loaded(Now now, base::LeaderEpoch epoch) {
     for (auto& one : ids_) {
         auto& entry = one.second;
         const auto state = entry.value->state;
-        if (state == State::ongoing) entry.due = time_out_of(*entry.value, now);
+        if (state == State::ongoing) entry.due = time_out_of(*entry.value, now, *config_);
         if (is_prepared(state)) begin_markers(one, turn);
         set_alarm(one);
     }
@@ -92,7 +95,7 @@ void Transactions::committed(One& one, Pending pending, Turn& turn) {
     turn.answer(pending.answer.to, pending.answer.error, pending.answer.producer);
     if (is_prepared(entry.value->state)) begin_markers(one, turn);
     else if (entry.value->state != State::ongoing) entry.due = never;
-    else if (!was_open) entry.due = time_out_of(*entry.value, turn.now);
+    else if (!was_open) entry.due = time_out_of(*entry.value, turn.now, *config_);
     set_alarm(one);
 }
 

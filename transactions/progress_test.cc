@@ -219,6 +219,27 @@ TEST_F(TransactionsTest, ATransactionThatTimesOutIsFencedBeforeItIsAborted) {
     EXPECT_EQ(answer(back).producer, (Producer{p.id, 1}));
 }
 
+TEST_F(TransactionsTest, ATimeoutTakesEffectAtTheNextPeriodicCheck) {
+    config.timeout_check_ms = 10'000;
+    pass(1'000);
+    begin();
+    pass(68'999);
+    EXPECT_THAT(writes, IsEmpty());
+    pass(1);
+    persist();
+    EXPECT_EQ(state(), State::prepare_abort);
+}
+
+TEST_F(TransactionsTest, AnOverdueTransactionCanCommitBeforeThePeriodicCheck) {
+    config.timeout_check_ms = 10'000;
+    pass(1'000);
+    const auto p = begin();
+    pass(65'000);
+    const auto ended = end(p, true);
+    persist();
+    EXPECT_EQ(error(ended), ErrorCode::none);
+}
+
 TEST_F(TransactionsTest, ATimeOutThatCannotBeWrittenIsTriedAgain) {
     const auto p = begin();
     pass(60'000);

@@ -51,10 +51,11 @@ class Moldau:
 
     def start(self, *options):
         options = options or ("--brokers", "1", "--port", str(self.port))
-        # Kafka's defaults of 3 s before a group's first rebalance, and of 15 s before the logs are looked at for
-        # something to compact, would be most of the suites' time.
+        # Kafka's defaults of 3 s before a group's first rebalance, 15 s between checks for logs to compact and 10 s
+        # between checks for transactions that have timed out would be most of the suites' time.
         command = [self.binary, "local", "start", "--dir", str(self.folder), "--detach",
-                   "--set", "group.initial.rebalance.delay.ms=0", "--set", "log.cleaner.backoff.ms=100", *options]
+                   "--set", "group.initial.rebalance.delay.ms=0", "--set", "log.cleaner.backoff.ms=100",
+                   "--set", "transaction.abort.timed.out.transaction.cleanup.interval.ms=100", *options]
         done = subprocess.run(command, capture_output=True, text=True, timeout=60)
         if done.returncode != 0:
             raise RuntimeError(f"{' '.join(command)}: exit {done.returncode}\n"
@@ -125,6 +126,7 @@ class ApacheKafka:
             "transaction.state.log.min.isr=1",
             "group.initial.rebalance.delay.ms=0",
             "log.cleaner.backoff.ms=100",
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms=100",
         ]) + "\n")
         java = ["java", "-Xmx1g", "-cp", f"{JAVA_LIB}/*"]
         subprocess.run([*java, "kafka.tools.StorageTool", "format",

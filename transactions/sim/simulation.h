@@ -82,7 +82,7 @@ class Simulation final : public Cluster {
     }
 
     World world_;
-    Config config_;
+    Config config_{.timeout_check_ms = 1};
     Ghost ghost_;
     std::vector<std::unique_ptr<Client>> clients_;
     std::vector<DataPartition> partitions_;
