@@ -5,7 +5,7 @@ endif()
 moldau_library(storage
     SOURCES
         aborted.cc checkpoint.cc cleaner/aborts.cc cleaner/stream.cc cleaner/swap.cc cleaner/writer.cc destroy.cc
-        journal/frame.cc journal/journal.cc journal/last_frame.cc journal/replay.cc journal/space.cc
+        empty_batches.cc journal/frame.cc journal/journal.cc journal/last_frame.cc journal/replay.cc journal/space.cc
         journal/write_out.cc
         lineage.cc lost_records.cc partition_log.cc partition_log_clean.cc partition_log_cut.cc partition_log_journal.cc
         partition_log_read.cc partition_log_rows.cc partition_log_scrub.cc producers.cc recovery.cc

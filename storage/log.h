@@ -46,6 +46,8 @@ struct LogRead {
     /// The batch that holds the offset asked for surely has a record there or later. False: what
     /// compaction has left of it may have none; see Log::find_record().
     bool has_record = false;
+    /// False: every batch in `slices` has records. See empty_batches.h.
+    bool may_have_empty_batches = false;
 };
 
 /// Where whoever wants records reads on.

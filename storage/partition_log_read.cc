@@ -89,6 +89,7 @@ base::Result<LogRead> PartitionLog::read(base::Offset from, base::Offset limit, 
         const auto size = static_cast<uint32_t>(cut.bytes - position);
         out.slices.push_back({s.file(), position, size});
         out.bytes += size;
+        out.may_have_empty_batches |= position < s.empty_batches_end();
         out.next = cut.end;
         if (cut.bytes < s.bytes() || out.bytes >= max_bytes) break;
     }

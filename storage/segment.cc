@@ -127,6 +127,7 @@ base::Result<bool> Segment::load_summary(base::Offset end) {
     }
     end_ = summary->end;
     bytes_ = summary->bytes;
+    empty_batches_end_ = bytes_;
     first_timestamp_ = summary->first_timestamp;
     newest_ = summary->newest;
     written_at_ = summary->written_at;
@@ -148,6 +149,7 @@ base::Status Segment::resume_at(const SegmentCut& cut) {
     }
     end_ = cut.end;
     bytes_ = cut.bytes;
+    empty_batches_end_ = bytes_;
     newest_ = cut.newest;
     index_ = SparseIndex();
     indexed_from_ = cut.bytes;
@@ -198,6 +200,7 @@ void Segment::note(const kafka::BatchView& header, uint64_t size, base::Timestam
     }
     since_entry_ += size;
     bytes_ += size;
+    if (header.count() == 0) empty_batches_end_ = bytes_;
     end_ = header.next_offset();
     newest_ = std::max(newest_, header.max_timestamp());
     written_at_ = now;
@@ -333,6 +336,7 @@ base::Status Segment::cut_back(const SegmentCut& cut) {
     end_ = cut.end;
     bytes_ = cut.bytes;
     newest_ = cut.newest;
+    empty_batches_end_ = std::min(empty_batches_end_, bytes_);
     if (bytes_ == 0) first_timestamp_ = -1;
     index_.cut_back(bytes_);
     indexed_from_ = std::min(indexed_from_, bytes_);

@@ -97,6 +97,9 @@ class Segment {
     base::Offset end() const { return end_; }
     /// Of the batches known to be good; file()->size() may be more before recovery.
     uint64_t bytes() const { return bytes_; }
+    /// No batch from this position on is empty. What was not read when the segment was opened may
+    /// be, whatever the topic's policy is now.
+    uint64_t empty_batches_end() const { return empty_batches_end_; }
     base::TimestampMs first_timestamp() const { return first_timestamp_; }
     base::TimestampMs newest() const { return newest_; }
     base::TimestampMs created_at() const { return created_at_; }
@@ -153,6 +156,7 @@ class Segment {
     base::Offset end_;
     std::shared_ptr<io::File> file_;
     uint64_t bytes_ = 0;
+    uint64_t empty_batches_end_ = 0;
     base::TimestampMs first_timestamp_ = -1;
     base::TimestampMs newest_ = -1;
     base::TimestampMs written_at_;

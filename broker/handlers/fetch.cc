@@ -11,6 +11,7 @@
 #include "io/shard.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
+#include "storage/empty_batches.h"
 
 namespace broker::handlers {
 
@@ -236,7 +237,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         if (--left_ > 0) return;
         fit();
         const auto now = io::monotonic_clock();
-        if (enough_ || now >= deadline_) return look_for_aborted();
+        if (enough_ || now >= deadline_) return complete();
         if (!reply_.wanted()) return;
         wait(deadline_ - now);
     }
@@ -323,10 +324,11 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         });
     }
 
-    /// For what is sent, so last. What was aborted long ago has to be read from the store.
-    void look_for_aborted() {
+    /// For what is sent, so last. What was aborted long ago has to be read from the store, and
+    /// empty batches are found by reading headers.
+    void complete() {
         const auto blocks = [](const Item& item) {
-            return item.read && item.read->aborted.blocks();
+            return item.read && (item.read->aborted.blocks() || needs_filtering(item));
         };
         if (std::ranges::none_of(items_, blocks)) {
             find_aborted();
@@ -335,9 +337,26 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         // Nobody else uses the items meanwhile: nothing is read, and no watch is out.
         call_->services.shards.block([self = shared_from_this()]() mutable {
             self->find_aborted();
+            self->drop_empty_batches();
             auto& home = self->call_->local.shard;
             home.post([self = std::move(self)] { self->answer(); });
         });
+    }
+
+    /// Where no record is left, the last empty batch is sent: it moves the consumer to the end.
+    static bool needs_filtering(const Item& item) {
+        return item.read && item.read->records.has_record &&
+               item.read->records.may_have_empty_batches;
+    }
+
+    /// Kafka has gaps in their place, and kafka-go panics at two in a row.
+    void drop_empty_batches() {
+        for (Item& item : items_) {
+            if (!needs_filtering(item)) continue;
+            bytes_ -= item.read->records.bytes;
+            storage::drop_empty_batches(item.read->records);
+            bytes_ += item.read->records.bytes;
+        }
     }
 
     void find_aborted() {

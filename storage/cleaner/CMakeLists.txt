@@ -1,5 +1,6 @@
 moldau_test(cleaner_test
     SOURCES
+        empty_batches_test.cc
         filter_test.cc find_record_test.cc gap_test.cc key_map_test.cc pass_deletes_test.cc pass_test.cc
         pass_transactions_test.cc plan_test.cc settled_test.cc
     DEPS storage)

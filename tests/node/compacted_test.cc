@@ -27,6 +27,30 @@ class CompactedTest : public NodeTest {
         const auto done = client().call<kafka::ProduceResponse>(produce("t", partition, batch), 9);
         EXPECT_EQ(done.responses.at(0).partition_responses.at(0).error_code, ErrorCode::none);
     }
+    void put_keyed(const std::string& key, const std::string& value) {
+        kafka::BatchBuilder builder;
+        builder.add(1'700'000'000'000, key, value);
+        const auto batch = std::move(builder).build();
+        const auto done = client().call<kafka::ProduceResponse>(produce("t", 0, batch), 9);
+        EXPECT_EQ(done.responses.at(0).partition_responses.at(0).error_code, ErrorCode::none);
+    }
+    /// The base offsets of all batches that a consumer is sent below `end`.
+    std::vector<int64_t> batches_sent(int64_t end, int32_t max_bytes, int8_t isolation_level = 0) {
+        std::vector<int64_t> out;
+        for (int64_t offset = 0; offset < end;) {
+            auto request = fetch("t", 0, offset, 5000);
+            request.max_bytes = max_bytes;
+            request.isolation_level = isolation_level;
+            const auto got = client().call<kafka::FetchResponse>(request, 12);
+            base::View rest = got.responses.at(0).partitions.at(0).records->bytes();
+            if (rest.empty()) break;
+            while (const auto batch = kafka::take_batch(rest)) {
+                out.push_back(batch->base_offset());
+                offset = batch->next_offset();
+            }
+        }
+        return out;
+    }
     ErrorCode delete_before(int64_t offset) {
         kafka::DeleteRecordsRequest request;
         request.timeout_ms = 10'000;
@@ -63,6 +87,23 @@ TEST_F(CompactedTest, APartitionWithoutRecordsKeepsBackNoOther) {
     const auto& partitions = got.responses.at(0).partitions;
     EXPECT_EQ(values_in(partitions.at(0).records->bytes()), std::vector<std::string>{});
     EXPECT_EQ(values_in(partitions.at(1).records->bytes()), std::vector<std::string>{large});
+}
+
+/// The Reader of kafka-go panics at two in a row.
+TEST_F(CompactedTest, NoEmptyBatchIsSentBeforeALaterRecord) {
+    create_topic("t", 1, {{"segment.bytes", "1024"}, {"retention.ms", "-1"}});
+    const std::string large(900, 'x');  // a segment each
+    for (const char* key : {"a", "hot", "b"}) put_keyed(key, "small");
+    for (const char* key : {"hot", "hot", "hot", "hot", "c"}) put_keyed(key, large);
+    set({{"cleanup.policy", 0, "compact"}});
+
+    const std::vector<int64_t> with_records{0, 2, 6, 7};
+    for (int i = 0; i < 1000 && batches_sent(8, 1 << 20) != with_records; ++i)
+        std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    for (const int32_t max_bytes : {1, 150, 300, 400, 1 << 20}) {
+        EXPECT_EQ(batches_sent(8, max_bytes), with_records) << max_bytes;
+        EXPECT_EQ(batches_sent(8, max_bytes, 1), with_records) << max_bytes << ", read_committed";
+    }
 }
 
 /// As the log advises where a segment is corrupt and no other replica has it.
