@@ -101,6 +101,22 @@ TEST_F(EmptyBatchesTest, NewRecordsNeedNoFiltering) {
     EXPECT_FALSE(log->read(12, 13, 1 << 20, true)->may_have_empty_batches);
 }
 
+TEST_F(EmptyBatchesTest, ALogOfRecordsWithoutKeysDoesNotEndInOne) {
+    for (int i = 0; i < 3; ++i) {
+        kafka::BatchBuilder builder;
+        builder.add({.timestamp = now, .value = base::as_bytes("no key")});
+        auto bytes = std::move(builder).build();
+        ASSERT_TRUE(log->append(bytes, epoch, now).ok());
+    }
+    ASSERT_TRUE(log->roll(now).ok());
+    clean();
+    EXPECT_EQ(log->find_record(0, 3), (NextRecord{2, true}));
+    append({{"a", "1"}});
+    ASSERT_TRUE(log->roll(now).ok());
+    clean();
+    EXPECT_EQ(log->find_record(0, 4), (NextRecord{3, true}));
+}
+
 TEST_F(EmptyBatchesTest, NothingBehindDamageIsDropped) {
     write_compacted_log(4096);
     auto read = log->read(0, 11, 1 << 20, true).value();

@@ -65,7 +65,7 @@ base::View Filter::keep_marker(const kafka::BatchView& batch) const {
 
 bool Filter::stays(const Candidate& record) const {
     if (record.offset >= terms_.end) return true;
-    if (!record.key) return false;
+    if (!record.key) return record.offset == terms_.last;
     const auto last = map_.last(*record.key);
     if (last && *last > record.offset) return false;
     return record.has_value || record.offset >= terms_.settled;

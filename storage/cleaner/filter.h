@@ -31,6 +31,9 @@ struct Terms {
     base::Offset end = 0;
     /// Tombstones and markers from here on stay: see Settled.
     base::Offset settled = std::numeric_limits<base::Offset>::max();
+    /// The last offset of the log. A record there stays although it has no key, as in Kafka, where
+    /// it is in the active segment: several clients fail at a log that ends in an empty batch.
+    base::Offset last = -1;
 };
 
 /// The records of a batch, unpacked if they are compressed. kDataLoss if that fails.

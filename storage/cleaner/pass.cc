@@ -27,6 +27,7 @@ Pass::Pass(Source source, const Dirty& dirty, KeyMap& map)
       terms_{.end = dirty.to, .settled = source_.settled},
       aborts_(std::move(source_.aborted)) {
     map_.clear(dirty_.from);
+    if (!source_.facts.segments.empty()) terms_.last = source_.facts.segments.back().end - 1;
 }
 
 Pass::~Pass() = default;
