@@ -118,7 +118,9 @@ void Pass::begin_copies() {
 }
 
 bool Pass::begin_next_copy() {
-    while (next_group_ < groups_.size()) {
+    while (true) {
+        if (next_group_ > 0) release_files(groups_[next_group_ - 1]);
+        if (next_group_ == groups_.size()) return false;
         const Group& group = groups_[next_group_++];
         const SegmentFacts& first = source_.facts.segments[group.first];
         // What lies below the log start is retention's.
@@ -129,7 +131,12 @@ bool Pass::begin_next_copy() {
         copying_ = std::make_unique<Copying>(source_, group);
         return true;
     }
-    return false;
+}
+
+/// A replaced segment takes disk space until its file is closed. That may block, so it is done
+/// here, and not on the shard when the copy is handed over.
+void Pass::release_files(const Group& group) {
+    for (auto& file : std::span(source_.files).subspan(group.first, group.count)) file.reset();
 }
 
 /// The next batch, or what is due instead.

@@ -98,6 +98,7 @@ class Pass {
     void begin_copies();
     /// False: there are no more.
     bool begin_next_copy();
+    void release_files(const Group&);
     base::Status copy_on();
     base::Status finish_copy();
 

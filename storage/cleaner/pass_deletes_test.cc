@@ -42,5 +42,21 @@ TEST_F(PassDeletesTest, ALogThatBeginsAnewIsCompactedAnew) {
     }
 }
 
+TEST_F(PassTest, AReplacedSegmentIsClosedBeforeTheNextIsCopied) {
+    for (int i = 0; i < 9; ++i) append({{"a", std::to_string(i)}});
+    sync();
+    Pass pass(log->cleaning_source(9), log->find_dirty(9, now), map);
+    std::weak_ptr<const io::File> replaced;
+    int copies = 0;
+    while (auto copy = next_copy(pass).value()) {
+        EXPECT_TRUE(replaced.expired()) << "copy " << copies;
+        replaced = copy->sources.at(0);
+        ASSERT_TRUE(replace_segments(*log, *std::move(copy)).ok());
+        ++copies;
+    }
+    EXPECT_TRUE(replaced.expired());
+    EXPECT_EQ(copies, 4);
+}
+
 }  // namespace
 }  // namespace storage::cleaner
