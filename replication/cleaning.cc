@@ -185,6 +185,7 @@ void Cleaning::begin(const TopicPartition& id, size_t log_dir, const CleaningOpt
     if (!dirty.due) return home_.post([this, id] { ended(id, std::nullopt); });
     auto job = std::make_shared<Job>(id, log_dir, here->log(), options, high_watermark, dirty);
     job->began = job->due = partitions_.home(id).now();
+    here->pause_retention();
     step(job);
 }
 
@@ -214,6 +215,8 @@ void Cleaning::took_step(const std::shared_ptr<Job>& job, const base::Result<Pas
 }
 
 void Cleaning::swap(const std::shared_ptr<Job>& job, Partition& here) {
+    if (job->pass.discard_copy_across(here.log().start()))
+        return home_.post([this, job] { pause(job); });
     auto copy = job->pass.take_copy();
     const auto grown = static_cast<int64_t>(copy.segment->bytes() - copy.source_bytes);
     auto begun = here.log().begin_swap(std::move(copy));
@@ -244,6 +247,7 @@ void Cleaning::finish(const std::shared_ptr<Job>& job, Partition& here) {
     spdlog::info("[{}] compacted up to offset {}: {} of {} bytes left, {} ms", job->name,
                  job->pass.end(), job->bytes_left, job->bytes_before,
                  here.shard().now() - job->began);
+    here.resume_retention(io::trusted_clock());
     const bool further = job->pass.end() > job->from;
     home_.post([this, id = job->id, further] {
         ended(id, further ? std::nullopt : std::optional(Waiting{home_.now() + try_again_ms}));
@@ -256,6 +260,9 @@ void Cleaning::give_up(const std::shared_ptr<Job>& job, const base::Status& why)
     if (failed)
         spdlog::error("[{}] compaction failed, next attempt in {} s: {}", job->name,
                       try_again_ms / 1000, base::message(why));
+    else spdlog::info("[{}] compaction abandoned: {}", job->name, base::message(why));
+    if (const auto found = partitions_.find(job->id); found.ok())
+        (*found)->resume_retention(io::trusted_clock());
     home_.post([this, id = job->id, failed] {
         ended(id, Waiting{home_.now() + try_again_ms, failed});
     });

@@ -121,6 +121,48 @@ TEST_F(CleaningTest, BytesASecondAreBounded) {
     EXPECT_EQ(cleaned(), 6);
 }
 
+TEST_F(CleaningTest, RetentionAndCompactionTakeTurns) {
+    append(kId, 7);
+    clean({.bytes_per_s = 100});
+    pass(milliseconds(16'000));
+    settings.log.cleanup_delete = true;
+    settings.log.retention_bytes = 1;
+    partitions.set_config(kId, settings);
+    shards.settle();
+    partition().apply_retention(io::trusted_clock());
+    EXPECT_EQ(partition().log().start(), 0);
+    pass(milliseconds(30'000));
+    EXPECT_EQ(cleaned(), 6);
+    EXPECT_EQ(partition().log().start(), 6) << "retention has not waited for its next check";
+}
+
+TEST_F(CleaningTest, RetentionResumesAfterAnAbandonedPass) {
+    append(kId, 7);
+    clean({.bytes_per_s = 100});
+    pass(milliseconds(16'000));
+    settings.log.cleanup_compact = false;
+    settings.log.cleanup_delete = true;
+    settings.log.retention_bytes = 1;
+    partitions.set_config(kId, settings);
+    pass(milliseconds(30'000));
+    EXPECT_EQ(cleaned(), 0);
+    EXPECT_EQ(partition().log().start(), 6);
+}
+
+/// As DeleteRecords moves it, and on a follower the retention of its leader.
+TEST_F(CleaningTest, APassSurvivesALogStartThatMovesIntoTheSegmentsItMerges) {
+    append(kId, 13);
+    settings.log.segment_bytes = 300;
+    partitions.set_config(kId, settings);
+    clean({.bytes_per_s = 100});
+    pass(milliseconds(16'000));
+    ASSERT_TRUE(partition().log().advance_start(5).ok());
+    partition().maintain(io::trusted_clock());
+    pass(milliseconds(40'000));
+    EXPECT_EQ(cleaned(), 12);
+    EXPECT_EQ(partition().log().find_record(5, 13), (storage::NextRecord{11, true}));
+}
+
 TEST_F(CleaningTest, ADamagedLogWaitsForItsRepair) {
     append(kId, 7);
     append(other, 7);

@@ -378,7 +378,7 @@ void Partition::maintain(base::TimestampMs now) {
     // A full disk does not wait for its turn.
     if (dir_ && dir_->full()) apply_retention(now);
     if (!writable()) return;
-    note_maintenance(log_->remove_deleted(high_watermark(), now).status());
+    if (!retention_paused_) note_maintenance(log_->remove_deleted(high_watermark(), now).status());
     if (!writable()) return;
     note_maintenance(log_->maintain(now));
     if (writable()) checkpoint(now);
@@ -386,10 +386,15 @@ void Partition::maintain(base::TimestampMs now) {
 
 void Partition::apply_retention(base::TimestampMs now) {
     CHECK(shard_.here());
-    if (!writable()) return;
+    if (!writable() || (retention_paused_ && !(dir_ && dir_->full()))) return;
     const Offset start = log_->start();
     note_maintenance(log_->apply_retention(high_watermark(), now).status());
     if (log_->start() != start) start_moved();
+}
+
+void Partition::resume_retention(base::TimestampMs now) {
+    retention_paused_ = false;
+    apply_retention(now);
 }
 
 void Partition::checkpoint(base::TimestampMs now) {

@@ -187,6 +187,11 @@ class Partition {
     void maintain(base::TimestampMs now);
     /// Every log.retention.check.interval.ms.
     void apply_retention(base::TimestampMs now);
+    /// While a compaction pass reads the segments none is deleted, unless the disk is full: the
+    /// pass would be abandoned, and so would every later one where retention is quicker.
+    void pause_retention() { retention_paused_ = true; }
+    /// Also applies it, as the next pass may follow at once.
+    void resume_retention(base::TimestampMs now);
     /// Fails what waits (6), syncs and closes the log. Nothing may be called after.
     base::Status close();
     /// Fails what waits (6) and lets go of the shard, without syncing: the data is to be deleted.
@@ -351,6 +356,7 @@ class Partition {
     uint64_t last_key_ = 0;
 
     base::Offset told_compacted_ = 0;  // by all replicas, as followers were told last
+    bool retention_paused_ = false;
 
     bool syncing_ = false;
     uint64_t unsynced_bytes_ = 0;             // appended since the last sync was taken

@@ -47,6 +47,15 @@ base::Result<Pass::Step> Pass::go_on(uint64_t most_bytes) {
     return Step::more;
 }
 
+bool Pass::discard_copy_across(base::Offset log_start) {
+    if (copy_->sources.size() == 1 || log_start <= copy_->segment->base()) return false;
+    take_copy().discard();
+    // All that was copied before lies below the new start, and so is skipped.
+    source_.facts.start = log_start;
+    plan_groups();
+    return true;
+}
+
 base::Offset Pass::reads_at() const {
     const size_t at = copying_ ? copying_->next : segment_;
     return at < source_.facts.segments.size() ? source_.facts.segments[at].base : dirty_.to;
@@ -109,6 +118,11 @@ base::Result<bool> Pass::note_keys(const kafka::BatchView& batch) {
 void Pass::begin_copies() {
     stream_.reset();
     filter_.emplace(map_, source_.producers, terms_);
+    plan_groups();
+}
+
+void Pass::plan_groups() {
+    next_group_ = 0;
     const auto& segments = source_.facts.segments;
     // One that ends past the dirty part may grow yet, or go back: none of it is copied.
     const auto whole =

@@ -31,9 +31,9 @@
 ///     // and at the end, which is Step::done
 ///     log.set_cleaned(pass);
 ///
-/// The log needs no pause. What it appends meanwhile is no part of the pass, and a log that was
-/// truncated or emptied since refuses the copies: the pass is given up then, and what it has
-/// replaced so far stays good.
+/// Appends need no pause: they are no part of the pass. A log that was truncated or emptied since
+/// refuses the copies, and so does one whose retention has removed their sources: the pass is given
+/// up then, and what it has replaced so far stays good.
 namespace storage::cleaner {
 
 /// What a pass reads of a log; stays good whatever becomes of the log.
@@ -78,6 +78,9 @@ class Pass {
     /// Reads and writes on, about `most_bytes`. After `copied` the copy is to be taken.
     base::Result<Step> go_on(uint64_t most_bytes);
     Copy take_copy() { return *std::exchange(copy_, std::nullopt); }
+    /// Before take_copy(): the log refuses a copy that merges segments if its start has moved into
+    /// them. True: this one is discarded for that, and go_on() copies again from `log_start`.
+    bool discard_copy_across(base::Offset log_start);
 
     /// Where the segment begins that it reads: if it is damaged, that is to be looked at.
     base::Offset reads_at() const;
@@ -96,6 +99,7 @@ class Pass {
     base::Result<bool> note_keys(const kafka::BatchView&);
     base::Result<bool> aborted(const kafka::BatchView&);
     void begin_copies();
+    void plan_groups();
     /// False: there are no more.
     bool begin_next_copy();
     void release_files(const Group&);
