@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/endian.h"
+#include "kafka/records/batch.h"
 #include "kafka/records/partitioner.h"
 #include "kafka/utf8.h"
 #include "proto/broker.pb.h"
@@ -69,6 +70,15 @@ milliseconds timeout_of(int32_t ms) { return std::min(kMostTimeout, milliseconds
 /// The same bytes as `part`, which lies in it.
 base::MutableView within(base::MutableView message, base::View part) {
     return message.subspan(static_cast<size_t>(part.data() - message.data()), part.size());
+}
+
+/// Whether its records would outlive an abort of the transaction that it names. A batch without a
+/// whole header is refused later, as on the Kafka port.
+bool bypasses_transaction(const ProduceAsk& ask) {
+    if (ask.transactional_id.empty()) return false;
+    if (!ask.has_batch) return true;
+    return ask.batch.size() >= kafka::batch_header_size &&
+           !kafka::BatchView(ask.batch).transactional();
 }
 
 /// FetchRequest and FetchStreamRequest have most fields in common.
@@ -154,6 +164,8 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
     if (out.has_batch == has_records) return base::invalid("batch or records is required");
     if (out.has_batch && !out.partition)
         return base::invalid("a batch requires a partition: its keys are not read");
+    if (bypasses_transaction(out))
+        return base::invalid("transactional_id requires a batch with the transactional bit");
     return out;
 }
 

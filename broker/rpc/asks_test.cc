@@ -106,6 +106,24 @@ TEST(Asks, ABatchIsAViewIntoTheMessage) {
     EXPECT_LT(ask->batch.data(), bytes.data() + bytes.size());
 }
 
+TEST(Asks, ATransactionalIdRequiresATransactionalBatch) {
+    auto request = produce_of({"a"});
+    request.set_partition(0);
+    request.set_transactional_id("tx");
+    EXPECT_TRUE(refused(request)) << "plain records";
+    request.clear_records();
+    for (const bool transactional : {false, true}) {
+        kafka::BatchBuilder builder({.producer_id = {7},
+                                     .producer_epoch = 0,
+                                     .base_sequence = 0,
+                                     .transactional = transactional});
+        builder.add(1000, "k", "v");
+        const auto batch = std::move(builder).build();
+        request.set_batch(std::string(base::as_text(batch)));
+        EXPECT_EQ(refused(request), !transactional);
+    }
+}
+
 TEST(Asks, WhatMakesNoSenseIsRefused) {
     EXPECT_TRUE(refused({})) << "no topic";
     EXPECT_TRUE(refused(produce_of({}))) << "nothing to append";

@@ -334,6 +334,9 @@ base::Result<KafkaQuestion> ask_left(base::View message) {
 base::Result<KafkaQuestion> ask_commit(base::View message) {
     ASSIGN_OR_RETURN(const auto asked, message_in<v1::OffsetCommitRequest>(message));
     if (asked.transactional_id().empty()) {
+        // The offsets would take effect at once, and outlive an abort.
+        if (asked.producer_id() > 0 || asked.producer_epoch() > 0)
+            return base::invalid("producer_id and producer_epoch require a transactional_id");
         ASSIGN_OR_RETURN(const auto request, commit_of<kafka::OffsetCommitRequest>(asked));
         return question<kafka::OffsetCommitResponse>({.id = asked.group_id()}, request, 8,
                                                      commit_reply<kafka::OffsetCommitResponse>);

@@ -232,6 +232,15 @@ TEST(KafkaQuestions, TheEndOfATransactionHasTheNextEpoch) {
     EXPECT_TRUE(absl::IsInvalidArgument(ask_end(bytes_in(asked)).status()));
 }
 
+TEST(KafkaQuestions, ACommitOfAProducerRequiresItsTransactionalId) {
+    v1::OffsetCommitRequest asked;
+    asked.set_group_id("readers");
+    asked.add_offsets()->set_topic("orders");
+    EXPECT_TRUE(ask_commit(bytes_in(asked)).ok());
+    asked.set_producer_id(7);
+    EXPECT_TRUE(absl::IsInvalidArgument(ask_commit(bytes_in(asked)).status()));
+}
+
 TEST(KafkaQuestions, PositionsAreCommittedInATransaction) {
     v1::OffsetCommitRequest asked;
     asked.set_group_id("readers");
