@@ -7,6 +7,7 @@
 #include "controller/configs.h"
 #include "controller/names.h"
 #include "controller/placement.h"
+#include "metadata/described_config.h"
 #include "metadata/drained.h"
 #include "metadata/records.h"
 
@@ -136,7 +137,8 @@ kafka::Outcome<metadata::Configs> configs_of(const CreatableTopic& topic) {
 
 void describe(const State& state, const metadata::Configs& own, TopicResult& result) {
     result.configs.emplace();
-    for (const auto& e : state.configs().all_topic(own)) {
+    for (auto& entry : state.configs().all_topic(own)) {
+        const auto e = metadata::described_for_topic(std::move(entry));
         result.configs->push_back({.name = e.option->name,
                                    .value = e.value,
                                    .read_only = e.read_only,

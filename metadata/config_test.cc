@@ -5,6 +5,7 @@
 
 #include "metadata/config_notes.h"
 #include "metadata/delta.h"
+#include "metadata/described_config.h"
 #include "metadata/drained.h"
 #include "metadata/records.h"
 
@@ -38,6 +39,49 @@ TEST(Config, DefaultsComeFromTheBrokersTable) {
     EXPECT_EQ(view.broker_string("broker.rack"), "");
     EXPECT_EQ(view.broker_int("num.partitions"), 1);
     EXPECT_TRUE(view.broker_bool("auto.create.topics.enable"));
+}
+
+TEST(Config, ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName) {
+    Configs none;
+    ConfigView view(*Image::empty(), kSelf, none);
+    const auto synonyms = [&](const Configs& own, const char* option) {
+        return described_for_topic(view.topic(own, option)).synonyms;
+    };
+    for (const char* option : {"retention.ms", "segment.ms", "segment.jitter.ms", "flush.ms",
+                               "leader.replication.throttled.replicas"})
+        EXPECT_EQ(synonyms({}, option), Synonyms{}) << option;
+    EXPECT_EQ(synonyms({{"retention.ms", "5"}}, "retention.ms"),
+              (Synonyms{{"retention.ms", "5", ConfigSource::dynamic_topic}}));
+    EXPECT_EQ(synonyms({}, "retention.bytes"),
+              (Synonyms{{"log.retention.bytes", "-1", ConfigSource::fallback}}));
+    EXPECT_EQ(described_for_broker(view.broker("log.retention.ms")).synonyms, Synonyms{});
+
+    const auto image = image_with({broker_config_record(kNoBroker, "log.retention.ms", "3")});
+    const auto inherited = ConfigView(*image, kSelf, none).topic("t", "retention.ms");
+    EXPECT_EQ(described_for_topic(inherited).synonyms,
+              (Synonyms{{"log.retention.ms", "3", ConfigSource::dynamic_default_broker},
+                        {"log.retention.hours", "168", ConfigSource::fallback}}));
+}
+
+TEST(Config, MinIsrIsDescribedAsADefaultOfTheCluster) {
+    const std::string name = "min.insync.replicas";
+    Configs file;
+    ConfigView view(*Image::empty(), kSelf, file);
+    for (const auto& entry :
+         {described_for_topic(view.topic("t", name)), described_for_broker(view.broker(name))}) {
+        EXPECT_EQ(entry.source, ConfigSource::dynamic_default_broker);
+        EXPECT_EQ(entry.synonyms, (Synonyms{{name, "1", ConfigSource::dynamic_default_broker},
+                                            {name, "1", ConfigSource::fallback}}));
+    }
+    const auto of_cluster = [&](const Image& image) {
+        const auto entries = described_for_cluster(ConfigView(image, kSelf, file));
+        EXPECT_EQ(entries.size(), 1u);
+        return entries.at(0).value;
+    };
+    EXPECT_EQ(of_cluster(*Image::empty()), "1");
+    file[name] = "2";
+    EXPECT_EQ(of_cluster(*image_with({broker_config_record(kSelf, name, "3")})), "2");
+    EXPECT_EQ(of_cluster(*image_with({broker_config_record(kNoBroker, name, "4")})), "4");
 }
 
 TEST(Config, TopicDefaultsAgreeWithTheBrokersDefaults) {

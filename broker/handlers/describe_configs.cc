@@ -8,6 +8,7 @@
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "controller/names.h"
+#include "metadata/described_config.h"
 
 namespace broker::handlers {
 
@@ -34,6 +35,12 @@ DescribeConfigsResponse::DescribeConfigsResourceResult describe(
     return out;
 }
 
+std::vector<metadata::ConfigEntry> each_described(std::vector<metadata::ConfigEntry> entries,
+                                                  auto described) {
+    for (auto& entry : entries) entry = described(std::move(entry));
+    return entries;
+}
+
 /// The resource's entries, or why there are none.
 kafka::Outcome<std::vector<metadata::ConfigEntry>> entries(
     const Call& call, const DescribeConfigsRequest::DescribeConfigsResource& of) {
@@ -49,16 +56,16 @@ kafka::Outcome<std::vector<metadata::ConfigEntry>> entries(
                 return kafka::Error{ErrorCode::invalid_topic_exception, *why};
             if (!call.local.image->topic(name))
                 return kafka::Error{ErrorCode::unknown_topic_or_partition, "no such topic"};
-            return view.all_topic(name);
+            return each_described(view.all_topic(name), metadata::described_for_topic);
         case resource::broker: {
-            if (name.empty()) return view.all_cluster_wide();
+            if (name.empty()) return metadata::described_for_cluster(view);
             int32_t id = -1;
             if (!absl::SimpleAtoi(name, &id) || id != call.services.settings.id.value)
                 return kafka::Error{ErrorCode::invalid_request,
                                     "only broker " + name +
                                         " can describe its configs; this is broker " +
                                         std::to_string(call.services.settings.id.value)};
-            return view.all_broker();
+            return each_described(view.all_broker(), metadata::described_for_broker);
         }
         case resource::group:
             if (name.empty()) return kafka::Error{ErrorCode::invalid_request, "no group is named"};

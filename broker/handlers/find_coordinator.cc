@@ -116,7 +116,8 @@ FindCoordinatorResponse respond(const Call& call,
     }
     const auto& one = found.front();
     response.error_code = one.error_code;
-    response.error_message = one.error_message;
+    // Kafka sends the error's text in these versions, and for success that is its name.
+    response.error_message = one.error_code == ErrorCode::none ? "NONE" : one.error_message;
     response.node_id = one.node_id;
     response.host = one.host;
     response.port = one.port;

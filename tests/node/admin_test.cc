@@ -119,6 +119,17 @@ TEST_F(AdminTest, TransactionalProducersAreToldWhichLevelTheyNeed) {
     EXPECT_EQ(newer.error_message, one.error_message);
 }
 
+TEST_F(AdminTest, AFoundCoordinatorHasKafkasErrorMessage) {
+    create_topic("t", 1);
+    commit("g", "t");
+    kafka::FindCoordinatorRequest request;
+    request.key = "g";
+    EXPECT_EQ(client().call<kafka::FindCoordinatorResponse>(request, 3).error_message, "NONE");
+    request = {.key = "", .coordinator_keys = {"g"}};
+    const auto batched = client().call<kafka::FindCoordinatorResponse>(request, 4);
+    EXPECT_EQ(batched.coordinators.at(0).error_message, "");
+}
+
 TEST_F(AdminTest, MembersOfOtherKindsOfGroupsAreRefused) {
     EXPECT_EQ(
         client()

@@ -72,7 +72,7 @@ TEST_F(TopicsTest, EveryConfigOfTopicAndBrokerCanBeDescribed) {
             found = true;
             EXPECT_EQ(config.value, "1000");
             EXPECT_EQ(config.config_source, 1);
-            EXPECT_GE(config.synonyms.size(), 2u);
+            EXPECT_EQ(config.synonyms.size(), 1u) << "as in Kafka, not log.retention.hours";
         }
     EXPECT_TRUE(found);
     EXPECT_GT(response.results[1].configs.size(), 30u);

@@ -149,9 +149,14 @@ def tell(cluster: Cluster) -> dict[str, Any]:
     """All that must be there, however it is stored."""
     def describe(what: str, *names: str) -> Any:
         return cluster(what, "describe", *names, "-o", "json").json
+
+    def configured(topic: dict[str, Any]) -> dict[str, str]:
+        # Releases up to 0.2.0 don't show the default of min.insync.replicas as the cluster's.
+        return {name: option["value"] for name, option in topic["config"].items()
+                if (name, option["from"]) != ("min.insync.replicas", "cluster, dynamic")}
     return {
         "topics": [{"topic": topic["topic"], "id": topic["id"],
-                    "config": {name: option["value"] for name, option in topic["config"].items()},
+                    "config": configured(topic),
                     "partitions": [[p["partition"], sorted(p["replicas"]), p["start"], p["high_watermark"]]
                                    for p in topic["partitions"]]} for topic in describe("topic", *TOPICS)],
         "records": {topic: sorted(cluster("consume", topic, "-e", "-o", "json").json_lines,
