@@ -10,6 +10,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import time
 from collections.abc import Iterable
 from typing import Any
 
@@ -225,7 +226,31 @@ def offsets_of_a_transact_session(api: Api, run: Run) -> None:
         one.close()
 
 
-CASES = {**scenarios.CASES, **transactions.CASES}
+def compacted_topic_with_gaps(api: Api, run: Run) -> None:
+    """Whole batches are removed, of which an idempotent producer's last one stays as an empty batch.
+
+    kafka-go's Reader panics if it is sent two empty batches in a row."""
+    topic = run.name("compacted")
+    make_topic(api, topic, 1, {"cleanup.policy": "compact", "segment.ms": "1000", "min.cleanable.dirty.ratio": "0"})
+    keys = [b"first", *[b"hot"] * 6, b"next", b"last"]
+    # Timestamps make a new segment begin at every other record.
+    timestamps = [int(time.time() * 1000) - 100_000 + 600 * offset for offset in range(len(keys))]
+    idempotent, plain = api.producer(library="franz-go", idempotent=True), api.producer()
+    for offset, key in enumerate(keys):
+        producer = idempotent if offset < 4 else plain
+        producer.send(topic, b"value", key=key, timestamp_ms=timestamps[offset])
+        producer.flush()
+    consumer = api.consumer()
+    until("overwritten records are removed", lambda: consumer.offset_for_time(topic, 0, timestamps[1]) == 6)
+    for start, offsets in ((0, [0, 6, 7, 8]), (2, [6, 7, 8])):
+        consumer.seek(topic, 0, start)
+        expect([(record.offset, record.key) for record in read(consumer, len(offsets))],
+               [(offset, keys[offset]) for offset in offsets], f"records from offset {start}")
+    for one in (consumer, idempotent, plain):
+        one.close()
+
+
+CASES = {**scenarios.CASES, **transactions.CASES, "compacted_topic_with_gaps": compacted_topic_with_gaps}
 if LIBRARY == "kafka-go":
     CASES["keys_and_headers"] = functools.partial(scenarios.keys_and_headers, empty_is_read_as=None)
 if LIBRARY == "franz-go":
