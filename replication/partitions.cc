@@ -110,7 +110,8 @@ storage::Log::Place Partitions::place(const TopicPartition& id, size_t log_dir,
             .disk = &shared_[log_dir]->disk(),
             .store = &store_,
             .journal = syncs(log_dir).journal,
-            .synced = shared_[log_dir]->synced()};
+            .synced = shared_[log_dir]->synced(),
+            .threads = &shards_};
 }
 
 std::string Partitions::directory_path(const TopicPartition& id, size_t log_dir) const {

@@ -11,6 +11,8 @@ namespace {
 constexpr uint8_t checkpoint_format = 1;
 constexpr uint8_t plain_snapshot = 1;
 constexpr uint8_t snapshot_with_transactions = 2;
+/// In place of the format of Producers. Releases that don't know it take the row for damaged.
+constexpr char producers_in_file = 3;
 constexpr int64_t most_aborted_rows = 9'999'999'999;  // as many as their keys have digits for
 constexpr uint8_t restarting_flag = 1;
 constexpr uint8_t distrusted_flag = 2;
@@ -56,6 +58,13 @@ std::optional<EndedTransactions> get_ended(Decoder& in) {
     if (!in.ok() || !UnreplicatedMarkers::valid(entries)) return std::nullopt;
     return EndedTransactions{UnreplicatedMarkers(std::move(entries)),
                              AbortedIndex(rows, stored_to)};
+}
+
+base::Result<Producers> get_producers(std::string_view text,
+                                      const ProducerSnapshot::ReadFile& read_file) {
+    if (!read_file || !text.starts_with(producers_in_file)) return Producers::parse(text);
+    ASSIGN_OR_RETURN(const auto bytes, read_file(std::string(text.substr(1))));
+    return Producers::parse(base::as_text(bytes));
 }
 
 }  // namespace
@@ -128,19 +137,20 @@ base::Offset parse_cleaned(std::string_view text) {
     return in->ok() && in->done() && offset > 0 ? offset : 0;
 }
 
-std::string ProducerSnapshot::serialize() const {
-    const bool plain = producers.format() == 1 && ended.aborted.rows() == 0 &&
+std::string ProducerSnapshot::serialize(std::string_view file) const {
+    const bool plain = (!file.empty() || producers.format() == 1) && ended.aborted.rows() == 0 &&
                        ended.unreplicated.entries().empty();
     Encoder out;
     out.put<uint8_t>(plain ? plain_snapshot : snapshot_with_transactions);
     out.put<int64_t>(segment);
     out.put<uint64_t>(position);
     if (!plain) put_ended(out, ended);
-    out.put(producers.serialize());
+    out.put(file.empty() ? producers.serialize() : producers_in_file + std::string(file));
     return std::move(out).sealed();
 }
 
-base::Result<ProducerSnapshot> ProducerSnapshot::parse(std::string_view text) {
+base::Result<ProducerSnapshot> ProducerSnapshot::parse(std::string_view text,
+                                                       const ReadFile& read_file) {
     static const std::string what = "producer snapshot";
     auto in = Decoder::unseal(text);
     if (!in) return base::data_loss(what + " is damaged");
@@ -153,7 +163,7 @@ base::Result<ProducerSnapshot> ProducerSnapshot::parse(std::string_view text) {
         if (!ended) return base::data_loss(what + " is damaged");
         out.ended = *std::move(ended);
     }
-    ASSIGN_OR_RETURN(out.producers, Producers::parse(in->take_rest()));
+    ASSIGN_OR_RETURN(out.producers, get_producers(in->take_rest(), read_file));
     return out;
 }
 

@@ -1,7 +1,9 @@
 #pragma once
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/ids.h"
 #include "base/status.h"
 #include "storage/lineage.h"
@@ -56,10 +58,13 @@ struct ProducerSnapshot {
     /// into the same write.
     EndedTransactions ended;
 
-    /// As the first release has it until a transaction has ended here.
-    std::string serialize() const;
-    /// As Checkpoint::parse.
-    static base::Result<ProducerSnapshot> parse(std::string_view);
+    using ReadFile = std::function<base::Result<base::Bytes>(const std::string& name)>;
+
+    /// As the first release has it until a transaction has ended here. With `file`, the row has
+    /// that name instead of the producers.
+    std::string serialize(std::string_view file = {}) const;
+    /// As Checkpoint::parse. A row that names a file is damaged unless that can be read.
+    static base::Result<ProducerSnapshot> parse(std::string_view, const ReadFile& = nullptr);
 };
 
 /// Keys of a log's rows. All begin with row_prefix().

@@ -103,6 +103,22 @@ TEST(ProducerSnapshot, TheFirstFormatIsReadAndWritten) {
     EXPECT_EQ(snapshot->serialize(), text);
 }
 
+TEST(ProducerSnapshot, ARowThatNamesAFileIsReadAndWritten) {
+    const std::string name = "00000000000000000012-0123456789abcdef.producers";
+    const std::string file =
+        ProducerSnapshot::parse(stored_sample("two_producers"))->producers.serialize();
+    const std::string text = stored_sample("names_a_file");
+    const auto snapshot = ProducerSnapshot::parse(text, [&](const std::string& wanted) {
+        EXPECT_EQ(wanted, name);
+        const base::View bytes = base::as_bytes(file);
+        return base::Bytes(bytes.begin(), bytes.end());
+    });
+    ASSERT_TRUE(snapshot.ok()) << snapshot.status();
+    EXPECT_EQ(snapshot->producers.states().size(), 2u);
+    EXPECT_EQ(snapshot->serialize(name), text);
+    EXPECT_EQ(ProducerSnapshot::parse(text).status().code(), absl::StatusCode::kDataLoss);
+}
+
 ProducerSnapshot with_transactions() {
     ProducerSnapshot out{.segment = 9, .position = 153};
     out.producers.record(

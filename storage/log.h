@@ -19,6 +19,10 @@
 #include "storage/producers.h"
 #include "storage/store/store.h"
 
+namespace io {
+class Shards;
+}
+
 namespace storage {
 
 class Journal;
@@ -168,6 +172,8 @@ class Log {
         /// Set by open(): a link or mount puts the log on another file system than its log
         /// directory. A sync of that one does not cover it, so the log syncs its own files.
         bool foreign_volume = false;
+        /// For work that grows with the number of producers. Null: it is done in the call.
+        io::Shards* threads = nullptr;
 
         /// What messages call it.
         const std::string& label() const { return name.empty() ? directory : name; }

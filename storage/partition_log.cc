@@ -94,6 +94,8 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
       producers_(std::move(r.producers)),
       ended_(std::move(r.ended)),
       snapshots_(std::move(r.snapshots)),
+      snapshot_files_(std::move(r.snapshot_files)),
+      recent_snapshots_(std::move(r.recent_snapshots)),
       high_watermark_(r.high_watermark),
       cleaned_(r.cleaned),
       settled_(r.settled) {
@@ -104,6 +106,7 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
         directory_dirty_ = false;
     }
     recovery_ = r.report;
+    remember({.producers = producers_, .ended = ended_});
     look_for_damage();
 }
 
@@ -381,6 +384,7 @@ base::Status PartitionLog::write(std::span<const base::View> pieces) {
 void PartitionLog::note(const kafka::BatchView& header, size_t size, base::TimestampMs now) {
     active().note(header, size, now);
     bytes_since_snapshot_ += size;
+    bytes_since_remembered_ += size;
     lineage_.assign(header.leader_epoch(), header.base_offset());
     record_batch(producers_, ended_, header, now);
 }

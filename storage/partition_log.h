@@ -9,6 +9,7 @@
 #include "storage/cleaner/pass.h"
 #include "storage/cleaner/settled.h"
 #include "storage/cleaner/swap.h"
+#include "storage/large_snapshots.h"
 #include "storage/log.h"
 #include "storage/recovery.h"
 #include "storage/retention.h"
@@ -171,7 +172,14 @@ class PartitionLog final : public Log {
     Checkpoint row() const;
     base::Status store(WriteBatch, Store::Durability);
     void note_high_watermark(base::Offset);
+    /// At the end of the log. Moves the aborted transactions to rows.
+    ProducerSnapshot take_snapshot(WriteBatch&);
     void put_snapshot(WriteBatch&, base::Offset at);
+    /// Keeps it in memory if it is large; it is of the end of the log.
+    void remember(ProducerSnapshot);
+    void snapshot_if_due(WriteBatch&);
+    /// Where a truncation to `end` can start without reading a snapshot; null: nowhere.
+    const RecentSnapshots::Entry* recent_snapshot(base::Offset end) const;
     void drop_snapshots_past(WriteBatch&, base::Offset end);
     /// Chooses which producer snapshots to add and which nobody needs any more.
     void plan_snapshots(WriteBatch&);
@@ -234,7 +242,10 @@ class PartitionLog final : public Log {
     Producers producers_;
     EndedTransactions ended_;
     std::set<base::Offset> snapshots_;  // stored, by offset
+    SnapshotFiles snapshot_files_;
+    RecentSnapshots recent_snapshots_;
     uint64_t bytes_since_snapshot_ = 0;
+    uint64_t bytes_since_remembered_ = 0;
     base::Offset high_watermark_ = 0;
     base::Offset cleaned_ = 0;
     Forgotten forgotten_;

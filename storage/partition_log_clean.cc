@@ -35,6 +35,8 @@ uint64_t PartitionLog::new_cleaning_term() {
 }
 
 PartitionLog::~PartitionLog() {
+    recent_snapshots_.drop_past(place_, -1);
+    release(place_, std::move(producers_));
     if (place_.journal) place_.journal->end(*standing_);
     if (!swap_) return;
     const std::lock_guard running(swap_->running);
@@ -85,8 +87,12 @@ cleaner::Source PartitionLog::cleaning_source(base::Offset high_watermark) const
         out.files.push_back(segments_[i]->file());
         out.written_at.push_back(segments_[i]->age_mark());
     }
-    for (const auto& [id, state] : producers_.states())
-        out.producers.emplace(id, facts_of(state, out.facts.high_watermark));
+    out.producers = [states = producers_.states(), committed = out.facts.high_watermark] {
+        cleaner::ProducerTable table;
+        table.reserve(states.size());
+        for (const auto& [id, state] : states) table.emplace(id, facts_of(state, committed));
+        return table;
+    };
     out.aborted = aborted(start_, out.facts.stable);
     return out;
 }
@@ -129,6 +135,7 @@ base::Status PartitionLog::store_before_swap(const cleaner::Copy& copy) {
     const base::Offset base = copy.segment->base();
     const base::Offset end = copy.segment->end();
     leave_segment(end);
+    recent_snapshots_.drop_below(place_, end);
     WriteBatch batch;
     for (auto it = snapshots_.upper_bound(base); it != snapshots_.end() && *it < end;) {
         batch.remove(snapshot_key(place_.id, *it));

@@ -88,10 +88,18 @@ base::Status PartitionLog::restore_producers(base::Offset end, base::TimestampMs
     Producers from;
     EndedTransactions ended;
     base::Offset at = segments_.front()->base();
-    for (auto it = snapshots_.upper_bound(end); it != snapshots_.begin();) {
+    const auto* recent = recent_snapshot(end);
+    if (recent != nullptr) {
+        from = recent->second.producers;
+        ended = recent->second.ended;
+        at = std::max(at, recent->first);
+    } else {
+        recent_snapshots_.drop_past(place_, -1);  // their aborted rows may be written over
+    }
+    for (auto it = snapshots_.upper_bound(end); recent == nullptr && it != snapshots_.begin();) {
         auto text = place_.store->get(snapshot_key(place_.id, *--it));
         if (!text.ok()) return fence(text.status());
-        auto snapshot = *text ? ProducerSnapshot::parse(**text) : base::not_found("");
+        auto snapshot = *text ? parse_snapshot(place_, **text) : base::not_found("");
         if (!snapshot.ok()) continue;
         from = std::move(snapshot->producers);
         ended = std::move(snapshot->ended);
@@ -112,8 +120,8 @@ base::Status PartitionLog::restore_producers(base::Offset end, base::TimestampMs
             record_batch(from, ended, batch, seen);
         }
     }
-    for (const auto& [id, state] : producers_.states()) from.touch(id, state.seen);
-    producers_ = std::move(from);
+    from.touch(producers_);
+    release(place_, std::exchange(producers_, std::move(from)));
     ended_ = std::move(ended);
     ended_.unreplicated.replicated_to(std::min(high_watermark_, written_back()));
     return ended_.aborted.find_oldest(*place_.store, place_.id);
@@ -135,7 +143,7 @@ base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) 
     cut_cleaned(offset, batch);
     set_mark({offset, offset, 0, -1});
     lineage_.clear();
-    producers_ = std::move(producers);
+    release(place_, std::exchange(producers_, std::move(producers)));
     ended_.unreplicated = {};
     ended_.aborted.remove_all(batch, place_.id);
     drop_snapshots_past(batch, -1);
@@ -215,6 +223,8 @@ base::Result<size_t> PartitionLog::remove_deleted(base::Offset limit, base::Time
 base::Result<size_t> PartitionLog::remove(const Retention& decided, base::TimestampMs now) {
     if (decided.remove == 0) return 0;
     if (decided.roll_first) RETURN_IF_ERROR(roll(now));
+    // That snapshot is all that will be left of the producers in these segments.
+    if (snapshot_files_.writing(segments_[decided.remove]->base())) return 0;
     // The segment that holds the start from now on must not be lost.
     if (auto done = sync_place(); !done.ok()) return fence_unless_full(done);
     const std::string removal = describe(decided, now);
@@ -277,6 +287,8 @@ base::Status PartitionLog::maintain(base::TimestampMs now) {
     // start would for ever take damage in the last records for a torn end.
     if (mark_ != before && mark_.offset == end()) RETURN_IF_ERROR(checkpoint(high_watermark_));
     producers_.expire(now, config_.producer_id_expiration_ms);
+    if (!is_large(producers_)) recent_snapshots_.drop_past(place_, -1);
+    snapshot_files_.keep_only(place_, snapshots_);
     for (auto it = deletions_.begin(); it != deletions_.end();) {
         // The clock may have been set back meanwhile, and the disk is not to fill up for that.
         it->due = std::min(it->due, now + config_.file_delete_delay_ms);

@@ -9,6 +9,8 @@ namespace {
 
 /// A restart reads the headers of about as many bytes at most to know the producers again.
 constexpr uint64_t snapshot_spacing_bytes = uint64_t{4} << 20;
+/// With many producers it reads more, so that their snapshots take no more writes than the records.
+constexpr uint64_t snapshot_spacing_per_producer_bytes = 128;
 
 }  // namespace
 
@@ -37,16 +39,46 @@ void PartitionLog::mark_complete() {
     incomplete_ = !store(std::move(batch), Store::Durability::synced).ok();
 }
 
-void PartitionLog::put_snapshot(WriteBatch& batch, base::Offset at) {
+ProducerSnapshot PartitionLog::take_snapshot(WriteBatch& batch) {
     const SyncedMark mark = end_mark();
-    ended_.aborted.store(batch, place_.id, std::min(producers_.first_open(), at));
+    ended_.aborted.store(batch, place_.id, std::min(producers_.first_open(), mark.offset));
+    return {mark.segment, mark.position, producers_, ended_};
+}
+
+void PartitionLog::put_snapshot(WriteBatch& batch, base::Offset at) {
+    ProducerSnapshot snapshot = take_snapshot(batch);
     batch.put(snapshot_key(place_.id, at),
-              ProducerSnapshot{mark.segment, mark.position, producers_, ended_}.serialize());
+              snapshot_files_.row(place_, at, snapshot, place_.threads));
     snapshots_.insert(at);
     bytes_since_snapshot_ = 0;
+    remember(std::move(snapshot));
+}
+
+void PartitionLog::remember(ProducerSnapshot snapshot) {
+    bytes_since_remembered_ = 0;
+    if (is_large(snapshot.producers))
+        recent_snapshots_.add(place_, end(), std::move(snapshot), high_watermark_);
+}
+
+/// Not one that is older than a stored one: the rows of aborted transactions that the stored one
+/// counts would be written over.
+const RecentSnapshots::Entry* PartitionLog::recent_snapshot(base::Offset end) const {
+    const auto* recent = recent_snapshots_.at_or_below(end);
+    if (recent == nullptr) return nullptr;
+    return snapshots_.upper_bound(recent->first) == snapshots_.upper_bound(end) ? recent : nullptr;
+}
+
+void PartitionLog::snapshot_if_due(WriteBatch& batch) {
+    const bool ahead = !snapshots_.empty() && *snapshots_.rbegin() > mark_.offset;
+    const uint64_t spacing = std::max(
+        snapshot_spacing_bytes, snapshot_spacing_per_producer_bytes * producers_.states().size());
+    if (!ahead && bytes_since_snapshot_ >= spacing) put_snapshot(batch, end());
+    else if (is_large(producers_) && bytes_since_remembered_ >= snapshot_spacing_bytes)
+        remember(take_snapshot(batch));
 }
 
 void PartitionLog::drop_snapshots_past(WriteBatch& batch, base::Offset end) {
+    recent_snapshots_.drop_past(place_, end);
     for (auto it = snapshots_.upper_bound(end); it != snapshots_.end();) {
         batch.remove(snapshot_key(place_.id, *it));
         it = snapshots_.erase(it);
@@ -56,12 +88,11 @@ void PartitionLog::drop_snapshots_past(WriteBatch& batch, base::Offset end) {
 /// Those at the beginning of a segment stay as long as it does, for truncation; of the others the
 /// newest that recovery may use, and one ahead of the recovery point that it may use soon.
 void PartitionLog::plan_snapshots(WriteBatch& batch) {
-    const bool ahead = !snapshots_.empty() && *snapshots_.rbegin() > mark_.offset;
-    if (!ahead && bytes_since_snapshot_ >= snapshot_spacing_bytes) put_snapshot(batch, end());
-
+    snapshot_if_due(batch);
     auto usable = snapshots_.upper_bound(mark_.offset);
     if (usable == snapshots_.begin()) return;
     --usable;
+    if (snapshot_files_.writing(*usable)) return;
     for (auto it = snapshots_.begin(); it != usable;) {
         const auto& holder = segments_[segment_of(std::max(*it, segments_.front()->base()))];
         if (holder->base() == *it) {
@@ -119,7 +150,9 @@ base::Status PartitionLog::close(base::Offset high_watermark) {
     if (!in_flight_) set_mark(end_mark());
     note_high_watermark(high_watermark);
     WriteBatch batch;
-    put_snapshot(batch, end());
+    // All in the row, however large: no request waits any more, and every release can read it.
+    const ProducerSnapshot last = take_snapshot(batch);
+    batch.put(snapshot_key(place_.id, end()), last.serialize());
     batch.put(checkpoint_key(place_.id), row().serialize());
     RETURN_IF_ERROR(store(std::move(batch), Store::Durability::buffered));
     health_ = closed;

@@ -133,41 +133,38 @@ base::Offset Producers::first_open() const {
 }
 
 void Producers::expire(base::TimestampMs now, int64_t expiration_ms) {
-    absl::erase_if(states_, [&](const auto& row) {
-        const ProducerState& state = row.second;
+    states_.erase_some(max_expired_at_once, [&](const ProducerState& state) {
         const auto last = std::max(state.last_timestamp, state.seen);
         return state.current_transaction_start < 0 && now - last >= expiration_ms;
     });
 }
 
 void Producers::touch(base::TimestampMs now) {
-    for (auto& [id, state] : states_) state.seen = std::max(state.seen, now);
+    for (const auto& [id, state] : ProducerStates(states_)) touch(id, now);
+}
+
+void Producers::touch(const Producers& before) {
+    before.states_.each_unshared(states_,
+                                 [&](const auto& one) { touch(one.first, one.second.seen); });
 }
 
 void Producers::touch(base::ProducerId id, base::TimestampMs now) {
-    if (const auto it = states_.find(id); it != states_.end()) {
-        it->second.seen = std::max(it->second.seen, now);
-    }
+    const auto it = states_.find(id);
+    if (it != states_.end() && it->second.seen < now) states_[id].seen = now;
 }
 
 uint8_t Producers::format() const {
-    const bool ended = std::ranges::any_of(
-        states_, [](const auto& row) { return row.second.coordinator_epoch >= 0; });
-    return ended ? coordinators_format : plain_format;
+    for (const auto& [id, state] : states_)
+        if (state.coordinator_epoch >= 0) return coordinators_format;
+    return plain_format;
 }
 
 std::string Producers::serialize() const {
     const uint8_t written = format();
-    std::vector<base::ProducerId> ids;
-    ids.reserve(states_.size());
-    for (const auto& [id, state] : states_) ids.push_back(id);
-    std::sort(ids.begin(), ids.end());
-
     Encoder out;
     out.put<uint8_t>(written);
-    out.put<uint32_t>(static_cast<uint32_t>(ids.size()));
-    for (const auto id : ids) {
-        const ProducerState& state = states_.at(id);
+    out.put<uint32_t>(static_cast<uint32_t>(states_.size()));
+    for (const auto& [id, state] : states_) {
         out.put<int64_t>(id.value);
         out.put<int16_t>(state.epoch);
         out.put<int64_t>(state.last_timestamp);

@@ -7,36 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "base/ids.h"
 #include "base/status.h"
 #include "base/time.h"
 #include "kafka/errors.h"
 #include "kafka/records/markers.h"
+#include "storage/producer_states.h"
 
 namespace storage {
-
-/// One of the last batches of a producer, as kept to recognize retries.
-struct ProducerBatch {
-    int32_t first_sequence = -1;
-    int32_t last_sequence = -1;
-    base::Offset first_offset = -1;
-    base::Offset last_offset = -1;
-    base::TimestampMs timestamp = -1;
-};
-
-struct ProducerState {
-    static constexpr size_t kept = 5;  // as many as a client may have in flight
-
-    int16_t epoch = -1;
-    std::vector<ProducerBatch> batches;  // oldest first, at most `kept`
-    base::TimestampMs last_timestamp = -1;
-    base::Offset current_transaction_start = -1;  // -1: none
-    int32_t coordinator_epoch = -1;               // of its last marker; -1: none yet
-    /// Wall clock when this broker last noted a batch of it; not part of serialize(). Records may
-    /// carry old timestamps, and their producer must not be forgotten for that.
-    base::TimestampMs seen = -1;
-};
 
 /// What the first sequence number of a batch has to be.
 enum class Sequences : uint8_t {
@@ -59,9 +37,11 @@ constexpr bool is_later_sequence(int32_t sequence, int32_t than) {
 }
 
 /// What every idempotent producer wrote last to one partition, and the transactions that are open
-/// there. A function of the log's content, apart from expiry; pure.
+/// there. A function of the log's content, apart from expiry; pure. Cheap to copy.
 class Producers {
   public:
+    static constexpr size_t max_expired_at_once = 32'768;
+
     /// What a batch says of its producer.
     struct Claim {
         base::ProducerId id{-1};
@@ -89,13 +69,15 @@ class Producers {
     /// Where the oldest open transaction began; the largest offset if there is none.
     base::Offset first_open() const;
 
-    /// Forgets those that wrote nothing for `expiration_ms`.
+    /// Forgets those that wrote nothing for `expiration_ms`. One call examines about
+    /// `max_expired_at_once`, and the next continues from there.
     void expire(base::TimestampMs now, int64_t expiration_ms);
-    /// Counts all, or one that is known, as seen at `now`: after they were rebuilt from the log.
+    /// After they were rebuilt from the log: counts all as seen at `now`, or when `before` saw
+    /// them.
     void touch(base::TimestampMs now);
-    void touch(base::ProducerId, base::TimestampMs now);
+    void touch(const Producers& before);
 
-    const absl::flat_hash_map<base::ProducerId, ProducerState>& states() const { return states_; }
+    const ProducerStates& states() const { return states_; }
 
     /// Sorted by id, with a checksum. kDataLoss if it is not what serialize() wrote.
     std::string serialize() const;
@@ -104,10 +86,11 @@ class Producers {
     static base::Result<Producers> parse(std::string_view);
 
   private:
+    void touch(base::ProducerId, base::TimestampMs now);
     static kafka::Outcome<std::optional<ProducerBatch>> check_sequence(const ProducerState&,
                                                                        const Claim&);
 
-    absl::flat_hash_map<base::ProducerId, ProducerState> states_;
+    ProducerStates states_;
     std::set<base::Offset> open_;  // where the open transactions began
 };
 

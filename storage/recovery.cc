@@ -10,6 +10,20 @@
 
 namespace storage {
 
+namespace {
+
+/// Of the snapshots up to `max`; 0: none. A crash may have come before one's file was written.
+base::Offset newest_readable(const Log::Place& place, const std::set<base::Offset>& snapshots,
+                             base::Offset max) {
+    for (auto it = snapshots.upper_bound(max); it != snapshots.begin();) {
+        const auto row = place.store->get(snapshot_key(place.id, *--it));
+        if (row.ok() && *row && parse_snapshot(place, **row).ok()) return *it;
+    }
+    return 0;
+}
+
+}  // namespace
+
 Recovery::Recovery(const Log::Place& place, const LogConfig& config, base::TimestampMs now)
     : place_(place), config_(config), now_(now) {}
 
@@ -100,6 +114,7 @@ base::Status Recovery::list_segments() {
     ASSIGN_OR_RETURN(const auto names, place_.disk->list(place_.directory));
     for (std::string_view name : names) {
         if (const auto base = parse_segment_name(name)) bases_.push_back(*base);
+        out_.snapshot_files.found(name);
         for (const auto suffix : {copy_suffix, cleaned_suffix, deleted_suffix}) {
             if (!name.ends_with(suffix)) continue;
             if (!parse_segment_name(name.substr(0, name.size() - suffix.size()))) continue;
@@ -134,8 +149,9 @@ base::Status Recovery::finish_restart() {
 base::Status Recovery::drop_below_start() {
     const auto above = std::upper_bound(bases_.begin(), bases_.end(), was_.start);
     if (above != bases_.begin()) {
-        const auto newer = out_.snapshots.upper_bound(newest_usable_snapshot());
-        const auto known_to = newer == out_.snapshots.begin() ? 0 : *std::prev(newer);
+        const bool any_below = above - bases_.begin() > 1;
+        const auto known_to =
+            any_below ? newest_readable(place_, out_.snapshots, newest_usable_snapshot()) : 0;
         auto keep = std::upper_bound(bases_.begin(), above, known_to);
         if (keep != bases_.begin()) --keep;
         // What stays must outlast what goes, even if this recovery is interrupted.
@@ -342,9 +358,9 @@ base::Status Recovery::rebuild_state() {
         changed_ = true;
     }
     RETURN_IF_ERROR(out_.ended.aborted.find_oldest(*place_.store, place_.id));
+    out_.producers.touch(now_);
     RETURN_IF_ERROR(replay(segment, position));
     out_.start = was_.start;
-    out_.producers.touch(now_);
     return base::ok();
 }
 
@@ -358,7 +374,7 @@ base::Offset Recovery::newest_usable_snapshot() const {
 bool Recovery::take_snapshot(base::Offset at, size_t& segment, uint64_t& position) {
     const auto text = place_.store->get(snapshot_key(place_.id, at));
     if (!text.ok() || !*text) return false;
-    auto snapshot = ProducerSnapshot::parse(**text);
+    auto snapshot = parse_snapshot(place_, **text);
     if (!snapshot.ok()) {
         spdlog::warn("[{}] ignoring producer snapshot at offset {}: {}", place_.label(), at,
                      base::message(snapshot.status()));
@@ -391,7 +407,8 @@ bool Recovery::take_snapshot(base::Offset at, size_t& segment, uint64_t& positio
 /// Of what is known now, which is all up to `at`.
 std::string Recovery::snapshot(const SyncedMark& at) {
     out_.ended.aborted.store(rows_, place_.id, std::min(out_.producers.first_open(), at.offset));
-    return ProducerSnapshot{at.segment, at.position, out_.producers, out_.ended}.serialize();
+    return out_.snapshot_files.row(place_, at.offset,
+                                   {at.segment, at.position, out_.producers, out_.ended}, nullptr);
 }
 
 /// Every segment's beginning has a snapshot: it is what is left of the producers once retention
@@ -399,6 +416,14 @@ std::string Recovery::snapshot(const SyncedMark& at) {
 void Recovery::keep_snapshot(base::Offset segment_base) {
     changed_ = true;
     kept_[segment_base] = snapshot({.offset = segment_base, .segment = segment_base});
+}
+
+void Recovery::remember_committed(const kafka::BatchView& next) {
+    const base::Offset committed = was_.high_watermark;
+    if (next.base_offset() > committed || next.next_offset() <= committed) return;
+    if (!is_large(out_.producers)) return;
+    out_.recent_snapshots.add(place_, next.base_offset(),
+                              {.producers = out_.producers, .ended = out_.ended}, committed);
 }
 
 base::Status Recovery::replay(size_t segment, uint64_t position) {
@@ -412,6 +437,7 @@ base::Status Recovery::replay(size_t segment, uint64_t position) {
             if (!more) break;
             const auto& header = scan.header();
             ASSIGN_OR_RETURN(const auto batch, scan.header_and_marker());
+            remember_committed(batch);
             record_batch(out_.producers, out_.ended, batch, now_);
             if (header.next_offset() > lineage_known_to_) {
                 out_.lineage.assign(header.leader_epoch(), header.base_offset());

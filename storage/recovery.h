@@ -8,6 +8,7 @@
 
 #include "storage/checkpoint.h"
 #include "storage/cleaner/settled.h"
+#include "storage/large_snapshots.h"
 #include "storage/log.h"
 #include "storage/segment.h"
 
@@ -25,9 +26,11 @@ struct Recovered {
     Producers producers;
     EndedTransactions ended;
     std::set<base::Offset> snapshots;  // offsets of the stored producer snapshots
-    bool is_new = false;               // that it is there at all may not be on disk yet
-    bool creating = false;             // the row of creating_key() was found
-    bool incomplete = false;           // see Log::incomplete()
+    SnapshotFiles snapshot_files;
+    RecentSnapshots recent_snapshots;
+    bool is_new = false;      // that it is there at all may not be on disk yet
+    bool creating = false;    // the row of creating_key() was found
+    bool incomplete = false;  // see Log::incomplete()
     RecoveryReport report;
 };
 
@@ -68,6 +71,8 @@ class Recovery {
     bool take_snapshot(base::Offset at, size_t& segment, uint64_t& position);
     std::string snapshot(const SyncedMark& at);
     void keep_snapshot(base::Offset segment_base);
+    /// A returning replica may have to truncate to its high watermark.
+    void remember_committed(const kafka::BatchView& next);
     base::Status replay(size_t segment, uint64_t position);
     base::Status skip_to_start();
     base::Status store();

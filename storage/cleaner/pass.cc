@@ -117,7 +117,8 @@ base::Result<bool> Pass::note_keys(const kafka::BatchView& batch) {
 
 void Pass::begin_copies() {
     stream_.reset();
-    filter_.emplace(map_, source_.producers, terms_);
+    producers_ = std::exchange(source_.producers, nullptr)();
+    filter_.emplace(map_, producers_, terms_);
     plan_groups();
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,7 +42,7 @@ struct Source {
     LogFacts facts;
     std::vector<std::shared_ptr<const io::File>> files;  // of facts.segments
     std::vector<base::TimestampMs> written_at;           // each segment's age, for retention
-    ProducerTable producers;
+    std::function<ProducerTable()> producers;            // built by the pass, as it may be large
     AbortedSearch aborted;
     base::Offset settled = 0;  // see Settled
     SegmentLimits limits;
@@ -116,6 +117,7 @@ class Pass {
     size_t noted_ = 0;         // records, by their keys
     bool dirty_stays_ = true;  // all of it, if no key came twice
     std::optional<BatchStream> stream_;
+    ProducerTable producers_;
     std::optional<Filter> filter_;  // once all keys are known
     std::vector<Group> groups_;
     size_t next_group_ = 0;

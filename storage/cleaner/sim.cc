@@ -248,7 +248,7 @@ void CleaningSim::begin_pass() {
     const bool uncommitted = fault_ == Fault::uncommitted_counts;
     const auto high_watermark = uncommitted ? model_.end() : model_.high_watermark;
     Source source = log_->cleaning_source(high_watermark);
-    if (fault_ == Fault::producers_unknown) source.producers.clear();
+    if (fault_ == Fault::producers_unknown) source.producers = [] { return ProducerTable(); };
     Dirty dirty = log_->find_dirty(high_watermark, now_);
     if (fault_ == Fault::segment_skipped && dirty.from < dirty.to)
         dirty.from += (dirty.to - dirty.from) / 2;

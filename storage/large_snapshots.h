@@ -1,0 +1,77 @@
+// Producer snapshots of logs with too many producers to write or read them on a shard:
+// docs/decisions/0030-no-turn-grows-with-what-is-stored.md.
+#pragma once
+#include <atomic>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "storage/checkpoint.h"
+#include "storage/log.h"
+
+namespace storage {
+
+/// With more producers than this, a snapshot's row only names a file that holds them.
+inline constexpr size_t max_producers_in_row = 8192;
+
+inline bool is_large(const Producers& producers) {
+    return producers.states().size() > max_producers_in_row;
+}
+
+/// Destroys them on a pool thread if they are many.
+void release(const Log::Place&, Producers);
+
+/// ProducerSnapshot::parse, which also reads the file that the row may name.
+base::Result<ProducerSnapshot> parse_snapshot(const Log::Place&, std::string_view row);
+
+/// The snapshot files in a log's directory. A row may be stored before its file is written. After a
+/// crash in between, it counts as damaged and an older snapshot is used.
+class SnapshotFiles {
+  public:
+    /// An entry of the directory, when the log is opened. Ignores other files.
+    void found(std::string_view name);
+    /// The row for the snapshot at this offset. A large one gets a file, which `threads` write
+    /// later; null: it is written now.
+    std::string row(const Log::Place&, base::Offset, const ProducerSnapshot&, io::Shards* threads);
+    /// Whether the snapshot at this offset is not on disk yet.
+    bool writing(base::Offset) const;
+    /// Removes the files of all snapshots but those at these offsets.
+    void keep_only(const Log::Place&, const std::set<base::Offset>&);
+
+  private:
+    struct File {
+        std::string name;
+        std::shared_ptr<std::atomic<bool>> writing = std::make_shared<std::atomic<bool>>(false);
+    };
+
+    size_t backlog() const;
+
+    std::multimap<base::Offset, File> files_;
+};
+
+/// The newest snapshots of a large log, in memory, where they share most of their state with it.
+/// Truncation starts from one of these instead of reading a file.
+class RecentSnapshots {
+  public:
+    using Entry = std::pair<const base::Offset, ProducerSnapshot>;
+
+    /// Drops those that only a truncation below the high watermark could need.
+    void add(const Log::Place&, base::Offset, ProducerSnapshot, base::Offset high_watermark);
+    /// The newest at or below the offset; null: none.
+    const Entry* at_or_below(base::Offset) const;
+    void drop_below(const Log::Place&, base::Offset);
+    void drop_past(const Log::Place&, base::Offset);
+
+  private:
+    using Snapshots = std::map<base::Offset, ProducerSnapshot>;
+
+    void drop(const Log::Place&, Snapshots::iterator first, Snapshots::iterator last);
+
+    Snapshots snapshots_;
+};
+
+}  // namespace storage
