@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "base/check.h"
+#include "io/turns.h"
 
 namespace io {
 
@@ -61,6 +62,7 @@ class AsioTimer : public Timer {
         : timer_(context, delay), work_(std::make_shared<base::Function<void()>>(std::move(work))) {
         timer_.async_wait([work = work_](const boost::system::error_code& cancelled) {
             if (cancelled || !*work) return;
+            const TimedTurn turn;
             // Moved first: it may destroy this timer.
             auto due = std::exchange(*work, nullptr);
             due();
@@ -80,7 +82,13 @@ class AsioShard : public Shard {
         : index_(index), guard_(context_.get_executor()), thread_([this] { loop(); }) {}
 
     size_t index() const override { return index_; }
-    void post(base::Function<void()> work) override { asio::post(context_, std::move(work)); }
+    void post(base::Function<void()> work) override {
+        asio::post(context_, [work = std::move(work)]() mutable {
+            const TimedTurn turn;
+            // Destroying what it holds is part of the turn.
+            std::exchange(work, nullptr)();
+        });
+    }
     bool here() const override { return current_shard == this; }
     base::InstantMs now() const override { return monotonic_clock(); }
     std::unique_ptr<Timer> after(std::chrono::milliseconds delay,

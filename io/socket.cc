@@ -16,6 +16,7 @@
 #include "io/errno_status.h"
 #include "io/piece_write.h"
 #include "io/tcp_stream.h"
+#include "io/turns.h"
 
 namespace io {
 
@@ -149,6 +150,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
         socket_.async_read_some(asio::buffer(to.data(), to.size()),
                                 [self = shared_from_this(), done = std::move(done)](
                                     const boost::system::error_code& error, size_t read) mutable {
+                                    const TimedTurn turn;
                                     self->reading_ = false;
                                     if (!error) return done(read);
                                     if (error == asio::error::eof) return done(size_t{0});
@@ -162,8 +164,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
         writing_.emplace(std::move(pieces), std::move(done));
         // The first try is made at once; its end is told from the loop all the same.
         if (auto end = send_a_turn())
-            asio::post(socket_.get_executor(),
-                       [self = shared_from_this(), end = *end] { self->finish(end); });
+            asio::post(socket_.get_executor(), [self = shared_from_this(), end = *end] {
+                const TimedTurn turn;
+                self->finish(end);
+            });
     }
 
   private:
@@ -188,6 +192,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     }
 
     void go_on() {
+        const TimedTurn turn;
         if (auto end = send_a_turn()) finish(*end);
     }
 
