@@ -19,8 +19,8 @@ class Excerpt {
     virtual base::Status take(const kafka::BatchView&, const kafka::Record&) = 0;
     /// A control batch, such as the marker of a transaction.
     virtual base::Status take_control(const kafka::BatchView&) { return base::ok(); }
-    /// All of it, in order.
-    virtual void replay() = 0;
+    /// The next `max_records` of it, in order. Returns whether there are more.
+    virtual bool replay(size_t max_records) = 0;
 };
 
 struct Extent {

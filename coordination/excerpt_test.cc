@@ -29,7 +29,7 @@ class Taken final : public Excerpt {
         all.emplace_back("marker");
         return base::ok();
     }
-    void replay() override {}
+    bool replay(size_t) override { return false; }
 
     std::vector<std::string> all;
 };

@@ -19,6 +19,7 @@ constexpr milliseconds retry_after{5'000};
 constexpr milliseconds look_again_after{500};
 /// A follower need not have each record at once: it takes what comes meanwhile along.
 constexpr milliseconds gather_for{50};
+constexpr size_t max_replayed_in_a_turn = 1'000;  // records
 /// Wakes only when the role or the health of the partition changes.
 constexpr base::Offset never_there = std::numeric_limits<base::Offset>::max();
 
@@ -54,7 +55,8 @@ ErrorCode PartitionCoordinator::serving() const {
         case Stage::serving:
             break;
     }
-    return serves_on() ? ErrorCode::none : ErrorCode::not_coordinator;
+    if (!serves_on()) return ErrorCode::not_coordinator;
+    return service_.resuming ? ErrorCode::coordinator_load_in_progress : ErrorCode::none;
 }
 
 // --------------------------------------------------------------------------------------- roles
@@ -122,6 +124,7 @@ void PartitionCoordinator::begin_anew(ErrorCode why) {
     timer_.reset();
     pause_.reset();
     if (watch_ != 0) journal_->unwatch(std::exchange(watch_, 0));
+    service_ = {};
     replayed_ = {};
     replayed_.from = replayed_.next = journal_->start();
     replayed_.forgotten = journal_->forgotten().times;
@@ -165,9 +168,7 @@ void PartitionCoordinator::step() {
 }
 
 void PartitionCoordinator::step_soon() {
-    shard_.post([self = weak_from_this(), life = life_] {
-        if (auto c = self.lock(); c && c->life_ == life) c->step();
-    });
+    soon([](PartitionCoordinator& c) { c.step(); });
 }
 
 void PartitionCoordinator::pause(milliseconds delay) {
@@ -212,25 +213,35 @@ void PartitionCoordinator::read_on() {
                    range = *std::move(range), excerpt = excerpt(), &shard = shard_]() mutable {
         auto extent = read(range, *excerpt);
         shard.post([self, life, epoch, excerpt = std::move(excerpt), extent = std::move(extent),
-                    next = range.next] {
-            if (auto c = self.lock(); c && c->life_ == life) c->take(*excerpt, extent, epoch, next);
+                    next = range.next]() mutable {
+            if (auto c = self.lock(); c && c->life_ == life)
+                c->take(std::move(excerpt), extent, epoch, next);
         });
     });
 }
 
-void PartitionCoordinator::take(Excerpt& excerpt, const base::Result<Extent>& extent,
-                                base::LeaderEpoch read_in, base::Offset next) {
+void PartitionCoordinator::take(std::unique_ptr<Excerpt> excerpt,
+                                const base::Result<Extent>& extent, base::LeaderEpoch read_in,
+                                base::Offset next) {
     reading_ = false;
     // A log that has taken another leader or start meanwhile may have cut off what was being read,
     // and put other records in its place.
     if (journal_->epoch() != read_in || journal_->start() > replayed_.next) return step();
     if (!extent.ok()) return failed(base::message(extent.status()), true);
-    excerpt.replay();
     replayed_.next = next;
     replayed_.epoch = extent->epoch;
     replayed_.bytes += extent->bytes;
     failing_ = false;
-    step();
+    replay(std::move(excerpt));
+}
+
+/// Counts as reading: step() does nothing until all of it is replayed.
+void PartitionCoordinator::replay(std::unique_ptr<Excerpt> excerpt) {
+    reading_ = excerpt->replay(max_replayed_in_a_turn);
+    if (!reading_) return step();
+    soon([excerpt = std::move(excerpt)](PartitionCoordinator& c) mutable {
+        c.replay(std::move(excerpt));
+    });
 }
 
 void PartitionCoordinator::failed(const std::string& why, bool damaged) {
@@ -246,10 +257,11 @@ void PartitionCoordinator::failed(const std::string& why, bool damaged) {
 void PartitionCoordinator::begin_to_serve() {
     stage_ = Stage::serving;
     watch(never_there);
-    serve({.epoch = load_epoch_,
-           .bytes = replayed_.bytes,
-           .took = shard_.now() - load_began_,
-           .again = std::exchange(served_, true)});
+    resume_from({.epoch = load_epoch_,
+                 .bytes = replayed_.bytes,
+                 .took = shard_.now() - load_began_,
+                 .again = std::exchange(served_, true)},
+                "");
 }
 
 }  // namespace coordination

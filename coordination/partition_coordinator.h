@@ -1,10 +1,12 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
@@ -64,6 +66,12 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
         bool again = false;
     };
 
+    /// What one step of a sweep has done.
+    struct Swept {
+        std::optional<std::string> next;  // the key to continue at; none: that was the last step
+        WriteId last_write = 0;           // 0: none. The next step waits for its outcome.
+    };
+
     PartitionCoordinator(const Kind&, int32_t index, std::unique_ptr<Journal>, io::Shards&,
                          int32_t load_buffer_bytes);
 
@@ -71,7 +79,12 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
     virtual void forget(kafka::ErrorCode why) = 0;
     /// For what is read next of the log. Replayed only in the life in which it was asked for.
     virtual std::unique_ptr<Excerpt> excerpt() = 0;
+    /// All is replayed: takes over a bounded range of keys, and returns where the next one starts.
+    /// It may write. Requests are refused with 14, and ring() is not called, until serve().
+    virtual std::optional<std::string> resume(const Load&, const std::string& from) = 0;
     virtual void serve(const Load&) = 0;
+    /// One step of a sweep over all keys; `from` is empty in the first step only.
+    virtual Swept sweep(const std::string& from) = 0;
     /// Appends what there is to write.
     virtual void flush() = 0;
     /// Without an error once it is committed; with one if it is certainly not in the log. When that
@@ -90,10 +103,19 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
     void flush_soon();
     void append(base::Bytes batch, std::vector<WriteId>);
     void append_marker(const kafka::TransactionMarker&, int16_t transaction_version, WriteId);
+    /// Now, or after the one that is running.
+    void start_sweep();
+    /// Destroys the state of a life that has ended; on the pool if it has many keys.
+    template <class State>
+    void release(std::unique_ptr<State> state) {
+        if (state->size() > max_keys_freed_here) shards_.block([state = std::move(state)] {});
+    }
     /// Unless it rings before that anyway.
     void ring_at(base::InstantMs at, base::InstantMs now);
 
   private:
+    static constexpr size_t max_keys_freed_here = 100;
+
     enum class Stage : uint8_t { following, loading, serving, unreadable, stopped };
     /// How far the log is replayed.
     struct Replayed {
@@ -104,6 +126,18 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
         uint64_t forgotten = 0;  // storage::Forgotten::times, when it was last looked at
     };
 
+    /// What is in progress in the stage of serving.
+    struct Service {
+        bool resuming = false;
+        Swept sweep;
+        bool sweep_again = false;
+        std::deque<std::pair<WriteId, kafka::ErrorCode>> outcomes;  // for persisted()
+        size_t reported = 0;                                        // outcomes since the last pause
+        bool reports_paused = false;
+    };
+
+    /// In a later turn, unless another life has begun.
+    void soon(base::Function<void(PartitionCoordinator&)>);
     bool leads() const;
     bool serves_on() const;
     void take_role();
@@ -116,11 +150,17 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
     void watch(base::Offset);
     void woken();
     void read_on();
-    void take(Excerpt&, const base::Result<Extent>&, base::LeaderEpoch read_in, base::Offset next);
+    void take(std::unique_ptr<Excerpt>, const base::Result<Extent>&, base::LeaderEpoch read_in,
+              base::Offset next);
+    void replay(std::unique_ptr<Excerpt>);
     void failed(const std::string& why, bool damaged);
     void begin_to_serve();
+    void resume_from(const Load&, const std::string& from);
+    void sweep_from(const std::string& from);
+    void continue_sweep();
     Journal::AppendDone reporting(std::vector<WriteId>);
     void appended(uint64_t life, const std::vector<WriteId>&, kafka::ErrorCode);
+    void report_outcomes();
 
     const Kind kind_;
     const int32_t index_;
@@ -143,6 +183,7 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
     uint64_t watch_ = 0;
     std::unique_ptr<io::Timer> pause_;
 
+    Service service_;
     bool flush_posted_ = false;
     base::InstantMs timer_at_ = 0;
     std::unique_ptr<io::Timer> timer_;

@@ -11,6 +11,9 @@ using kafka::ErrorCode;
 
 namespace {
 
+/// One move of the high watermark may commit any number of writes.
+constexpr size_t max_outcomes_in_a_turn = 250;
+
 /// Whether the log says for certain that nothing was written. In all other cases the records may
 /// still become durable, and only the log itself can tell.
 bool certainly_not_written(ErrorCode error) {
@@ -69,14 +72,30 @@ void PartitionCoordinator::appended(uint64_t life, const std::vector<WriteId>& w
         // What waits can't know whether its records are in the log: retriable, to be asked anew.
         return begin_anew(ErrorCode::coordinator_not_available);
     }
-    for (const auto write : writes) {
+    for (const auto write : writes) service_.outcomes.emplace_back(write, error);
+    report_outcomes();
+}
+
+void PartitionCoordinator::report_outcomes() {
+    const auto life = life_;
+    while (!service_.outcomes.empty() && service_.reported < max_outcomes_in_a_turn) {
+        const auto [write, error] = service_.outcomes.front();
+        service_.outcomes.pop_front();
+        ++service_.reported;
+        if (write == service_.sweep.last_write) continue_sweep();
         persisted(write, error);
         if (life != life_) return;
     }
+    if (service_.outcomes.empty() || std::exchange(service_.reports_paused, true)) return;
+    soon([](PartitionCoordinator& c) {
+        c.service_.reported = 0;
+        c.service_.reports_paused = false;
+        c.report_outcomes();
+    });
 }
 
 void PartitionCoordinator::ring_at(base::InstantMs at, base::InstantMs now) {
-    if (stage_ != Stage::serving || (timer_ && timer_at_ <= at)) return;
+    if (stage_ != Stage::serving || service_.resuming || (timer_ && timer_at_ <= at)) return;
     timer_at_ = at;
     const auto delay = std::max<base::InstantMs>(at - now, 0);
     timer_ = shard_.after(std::chrono::milliseconds(delay), [self = weak_from_this()] {

@@ -5,7 +5,7 @@ moldau_library(groups
 
 moldau_test(groups_test
     SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc group_test.cc
-            pending_offsets_test.cc records_test.cc
+            many_groups_test.cc pending_offsets_test.cc records_test.cc
     DEPS groups
     THREADS)
 

@@ -351,11 +351,9 @@ std::optional<Offsets::Expiry> Groups::expiry_of(const Group& group) const {
     return std::nullopt;
 }
 
-Effects Groups::expire(Now now) {
+Effects Groups::expire(Now now, const base::KeyRange& range) {
     Turn turn(now, last_write_);
-    std::vector<std::string> ids;
-    for (const auto& [id, entry] : groups_) ids.push_back(id);
-    for (const auto& id : ids) {
+    for (const auto& id : ids_in(range)) {
         const auto& group = groups_.at(id).group;
         const auto expiry = expiry_of(group);
         if (!expiry) continue;
@@ -373,10 +371,10 @@ Effects Groups::expire(Now now) {
     return std::move(turn.effects);
 }
 
-Effects Groups::drop(Now now, const Offsets::Which& which) {
+Effects Groups::drop(Now now, const Offsets::Which& which, const base::KeyRange& range) {
     Turn turn(now, last_write_);
     std::map<std::string, std::vector<OffsetKey>> keys;
-    for (auto& key : offsets_.keys_where(which)) keys[key.group].push_back(std::move(key));
+    for (auto& key : offsets_.keys_where(which, range)) keys[key.group].push_back(std::move(key));
     // Each write is some group's, which may have nothing left afterwards.
     for (const auto& [group, its_keys] : keys)
         waiting_.emplace(bury(its_keys, std::nullopt, turn), Waiting{0, {}, group, {}});

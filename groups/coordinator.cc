@@ -1,6 +1,7 @@
 #include "groups/coordinator.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "kafka/printable.h"
 #include "kafka/records/builder.h"
@@ -43,10 +44,12 @@ class Coordinator::Records final : public coordination::Excerpt {
             records_.push_back(TransactionEnd{marker->producer, marker->committed});
         return base::ok();
     }
-    void replay() override {
+    bool replay(size_t max_records) override {
         const auto now = of_.environment_.now();
-        for (auto& record : records_) of_.groups_->replay(std::move(record), now);
-        of_.foreign_ += foreign_;
+        for (; max_records > 0 && !records_.empty(); --max_records, records_.pop_front())
+            of_.groups_->replay(std::move(records_.front()), now);
+        of_.foreign_ += std::exchange(foreign_, 0);
+        return !records_.empty();
     }
 
   private:
@@ -66,7 +69,8 @@ Coordinator::Coordinator(int32_t index, std::unique_ptr<Journal> journal, io::Sh
 
 void Coordinator::forget(ErrorCode why) {
     auto refused = groups_->end(environment_.now(), why);
-    groups_ = std::make_unique<Groups>(config_);
+    release(std::exchange(groups_, std::make_unique<Groups>(config_)));
+    next_cleanup_ = {};
     foreign_ = 0;
     unflushed_.clear();
     overdue_.clear();
@@ -75,6 +79,12 @@ void Coordinator::forget(ErrorCode why) {
 
 std::unique_ptr<coordination::Excerpt> Coordinator::excerpt() {
     return std::make_unique<Records>(*this);
+}
+
+std::optional<std::string> Coordinator::resume(const Load&, const std::string& from) {
+    const auto range = groups_->next_range(from);
+    carry_out(groups_->loaded(environment_.now(), range));
+    return range.to;
 }
 
 void Coordinator::serve(const Load& load) {
@@ -86,11 +96,12 @@ void Coordinator::serve(const Load& load) {
                 groups_->size(), load.bytes, load.took);
     if (foreign_ > 0)
         spdlog::warn("{} skipped {} records of unsupported group types", label(), foreign_);
-    const auto begun = life();
-    carry_out(groups_->loaded(now));
+    arm();
     // A crash may have come between the deletion of a topic and the tombstones. When the log is
     // read anew after a failed append this waits for the timer: it may be what failed.
-    if (begun == life() && !load.again) drop_outlived(now);
+    if (load.again) return;
+    next_cleanup_.outlived = true;
+    start_sweep();
 }
 
 // ------------------------------------------------------------------------------------- effects
@@ -182,8 +193,8 @@ void Coordinator::ring() {
     carry_out(groups_->tick(now));
     if (begun == life() && now.instant >= expire_at_) {
         expire_at_ = now.instant + config_.retention_check_ms;
-        carry_out(groups_->expire(environment_.trusted_now()));
-        if (begun == life()) drop_outlived(now);
+        next_cleanup_.expired = next_cleanup_.outlived = true;
+        start_sweep();
     }
     if (begun == life()) give_up_on_overdue(now);
     if (begun == life()) arm();
@@ -206,9 +217,23 @@ bool Coordinator::outlived(const OffsetKey& key, const OffsetCommitValue& value)
     return !there || (!value.topic_id.is_zero() && value.topic_id != *there);
 }
 
-void Coordinator::drop_outlived(Now now) {
-    carry_out(groups_->drop(
-        now, [this](const auto& key, const auto& value) { return outlived(key, value); }));
+bool Coordinator::swept_away(const OffsetKey& key, const OffsetCommitValue& value) const {
+    const auto deleted = cleanup_.deleted_topics.find(key.topic);
+    if (deleted != cleanup_.deleted_topics.end() &&
+        (value.topic_id.is_zero() || deleted->second.contains(value.topic_id)))
+        return true;
+    return cleanup_.outlived && outlived(key, value);
+}
+
+Coordinator::Swept Coordinator::sweep(const std::string& from) {
+    if (from.empty()) cleanup_ = std::exchange(next_cleanup_, {});
+    const auto range = groups_->next_range(from);
+    const WriteId before = groups_->last_write();
+    // Neither answers a request, so this life goes on.
+    if (cleanup_.expired) carry_out(groups_->expire(environment_.trusted_now(), range));
+    carry_out(
+        groups_->drop(environment_.now(), std::bind_front(&Coordinator::swept_away, this), range));
+    return {range.to, groups_->last_write() > before ? groups_->last_write() : 0};
 }
 
 }  // namespace groups

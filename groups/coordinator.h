@@ -2,11 +2,14 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/function.h"
+#include "coordination/listing.h"
 #include "coordination/partition_coordinator.h"
 #include "groups/config.h"
 #include "groups/groups.h"
@@ -17,6 +20,7 @@ namespace groups {
 
 using coordination::Journal;
 using coordination::journal_of;
+using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 
 /// The world outside, replaceable in tests.
 struct Environment {
@@ -56,9 +60,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup fetch(
         const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, bool require_stable);
     kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version);
-    /// Adds its groups; 14 or 15 if it can't tell (16 is not an error here: another broker tells).
-    kafka::ErrorCode list(const kafka::ListGroupsRequest&,
-                          std::vector<kafka::ListGroupsResponse::ListedGroup>& to);
+    coordination::Page<ListedGroup> list(const kafka::ListGroupsRequest&,
+                                         const std::string& from) const;
     /// Until it serves there is nothing to do: then what it has is compared with the topics.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
 
@@ -67,12 +70,21 @@ class Coordinator final : public coordination::PartitionCoordinator {
   private:
     class Records;
 
+    /// Which positions a sweep drops.
+    struct Cleanup {
+        bool expired = false;
+        bool outlived = false;
+        std::map<std::string, std::set<base::Uuid>> deleted_topics;
+    };
+
     template <class Response>
     RequestId expect(Reply<Response>);
 
     void forget(kafka::ErrorCode why) override;
     std::unique_ptr<coordination::Excerpt> excerpt() override;
+    std::optional<std::string> resume(const Load&, const std::string& from) override;
     void serve(const Load&) override;
+    Swept sweep(const std::string& from) override;
     void flush() override;
     void persisted(WriteId, kafka::ErrorCode) override;
     void ring() override;
@@ -83,7 +95,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     Write next_write(Now);
     /// Whether the position is one in an earlier topic of the same name, or in none.
     bool outlived(const OffsetKey&, const OffsetCommitValue&) const;
-    void drop_outlived(Now);
+    bool swept_away(const OffsetKey&, const OffsetCommitValue&) const;
     void arm();
     void give_up_on_overdue(Now);
 
@@ -99,6 +111,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     /// When to answer without the log's word.
     std::deque<std::pair<base::InstantMs, WriteId>> overdue_;
     base::InstantMs expire_at_ = 0;
+    Cleanup cleanup_;  // of the sweep that is running
+    Cleanup next_cleanup_;
 };
 
 }  // namespace groups

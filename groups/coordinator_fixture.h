@@ -182,6 +182,13 @@ class CoordinatorTest : public testing::Test {
         return p.error_code == ErrorCode::none ? p.committed_offset
                                                : -100 - static_cast<int>(p.error_code);
     }
+    coordination::Listing<ListedGroup> list() {
+        std::optional<coordination::Listing<ListedGroup>> listed;
+        coordinators->list(
+            shards.at(0), {}, [](const auto&) { return true; }, into(listed));
+        shards.run_posted();
+        return listed.value();
+    }
     kafka::JoinGroupRequest join_request() {
         kafka::JoinGroupRequest request;
         request.group_id = "g";

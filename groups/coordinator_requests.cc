@@ -124,21 +124,17 @@ kafka::DescribeGroupsResponse::DescribedGroup Coordinator::describe(const std::s
     return refusal;
 }
 
-ErrorCode Coordinator::list(const kafka::ListGroupsRequest& request,
-                            std::vector<kafka::ListGroupsResponse::ListedGroup>& to) {
-    const auto e = serving();
-    if (e == ErrorCode::not_coordinator) return ErrorCode::none;
-    if (e != ErrorCode::none) return e;
-    auto mine = groups_->list(request);
-    std::move(mine.begin(), mine.end(), std::back_inserter(to));
-    return ErrorCode::none;
+coordination::Page<ListedGroup> Coordinator::list(const kafka::ListGroupsRequest& request,
+                                                  const std::string& from) const {
+    if (const auto e = serving(); e != ErrorCode::none) return {e};
+    const auto range = groups_->next_range(from);
+    return {.rows = groups_->list(request, range), .next = range.to};
 }
 
 void Coordinator::topic_deleted(const std::string& topic, const base::Uuid& id) {
     if (serving() != ErrorCode::none) return;
-    carry_out(groups_->drop(environment_.now(), [&](const auto& key, const auto& value) {
-        return key.topic == topic && (value.topic_id == id || value.topic_id.is_zero());
-    }));
+    next_cleanup_.deleted_topics[topic].insert(id);
+    start_sweep();
 }
 
 }  // namespace groups

@@ -64,15 +64,13 @@ TEST_F(CoordinatorTest, NothingIsServedUntilAllIsLoaded) {
     EXPECT_EQ(fetched(), -100 - static_cast<int>(ErrorCode::not_coordinator));
     serve(0);
     EXPECT_EQ(fetched(), -100 - static_cast<int>(ErrorCode::coordinator_load_in_progress));
-    std::optional<kafka::ListGroupsResponse> listed;
-    coordinators->list(shards.at(0), {}, client(5), into(listed));
-    EXPECT_EQ(listed->error_code, ErrorCode::coordinator_load_in_progress);
+    EXPECT_EQ(list().error, ErrorCode::coordinator_load_in_progress);
     shards.settle();
     EXPECT_EQ(fetched(), -1);
-    coordinators->list(shards.at(0), {}, client(5), into(listed));
-    ASSERT_EQ(listed->groups.size(), 1u);
-    EXPECT_EQ(listed->groups[0].group_state, "Stable");
-    EXPECT_EQ(listed->groups[0].group_type, "classic");
+    const auto listed = list().rows();
+    ASSERT_EQ(listed.size(), 1u);
+    EXPECT_EQ(listed[0].group_state, "Stable");
+    EXPECT_EQ(listed[0].group_type, "classic");
 }
 
 TEST_F(CoordinatorTest, LosingThePartitionRefusesWhatWaits) {
@@ -151,9 +149,7 @@ TEST_F(CoordinatorTest, PositionsExpireAndTheGroupWithThem) {
     EXPECT_EQ(fetched(), 9);
     pass(601'000);
     EXPECT_EQ(fetched(), -1);
-    std::optional<kafka::ListGroupsResponse> listed;
-    coordinators->list(shards.at(0), {}, client(5), into(listed));
-    EXPECT_TRUE(listed->groups.empty());
+    EXPECT_EQ(list().size, 0u);
     fail_over(1);
     EXPECT_EQ(fetched(), -1);
 }

@@ -213,30 +213,11 @@ void Coordinators::describe(io::Shard& from, kafka::DescribeGroupsRequest reques
     }
 }
 
-void Coordinators::list(io::Shard& from, kafka::ListGroupsRequest request, const ClientContext&,
-                        Reply<kafka::ListGroupsResponse> reply) {
-    using Response = kafka::ListGroupsResponse;
-    auto gather = Gather<Response>::of(
-        shards_.count(), [reply = std::move(reply)](std::vector<Response> parts) mutable {
-            Response all;
-            for (auto& part : parts) {
-                if (all.error_code == ErrorCode::none) all.error_code = part.error_code;
-                std::move(part.groups.begin(), part.groups.end(), std::back_inserter(all.groups));
-            }
-            reply(std::move(all));
-        });
-    for (size_t s = 0; s < shards_.count(); ++s) {
-        auto put = back_to<Response>(
-            from, [gather, s](Response part) { gather->put(s, std::move(part)); });
-        shards_.at(s).run([this, s, request, put = std::move(put)]() mutable {
-            Response part;
-            for (const auto& [index, coordinator] : directory_.on(shards_.at(s))) {
-                const auto e = coordinator->list(request, part.groups);
-                if (part.error_code == ErrorCode::none) part.error_code = e;
-            }
-            put(std::move(part));
-        });
-    }
+void Coordinators::list(io::Shard& from, kafka::ListGroupsRequest request,
+                        base::Function<bool(const ListedGroup&)> keep,
+                        Reply<coordination::Listing<ListedGroup>> reply) {
+    coordination::Lister<Coordinator, kafka::ListGroupsRequest, ListedGroup>::run(
+        {directory_, from, std::move(request), std::move(keep), std::move(reply)});
 }
 
 void Coordinators::delete_groups(io::Shard& from, kafka::DeleteGroupsRequest request,

@@ -78,8 +78,10 @@ class Coordinators {
                         Reply<kafka::OffsetDeleteResponse>);
     void describe(io::Shard& from, kafka::DescribeGroupsRequest, const ClientContext&,
                   Reply<kafka::DescribeGroupsResponse>);
-    void list(io::Shard& from, kafka::ListGroupsRequest, const ClientContext&,
-              Reply<kafka::ListGroupsResponse>);
+    /// Of all that are led here, those for which `keep` holds; it is called on `from`.
+    void list(io::Shard& from, kafka::ListGroupsRequest,
+              base::Function<bool(const ListedGroup&)> keep,
+              Reply<coordination::Listing<ListedGroup>>);
     void delete_groups(io::Shard& from, kafka::DeleteGroupsRequest, const ClientContext&,
                        Reply<kafka::DeleteGroupsResponse>);
     /// Calls `visit` for those on this shard that serve; on it.

@@ -21,11 +21,20 @@ void Groups::replay(AnyRecord record, Now now) {
     }
 }
 
-Effects Groups::loaded(Now now) {
-    Turn turn(now, last_write_);
+base::KeyRange Groups::next_range(const std::string& from) const {
+    return offsets_.narrowed(base::next_range(groups_, from, max_groups_in_a_turn),
+                             max_positions_in_a_turn);
+}
+
+std::vector<std::string> Groups::ids_in(const base::KeyRange& range) const {
     std::vector<std::string> ids;
-    for (const auto& [id, entry] : groups_) ids.push_back(id);
-    for (const auto& id : ids) {
+    for (const auto& [id, entry] : base::entries_in(groups_, range)) ids.push_back(id);
+    return ids;
+}
+
+Effects Groups::loaded(Now now, const base::KeyRange& range) {
+    Turn turn(now, last_write_);
+    for (const auto& id : ids_in(range)) {
         groups_.at(id).group.resume(turn);
         settle(id, turn);
     }
@@ -61,6 +70,7 @@ void Groups::erase(const std::string& id) {
     const auto it = groups_.find(id);
     if (it == groups_.end()) return;
     set_alarm(id, it->second, Group::never);
+    unsettled_.erase(id);
     groups_.erase(it);
 }
 
@@ -68,19 +78,24 @@ std::optional<Group> Groups::take(const std::string& id) {
     const auto it = groups_.find(id);
     if (it == groups_.end()) return std::nullopt;
     std::optional<Group> group = std::move(it->second.group);
-    set_alarm(id, it->second, Group::never);
-    groups_.erase(it);
+    erase(id);
     return group;
 }
 
 void Groups::settle(const std::string& id, Turn& turn) {
-    for (const auto& write : turn.effects.writes)
-        if (!waiting_.contains(write.id)) owners_.try_emplace(write.id, id);
+    // Backwards, up to the writes of the group that was settled before in this turn.
+    const auto& writes = turn.effects.writes;
+    for (auto write = writes.rbegin(); write != writes.rend(); ++write)
+        if (!waiting_.contains(write->id) && !owners_.try_emplace(write->id, id).second) break;
     const auto it = groups_.find(id);
     if (it == groups_.end()) return;
     const auto& group = it->second.group;
     if (only_a_name(group) && !offsets_.any_of(id)) return erase(id);
     set_alarm(id, it->second, group.alarm());
+    const bool at_rest =
+        group.state() == Group::State::stable || group.state() == Group::State::empty;
+    if (at_rest && !group.writing()) unsettled_.erase(id);
+    else unsettled_.insert(id);
 }
 
 bool Groups::only_a_name(const Group& group) {
@@ -214,7 +229,7 @@ Effects Groups::persisted(Now now, WriteId id, ErrorCode error) {
 
 Effects Groups::tick(Now now) {
     Turn turn(now, last_write_);
-    while (alarm() <= now.instant) {
+    for (size_t left = max_groups_in_a_turn; left > 0 && alarm() <= now.instant; --left) {
         const std::string id = alarms_.begin()->second;
         auto& entry = groups_.at(id);
         entry.group.tick(turn);
@@ -225,15 +240,11 @@ Effects Groups::tick(Now now) {
 
 Effects Groups::end(Now now, ErrorCode why) {
     Turn turn(now, last_write_);
-    for (auto& [id, entry] : groups_) entry.group.end(why, turn);
+    for (const auto& id : unsettled_) groups_.at(id).group.end(why, turn);
     for (auto& [id, waiting] : waiting_) {
         refuse_all(waiting.response, why);
         turn.answer(waiting.request, std::move(waiting.response));
     }
-    groups_.clear();
-    waiting_.clear();
-    owners_.clear();
-    alarms_.clear();
     turn.effects.writes.clear();
     return std::move(turn.effects);
 }
@@ -253,7 +264,7 @@ kafka::DescribeGroupsResponse::DescribedGroup Groups::describe(const std::string
 }
 
 std::vector<kafka::ListGroupsResponse::ListedGroup> Groups::list(
-    const kafka::ListGroupsRequest& request) const {
+    const kafka::ListGroupsRequest& request, const base::KeyRange& range) const {
     auto same = [](std::string_view a, std::string_view b) {
         return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                           [](char x, char y) { return std::tolower(x) == std::tolower(y); });
@@ -264,7 +275,7 @@ std::vector<kafka::ListGroupsResponse::ListedGroup> Groups::list(
     };
     std::vector<kafka::ListGroupsResponse::ListedGroup> listed;
     if (!wanted(request.types_filter, "classic")) return listed;
-    for (const auto& [id, entry] : groups_) {
+    for (const auto& [id, entry] : base::entries_in(groups_, range)) {
         if (!wanted(request.states_filter, entry.group.state_name())) continue;
         kafka::ListGroupsResponse::ListedGroup one;
         one.group_id = id;

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/key_range.h"
 #include "groups/config.h"
 #include "groups/effects.h"
 #include "groups/group.h"
@@ -27,12 +28,18 @@ namespace groups {
 /// records are not in the log. When that is unknown, the shell ends this object and replays anew.
 class Groups {
   public:
+    /// How many next_range() and tick() take at a time.
+    static constexpr size_t max_groups_in_a_turn = 250;
+    static constexpr size_t max_positions_in_a_turn = 2'500;
+
     explicit Groups(const Config& config) : config_(&config) {}
 
-    /// Records of the log, in order, over any time; then loaded(), once, when it begins to serve.
-    /// Nothing else before.
+    /// Records of the log, in order, over any time; then loaded(), once for each group, when it
+    /// begins to serve. Nothing else before.
     void replay(AnyRecord, Now);
-    Effects loaded(Now);
+    Effects loaded(Now, const base::KeyRange& = {});
+    /// The groups from that id on that one turn of the event loop has time for.
+    base::KeyRange next_range(const std::string& from) const;
 
     Effects join(Now, const kafka::JoinGroupRequest&, const Caller&);
     Effects sync(Now, const kafka::SyncGroupRequest&, RequestId, int16_t version);
@@ -55,17 +62,18 @@ class Groups {
         const Offsets::Which& hidden = nullptr) const;
     kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id,
                                                            int16_t version) const;
-    std::vector<kafka::ListGroupsResponse::ListedGroup> list(const kafka::ListGroupsRequest&) const;
+    std::vector<kafka::ListGroupsResponse::ListedGroup> list(const kafka::ListGroupsRequest&,
+                                                             const base::KeyRange& = {}) const;
 
     /// Drops positions that have outlived the retention, and groups that have nothing left.
-    Effects expire(Now);
+    Effects expire(Now, const base::KeyRange& = {});
     /// Drops positions: those of a topic that is gone.
-    Effects drop(Now, const Offsets::Which&);
+    Effects drop(Now, const Offsets::Which&, const base::KeyRange& = {});
 
     Effects persisted(Now, WriteId, kafka::ErrorCode);
     /// The write takes too long: whoever waits for it is told 15, and may find it done later.
     Effects overdue(Now, WriteId);
-    /// Carries out what is due; nothing is before alarm().
+    /// Carries out what is due, or a part of it; nothing is before alarm().
     Effects tick(Now);
     base::InstantMs alarm() const {
         return alarms_.empty() ? Group::never : alarms_.begin()->first;
@@ -76,6 +84,7 @@ class Groups {
     const Group* find(const std::string& id) const;
     const Offsets& offsets() const { return offsets_; }
     size_t size() const { return groups_.size(); }
+    WriteId last_write() const { return last_write_; }
 
   private:
     struct Entry {
@@ -96,6 +105,8 @@ class Groups {
     void settle(const std::string& id, Turn&);
     void set_alarm(const std::string& id, Entry&, base::InstantMs);
     void erase(const std::string& id);
+    /// A copy, so that groups may be erased on the way.
+    std::vector<std::string> ids_in(const base::KeyRange&) const;
     /// Whether there is nothing of it but the name: no generation, unless it is that of a deleted
     /// group; nobody in it or about to be.
     static bool only_a_name(const Group&);
@@ -119,6 +130,7 @@ class Groups {
     std::map<std::string, Entry> groups_;
     Offsets offsets_;
     std::set<std::pair<base::InstantMs, std::string>> alarms_;
+    std::set<std::string> unsettled_;  // groups in which requests may be parked
     WriteId last_write_ = 0;
     std::map<WriteId, std::string> owners_;  // writes of a Group
     std::map<WriteId, Waiting> waiting_;     // our own

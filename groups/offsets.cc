@@ -20,6 +20,11 @@ void in_group(const auto& map, const std::string& group, auto&& visit) {
         visit(*it);
 }
 
+auto of_groups(const auto& map, const base::KeyRange& groups) {
+    return std::ranges::subrange(map.lower_bound(first_of(groups.from)),
+                                 groups.to ? map.lower_bound(first_of(*groups.to)) : map.end());
+}
+
 }  // namespace
 
 void Offsets::start(WriteId id, std::vector<Change> changes, base::ProducerId producer) {
@@ -95,17 +100,28 @@ void Offsets::each(
     in_group(durable_, group, [&](const auto& e) { visit(e.first, e.second); });
 }
 
-std::vector<OffsetKey> Offsets::keys_where(const Which& which) const {
+base::KeyRange Offsets::narrowed(base::KeyRange groups, size_t max) const {
+    size_t count = 0;
+    for (const auto& [key, value] : of_groups(durable_, groups)) {
+        if (++count <= max || key.group == groups.from) continue;
+        groups.to = key.group;
+        break;
+    }
+    return groups;
+}
+
+std::vector<OffsetKey> Offsets::keys_where(const Which& which, const base::KeyRange& groups) const {
     std::map<OffsetKey, bool> found;
     const auto look = [&](const OffsetKey& key, const OffsetCommitValue* value) {
         found.try_emplace(key, true).first->second &= value != nullptr && which(key, *value);
     };
-    for (const auto& [key, value] : durable_) look(key, &value);
-    for (const auto& [key, entries] : pending_.all())
+    for (const auto& [key, value] : of_groups(durable_, groups)) look(key, &value);
+    for (const auto& [key, entries] : of_groups(pending_.all(), groups))
         for (const auto& entry : entries) look(key, &entry.value);
     for (const auto& [id, written] : writes_)
         for (const auto& change : written.changes)
-            look(change.key, change.value ? &*change.value : nullptr);
+            if (groups.contains(change.key.group))
+                look(change.key, change.value ? &*change.value : nullptr);
     std::vector<OffsetKey> keys;
     for (const auto& [key, is_so] : found)
         if (is_so) keys.push_back(key);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/key_range.h"
 #include "groups/effects.h"
 #include "groups/pending_offsets.h"
 #include "groups/records.h"
@@ -54,9 +55,12 @@ class Offsets {
     using Which = std::function<bool(const OffsetKey&, const OffsetCommitValue&)>;
     /// Whether a transaction may yet change it (KIP-447), to one that is not `hidden`.
     bool unstable(const OffsetKey&, const Which& hidden = nullptr) const;
-    /// Positions of any group that are so whatever becomes of what is on its way: if a change of
+    /// Positions of those groups that are so whatever becomes of what is on its way: if a change of
     /// one may make it another, it is not among them.
-    std::vector<OffsetKey> keys_where(const Which&) const;
+    std::vector<OffsetKey> keys_where(const Which&, const base::KeyRange& groups) const;
+    /// Ends the range earlier if its groups have more than `max` durable positions; but not before
+    /// the end of the first group.
+    base::KeyRange narrowed(base::KeyRange groups, size_t max) const;
 
     /// When a group's positions begin to age; positions for which `kept` holds don't.
     struct Expiry {

@@ -3,7 +3,7 @@ moldau_library(transactions
     DEPS base io kafka records coordination spdlog::spdlog)
 
 moldau_test(transactions_test
-    SOURCES coordinator_test.cc decisions_test.cc progress_test.cc records_test.cc transactions_test.cc
+    SOURCES coordinator_test.cc decisions_test.cc many_ids_test.cc progress_test.cc records_test.cc transactions_test.cc
     DEPS transactions)
 
 # What simulation and mutants share. Not linked to the core, as the mutants have another.

@@ -28,8 +28,10 @@ struct Config {
     /// request is refused with 44 (`policy_violation`).
     size_t ids_max = 200'000;
     size_t record_max_bytes = 1'000'000;  // a transaction's record, which has all its partitions
-    /// All ids with their partitions, roughly. Transactions that end may take as much once more. A
-    /// node may lead every partition of the topic.
+    /// Roughly. A new id is refused once all ids with their partitions take so much; a partition
+    /// only if the partitions alone do, so that unused ids never stop a running producer.
+    /// Transactions that end may take as much once more. A node may lead every partition of the
+    /// topic.
     size_t memory_max_bytes = 128u << 20;
     /// Requests that wait for a new producer id; beyond it they are refused with 14.
     size_t waiting_max = 10'000;

@@ -15,7 +15,8 @@ using kafka::ErrorCode;
 namespace {
 
 /// Written in one turn of the loop: a great many ids may expire at once.
-constexpr size_t most_writes = 1'000;
+constexpr size_t most_writes = 250;
+constexpr base::InstantMs full_warning_every_ms = 60'000;
 
 /// What log messages of an id begin with.
 std::string label_of(const std::string& transactional_id, const TransactionValue& held) {
@@ -47,31 +48,33 @@ class Coordinator::Records final : public coordination::Excerpt {
         records_.push_back(std::move(parsed));
         return base::ok();
     }
-    void replay() override {
-        for (auto& record : records_) of_.transactions_->replay(std::move(record));
+    bool replay(size_t max_records) override {
+        for (; max_records > 0 && !records_.empty(); --max_records, records_.pop_front())
+            of_.transactions_->replay(std::move(records_.front()));
+        return !records_.empty();
     }
 
   private:
     Coordinator& of_;  // there when it is replayed
-    std::vector<TransactionRecord> records_;
+    std::deque<TransactionRecord> records_;
 };
 
 Coordinator::Coordinator(int32_t index, std::unique_ptr<coordination::Journal> journal,
                          io::Shards& shards, const Config& config, Outside& outside, Clocks& clocks,
-                         uint64_t& timed_out)
+                         Counts& counts)
     : PartitionCoordinator(
           {.topic = "__transaction_state", .holds = "transactions", .spans_epochs = false}, index,
           std::move(journal), shards, config.load_buffer_bytes),
       config_(config),
       outside_(outside),
       clocks_(clocks),
-      timed_out_(timed_out),
+      counts_(counts),
       transactions_(std::make_unique<Transactions>(config_)),
       requests_(config_) {}
 
 void Coordinator::forget(ErrorCode why) {
     auto refused = transactions_->stop(clocks_.now(), why);
-    transactions_ = std::make_unique<Transactions>(config_);
+    release(std::exchange(transactions_, std::make_unique<Transactions>(config_)));
     unflushed_.clear();
     written_.clear();
     carry_out(std::move(refused));
@@ -84,6 +87,12 @@ std::unique_ptr<coordination::Excerpt> Coordinator::excerpt() {
     return std::make_unique<Records>(*this);
 }
 
+std::optional<std::string> Coordinator::resume(const Load& load, const std::string& from) {
+    const auto range = transactions_->next_range(from);
+    carry_out(core().loaded(clocks_.now(), load.epoch, range));
+    return range.to;
+}
+
 void Coordinator::serve(const Load& load) {
     const auto now = clocks_.now();
     expire_at_ = now.instant + config_.expiration_check_ms;
@@ -91,7 +100,7 @@ void Coordinator::serve(const Load& load) {
     spdlog::log(transactions_->size() > 0 ? spdlog::level::info : spdlog::level::debug,
                 "{} transaction coordinator loaded {} transactional ids from {} bytes in {} ms",
                 label(), transactions_->size(), load.bytes, load.took);
-    carry_out(core().loaded(now, load.epoch));
+    arm();
     accept_early();
 }
 
@@ -199,20 +208,18 @@ kafka::DescribeTransactionsResponse::TransactionState Coordinator::describe(
     return {.error_code = error, .transactional_id = id};
 }
 
-ErrorCode Coordinator::list(const kafka::ListTransactionsRequest& request,
-                            kafka::ListTransactionsResponse& to) const {
-    const auto error = answering();
-    if (error == ErrorCode::not_coordinator) return ErrorCode::none;
-    if (error != ErrorCode::none) return error;
-    auto mine = transactions_->list(request, clocks_.now());
-    std::ranges::move(mine.transaction_states, std::back_inserter(to.transaction_states));
-    return ErrorCode::none;
+coordination::Page<ListedTransaction> Coordinator::list(
+    const kafka::ListTransactionsRequest& request, const std::string& from) const {
+    if (const auto error = answering(); error != ErrorCode::none) return {error};
+    const auto range = transactions_->next_range(from);
+    return {.rows = transactions_->list(request, clocks_.now(), range), .next = range.to};
 }
 
 // ------------------------------------------------------------------------------------- effects
 
 void Coordinator::carry_out(Effects effects, Fence fence) {
     const auto begun = life();
+    if (effects.refused_ids > 0) ids_refused(effects.refused_ids);
     for (auto& write : effects.writes) {
         const auto* held = transactions_->find(write.transactional_id);
         const bool open = held != nullptr && held->state == State::ongoing;
@@ -260,6 +267,17 @@ void Coordinator::not_marked(const std::string& transactional_id, ErrorCode why)
                  names_of(*left), kafka::name(why));
 }
 
+void Coordinator::ids_refused(size_t count) {
+    counts_.refused_ids += count;
+    const auto now = clocks_.now().instant;
+    if (now < next_full_warning_at_) return;
+    next_full_warning_at_ = now + full_warning_every_ms;
+    spdlog::warn(
+        "{} refusing new transactional ids: the partition is full with {} ids, unused ones expire "
+        "after transactional.id.expiration.ms={}",
+        label(), transactions_->size(), config_.expiration_ms);
+}
+
 /// A record a batch, as in Kafka: each is refused or committed by itself.
 void Coordinator::flush() {
     const auto begun = life();
@@ -297,7 +315,7 @@ void Coordinator::note(const Written& written) {
                 spdlog::info("{} initialized with producer id {}", label, held->producer.id);
             return;
         case Fence::timed_out:
-            ++timed_out_;
+            ++counts_.timed_out;
             return spdlog::info(
                 "{} rolled back ongoing transaction due to timeout of {} ms, producer fenced",
                 label, held->timeout_ms);
@@ -316,6 +334,14 @@ void Coordinator::note(const Written& written) {
 
 // -------------------------------------------------------------------------------------- timing
 
+Coordinator::Swept Coordinator::sweep(const std::string& from) {
+    const auto range = transactions_->next_range(from);
+    auto expired = core().expire(clocks_.trusted_now(), range);
+    const WriteId last_write = expired.writes.empty() ? 0 : expired.writes.back().id;
+    carry_out(std::move(expired));
+    return {range.to, last_write};
+}
+
 void Coordinator::arm() {
     ring_at(std::min({transactions_->alarm(), requests_.alarm(), expire_at_}),
             clocks_.now().instant);
@@ -328,7 +354,7 @@ void Coordinator::ring() {
     if (begun == life()) requests_.tick(now.instant);
     if (begun == life() && now.instant >= expire_at_) {
         expire_at_ = now.instant + config_.expiration_check_ms;
-        carry_out(core().expire(clocks_.trusted_now()));
+        start_sweep();
     }
     if (begun == life()) arm();
 }

@@ -3,9 +3,11 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "coordination/listing.h"
 #include "coordination/partition_coordinator.h"
 #include "io/shard.h"
 #include "transactions/config.h"
@@ -23,20 +25,25 @@ struct Clocks {
     virtual Now trusted_now() = 0;
 };
 
+/// Of the coordinators on one shard, since the start.
+struct Counts {
+    uint64_t timed_out = 0;  // transactions
+    uint64_t refused_ids = 0;
+};
+
 /// Coordinates the transactional ids of one partition of __transaction_state: carries out the
 /// effects of Transactions, whose contract it keeps. Replies come on the shard, perhaps inside the
 /// call.
 class Coordinator final : public coordination::PartitionCoordinator {
   public:
     Coordinator(int32_t index, std::unique_ptr<coordination::Journal>, io::Shards&, const Config&,
-                Outside&, Clocks&, uint64_t& timed_out);
+                Outside&, Clocks&, Counts&);
 
     void ask(Request, Requests::Reply);
     std::vector<kafka::ErrorCode> verify(const AddPartitions&) const;
     kafka::DescribeTransactionsResponse::TransactionState describe(const std::string& id) const;
-    /// Adds its transactions; 14 if it can't tell (16 is not an error here: another broker tells).
-    kafka::ErrorCode list(const kafka::ListTransactionsRequest&,
-                          kafka::ListTransactionsResponse& to) const;
+    coordination::Page<ListedTransaction> list(const kafka::ListTransactionsRequest&,
+                                               const std::string& from) const;
 
     /// none, 14 or 16: also where another broker may lead the partition already, as some requests
     /// are answered without a write.
@@ -59,7 +66,9 @@ class Coordinator final : public coordination::PartitionCoordinator {
 
     void forget(kafka::ErrorCode why) override;
     std::unique_ptr<coordination::Excerpt> excerpt() override;
+    std::optional<std::string> resume(const Load&, const std::string& from) override;
     void serve(const Load&) override;
+    Swept sweep(const std::string& from) override;
     void flush() override;
     void persisted(WriteId, kafka::ErrorCode) override;
     void ring() override;
@@ -82,6 +91,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     void write_markers(Markers);
     /// A partition has not taken the transaction's marker. Tells the log if that goes on.
     void not_marked(const std::string& transactional_id, kafka::ErrorCode why);
+    void ids_refused(size_t count);
     /// Tells the log, once it is committed.
     void note(const Written&);
     void arm();
@@ -89,7 +99,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     Config config_;
     Outside& outside_;
     Clocks& clocks_;
-    uint64_t& timed_out_;  // counts transactions
+    Counts& counts_;
     std::unique_ptr<Transactions> transactions_;
     Requests requests_;
     std::vector<Early> early_;  // came while the ids were being loaded
@@ -98,6 +108,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     std::map<WriteId, Written> written_;  // neither committed nor failed yet
     base::InstantMs expire_at_ = 0;
     base::InstantMs next_warning_at_ = 0;  // of markers that can't be written
+    base::InstantMs next_full_warning_at_ = 0;
 };
 
 }  // namespace transactions

@@ -194,6 +194,14 @@ class TransactionCoordinatorTest : public testing::Test {
         EXPECT_EQ(settled(add(producer, std::move(partitions))).error, ErrorCode::none);
         return producer;
     }
+    coordination::Listing<ListedTransaction> list(kafka::ListTransactionsRequest request = {}) {
+        std::optional<coordination::Listing<ListedTransaction>> listed;
+        coordinators->list(
+            shards.at(0), std::move(request), [](const auto&) { return true; },
+            [&](auto all) { listed = std::move(all); });
+        shards.run_posted();
+        return listed.value();
+    }
     std::string state(const std::string& id = "ord") {
         std::string state;
         coordinators->describe(shards.at(0), {.transactional_ids = {id}}, [&](const auto& all) {

@@ -1,7 +1,6 @@
 #include "transactions/coordinators.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "coordination/replies.h"
@@ -30,11 +29,11 @@ Coordinators::Coordinators(io::Shards& shards, const Config& config, Outside& ou
       config_(config),
       outside_(outside),
       clocks_(clocks ? std::move(clocks) : std::make_unique<RealClocks>()),
-      timed_out_(shards.count()),
+      counts_(shards.count()),
       directory_(shards, [this](int32_t index, std::unique_ptr<Journal> journal) {
-          auto& timed_out = timed_out_[journal->shard().index()];
+          auto& counts = counts_[journal->shard().index()];
           return std::make_shared<Coordinator>(index, std::move(journal), shards_, config_,
-                                               outside_, *clocks_, timed_out);
+                                               outside_, *clocks_, counts);
       }) {}
 
 void Coordinators::follow(int32_t index, std::unique_ptr<Journal> journal) {
@@ -116,32 +115,10 @@ void Coordinators::describe(io::Shard& from, kafka::DescribeTransactionsRequest 
 }
 
 void Coordinators::list(io::Shard& from, kafka::ListTransactionsRequest request,
-                        Reply<kafka::ListTransactionsResponse> reply) {
-    using Response = kafka::ListTransactionsResponse;
-    // Which states there are is known without any coordinator.
-    auto all = Transactions(config_).list(request, {});
-    auto gather = Gather<Response>::of(
-        shards_.count(),
-        [reply = std::move(reply), all = std::move(all)](std::vector<Response> parts) mutable {
-            for (auto& part : parts) {
-                if (all.error_code == ErrorCode::none) all.error_code = part.error_code;
-                std::ranges::move(part.transaction_states,
-                                  std::back_inserter(all.transaction_states));
-            }
-            reply(std::move(all));
-        });
-    for (size_t s = 0; s < shards_.count(); ++s) {
-        auto put = back_to<Response>(
-            from, [gather, s](Response part) { gather->put(s, std::move(part)); });
-        shards_.at(s).run([this, s, request, put = std::move(put)]() mutable {
-            Response part;
-            for (const auto& [index, coordinator] : directory_.on(shards_.at(s))) {
-                const auto e = coordinator->list(request, part);
-                if (part.error_code == ErrorCode::none) part.error_code = e;
-            }
-            put(std::move(part));
-        });
-    }
+                        base::Function<bool(const ListedTransaction&)> keep,
+                        Reply<coordination::Listing<ListedTransaction>> reply) {
+    coordination::Lister<Coordinator, kafka::ListTransactionsRequest, ListedTransaction>::run(
+        {directory_, from, std::move(request), std::move(keep), std::move(reply)});
 }
 
 Coordinators::Figures Coordinators::figures(const io::Shard& here) const {
@@ -152,8 +129,10 @@ Coordinators::Figures Coordinators::figures(const io::Shard& here) const {
         all.ids += one.ids;
         all.open += one.open;
         all.overdue_ms = std::max(all.overdue_ms, one.overdue_ms);
+        all.used = std::max(all.used, one.used);
     }
-    all.timed_out = timed_out_[here.index()];
+    all.timed_out = counts_[here.index()].timed_out;
+    all.refused_ids = counts_[here.index()].refused_ids;
     return all;
 }
 

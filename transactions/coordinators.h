@@ -38,6 +38,7 @@ class Coordinators {
     using Reply = base::Function<void(Response)>;
     struct Figures : Transactions::Figures {
         uint64_t timed_out = 0;  // transactions since the start
+        uint64_t refused_ids = 0;
     };
 
     /// `shards` and `outside` must outlive it. `clocks` none: the real ones.
@@ -72,9 +73,11 @@ class Coordinators {
     void end(io::Shard& from, EndTransaction, Reply<Answer>);
     void describe(io::Shard& from, kafka::DescribeTransactionsRequest,
                   Reply<kafka::DescribeTransactionsResponse>);
-    /// Of all that are led here, but for the request's pattern, which is the handler's to apply.
+    /// Of all that are led here, those for which `keep` holds; it is called on `from`, and has to
+    /// apply the request's pattern.
     void list(io::Shard& from, kafka::ListTransactionsRequest,
-              Reply<kafka::ListTransactionsResponse>);
+              base::Function<bool(const ListedTransaction&)> keep,
+              Reply<coordination::Listing<ListedTransaction>>);
     /// Of the coordinators on this shard; on it.
     Figures figures(const io::Shard& here) const;
 
@@ -85,7 +88,7 @@ class Coordinators {
     const Config config_;
     Outside& outside_;
     const std::unique_ptr<Clocks> clocks_;
-    std::vector<uint64_t> timed_out_;  // transactions by shard, each touched there only
+    std::vector<Counts> counts_;  // by shard, each touched there only
     coordination::Directory<Coordinator> directory_;
 };
 

@@ -93,6 +93,7 @@ struct Effects {
     std::vector<Write> writes;
     std::vector<Markers> markers;
     size_t new_producer_ids = 0;  // to get from the controller, for Transactions::new_producer_id
+    size_t refused_ids = 0;       // new ones, for which there is no room
 };
 
 /// One event being handled.

@@ -43,17 +43,16 @@ void Transactions::replay(TransactionRecord record) {
     CHECK(coordinator_epoch_ < 0) << "replay after loaded()";
     const auto& id = record.transactional_id;
     if (!record.value) return erase(id);
-    auto& value = ids_[id].value;
     memory_ += memory_of(id, record.value);
-    memory_ -= memory_of(id, value);
-    value = std::move(record.value);
+    set_value(*ids_.try_emplace(id).first, std::move(record.value));
 }
 
-Effects Transactions::loaded(Now now, base::LeaderEpoch epoch) {
-    CHECK(coordinator_epoch_ < 0 && epoch >= 0) << "loaded() twice, or without an epoch";
+Effects Transactions::loaded(Now now, base::LeaderEpoch epoch, const base::KeyRange& range) {
+    CHECK((coordinator_epoch_ < 0) == range.from.empty() && epoch >= 0)
+        << "loaded() twice, or without an epoch";
     coordinator_epoch_ = epoch;
     Turn turn{now, {}};
-    for (auto& one : ids_) {
+    for (auto& one : base::entries_in(ids_, range)) {
         auto& entry = one.second;
         const auto state = entry.value->state;
         if (state == State::ongoing) entry.due = time_out_of(*entry.value, now, *config_);
@@ -90,8 +89,7 @@ void Transactions::committed(One& one, Pending pending, Turn& turn) {
     auto& [id, entry] = one;
     if (!pending.next) return erase(id);
     const bool was_open = entry.value && entry.value->state == State::ongoing;
-    memory_ -= memory_of(id, entry.value);
-    entry.value = std::move(pending.next);
+    set_value(one, std::move(pending.next));
     turn.answer(pending.answer.to, pending.answer.error, pending.answer.producer);
     if (is_prepared(entry.value->state)) begin_markers(one, turn);
     else if (entry.value->state != State::ongoing) entry.due = never;
@@ -168,7 +166,7 @@ void Transactions::complete(One& one, Turn& turn) {
 
 Effects Transactions::tick(Now now) {
     Turn turn{now, {}};
-    while (alarm() <= now.instant) {
+    for (size_t left = max_ids_in_a_turn; left > 0 && alarm() <= now.instant; --left) {
         auto& one = *ids_.find(alarms_.begin()->second);
         auto& [id, entry] = one;
         const auto& held = *entry.value;
@@ -187,9 +185,9 @@ Effects Transactions::tick(Now now) {
     return std::move(turn.effects);
 }
 
-Effects Transactions::expire(Now now) {
+Effects Transactions::expire(Now now, const base::KeyRange& range) {
     Turn turn{now, {}};
-    for (auto& one : ids_) {
+    for (auto& one : base::entries_in(ids_, range)) {
         const auto& entry = one.second;
         if (entry.pending) continue;
         const auto& held = *entry.value;
@@ -202,15 +200,12 @@ Effects Transactions::expire(Now now) {
 
 Effects Transactions::stop(Now now, ErrorCode why) {
     Turn turn{now, {}};
-    for (const auto& [id, entry] : ids_)
-        if (entry.pending) turn.answer(entry.pending->answer.to, why);
+    for (const auto& [write, id] : writes_) {
+        const auto it = ids_.find(id);
+        if (it != ids_.end() && it->second.pending && it->second.pending->write == write)
+            turn.answer(it->second.pending->answer.to, why);
+    }
     for (const auto& [request, to] : waiting_) turn.answer(to, why);
-    ids_.clear();
-    memory_ = 0;
-    alarms_.clear();
-    writes_.clear();
-    markings_.clear();
-    waiting_.clear();
     return std::move(turn.effects);
 }
 
@@ -227,7 +222,7 @@ void Transactions::erase(const std::string& id) {
     const auto it = ids_.find(id);
     if (it == ids_.end()) return;
     if (it->second.alarm != never) alarms_.erase({it->second.alarm, id});
-    memory_ -= memory_of(id, it->second.value);
+    set_value(*it, std::nullopt);
     ids_.erase(it);
 }
 

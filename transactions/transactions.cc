@@ -73,9 +73,10 @@ void Transactions::decide(const InitProducerId& request, RequestId to, Turn& tur
     const auto it = ids_.find(request.transactional_id);
     if (it != ids_.end() && it->second.pending)
         return turn.answer(to, ErrorCode::concurrent_transactions);
-    if (it == ids_.end() &&
-        (ids_.size() >= config_->ids_max || memory_ >= config_->memory_max_bytes))
+    if (it == ids_.end() && room_used() >= 1) {
+        ++turn.effects.refused_ids;
         return turn.answer(to, ErrorCode::policy_violation);
+    }
     auto decision =
         transactions::initialize(find(request.transactional_id), request, given(turn.now));
     if (has_producer_id(decision, request, to, turn))
@@ -168,10 +169,10 @@ void Transactions::write(One& one, std::optional<TransactionValue> next, Answer 
     auto record = next ? to_record(id, *next, config_->transaction_version) : tombstone(id);
     // Only what grows is refused: a transaction must always be able to end.
     const size_t held = entry.value && !entry.pending ? entry.value->partitions.size() : 0;
-    const size_t memory = memory_of(id, next);
+    const Memory memory = memory_of(id, next);
     if (next && next->partitions.size() > held &&
         (record.key.size() + record.value->size() > config_->record_max_bytes ||
-         memory_ + memory > config_->memory_max_bytes))
+         memory_.of_partitions + memory.of_partitions > config_->memory_max_bytes))
         return turn.answer(answer.to, ErrorCode::policy_violation);
     memory_ += memory;
     if (entry.pending) entry.completing = std::move(entry.pending);
@@ -181,25 +182,38 @@ void Transactions::write(One& one, std::optional<TransactionValue> next, Answer 
     set_alarm(one);
 }
 
-size_t Transactions::memory_of(const std::string& id,
-                               const std::optional<TransactionValue>& value) {
-    if (!value) return 0;
+Transactions::Memory Transactions::memory_of(const std::string& id,
+                                             const std::optional<TransactionValue>& value) {
+    if (!value) return {};
     constexpr size_t node = 48;  // of a map or a set, with what the allocator adds
-    size_t bytes = node + sizeof(One) + id.size();
+    size_t bytes = 0;
     for (const auto& p : value->partitions) bytes += node + sizeof(Partition) + p.topic.size();
-    return bytes;
+    return {node + sizeof(One) + id.size() + bytes, bytes};
+}
+
+double Transactions::room_used() const {
+    const auto share = [](size_t used, size_t max) {
+        return static_cast<double>(used) / static_cast<double>(max);
+    };
+    return std::max(share(ids_.size(), config_->ids_max),
+                    share(memory_.all, config_->memory_max_bytes));
+}
+
+void Transactions::set_value(One& one, std::optional<TransactionValue> next) {
+    auto& value = one.second.value;
+    memory_ -= memory_of(one.first, value);
+    if (value && is_open(value->state))
+        open_until_.erase(open_until_.find(value->start + value->timeout_ms));
+    value = std::move(next);
+    if (value && is_open(value->state)) open_until_.insert(value->start + value->timeout_ms);
 }
 
 // ------------------------------------------------------------------------------------- queries
 
 Transactions::Figures Transactions::figures(Now now) const {
-    Figures figures{.ids = ids_.size()};
-    for (const auto& [id, entry] : ids_) {
-        if (!entry.value || !is_open(entry.value->state)) continue;
-        ++figures.open;
-        const int64_t due = entry.value->start + entry.value->timeout_ms;
-        figures.overdue_ms = std::max(figures.overdue_ms, now.wall - due);
-    }
+    Figures figures{.ids = ids_.size(), .open = open_until_.size(), .used = room_used()};
+    if (!open_until_.empty())
+        figures.overdue_ms = std::max<int64_t>(now.wall - *open_until_.begin(), 0);
     return figures;
 }
 
@@ -238,17 +252,22 @@ kafka::DescribeTransactionsResponse::TransactionState Transactions::describe(
     return described;
 }
 
-kafka::ListTransactionsResponse Transactions::list(const kafka::ListTransactionsRequest& request,
-                                                   Now now) const {
-    const auto wanted = [](const auto& filter, const auto& value) {
-        return filter.empty() || std::ranges::find(filter, value) != filter.end();
-    };
-    kafka::ListTransactionsResponse listed;
+std::vector<std::string> unknown_states(const kafka::ListTransactionsRequest& request) {
+    std::vector<std::string> unknown;
     for (const auto& state : request.state_filters)
         if (std::ranges::find(names, state) == names.end() &&
             std::ranges::find(never_held, state) == never_held.end())
-            listed.unknown_state_filters.push_back(state);
-    for (const auto& [id, entry] : ids_) {
+            unknown.push_back(state);
+    return unknown;
+}
+
+std::vector<ListedTransaction> Transactions::list(const kafka::ListTransactionsRequest& request,
+                                                  Now now, const base::KeyRange& range) const {
+    const auto wanted = [](const auto& filter, const auto& value) {
+        return filter.empty() || std::ranges::find(filter, value) != filter.end();
+    };
+    std::vector<ListedTransaction> listed;
+    for (const auto& [id, entry] : base::entries_in(ids_, range)) {
         if (!entry.value) continue;
         const auto& held = *entry.value;
         if (!wanted(request.state_filters, name(held.state)) ||
@@ -257,7 +276,7 @@ kafka::ListTransactionsResponse Transactions::list(const kafka::ListTransactions
         if (request.duration_filter >= 0 &&
             (!is_open(held.state) || now.wall - held.start <= request.duration_filter))
             continue;
-        listed.transaction_states.push_back({id, held.producer.id, std::string(name(held.state))});
+        listed.push_back({id, held.producer.id, std::string(name(held.state))});
     }
     return listed;
 }

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/key_range.h"
 #include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/list_transactions.h"
 #include "transactions/config.h"
@@ -17,6 +18,8 @@
 #include "transactions/records.h"
 
 namespace transactions {
+
+using ListedTransaction = kafka::ListTransactionsResponse::TransactionState;
 
 /// Everything that one coordinator knows: the transactional ids of one partition of
 /// __transaction_state. Pure: requests, time and outcomes come in, effects go out; a new
@@ -57,17 +60,24 @@ class Transactions {
         size_t ids = 0;
         size_t open = 0;         // transactions, also those whose markers are on their way
         int64_t overdue_ms = 0;  // by so much one of them exceeds its time-out, at most
+        double used = 0;         // share of the room for ids; from 1 on, new ones are refused
     };
 
     static constexpr base::InstantMs never = std::numeric_limits<base::InstantMs>::max();
+    /// How many next_range() and tick() take at a time.
+    static constexpr size_t max_ids_in_a_turn = 250;
 
     explicit Transactions(const Config& config) : config_(&config) {}
 
-    /// Records of the log, in order, over any time; then loaded(), once, when it begins to serve.
-    /// Nothing else before.
+    /// Records of the log, in order, over any time; then loaded(), once for each id, when it begins
+    /// to serve. Nothing else before.
     void replay(TransactionRecord);
     /// Sends the markers of what was decided, and goes on to count time-outs.
-    Effects loaded(Now, base::LeaderEpoch);
+    Effects loaded(Now, base::LeaderEpoch, const base::KeyRange& = {});
+    /// The ids from that one on that one turn of the event loop has time for.
+    base::KeyRange next_range(const std::string& from) const {
+        return base::next_range(ids_, from, max_ids_in_a_turn);
+    }
 
     // Requests, each with one answer, now or later.
     Effects initialize(Now, const InitProducerId&, RequestId);
@@ -81,17 +91,18 @@ class Transactions {
     kafka::DescribeTransactionsResponse::TransactionState describe(
         const std::string& transactional_id) const;
     /// But for the request's pattern, which is the caller's to apply.
-    kafka::ListTransactionsResponse list(const kafka::ListTransactionsRequest&, Now) const;
+    std::vector<ListedTransaction> list(const kafka::ListTransactionsRequest&, Now,
+                                        const base::KeyRange& = {}) const;
 
     /// One for each that was asked for in Effects, or why there is none.
     Effects new_producer_id(Now, kafka::Outcome<int64_t>);
     Effects persisted(Now, WriteId, kafka::ErrorCode);
     Effects marked(Now, const MarkersId&, const Partition&, kafka::ErrorCode);
-    /// Carries out what is due; nothing is before alarm().
+    /// Carries out what is due, or a part of it; nothing is before alarm().
     Effects tick(Now);
     base::InstantMs alarm() const { return alarms_.empty() ? never : alarms_.begin()->first; }
     /// Drops ids that nobody has used for the configured time, by a wall clock that can be trusted.
-    Effects expire(Now);
+    Effects expire(Now, const base::KeyRange& = {});
     /// The coordinator leaves: whatever waits is refused with `why`. Nothing may be called after.
     Effects stop(Now, kafka::ErrorCode why);
 
@@ -103,6 +114,13 @@ class Transactions {
     Figures figures(Now) const;
 
   private:
+    struct Memory {  // bytes
+        size_t all = 0;
+        size_t of_partitions = 0;
+
+        void operator+=(const Memory& m) { *this = {all + m.all, of_partitions + m.of_partitions}; }
+        void operator-=(const Memory& m) { *this = {all - m.all, of_partitions - m.of_partitions}; }
+    };
     struct Pending {  // a record on its way to the log
         WriteId write = 0;
         std::optional<TransactionValue> next;  // none: a tombstone
@@ -143,7 +161,10 @@ class Transactions {
     void carry_out(const std::string& id, Decision, RequestId, Turn&);
     /// No value: a tombstone.
     void write(One&, std::optional<TransactionValue>, Answer, Turn&);
-    static size_t memory_of(const std::string& id, const std::optional<TransactionValue>&);
+    static Memory memory_of(const std::string& id, const std::optional<TransactionValue>&);
+    double room_used() const;
+    /// Replaces the committed value. The caller has counted the memory of the new one.
+    void set_value(One&, std::optional<TransactionValue>);
 
     // progress.cc
     void committed(One&, Pending, Turn&);
@@ -157,7 +178,8 @@ class Transactions {
     const Config* config_;
     base::LeaderEpoch coordinator_epoch_ = -1;  // -1: follows
     Entries ids_;
-    size_t memory_ = 0;  // of all values, committed and pending
+    Memory memory_;                                // of all values, committed and pending
+    std::multiset<base::TimestampMs> open_until_;  // when each open transaction times out
     std::set<std::pair<base::InstantMs, std::string>> alarms_;
     WriteId last_write_ = 0;
     uint64_t last_markers_ = 0;
@@ -169,6 +191,9 @@ class Transactions {
 
 /// Whether a partition needs no further marker after this answer.
 bool is_marked(kafka::ErrorCode answer);
+
+/// Those of the request's filters that are no state in Kafka.
+std::vector<std::string> unknown_states(const kafka::ListTransactionsRequest&);
 
 /// Kafka's name: "PrepareCommit".
 std::string_view name(State);

@@ -209,6 +209,22 @@ TEST_F(TransactionsTest, TheMemoryOfAllIdsTogetherIsBounded) {
     }
 }
 
+TEST_F(TransactionsTest, UnusedIdsDoNotStopARunningProducer) {
+    config.memory_max_bytes = 10'000;
+    const auto first = initialize();
+    persist();
+    for (int i = 0; ids->figures(now()).used < 1; ++i) {
+        initialize({}, "unused-" + std::to_string(i));
+        persist();
+    }
+    EXPECT_EQ(error(initialize({}, "new")), ErrorCode::policy_violation);
+    const auto restarted = initialize(answer(first).producer);
+    persist();
+    const auto added = add(answer(restarted).producer, {{"a", 0}});
+    persist();
+    EXPECT_EQ(error(added), ErrorCode::none);
+}
+
 TEST_F(TransactionsTest, DescribesAndListsWhatIsCommitted) {
     const auto p = begin({{"a", 0}, {"a", 2}, {"b", 1}});
     initialize({}, "idle");
@@ -224,8 +240,7 @@ TEST_F(TransactionsTest, DescribesAndListsWhatIsCommitted) {
 
     const auto listed = [&](const kafka::ListTransactionsRequest& request) {
         std::vector<std::string> found;
-        for (const auto& one : ids->list(request, now()).transaction_states)
-            found.push_back(one.transactional_id);
+        for (const auto& one : ids->list(request, now())) found.push_back(one.transactional_id);
         return found;
     };
     EXPECT_THAT(listed({}), ElementsAre("idle", "ord"));
@@ -234,8 +249,7 @@ TEST_F(TransactionsTest, DescribesAndListsWhatIsCommitted) {
     EXPECT_THAT(listed({.duration_filter = 1'000}), IsEmpty());
     time += 1'001;
     EXPECT_THAT(listed({.duration_filter = 1'000}), ElementsAre("ord"));
-    EXPECT_THAT(ids->list({.state_filters = {"Open", "Empty"}}, now()).unknown_state_filters,
-                ElementsAre("Open"));
+    EXPECT_THAT(unknown_states({.state_filters = {"Open", "Empty", "Dead"}}), ElementsAre("Open"));
 }
 
 TEST_F(TransactionsTest, WhoeverWaitsIsToldWhenTheCoordinatorLeaves) {
@@ -246,7 +260,6 @@ TEST_F(TransactionsTest, WhoeverWaitsIsToldWhenTheCoordinatorLeaves) {
     take(ids->stop(now(), ErrorCode::not_coordinator));
     EXPECT_EQ(error(ended), ErrorCode::not_coordinator);
     EXPECT_EQ(error(waits), ErrorCode::not_coordinator);
-    EXPECT_EQ(ids->alarm(), Transactions::never);
 }
 
 }  // namespace

@@ -14,7 +14,6 @@ namespace {
 
 using kafka::DescribeProducersResponse;
 using ProducersFound = DescribeProducersResponse::TopicResponse::PartitionResponse;
-using Producer = ProducersFound::ProducerState;
 
 /// A topic of the request, as scatter() wants it.
 struct AskedPartition {
@@ -22,13 +21,19 @@ struct AskedPartition {
     std::vector<int32_t> partitions;
 };
 
-ProducersFound no_producers(const kafka::Error& error) {
-    return {.error_code = error.code, .error_message = std::nullopt};
-}
+struct ProducersCopy {
+    kafka::ErrorCode error = kafka::ErrorCode::none;
+    storage::ProducerStates states = {};
+};
+using ProducersCopies = std::vector<std::vector<ProducersCopy>>;  // by topic and partition
 
-ProducersFound look_up(const replication::Partition& partition) {
+ProducersFound describe_partition(int32_t index, const ProducersCopy& copy) {
     ProducersFound found;
-    for (const auto& [id, state] : partition.log().producers().states()) {
+    found.partition_index = index;
+    found.error_code = copy.error;
+    if (copy.error != kafka::ErrorCode::none) found.error_message = std::nullopt;
+    found.active_producers.reserve(copy.states.size());
+    for (const auto& [id, state] : copy.states) {
         const auto last = state.batches.empty() ? -1 : state.batches.back().last_sequence;
         found.active_producers.push_back(
             {.producer_id = id.value,
@@ -38,8 +43,19 @@ ProducersFound look_up(const replication::Partition& partition) {
              .coordinator_epoch = state.coordinator_epoch,
              .current_txn_start_offset = state.current_transaction_start});
     }
-    std::ranges::sort(found.active_producers, {}, &Producer::producer_id);
     return found;
+}
+
+DescribeProducersResponse producers_response(const std::vector<AskedPartition>& topics,
+                                             const ProducersCopies& copies) {
+    DescribeProducersResponse response;
+    for (size_t t = 0; t < topics.size(); ++t) {
+        auto& topic = response.topics.emplace_back();
+        topic.name = topics[t].name;
+        for (size_t p = 0; p < copies[t].size(); ++p)
+            topic.partitions.push_back(describe_partition(topics[t].partitions[p], copies[t][p]));
+    }
+    return response;
 }
 
 }  // namespace
@@ -66,18 +82,19 @@ void describe_producers(CallPtr call, kafka::DescribeProducersRequest request,
             at.error = kafka::ErrorCode::none;
         return at;
     };
-    scatter<ProducersFound>(
+    scatter<ProducersCopy>(
         call, to_read, topics, place,
-        [](const replication::Partition& partition, int32_t) { return look_up(partition); },
-        no_producers,
-        [topics, reply = std::move(reply)](std::vector<std::vector<ProducersFound>> found) mutable {
-            DescribeProducersResponse response;
-            for (size_t t = 0; t < topics.size(); ++t) {
-                for (size_t p = 0; p < found[t].size(); ++p)
-                    found[t][p].partition_index = topics[t].partitions[p];
-                response.topics.push_back({std::move(topics[t].name), std::move(found[t])});
-            }
-            reply(response);
+        [](const replication::Partition& partition, int32_t) {
+            return ProducersCopy{.states = partition.log().producers().states()};
+        },
+        [](const kafka::Error& error) { return ProducersCopy{error.code}; },
+        [call, topics, reply = std::move(reply)](ProducersCopies copies) mutable {
+            size_t rows = 0;
+            for (const auto& of_topic : copies)
+                for (const auto& copy : of_topic) rows += copy.states.size();
+            reply.build(*call, rows, [topics, copies = std::move(copies)] {
+                return producers_response(topics, copies);
+            });
         });
 }
 

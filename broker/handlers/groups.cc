@@ -77,13 +77,18 @@ void list_own_groups(CallPtr call, kafka::ListGroupsRequest request,
     constexpr auto to_see =
         kafka::right(ApiKey::list_groups, Operation::describe, ResourceType::group);
     auto& coordinators = call->services.groups;
-    coordinators.list(call->local.shard, std::move(request), client_of(*call),
-                      [call, to_see, reply = std::move(reply)](auto response) mutable {
-                          std::erase_if(response.groups, [&](const auto& group) {
-                              return !may(*call, to_see, group.group_id);
-                          });
-                          reply(response);
-                      });
+    coordinators.list(
+        call->local.shard, std::move(request),
+        [call, to_see](const auto& group) { return may(*call, to_see, group.group_id); },
+        [call, reply = std::move(reply)](auto listing) mutable {
+            const size_t rows = listing.size;
+            reply.build(*call, rows, [listing = std::move(listing)]() mutable {
+                kafka::ListGroupsResponse response;
+                response.error_code = listing.error;
+                response.groups = std::move(listing).rows();
+                return response;
+            });
+        });
 }
 
 }  // namespace

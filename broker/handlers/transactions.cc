@@ -31,18 +31,25 @@ void list_own_transactions(CallPtr call, kafka::ListTransactionsRequest request,
             return reply(refused);
         }
     }
-    auto& coordinators = call->services.transactions;
-    coordinators.list(call->local.shard, std::move(request),
-                      [call, pattern, reply = std::move(reply)](auto response) mutable {
-                          constexpr auto to_see =
-                              kafka::right(ApiKey::list_transactions, Operation::describe,
-                                           ResourceType::transactional_id);
-                          std::erase_if(response.transaction_states, [&](const auto& one) {
-                              return (pattern && !RE2::FullMatch(one.transactional_id, *pattern)) ||
-                                     !may(*call, to_see, one.transactional_id);
-                          });
-                          reply(response);
-                      });
+    const auto visible = [call, pattern](const transactions::ListedTransaction& one) {
+        constexpr auto to_see = kafka::right(ApiKey::list_transactions, Operation::describe,
+                                             ResourceType::transactional_id);
+        return (!pattern || RE2::FullMatch(one.transactional_id, *pattern)) &&
+               may(*call, to_see, one.transactional_id);
+    };
+    auto respond = [call, unknown = transactions::unknown_states(request),
+                    reply = std::move(reply)](auto listing) mutable {
+        const size_t rows = listing.size;
+        reply.build(*call, rows, [unknown, listing = std::move(listing)]() mutable {
+            kafka::ListTransactionsResponse response;
+            response.error_code = listing.error;
+            response.unknown_state_filters = std::move(unknown);
+            response.transaction_states = std::move(listing).rows();
+            return response;
+        });
+    };
+    call->services.transactions.list(call->local.shard, std::move(request), visible,
+                                     std::move(respond));
 }
 
 void describe_own_transactions(CallPtr call, kafka::DescribeTransactionsRequest request,

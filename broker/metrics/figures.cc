@@ -40,18 +40,25 @@ void add_partition(ShardFigures& to, const base::TopicPartition& id, bool writab
 }
 
 void add_groups(ShardFigures& to, const groups::Groups& groups) {
-    for (const auto& listed : groups.list({})) {
-        const auto* group = groups.find(listed.group_id);
-        if (group == nullptr) continue;
-        if (to.group_members.size() < ShardFigures::most_groups)
-            to.group_members[listed.group_id] = group->members().size();
-        else ++to.left_out;
+    size_t groups_added = 0;
+    for (std::optional<std::string> from = "";
+         from && to.group_members.size() < ShardFigures::most_groups;) {
+        const auto range = groups.next_range(*from);
+        for (const auto& listed : groups.list({}, range)) {
+            if (to.group_members.size() == ShardFigures::most_groups) break;
+            to.group_members[listed.group_id] = groups.find(listed.group_id)->members().size();
+            ++groups_added;
+        }
+        from = range.to;
     }
-    for (const auto& [key, value] : groups.offsets().durable()) {
-        if (to.positions.size() < ShardFigures::most_positions)
-            to.positions.push_back({key.group, key.topic, key.partition, value.offset});
-        else ++to.left_out;
-    }
+    const auto& durable = groups.offsets().durable();
+    const size_t positions =
+        std::min(durable.size(), ShardFigures::most_positions - to.positions.size());
+    std::for_each_n(durable.begin(), positions, [&](const auto& one) {
+        const auto& [key, value] = one;
+        to.positions.push_back({key.group, key.topic, key.partition, value.offset});
+    });
+    to.left_out += groups.size() - groups_added + durable.size() - positions;
 }
 
 }  // namespace
@@ -73,8 +80,11 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
     out.transactions = {.ids = transactions.ids,
                         .open = transactions.open,
                         .overdue_ms = transactions.overdue_ms,
-                        .timed_out = transactions.timed_out};
+                        .timed_out = transactions.timed_out,
+                        .refused_ids = transactions.refused_ids,
+                        .used = transactions.used};
     out.cpu_seconds = io::thread_cpu_seconds();
+    out.longest_turn = io::longest_turn();
     return figures;
 }
 

@@ -10,6 +10,7 @@
 #include "base/histogram.h"
 #include "base/ids.h"
 #include "broker/shard/counters.h"
+#include "io/turns.h"
 
 namespace controller {
 class Service;
@@ -48,11 +49,14 @@ struct TransactionFigures {
     size_t open = 0;
     int64_t overdue_ms = 0;
     uint64_t timed_out = 0;
+    uint64_t refused_ids = 0;
+    double used = 0;  // of the room for ids, in the fullest partition
 };
 
 struct ShardFigures {
     Counters counters;
     double cpu_seconds = 0;
+    io::TurnTime longest_turn;
     base::Histogram syncs_us{3};
     std::vector<PartitionFigures> partitions;
     std::map<base::BrokerId, int64_t> follower_lag;  // records, the most of any partition led here

@@ -9,6 +9,12 @@ namespace {
 constexpr const char* states[] = {"starting", "recovering", "joining",
                                   "serving",  "draining",   "stopping"};
 
+double longest_turn_seconds(const Scrape& s, std::chrono::nanoseconds io::TurnTime::*clock) {
+    std::chrono::nanoseconds longest{0};
+    for (const auto& shard : s.shards) longest = std::max(longest, shard->longest_turn.*clock);
+    return std::chrono::duration<double>(longest).count();
+}
+
 }  // namespace
 
 Section of_process() {
@@ -31,6 +37,24 @@ Section of_process() {
              "0 for the others.",
              [](const Scrape& s, Samples& to) {
                  for (const char* state : states) to.add(s.state == state ? 1 : 0, {state});
+             }},
+            {"moldau_longest_turn_seconds",
+             Kind::gauge,
+             "seconds",
+             {},
+             "Longest time for which one piece of work held up the event loop of a shard, in the "
+             "last one to two minutes. 0 if below a millisecond.",
+             [](const Scrape& s, Samples& to) {
+                 to.add(longest_turn_seconds(s, &io::TurnTime::elapsed));
+             }},
+            {"moldau_longest_turn_cpu_seconds",
+             Kind::gauge,
+             "seconds",
+             {},
+             "The same in processor time. If it is much lower, the shard waited for a processor or "
+             "a disk.",
+             [](const Scrape& s, Samples& to) {
+                 to.add(longest_turn_seconds(s, &io::TurnTime::cpu));
              }},
             {"process_cpu_seconds_total",
              Kind::counter,

@@ -44,6 +44,26 @@ Section of_transactions() {
              "Transactional ids that this broker coordinates, as all transactions here but late "
              "ones.",
              [](const Scrape& s, Samples& to) { to.add(sum(s, &TransactionFigures::ids)); }},
+            {"moldau_transactional_ids_used_ratio",
+             Kind::gauge,
+             "",
+             {},
+             "Share of the room for transactional ids that is used in the fullest partition of "
+             "__transaction_state. From 1 on, new ids are refused.",
+             [](const Scrape& s, Samples& to) {
+                 double used = 0;
+                 for (const auto& shard : s.shards) used = std::max(used, shard->transactions.used);
+                 to.add(used);
+             }},
+            {"moldau_transactional_ids_refused_total",
+             Kind::counter,
+             "requests",
+             {},
+             "Requests for a new transactional id that were refused because its partition of "
+             "__transaction_state is full.",
+             [](const Scrape& s, Samples& to) {
+                 to.add(sum(s, &TransactionFigures::refused_ids));
+             }},
             {"moldau_transactions_open",
              Kind::gauge,
              "transactions",

@@ -14,6 +14,7 @@
 #include "broker/requests/leader_view.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/services.h"
+#include "io/shard.h"
 #include "kafka/header.h"
 #include "storage/log.h"
 
@@ -120,6 +121,23 @@ class Reply {
             }
         }
         to->answer(encoded(response), std::move(files));
+    }
+    /// For a response whose `rows` grow with what is stored. A long one is built, encoded and
+    /// destroyed on the pool, so `build` must own what it uses.
+    void build(const Call& call, size_t rows, base::Function<Response()> build) {
+        constexpr size_t max_rows_on_shard = 2'000;
+        if (taker_ != nullptr || rows <= max_rows_on_shard) return (*this)(build());
+        const int32_t ms = to_->throttle_ms(0);
+        if (ms > 0 && pauses_) to_->pause(std::chrono::milliseconds(ms));
+        call.services.shards.block([self = std::move(*this), build = std::move(build), ms,
+                                    &home = call.local.shard]() mutable {
+            Response response = build();
+            response.throttle_time_ms = ms;
+            auto frame = self.encoded(response);
+            home.post([to = std::move(self.to_), frame = std::move(frame)]() mutable {
+                to->answer(std::move(frame), {});
+            });
+        });
     }
     /// The client may go on with something else, whatever the response tells it to wait for.
     void let_go_on() { pauses_ = false; }

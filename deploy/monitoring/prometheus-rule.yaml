@@ -134,6 +134,15 @@ spec:
             summary: "A transaction should have ended {{ $value | humanizeDuration }} ago: read_committed consumers don't get past it"
             runbook_url: docs/runbooks/alerts.md#moldautransactionhangs
 
+        - alert: MoldauTransactionalIdsFull
+          expr: max by (namespace, job) (moldau_transactional_ids_used_ratio) > 0.8
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: "A partition has used {{ $value | humanizePercentage }} of its room for transactional ids: when it is full, new ids are refused"
+            runbook_url: docs/runbooks/alerts.md#moldautransactionalidsfull
+
         - alert: MoldauLateTransaction
           expr: max by (namespace, job) (moldau_late_transaction_seconds) > 0
           for: 2m

@@ -247,6 +247,19 @@ tests:
         eval_time: 4m
         exp_samples: [{labels: '{alertname="MoldauLateTransaction", job="m"}', value: 1}]
 
+  - name: a partition that fills up with transactional ids, and one that has room
+    interval: 15s
+    input_series:
+      - series: moldau_transactional_ids_used_ratio{job="m", instance="0"}
+        values: 0.7x4 0.9x95
+      - series: moldau_transactional_ids_used_ratio{job="roomy", instance="0"}
+        values: 0.7x100
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 3m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{labels: '{alertname="MoldauTransactionalIdsFull", job="m"}', value: 1}]
+
   - name: a disk whose syncs take long, and a good one
     interval: 15s
     input_series:
