@@ -104,11 +104,12 @@ def markdown(result, command):
 
 TRANSACTIONS = "## Transactions"  # of bench/transactions.py
 COMPACTION = "## Compaction"  # of bench/compaction.py
+SCALE = "## Many producers, groups and transactional ids"  # of bench/scale.py
 SECURITY = "## Security"  # of bench/security.py
 CLIENT = "## The C++ client"  # of bench/client.py
 STREAMS = "## Streams between brokers"  # written by hand
 # Of docs/benchmarks.md, in their order; the first has no name.
-PARTS = (CONTROLLERS, REPLICATION, MANY_PARTITIONS, TRANSACTIONS, COMPACTION, SECURITY, CLIENT, STREAMS)
+PARTS = (CONTROLLERS, REPLICATION, MANY_PARTITIONS, TRANSACTIONS, COMPACTION, SCALE, SECURITY, CLIENT, STREAMS)
 
 
 def _parts(text):

@@ -1,0 +1,74 @@
+"""Very many small requests, each of which makes a broker store one more producer, group or transactional id."""
+
+import contextlib
+import itertools
+import struct
+import time
+from collections.abc import Iterator
+
+from asking import NONE
+from batches import batch, record
+from wire import Body, Connection, request
+
+CONNECTIONS = 200
+# How many bytes before the end of a response its error code is.
+PRODUCE_ERROR, COMMIT_ERROR, INITIALIZATION_ERROR = 22, 2, 12
+CRC_AT, PRODUCER_AT = 17, 43  # in a record batch
+
+
+def flood(port: int, frames: Iterator[bytes], error_from_end: int, depth: int = 1) -> None:
+    """Sends `depth` requests on each connection, reads their responses, and again."""
+    with contextlib.ExitStack() as stack:
+        sockets = [stack.enter_context(Connection(port)).socket for _ in range(CONNECTIONS)]
+        readers = [stack.enter_context(one.makefile("rb")) for one in sockets]
+        while any(parts := [list(itertools.islice(frames, depth)) for _ in sockets]):
+            for one, part in zip(sockets, parts, strict=True):
+                one.sendall(b"".join(part))
+            for reader, part in zip(readers, parts, strict=True):
+                for _ in part:
+                    response = reader.read(int.from_bytes(reader.read(4), "big"))
+                    error = struct.unpack_from(">h", response, -error_from_end)[0] if response else "EOF"
+                    if error != NONE:
+                        raise RuntimeError(f"a request failed with {error}")
+
+
+def first_batches(producers: range) -> Iterator[bytes]:
+    """Of these producers, all below 2**24. A CRC is linear, so that of each batch is three table lookups."""
+    now = int(time.time() * 1000)
+
+    def first_batch(producer: int) -> bytes:
+        return bytes(batch(count=1, records=record(0, b"v", key=b"k"), producer=(producer, 0, 0), timestamp=now))
+
+    def crc(producer: int) -> int:
+        return int.from_bytes(first_batch(producer)[CRC_AT:CRC_AT + 4], "big")
+    template, zero = first_batch(0), crc(0)
+    low, middle, high = ([crc(byte << shift) ^ zero for byte in range(256)] for shift in (0, 8, 16))
+    for producer in producers:
+        checksum = zero ^ low[producer & 255] ^ middle[producer >> 8 & 255] ^ high[producer >> 16]
+        yield b"".join((template[:CRC_AT], checksum.to_bytes(4, "big"), template[CRC_AT + 4:PRODUCER_AT],
+                        producer.to_bytes(8, "big"), template[PRODUCER_AT + 8:]))
+
+
+def add_producers(topic: str, port: int, producers: range) -> None:
+    one = next(first_batches(producers))
+    head = request(Body("Produce", 3).string(None).i16(-1).i32(60_000).array(
+        [topic], lambda body, name: body.string(name).array([0], lambda b, index: b.i32(index).blob(one))))[:-len(one)]
+    flood(port, (head + records for records in first_batches(producers)), PRODUCE_ERROR, depth=10)
+
+
+def commit(topic: str, number: int) -> Body:
+    return Body("OffsetCommit", 7).string(f"group-{number}").i32(-1).string("", None).array(
+        [topic], lambda body, name: body.string(name).array(
+            [0], lambda b, index: b.i32(index).i64(1).i32(-1).string("")))
+
+
+def add_groups(topic: str, port: int, numbers: range) -> None:
+    flood(port, (request(commit(topic, number)) for number in numbers), COMMIT_ERROR)
+
+
+def initialization(number: int) -> Body:
+    return Body("InitProducerId", 1).string(f"id-{number}").i32(60_000)
+
+
+def add_transactional_ids(port: int, numbers: range) -> None:
+    flood(port, (request(initialization(number)) for number in numbers), INITIALIZATION_ERROR)
