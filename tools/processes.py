@@ -15,7 +15,7 @@ from typing import NamedTuple
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 TESTS = ROOT / "tests"
 REPORTS = ROOT / "build/release/reports"
-GROUPS = ("clients", "deploy", "programs", "released", "cli")
+GROUPS = ("clients", "deploy", "programs", "twin", "released", "cli")
 
 # One more than there are processors keeps them busy. Each has ports of its own, of which there are not more.
 WORKERS = min((os.cpu_count() or 1) + 1, 5)

@@ -1,0 +1,196 @@
+"""Three brokers and a controller, of Moldau or of Apache Kafka, and the requests that set up an event."""
+
+import contextlib
+import itertools
+import pathlib
+import struct
+import subprocess
+from collections.abc import Callable, Mapping, Sequence
+from typing import TypeVar
+
+import paths
+
+# isort: split
+import links
+import nodes
+from asking import NONE, TOPIC_EXISTS, Node, until
+from batches import batch, record
+from brokers import ApacheKafka
+from kills import others
+from registries import install_step
+from wire import Body
+
+BROKERS = nodes.ALL
+BOOTSTRAP, VICTIM, CONTROLLER = 0, 2, 3
+NODES = (*BROKERS, CONTROLLER)
+SETUP_SECONDS = 180
+RETRY_SECONDS = 0.1
+KAFKA_JARS = paths.ROOT / "build/release/bench/kafka/lib"
+T = TypeVar("T")
+
+PROPERTIES = """node.id={node}
+controller.quorum.voters={voter}
+controller.listener.names=CONTROLLER
+listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
+log.dirs={data}
+# Or the clients of a deleted topic would create it again, on any broker.
+auto.create.topics.enable=false
+min.insync.replicas=2
+# These only save time.
+offsets.topic.num.partitions=3
+transaction.state.log.num.partitions=3
+group.initial.rebalance.delay.ms=0
+log.cleaner.backoff.ms=1000
+"""
+
+
+class Network(links.Network):
+    def isolate(self, node: int) -> None:
+        """From the other nodes; clients still reach it."""
+        for other in set(NODES) - {node}:
+            self.cut(node, other)
+
+    def throttle(self, node: int, rate: str) -> None:
+        """Limits what it sends to the other brokers together."""
+        self.tc(node, "qdisc add dev eth0 root handle 1: htb")
+        self.tc(node, f"class add dev eth0 parent 1: classid 1:1 htb quantum 65536 rate {rate}")
+        self.tc(node, "qdisc add dev eth0 parent 1:1 bfifo limit 200000")
+        for other in others(node):
+            self.tc(node, f"filter add dev eth0 parent 1: protocol ip u32 match ip dst {self.address(other)} "
+                          "flowid 1:1")
+
+    def unthrottle(self, node: int) -> None:
+        self.tc(node, "qdisc del dev eth0 root")
+
+    def tc(self, node: int, arguments: str) -> None:
+        subprocess.run([*self.inside(node), "tc", *arguments.split()], check=True)
+
+
+class Cluster(nodes.Nodes):
+    """The controller is a node of its own, so that it can leave without a broker, and a broker without it."""
+
+    network: Network | None
+
+    def __init__(self, *arguments: object) -> None:
+        super().__init__(*arguments)
+        self.leaders: dict[str, int] = {}
+
+    def broker_properties(self, node: int) -> str:
+        raise NotImplementedError
+
+    def listener(self, node: int) -> str:
+        return f"PLAINTEXT://{self.host(node)}:{self.port(node)}"
+
+    def controller_address(self, node: int) -> str:
+        return f"{self.host(node)}:{self.port(node) + 10_000}"
+
+    def bootstrap(self) -> str:
+        return f"{self.host(BOOTSTRAP)}:{self.port(BOOTSTRAP)}"
+
+    def make(self) -> None:
+        for node in NODES:
+            self.home(node).mkdir(parents=True)
+            text = PROPERTIES.format(node=node, voter=f"{CONTROLLER}@{self.controller_address(CONTROLLER)}",
+                                     data=self.home(node) / "data")
+            if node == CONTROLLER:
+                text += f"process.roles=controller\nlisteners=CONTROLLER://{self.controller_address(node)}\n"
+            else:
+                text += f"process.roles=broker\nadvertised.listeners={self.listener(node)}\n"
+                text += self.broker_properties(node)
+            # Kafka ignores this one; Moldau's default port may be another test's.
+            self.properties(node).write_text(text + "http.listener=\n", encoding="utf-8")
+
+    def connect(self, node: int = BOOTSTRAP) -> contextlib.closing[Node]:
+        return contextlib.closing(self.client(node))
+
+    def wait_until(self, condition: Callable[[], T | None], what: str) -> T:
+        return until(lambda: self.check() or condition(), f"{self.name}: {what}", SETUP_SECONDS, RETRY_SECONDS)
+
+    def wait_for_broker(self, node: int) -> None:
+        with self.connect(node) as broker:
+            self.wait_until(lambda: broker.brokers() == dict.fromkeys(BROKERS, False), f"broker {node} serves")
+
+    def create_topic(self, name: str, replicas: Sequence[int], configs: Mapping[str, str]) -> None:
+        with self.connect() as broker:
+            self.wait_until(
+                lambda: broker.create_led_by_first(name, 1, replicas, list(configs.items())) in (NONE, TOPIC_EXISTS),
+                f"{name} is created")
+
+    def delete_topics(self, names: Sequence[str]) -> None:
+        with self.connect() as broker:
+            errors = broker.delete_topics(names)
+        if set(errors) != {NONE}:
+            raise RuntimeError(f"{self.name}: DeleteTopics returned {errors}")
+
+    def limit_producers(self, bytes_per_second: int) -> None:
+        """Sets the default quota of client ids."""
+        request = Body("AlterClientQuotas", 0).length(1).length(1).string("client-id", None)
+        request.length(1).string("producer_byte_rate").raw(struct.pack(">d", bytes_per_second)).i8(0, 0)
+        with self.connect() as broker:
+            response = broker.call(request)
+        _, _, error = response.i32(), response.length(), response.i16()
+        if error != NONE:
+            raise RuntimeError(f"{self.name}: AlterClientQuotas returned {error}")
+
+    def id_coordinated_by(self, node: int, prefix: str, transactional: bool) -> str:
+        """A group's or transactional id whose coordinator is that broker."""
+        candidates = (f"{prefix}-{number}" for number in itertools.count())
+
+        def try_next(broker: Node) -> str | None:
+            candidate = next(candidates)
+            response = broker.call(Body("FindCoordinator", 1).string(candidate).i8(transactional))
+            _, error, _, coordinator = response.i32(), response.i16(), response.string(), response.i32()
+            return candidate if error == NONE and coordinator == node else None
+        with self.connect() as broker:
+            return self.wait_until(lambda: try_next(broker) or try_next(broker) or try_next(broker),
+                                   f"broker {node} is a coordinator")
+
+    def append(self, topic: str, key: bytes, value: bytes) -> bool:
+        """One attempt with acks=all, at the leader that the bootstrap broker has named last."""
+        try:
+            with self.connect() as broker:
+                partitions, _ = broker.partitions(topic)
+            if partitions and partitions[0][0] in BROKERS:
+                self.leaders[topic] = partitions[0][0]
+            request = Body("Produce", 3).string(None).i16(-1).i32(30_000).length(1).string(topic).length(1).i32(0)
+            with self.connect(self.leaders.get(topic, BOOTSTRAP)) as leader:
+                response = leader.call(request.blob(batch(records=record(0, value, key), count=1)))
+        except OSError:
+            return False
+        response.length(), response.string(), response.length(), response.i32()
+        return response.i16() == NONE
+
+
+class Moldau(Cluster, nodes.Moldau):
+    def broker_properties(self, node: int) -> str:
+        return f"listeners={self.listener(node)},CONTROLLER://{self.controller_address(node)}\n"
+
+
+class Kafka(Cluster, nodes.Kafka):
+    # Four of them share the processors with all clients, and none lives long enough to gain from the C2 compiler.
+    JVM = ("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+UnlockDiagnosticVMOptions",
+           "-XX:-BytecodeVerificationRemote")
+
+    def __init__(self, folder: pathlib.Path, first_port: int) -> None:
+        super().__init__(KAFKA_JARS, folder, first_port)
+
+    @staticmethod
+    def install() -> None:
+        ApacheKafka.install(KAFKA_JARS)
+
+    def broker_properties(self, node: int) -> str:
+        return f"listeners={self.listener(node)}\nlog.cleaner.dedupe.buffer.size={8 << 20}\n"
+
+    def make(self) -> None:
+        """Only the controller needs StorageTool, which takes seconds: a broker's directory has this one file."""
+        super().make()
+        cluster_id = "bW9sZGF1LXR3aW4tdGVzdA"
+        install_step(self.java(*self.JVM, "kafka.tools.StorageTool", "format", "-t", cluster_id, "-c",
+                               str(self.properties(CONTROLLER))))
+        for node in BROKERS:
+            (self.home(node) / "data").mkdir()
+            (self.home(node) / "data/meta.properties").write_text(
+                f"version=1\ncluster.id={cluster_id}\nnode.id={node}\n", encoding="utf-8")
+
+    def command(self, node: int) -> list[str]:
+        return self.java(*self.JVM, "kafka.Kafka", str(self.properties(node)))
