@@ -201,7 +201,8 @@ class Bench(cluster.Bench):
         steps, count, what = PARTS[part]
         count //= 10 if self.options.quick else 1
         progress(f"{count:,} {what}")
-        out = self.result["parts"][part] = {}
+        out: dict[str, Any] = {}
+        self.result["parts"][part] = out
         steps(Run(nodes, count, out))
         if out["cpu_ms"] >= LIMIT_MS:
             raise RuntimeError(f"a turn took {out['cpu_ms']:.0f} ms of processor time")
