@@ -143,7 +143,9 @@ Cleaning::Found Cleaning::look_at(io::Shard& shard, const Waitings& waiting) {
         storage::Log& log = here->log();
         // No pass is under way, which may need what goes then.
         const auto all = here->replica().compacted();
-        if (all >= 0 && !log.settle(all, now).ok()) here->log_compacted();
+        const auto purged = log.purged();
+        if (all >= 0 && (!log.settle(all, now).ok() || log.purged() != purged))
+            here->log_compacted();
         const auto dirty = log.find_dirty(here->high_watermark(), now);
         const auto wait = waiting.find(id);
         const bool failed = wait != waiting.end() && wait->second.failed;  // which counts already

@@ -262,6 +262,10 @@ void Partition::carry_out(const replica::Effects& e) {
         note(log_->advance_start(*e.start));
         start_moved();
     }
+    if (e.purged) {
+        note_maintenance(log_->raise_purged(*e.purged));
+        if (has_followers()) exchange_.grown(id_);
+    }
     if (!health().ok()) return ready.run();
     if (e.high_watermark) {
         free_up_to(*e.high_watermark, ready);

@@ -231,6 +231,7 @@ class Partition {
         base::Offset end() const override { return log_.end(); }
         base::Offset synced() const override { return log_.synced(); }
         base::Offset compacted() const override { return log_.cleaned(); }
+        base::Offset purged() const override { return log_.purged(); }
         bool incomplete() const override { return log_.incomplete(); }
         base::LeaderEpoch last_epoch() const override { return log_.last_epoch(); }
         replica::EpochEnd end_of_epoch(base::LeaderEpoch epoch) const override {

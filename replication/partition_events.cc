@@ -88,7 +88,12 @@ void Partition::log_isr(const std::vector<replica::IsrChange>& changes) const {
 
 void Partition::log_cut(const replica::Cut& cut, base::Offset start, base::Offset end) const {
     const auto leader = replica_.row().leader.value;
-    if (cut.restart)
+    if (cut.restart && cut.to < end && start < end)
+        spdlog::warn(
+            "{} dropped log of offsets {} to {} to copy it again from leader {}: tombstones and "
+            "transaction markers were removed while one of the two was not a replica",
+            label(), start, end, leader);
+    else if (cut.restart)
         spdlog::info("{} dropped log of offsets {} to {}: log of leader {} starts at {}", label(),
                      start, end, leader, cut.to);
     else if (log_->end() < end)

@@ -33,7 +33,7 @@ void log_copy(const std::string& label, const set_aside::Header& header, const s
 }  // namespace
 
 bool Partition::begin_set_aside(const replica::Cut& cut) {
-    const base::Offset from = cut.restart ? log_->start() : std::max(cut.to, log_->start());
+    const base::Offset from = std::max(cut.to, log_->start());
     if (!archive_ || from >= log_->end()) return false;
     copying_ = Copying::for_cut;
     auto done = [weak = std::weak_ptr(alive_), &shard = shard_, cut, from](auto copy) {

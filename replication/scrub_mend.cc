@@ -16,11 +16,14 @@ namespace {
 constexpr uint32_t kFetchBytes = 1 << 20;
 constexpr base::InstantMs kTryAgainMs = 3000;
 
-/// The leader first: it has all there is.
+/// The last is asked first: the leader, which has all there is, then the ISR. Any other may have
+/// been away, and hold values whose tombstones are gone.
 std::vector<BrokerId> donors_of(const replica::Row& row, BrokerId self) {
     std::vector<BrokerId> out;
     for (const BrokerId id : row.replicas)
         if (id != self && id != row.leader) out.push_back(id);
+    std::ranges::stable_partition(
+        out, [&](BrokerId id) { return std::ranges::find(row.isr, id) == row.isr.end(); });
     if (row.leader != self && row.leader != replica::kNobody) out.push_back(row.leader);
     return out;
 }
@@ -141,6 +144,11 @@ void Scrub::finish(const std::shared_ptr<Mend>& mend) {
             spdlog::warn("[{}] repair of offsets {} to {} failed: {}", mend->name, segment.base,
                          segment.end - 1, base::message(done));
         here->look_if_fit();
+        if (absl::IsDataLoss(done)) {
+            suspect(mend->id, segment.end);
+            mend_later(mend->id);
+            return mend_due();
+        }
     }
     // There may be another damaged segment; if not, begin_mend() sees that.
     broken_.insert_or_assign(mend->id, home_.now());

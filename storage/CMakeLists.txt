@@ -9,12 +9,12 @@ moldau_library(storage
         journal/write_out.cc
         large_snapshots.cc producer_states.cc
         lineage.cc lost_records.cc partition_log.cc partition_log_clean.cc partition_log_cut.cc partition_log_journal.cc
-        partition_log_read.cc partition_log_rows.cc partition_log_scrub.cc producers.cc recovery.cc
-        retention.cc scan.cc scrub.cc segment.cc shared_sync.cc torn.cc transactions.cc
+        partition_log_read.cc partition_log_reconcile.cc partition_log_rows.cc partition_log_scrub.cc producers.cc recovery.cc
+        retention.cc scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
     # An object of their own, which the linker leaves out of cleaner_mutants_test.
     THEN
         cleaner/filter.cc cleaner/gap.cc cleaner/key_map.cc cleaner/pass.cc cleaner/plan.cc
-        cleaner/settled.cc
+        cleaner/reconcile.cc cleaner/settled.cc
     APART index.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 

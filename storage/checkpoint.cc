@@ -179,6 +179,8 @@ std::string merged_key(const base::TopicPartition& id) { return row_prefix(id) +
 
 std::string settled_key(const base::TopicPartition& id) { return row_prefix(id) + "settled"; }
 
+std::string purged_key(const base::TopicPartition& id) { return row_prefix(id) + "purged"; }
+
 std::string incomplete_key(const base::TopicPartition& id) { return row_prefix(id) + "incomplete"; }
 
 std::string creating_key(const base::TopicPartition& id) { return row_prefix(id) + "creating"; }

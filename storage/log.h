@@ -293,12 +293,14 @@ class Log {
     /// One that was checked is damaged: from now on reads of it fail with kDataLoss, also after a
     /// restart. False if it is not here any more.
     virtual bool mark_damaged(const ClosedSegment&) = 0;
-    /// The first that is damaged.
+    /// The last that is damaged. A repair may read the segments after its own.
     virtual std::optional<ClosedSegment> damaged() const = 0;
     /// Begins a new copy of a damaged segment, in a file beside it. Blocks.
     virtual base::Result<std::unique_ptr<SegmentCopy>> begin_copy(const ClosedSegment&) const = 0;
     /// Puts a copy that is complete and synced in the place of the damaged one: after a crash one
-    /// or the other is there. kFailedPrecondition if that is gone; then the copy is, too.
+    /// or the other is there. What the log knows of transactions is made to fit the copy.
+    /// kFailedPrecondition if the segment is gone, kDataLoss if a later one is corrupt; then the
+    /// copy is discarded.
     virtual base::Status mend(std::unique_ptr<SegmentCopy>) = 0;
 
     // Compaction. cleaner/pass.h says how these follow each other.
@@ -324,6 +326,12 @@ class Log {
     /// To be told now and then up to where all replicas have compacted their logs: see
     /// cleaner::Settled.
     virtual base::Status settle(base::Offset all, base::TimestampMs now) = 0;
+    /// Below this offset all replicas had compacted their logs, and any of them may have removed
+    /// tombstones and markers: the highest settled offset that this log knows of. It lies past
+    /// end() while a new replica catches up.
+    virtual base::Offset purged() const = 0;
+    /// Takes that of another replica, before any of its records. Syncs the store if it is higher.
+    virtual base::Status raise_purged(base::Offset) = 0;
 
     /// Clean shutdown: syncs all records, stores a producer snapshot and the recovery point. These
     /// rows survive power loss from the next synced write to the store on, whoever makes it:

@@ -98,7 +98,8 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
       recent_snapshots_(std::move(r.recent_snapshots)),
       high_watermark_(r.high_watermark),
       cleaned_(r.cleaned),
-      settled_(r.settled) {
+      settled_(r.settled),
+      purged_(r.purged) {
     settled_.cut_back(end());
     if (place_.journal) {
         standing_ = std::make_shared<JournalStanding>();
@@ -224,7 +225,9 @@ base::Status PartitionLog::append_replicated(base::View batches, base::LeaderEpo
     if (begin == end() && holds_in_its_middle(batches, begin)) {
         RETURN_IF_ERROR(ready_to_cut());
         RETURN_IF_ERROR(leave_journal());
+        const base::Offset purged = purged_;
         RETURN_IF_ERROR(begin_anew(kafka::BatchView(batches).base_offset(), std::move(producers_)));
+        RETURN_IF_ERROR(raise_purged(purged));
         RETURN_IF_ERROR(append_replicated(batches, at_most, now));
         return end() > begin ? advance_start(begin) : base::ok();
     }
@@ -444,7 +447,11 @@ base::Status PartitionLog::begin_epoch(base::LeaderEpoch epoch) {
                                   std::to_string(last_epoch()));
     }
     lineage_.assign(epoch, end());
-    return base::ok();
+    if (purged_ <= end()) return base::ok();
+    // Elected before it had caught up: its own records take the place of those that were purged.
+    WriteBatch batch;
+    set_purged(end(), batch);
+    return store(std::move(batch), Store::Durability::synced);
 }
 
 base::Offset PartitionLog::last_stable_offset(base::Offset high_watermark) const {

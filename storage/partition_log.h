@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
@@ -7,6 +8,7 @@
 
 #include "storage/checkpoint.h"
 #include "storage/cleaner/pass.h"
+#include "storage/cleaner/reconcile.h"
 #include "storage/cleaner/settled.h"
 #include "storage/cleaner/swap.h"
 #include "storage/large_snapshots.h"
@@ -86,6 +88,8 @@ class PartitionLog final : public Log {
     base::Offset cleaned() const override { return cleaned_; }
     const Forgotten& forgotten() const override { return forgotten_; }
     base::Status settle(base::Offset all, base::TimestampMs now) override;
+    base::Offset purged() const override { return std::max(purged_, settled_.offset()); }
+    base::Status raise_purged(base::Offset) override;
 
     base::Status close(base::Offset high_watermark) override;
     const std::string& name() const override { return place_.label(); }
@@ -145,12 +149,17 @@ class PartitionLog final : public Log {
     void mark_dirty(const std::shared_ptr<io::File>&);
     /// Other records may come to be there from `end` on: what was known of these is forgotten.
     void cut_cleaned(base::Offset end, WriteBatch&);
+    void set_purged(base::Offset, WriteBatch&);
     static uint64_t new_cleaning_term();
     void forget_below(base::Offset);
     cleaner::LogFacts cleaning_facts(base::Offset high_watermark) const;
     /// Whether the segments from `first` on are still those that a copy was made of.
     bool has_sources(const cleaner::Copy&, size_t first) const;
     base::Status store_before_swap(const cleaner::Copy&);
+    /// Makes the rows say about transactions what the log will hold with this copy in it.
+    base::Status reconcile_rows(SegmentCopy&);
+    base::Result<bool> rows_agree(const cleaner::CopiedTransactions&, const ClosedSegment&) const;
+    base::Status rewrite_transactions(const cleaner::CopiedTransactions&, WriteBatch&);
     /// To be called when a segment that may be damaged has gone or is whole again.
     void look_for_damage();
     /// The directory, the first file and the row of a log that was only planned until now.
@@ -181,6 +190,10 @@ class PartitionLog final : public Log {
     /// Where a truncation to `end` can start without reading a snapshot; null: nowhere.
     const RecentSnapshots::Entry* recent_snapshot(base::Offset end) const;
     void drop_snapshots_past(WriteBatch&, base::Offset end);
+    /// Those strictly between the two: they name positions in files that are about to be replaced.
+    void drop_snapshots_within(WriteBatch&, base::Offset base, base::Offset end);
+    /// Nothing if it is missing or corrupt.
+    base::Result<std::optional<ProducerSnapshot>> load_snapshot(base::Offset at) const;
     /// Chooses which producer snapshots to add and which nobody needs any more.
     void plan_snapshots(WriteBatch&);
     base::Status sync_all();
@@ -252,6 +265,7 @@ class PartitionLog final : public Log {
     uint64_t cleaning_term_ =
         new_cleaning_term();  // what a pass has read in an earlier one counts no more
     cleaner::Settled settled_;
+    base::Offset purged_ = 0;                    // as other replicas reported it
     std::shared_ptr<cleaner::Swap::Turn> swap_;  // that is out; null: none
     std::string stored_row_;
     std::vector<Deletion> deletions_;

@@ -137,10 +137,7 @@ base::Status PartitionLog::store_before_swap(const cleaner::Copy& copy) {
     leave_segment(end);
     recent_snapshots_.drop_below(place_, end);
     WriteBatch batch;
-    for (auto it = snapshots_.upper_bound(base); it != snapshots_.end() && *it < end;) {
-        batch.remove(snapshot_key(place_.id, *it));
-        it = snapshots_.erase(it);
-    }
+    drop_snapshots_within(batch, base, end);
     if (copy.sources.size() > 1) batch.put(merged_key(place_.id), serialize_cleaned(end));
     batch.put(checkpoint_key(place_.id), row().serialize());
     return store(std::move(batch), Store::Durability::buffered);
@@ -171,6 +168,21 @@ void PartitionLog::cut_cleaned(base::Offset end, WriteBatch& batch) {
     forgotten_.below = std::min(forgotten_.below, end);
     cleaning_term_ = new_cleaning_term();
     if (settled_.cut_back(end)) batch.put(settled_key(place_.id), settled_.serialize());
+    if (end < purged_) set_purged(end, batch);
+}
+
+void PartitionLog::set_purged(base::Offset offset, WriteBatch& batch) {
+    purged_ = offset;
+    batch.put(purged_key(place_.id), serialize_cleaned(offset));
+}
+
+base::Status PartitionLog::raise_purged(base::Offset offset) {
+    RETURN_IF_ERROR(health_);
+    if (offset <= purged()) return base::ok();
+    RETURN_IF_ERROR(make_place());
+    WriteBatch batch;
+    set_purged(offset, batch);
+    return store(std::move(batch), Store::Durability::synced);
 }
 
 bool PartitionLog::takes(const cleaner::Pass& pass) const {

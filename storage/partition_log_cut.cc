@@ -97,29 +97,18 @@ base::Status PartitionLog::restore_producers(base::Offset end, base::TimestampMs
         recent_snapshots_.drop_past(place_, -1);  // their aborted rows may be written over
     }
     for (auto it = snapshots_.upper_bound(end); recent == nullptr && it != snapshots_.begin();) {
-        auto text = place_.store->get(snapshot_key(place_.id, *--it));
-        if (!text.ok()) return fence(text.status());
-        auto snapshot = *text ? parse_snapshot(place_, **text) : base::not_found("");
-        if (!snapshot.ok()) continue;
+        ASSIGN_OR_RETURN(auto snapshot, load_snapshot(*--it));
+        if (!snapshot) continue;
         from = std::move(snapshot->producers);
         ended = std::move(snapshot->ended);
         at = std::max(at, *it);
         break;
     }
-    for (size_t i = at < end ? segment_of(at) : segments_.size(); i < segments_.size(); ++i) {
-        const Segment& s = *segments_[i];
-        SegmentCut begin{0, s.base(), -1};
-        if (at > s.base()) {
-            ASSIGN_OR_RETURN(begin, s.prefix(at));
-        }
-        Scan scan(*s.file(), begin.bytes, s.bytes(), Scan::Depth::headers);
-        while (true) {
-            ASSIGN_OR_RETURN(const bool more, scan.next());
-            if (!more) break;
-            ASSIGN_OR_RETURN(const auto batch, scan.header_and_marker());
-            record_batch(from, ended, batch, seen);
-        }
-    }
+    RETURN_IF_ERROR(cleaner::end_compacted_transactions(from, segments_, at, purged()));
+    RETURN_IF_ERROR(walk_batches(segments_, at, end, [&](const kafka::BatchView& batch) {
+        record_batch(from, ended, batch, seen);
+        return true;
+    }));
     from.touch(producers_);
     release(place_, std::exchange(producers_, std::move(from)));
     ended_ = std::move(ended);

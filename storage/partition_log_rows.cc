@@ -85,6 +85,20 @@ void PartitionLog::drop_snapshots_past(WriteBatch& batch, base::Offset end) {
     }
 }
 
+void PartitionLog::drop_snapshots_within(WriteBatch& batch, base::Offset base, base::Offset end) {
+    for (auto it = snapshots_.upper_bound(base); it != snapshots_.end() && *it < end;) {
+        batch.remove(snapshot_key(place_.id, *it));
+        it = snapshots_.erase(it);
+    }
+}
+
+base::Result<std::optional<ProducerSnapshot>> PartitionLog::load_snapshot(base::Offset at) const {
+    ASSIGN_OR_RETURN(const auto text, place_.store->get(snapshot_key(place_.id, at)));
+    auto snapshot = text ? parse_snapshot(place_, *text) : base::not_found("");
+    if (!snapshot.ok()) return std::nullopt;
+    return *std::move(snapshot);
+}
+
 /// Those at the beginning of a segment stay as long as it does, for truncation; of the others the
 /// newest that recovery may use, and one ahead of the recovery point that it may use soon.
 void PartitionLog::plan_snapshots(WriteBatch& batch) {

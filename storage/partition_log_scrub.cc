@@ -83,8 +83,9 @@ base::Result<SegmentCut> PartitionLog::whole_part(const Segment& s, base::Offset
 
 std::optional<ClosedSegment> PartitionLog::damaged() const {
     if (!any_damaged_) return std::nullopt;
-    const auto found = std::ranges::find_if(segments_, [](const auto& s) { return s->damaged(); });
-    return found == segments_.end() ? std::nullopt : std::optional(told(**found));
+    const auto found = std::find_if(segments_.rbegin(), segments_.rend(),
+                                    [](const auto& s) { return s->damaged(); });
+    return found == segments_.rend() ? std::nullopt : std::optional(told(**found));
 }
 
 base::Result<std::unique_ptr<SegmentCopy>> PartitionLog::begin_copy(
@@ -97,6 +98,7 @@ base::Result<std::unique_ptr<SegmentCopy>> PartitionLog::begin_copy(
     auto copy = std::make_unique<SegmentCopy>(segment, BatchRules(lineage_.entries(), start_),
                                               std::move(fresh), written_at);
     copy->cuts_ = truncations_;
+    copy->purged_ = purged();
     return copy;
 }
 
@@ -108,7 +110,9 @@ base::Status PartitionLog::mend(std::unique_ptr<SegmentCopy> copy) {
         copy->discard();
         return base::precondition("the segment is not there any more");
     }
-    if (auto ready = ready_to_cut(); !ready.ok()) {
+    base::Status ready = ready_to_cut();
+    if (ready.ok()) ready = reconcile_rows(*copy);
+    if (!ready.ok()) {
         copy->discard();
         return ready;
     }

@@ -128,6 +128,11 @@ base::Offset Producers::record_marker(const kafka::TransactionMarker& marker,
     return first;
 }
 
+void Producers::set_transaction_start(base::ProducerId id, base::Offset first) {
+    open_.erase(std::exchange(states_[id].current_transaction_start, first));
+    if (first >= 0) open_.insert(first);
+}
+
 base::Offset Producers::first_open() const {
     return open_.empty() ? std::numeric_limits<base::Offset>::max() : *open_.begin();
 }

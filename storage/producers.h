@@ -66,6 +66,8 @@ class Producers {
     /// ended; -1 if none was open here.
     base::Offset record_marker(const kafka::TransactionMarker&, base::TimestampMs timestamp,
                                base::TimestampMs now = -1);
+    /// Corrects where the producer's open transaction begins; -1: it has none.
+    void set_transaction_start(base::ProducerId, base::Offset first);
     /// Where the oldest open transaction began; the largest offset if there is none.
     base::Offset first_open() const;
 

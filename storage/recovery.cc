@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "storage/cleaner/reconcile.h"
 #include "storage/lost_records.h"
 #include "storage/torn.h"
 
@@ -71,6 +72,8 @@ base::Status Recovery::read_rows() {
     created_ = was_.created && !was_.restarting && !out_.creating;
     ASSIGN_OR_RETURN(const auto settled, place_.store->get(settled_key(place_.id)));
     if (settled) out_.settled = cleaner::Settled::parse(*settled);
+    ASSIGN_OR_RETURN(const auto purged, place_.store->get(purged_key(place_.id)));
+    if (purged) out_.purged = parse_cleaned(*purged);
     return place_.store->scan(snapshot_prefix(place_.id),
                               [&](std::string_view key, std::string_view) {
                                   const auto offset = parse_snapshot_key(place_.id, key);
@@ -351,7 +354,12 @@ base::Status Recovery::rebuild_state() {
     uint64_t position = 0;
     for (auto it = out_.snapshots.upper_bound(newest_usable_snapshot());
          it != out_.snapshots.begin();) {
-        if (take_snapshot(*--it, segment, position)) break;
+        if (take_snapshot(*--it, segment, position)) {
+            const base::Offset purged = std::max(out_.purged, out_.settled.offset());
+            RETURN_IF_ERROR(
+                cleaner::end_compacted_transactions(out_.producers, out_.segments, *it, purged));
+            break;
+        }
         // It counts rows of aborted transactions that are written anew now.
         rows_.remove(snapshot_key(place_.id, *it));
         it = out_.snapshots.erase(it);

@@ -22,6 +22,7 @@ struct Recovered {
     base::Offset high_watermark = 0;
     base::Offset cleaned = 0;  // compacted up to here
     cleaner::Settled settled;
+    base::Offset purged = 0;  // the row of purged_key()
     Lineage lineage;
     Producers producers;
     EndedTransactions ended;

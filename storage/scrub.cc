@@ -50,7 +50,8 @@ SegmentCopy::SegmentCopy(ClosedSegment damaged, BatchRules rules, std::unique_pt
     : damaged_(std::move(damaged)),
       rules_(std::move(rules)),
       written_at_(written_at),
-      fresh_(std::move(fresh)) {}
+      fresh_(std::move(fresh)),
+      transactions_(damaged_.base, damaged_.end) {}
 
 base::Status SegmentCopy::take(base::View batches) {
     while (!complete() && !batches.empty()) {
@@ -66,8 +67,13 @@ base::Status SegmentCopy::take(base::View batches) {
         if (!fault.empty()) return base::data_loss(fault);
         if (batch->next_offset() > damaged_.end)
             return base::data_loss("a batch past offset " + std::to_string(damaged_.end));
+        // From a replica that was away: the marker may be gone from this log.
+        if (batch->transactional() && !batch->control() && batch->base_offset() < purged_)
+            return base::data_loss("a transactional batch below offset " + std::to_string(purged_) +
+                                   ", which all replicas have compacted");
         RETURN_IF_ERROR(fresh_->append(before.first(batch->size())));
         fresh_->note(*batch, batch->size(), written_at_);
+        transactions_.add(*batch);
     }
     return base::ok();
 }

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/status.h"
+#include "storage/cleaner/reconcile.h"
 #include "storage/lineage.h"
 #include "storage/log.h"
 #include "storage/scan.h"
@@ -77,6 +78,8 @@ class SegmentCopy {
     const base::TimestampMs written_at_;
     std::unique_ptr<Segment> fresh_;  // null: it has taken its place
     uint64_t cuts_ = 0;               // of the log before it began: what was there may have gone
+    base::Offset purged_ = 0;         // of the log: see Log::purged()
+    cleaner::CopiedTransactions transactions_;
 };
 
 }  // namespace storage

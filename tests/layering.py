@@ -79,7 +79,7 @@ PURE = [
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"metadata/\w+",
     r"security/\w+/\w+",
-    r"storage/(retention|cleaner/(filter|gap|key_map|plan|settled)|journal/(frame|space))",
+    r"storage/(retention|cleaner/(filter|gap|key_map|plan|purged|settled)|journal/(frame|space))",
     r"broker/(metrics/changes|monitor/probes|console/(safety|timeline))",
     r"broker/(requests/produce_window|rpc/produce_queues)",
     r"client/(cluster/addresses|consumer/record_cursor|producer/(batch|lane|record_buffer)|wire/\w+)",

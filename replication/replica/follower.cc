@@ -10,6 +10,8 @@ void Replica::ask(Follower& follower, Effects& e, InstantMs now) {
     follower.state = Follower::asking;
     follower.session = ++sessions_;
     follower.asked_at = now;
+    // What settles while it is not attached would not reach the leader.
+    follower.compacted = kNotTold;
     e.send.push_back({row_.leader, attach_in(follower.session)});
 }
 
@@ -23,7 +25,8 @@ Attach Replica::attach_in(uint64_t session) const {
             .last_epoch = log_.last_epoch(),
             .damaged = damaged_,
             .start = log_.start(),
-            .compacted = log_.compacted()};
+            .compacted = log_.compacted(),
+            .purged = log_.purged()};
 }
 
 /// Tells the leader that it has one follower less.
@@ -71,7 +74,7 @@ void Replica::cut(Follower& follower, Cut cut, Effects& e) {
     // After a clean election only records that were never committed diverge.
     const bool may_be_acknowledged = cut.to < high_watermark_ || row_.recovering ||
                                      has_future_epoch() || log_.last_epoch() < row_.recovery_epoch;
-    cut.set_aside = cut.to < log_.end() && may_be_acknowledged;
+    cut.set_aside = !cut.restart && cut.to < log_.end() && may_be_acknowledged;
     e.cut = cut;
 }
 
@@ -92,6 +95,7 @@ Effects Replica::offered(const Offer& offer, InstantMs now) {
         return e;
     if (offer.from == log_.end()) {
         start_at(std::min(offer.start, log_.end()), e);
+        if (offer.purged > log_.purged()) e.purged = offer.purged;
         e.append = true;
     } else if (offer.from > log_.end()) {
         ask(*follower, e, now);  // something in between was lost
@@ -123,14 +127,17 @@ void Replica::keep_up(Follower& follower, Effects& e) {
     const Offset synced = std::min(log_.synced(), held);
     const Offset start = e.start.value_or(log_.start());  // it moves before anything is sent
     const Offset compacted = log_.compacted();
+    const Offset purged = log_.purged();
     // What is not on its disk yet counts for nothing there, and is soon told with what is.
     if ((options_.durable || held == follower.told_held) && synced == follower.told_synced &&
-        start == follower.told_start && compacted == follower.told_compacted)
+        start == follower.told_start && compacted == follower.told_compacted &&
+        purged == follower.told_purged)
         return;
     follower.told_held = held;
     follower.told_synced = synced;
     follower.told_start = start;
     follower.told_compacted = compacted;
+    follower.told_purged = purged;
     e.send.push_back({row_.leader, Acknowledgement{.from = self_.id,
                                                    .broker_epoch = self_.epoch,
                                                    .epoch = row_.epoch,
@@ -138,7 +145,8 @@ void Replica::keep_up(Follower& follower, Effects& e) {
                                                    .held = held,
                                                    .synced = synced,
                                                    .start = start,
-                                                   .compacted = compacted}});
+                                                   .compacted = compacted,
+                                                   .purged = purged}});
 }
 
 Effects Replica::leader_lost(InstantMs now) {

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "replication/replica/replica.h"
+#include "storage/cleaner/purged.h"
 
 namespace replica {
 
@@ -88,7 +89,29 @@ Replica::Verdict Replica::judge(const Attach& a) const {
         if (end.epoch < a.last_epoch || end.end < a.end) v.reply.outcome = Diverged{end};
         else v.reply.outcome = Accepted{a.end, start, high_watermark_};
     }
+    if (std::holds_alternative<Accepted>(v.reply.outcome) && must_copy_again(a)) {
+        // The follower may have the only intact copy of what is corrupt here.
+        if (damaged_) v.reply.outcome = NotNow{};
+        else v.reply.outcome = Restart{start};
+    }
     return v;
+}
+
+/// Whether a follower whose log is not seen to diverge has to drop it all the same. One that may be
+/// elected never does: it has been a replica all along.
+bool Replica::must_copy_again(const Attach& a) const {
+    const Peer& peer = *find(std::get<Leader>(role_).peers, a.from);
+    const bool in_elr = std::ranges::find(row_.elr, a.from) != row_.elr.end();
+    if (a.purged == kNotTold || peer.in_isr || peer.proposed || in_elr) return false;
+    // It may have diverged below the start, and know of transactions that this log never had.
+    const Offset start = log_.start();
+    if (start > 0 && a.last_epoch >= 0 && a.last_epoch < log_.last_epoch() &&
+        log_.end_of_epoch(a.last_epoch).end == start)
+        return true;
+    const storage::cleaner::Progress theirs{a.start, a.compacted, a.purged};
+    const storage::cleaner::Progress own{start, log_.compacted(), log_.purged()};
+    return (a.last_epoch >= 0 && needs_purged(theirs, own)) ||
+           (a.last_epoch < row_.recovery_epoch && purged_too_much(theirs, own));
 }
 
 Effects Replica::attach(const Attach& a, InstantMs now) {
@@ -144,6 +167,7 @@ Effects Replica::acknowledged(const Acknowledgement& a, InstantMs now) {
     peer->synced = std::max(peer->synced, std::min(a.synced, a.held));
     peer->start = std::max(peer->start, a.start);
     peer->compacted = a.compacted;
+    if (const Offset purged = std::min(a.purged, a.held); purged > log_.purged()) e.purged = purged;
     progressed(*leader, *peer, now);
     advance(*leader, e, now);
     review(*leader, e, now);
@@ -166,7 +190,8 @@ Offer Replica::offer(BrokerId to, Offset from) const {
             .from = from,
             .high_watermark = high_watermark_,
             .start = log_.start(),
-            .compacted = compacted()};
+            .compacted = compacted(),
+            .purged = log_.purged()};
 }
 
 void Replica::progressed(Leader& leader, Peer& peer, InstantMs now) {

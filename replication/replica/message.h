@@ -29,8 +29,9 @@ struct Attach {
     bool leaves = false;
     /// A part of what it has can't be read, and is about to be fetched again.
     bool damaged = false;
-    Offset start = kNotTold;  // of its log
-    Offset compacted = 0;     // its log, up to here
+    Offset start = kNotTold;   // of its log
+    Offset compacted = 0;      // its log, up to here
+    Offset purged = kNotTold;  // see LocalLog::purged
 
     bool operator==(const Attach&) const = default;
 };
@@ -51,7 +52,8 @@ struct Diverged {
 
     bool operator==(const Diverged&) const = default;
 };
-/// The leader has nothing before `at` any more, and the follower nothing after.
+/// The follower drops its log and begins at `at`, where the leader's starts. It has nothing after
+/// that, or was compacted too differently from the leader to go on.
 struct Restart {
     Offset at = 0;
 
@@ -79,6 +81,7 @@ struct Offer {
     Offset high_watermark = 0;
     Offset start = 0;             // of the leader's log
     Offset compacted = kNotTold;  // by all replicas; see Replica::compacted
+    Offset purged = 0;            // of the leader's log
 
     bool operator==(const Offer&) const = default;
 };
@@ -92,6 +95,7 @@ struct Acknowledgement {
     Offset synced = 0;        // and before this one on its disk
     Offset start = kNotTold;  // of its log
     Offset compacted = 0;     // the same
+    Offset purged = 0;        // the same
 
     bool operator==(const Acknowledgement&) const = default;
 };

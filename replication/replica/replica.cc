@@ -68,6 +68,8 @@ Effects Replica::assign(const Assignment& to, InstantMs now) {
         follow_row(*leader, changed, e);
     } else if (auto& follower = std::get<Follower>(role_); follower.state == Follower::asking) {
         ask(follower, e, now);
+    } else if (row_.replicas != before.replicas) {
+        follower.compacted = kNotTold;  // a replica that joins may have compacted less
     }
     e.too_few_in_sync = !e.role_changed && enough_before && !enough_in_sync();
     if (auto* leader = std::get_if<Leader>(&role_)) {

@@ -123,6 +123,8 @@ struct Effects {
     std::optional<Cut> cut;
     /// The leader has deleted what is before: the log starts here now.
     std::optional<Offset> start;
+    /// A peer's purged offset is higher: the log takes it.
+    std::optional<Offset> purged;
     /// Moved here: what waited for it is complete, followers and checkpoints are to be told.
     std::optional<Offset> high_watermark;
     /// The records of the Offer are the next: append them as they are, then call taken().
@@ -228,7 +230,8 @@ class Replica {
     /// lead.
     Offset low_watermark() const;
     /// Up to where all replicas have compacted their logs. -1 where that is not known: a leader
-    /// lacks a follower, or a follower has not been told.
+    /// lacks a follower, or a follower has not been told since it attached and since the replicas
+    /// changed.
     Offset compacted() const;
     /// Whether a new leader knows a high watermark of its own epoch; ListOffsets answers 78 before.
     bool knows_committed() const;
@@ -288,6 +291,7 @@ class Replica {
         Offset told_synced = -1;
         Offset told_start = -1;
         Offset told_compacted = -1;
+        Offset told_purged = -1;
         Offset compacted = kNotTold;  // by all
     };
     struct Idle {};  // no replica, no leader, not registered, not fit, full, or failed
@@ -318,6 +322,7 @@ class Replica {
         AttachReply reply;
     };
     Verdict judge(const Attach&) const;
+    bool must_copy_again(const Attach&) const;
     void take(const Attach&, Effects&, InstantMs now);
     void progressed(Leader&, Peer&, InstantMs now);
     Offset safe_end(const Peer& p) const { return options_.durable ? p.synced : p.held; }

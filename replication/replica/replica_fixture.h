@@ -14,7 +14,7 @@ inline constexpr Options kOptions{.lag_max_ms = 1000, .join_wait_ms = 0, .retry_
 
 /// A log of which only the ends and the lineage are known.
 struct FakeLog final : LocalLog {
-    Offset first = 0, next = 0, on_disk = 0, cleaned = 0;
+    Offset first = 0, next = 0, on_disk = 0, cleaned = 0, purged_to = 0;
     std::vector<std::pair<LeaderEpoch, Offset>> epochs;  // and where they begin
     bool lost_records = false;
 
@@ -22,6 +22,7 @@ struct FakeLog final : LocalLog {
     Offset end() const override { return next; }
     Offset synced() const override { return on_disk; }
     Offset compacted() const override { return cleaned; }
+    Offset purged() const override { return purged_to; }
     bool incomplete() const override { return lost_records; }
     LeaderEpoch last_epoch() const override { return epochs.empty() ? -1 : epochs.back().first; }
     EpochEnd end_of_epoch(LeaderEpoch epoch) const override {

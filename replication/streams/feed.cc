@@ -99,6 +99,7 @@ void Feed::grown(const base::TopicPartition& id) {
     }
     const bool news = entry.told < here->replica().high_watermark() ||
                       entry.told_start < here->log().start() ||
+                      entry.told_purged < here->log().purged() ||
                       tells_compacted(entry, here->replica().compacted());
     if (!news || entry.watermark_due) return;
     entry.watermark_due = entry.next;
@@ -170,7 +171,7 @@ void Feed::add(Entry& entry, size_t most_bytes, Message& out) {
     const base::View batches = *chunk ? (*chunk)->bytes.bytes() : base::View();
     const auto offer = here->replica().offer(to_, entry.next);
     if (batches.empty() && offer.high_watermark <= entry.told && offer.start <= entry.told_start &&
-        !tells_compacted(entry, offer.compacted))
+        offer.purged <= entry.told_purged && !tells_compacted(entry, offer.compacted))
         return;
     out.add_header(encode_header(entry.id, offer, batches.size()));
     if (*chunk) {
@@ -180,6 +181,7 @@ void Feed::add(Entry& entry, size_t most_bytes, Message& out) {
     }
     entry.told = offer.high_watermark;
     entry.told_start = offer.start;
+    entry.told_purged = offer.purged;
     if (offer.compacted != replica::kNotTold) entry.told_compacted = offer.compacted;
     if (entry.next < here->log().end()) queue(entry);
 }

@@ -88,6 +88,7 @@ class Feed {
         base::Offset told = 0;  // high watermark
         base::Offset told_start = 0;
         base::Offset told_compacted = replica::kNotTold;  // by all replicas
+        base::Offset told_purged = 0;
         enum { unknown, near, far } distance = unknown;
         bool queued = false;
         bool catching_up = false;                   // the pool has to read for it, and has not yet

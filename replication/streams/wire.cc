@@ -107,7 +107,7 @@ base::Result<replica::Offset> start_of(const Message& in) {
 base::Result<Of<Attach>> taken(const v1::Attach& in, base::BrokerId from) {
     ASSIGN_OR_RETURN(const TopicPartition id, taken(in.partition()));
     RETURN_IF_ERROR(check_epoch(in.epoch()));
-    RETURN_IF_ERROR(check_offsets({in.end(), in.synced(), in.compacted()}));
+    RETURN_IF_ERROR(check_offsets({in.end(), in.synced(), in.compacted(), in.purged()}));
     if (in.last_epoch() < -1) return base::invalid("a negative leader epoch");
     ASSIGN_OR_RETURN(const auto start, start_of(in));
     return Of<Attach>{id,
@@ -121,13 +121,14 @@ base::Result<Of<Attach>> taken(const v1::Attach& in, base::BrokerId from) {
                        .leaves = in.leaves(),
                        .damaged = in.damaged(),
                        .start = start,
-                       .compacted = in.compacted()}};
+                       .compacted = in.compacted(),
+                       .purged = in.has_purged() ? in.purged() : replica::kNotTold}};
 }
 
 base::Result<Of<Acknowledgement>> taken(const v1::Acknowledgement& in, base::BrokerId from) {
     ASSIGN_OR_RETURN(const TopicPartition id, taken(in.partition()));
     RETURN_IF_ERROR(check_epoch(in.epoch()));
-    RETURN_IF_ERROR(check_offsets({in.held(), in.synced(), in.compacted()}));
+    RETURN_IF_ERROR(check_offsets({in.held(), in.synced(), in.compacted(), in.purged()}));
     ASSIGN_OR_RETURN(const auto start, start_of(in));
     return Of<Acknowledgement>{id,
                                {.from = from,
@@ -137,7 +138,8 @@ base::Result<Of<Acknowledgement>> taken(const v1::Acknowledgement& in, base::Bro
                                 .held = in.held(),
                                 .synced = in.synced(),
                                 .start = start,
-                                .compacted = in.compacted()}};
+                                .compacted = in.compacted(),
+                                .purged = in.purged()}};
 }
 
 /// Nothing if a newer version has an outcome that this one does not know.
@@ -307,6 +309,8 @@ base::Status read_records(CodedInputStream& in, Scratch& scratch, LeaderMessage&
                     return number(offer.start);
                 case WireFormatLite::MakeTag(v1::Records::kCompactedFieldNumber, kVarint):
                     return number(offer.compacted);
+                case WireFormatLite::MakeTag(v1::Records::kPurgedFieldNumber, kVarint):
+                    return number(offer.purged);
                 default:
                     return false;
             }
@@ -314,7 +318,7 @@ base::Status read_records(CodedInputStream& in, Scratch& scratch, LeaderMessage&
     }));
     ASSIGN_OR_RETURN(out.id, taken(partition));
     RETURN_IF_ERROR(check_epoch(offer.epoch));
-    RETURN_IF_ERROR(check_offsets({offer.from, offer.high_watermark, offer.start}));
+    RETURN_IF_ERROR(check_offsets({offer.from, offer.high_watermark, offer.start, offer.purged}));
     if (offer.compacted < replica::kNotTold) return base::invalid("a negative offset");
     message.records.push_back(out);
     return base::ok();
@@ -348,6 +352,7 @@ std::string encode(const FollowerMessage& message) {
         a.set_damaged(attach.damaged);
         if (attach.start != replica::kNotTold) a.set_start(attach.start);
         a.set_compacted(attach.compacted);
+        if (attach.purged != replica::kNotTold) a.set_purged(attach.purged);
     }
     for (const auto& [id, ack] : message.acknowledgements) {
         auto& a = *out.add_acknowledgements();
@@ -359,6 +364,7 @@ std::string encode(const FollowerMessage& message) {
         a.set_synced(ack.synced);
         if (ack.start != replica::kNotTold) a.set_start(ack.start);
         a.set_compacted(ack.compacted);
+        a.set_purged(ack.purged);
     }
     return out.SerializeAsString();
 }
@@ -388,6 +394,7 @@ std::string encode_header(const TopicPartition& id, const replica::Offer& offer,
     out.set_high_watermark(offer.high_watermark);
     out.set_start(offer.start);
     if (offer.compacted != replica::kNotTold) out.set_compacted(offer.compacted);
+    out.set_purged(offer.purged);
     std::string inner = out.SerializeAsString();
     if (bytes > 0) {
         google::protobuf::io::StringOutputStream end(&inner);

@@ -31,16 +31,16 @@ std::string leader_message() {
            encode(Of<replica::AttachReply>{kB, {5, 8, replica::Restart{99}}}) +
            encode(Of<replica::AttachReply>{kB, {5, 9, replica::NotNow{}}}) +
            encode_header(kA, {5, 6, 10, 9, 2}, batches.size()) + batches +
-           encode_header(kB, {5, 7, 11, 9, 2, 4}, 0);
+           encode_header(kB, {5, 7, 11, 9, 2, 4, 3}, 0);
 }
 
 FollowerMessage follower_message() {
     FollowerMessage out;
     out.attaches.push_back({kA, {{2}, 11, 5, 6, 100, 90, -1}});
     out.attaches.push_back({kB, {{2}, 11, 5, 7, 100, 90, 4, true}});
-    out.attaches.push_back({kB, {{2}, 11, 5, 8, 100, 90, 4, false, true, 70, 60}});
+    out.attaches.push_back({kB, {{2}, 11, 5, 8, 100, 90, 4, false, true, 70, 60, 0}});
     out.acknowledgements.push_back({kB, {{2}, 11, 5, 6, 1'000'000'000'000, 90}});
-    out.acknowledgements.push_back({kB, {{2}, 11, 5, 6, 100, 90, 0, 50}});
+    out.acknowledgements.push_back({kB, {{2}, 11, 5, 6, 100, 90, 0, 50, 40}});
     return out;
 }
 
@@ -59,7 +59,7 @@ void expect_whole(const base::Result<LeaderMessage>& message) {
     EXPECT_EQ(message->records[0].id, kA);
     EXPECT_EQ(message->records[0].offer, (replica::Offer{5, 6, 10, 9, 2}));
     EXPECT_EQ(base::as_text(message->records[0].batches), std::string(1000, 'r'));
-    EXPECT_EQ(message->records[1].offer, (replica::Offer{5, 7, 11, 9, 2, 4}));
+    EXPECT_EQ(message->records[1].offer, (replica::Offer{5, 7, 11, 9, 2, 4, 3}));
     EXPECT_TRUE(message->records[1].batches.empty());
 }
 

@@ -2,12 +2,13 @@ moldau_test(cleaner_test
     SOURCES
         empty_batches_test.cc
         filter_test.cc find_record_test.cc gap_test.cc key_map_test.cc pass_deletes_test.cc pass_test.cc
-        pass_transactions_test.cc plan_test.cc settled_test.cc
+        pass_transactions_test.cc plan_test.cc reconcile_test.cc settled_test.cc
     DEPS storage)
 
 # What simulation and mutants share.
 add_library(cleaner_sim_parts OBJECT
-    sim.cc sim_checks.cc sim_journal.cc sim_replica.cc table_reader.cc)
+    sim.cc sim_checks.cc sim_journal.cc sim_replica.cc sim_rows.cc sim_set.cc sim_set_events.cc
+    sim_workload.cc table_reader.cc)
 moldau_together(cleaner_sim_parts)
 moldau_use_headers(cleaner_sim_parts moldau_headers)
 target_link_libraries(cleaner_sim_parts PUBLIC moldau_storage)
@@ -20,7 +21,7 @@ moldau_test(cleaner_sim
 # The core once more, with faults that can be switched on; see mutants/mutants.txt. All files that
 # the library has in one object with them.
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} storage::cleaner
-    filter.cc gap.cc key_map.cc pass.cc plan.cc settled.cc)
+    filter.cc gap.cc key_map.cc pass.cc plan.cc reconcile.cc settled.cc)
 moldau_test(cleaner_mutants_test
     SOURCES mutants/mutants_test.cc ${mutated}
     DEPS cleaner_sim_parts sim_tests

@@ -16,6 +16,10 @@ inline base::Result<std::unique_ptr<PartitionLog>> open_log(const Log::Place& pl
     return std::make_unique<PartitionLog>(place, config, std::move(recovered));
 }
 
+inline void sync_now(Log& log) {
+    if (auto taken = log.take_sync()) log.synced(*taken, taken->run());
+}
+
 inline base::Status replace_segments(Log& log, Copy copy) {
     ASSIGN_OR_RETURN(Swap swap, log.begin_swap(std::move(copy)));
     const auto done = swap.run();

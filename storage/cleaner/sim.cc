@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/escaping.h"
 #include "base/check.h"
 #include "io/disk_view.h"
 #include "storage/cleaner/cleanable_log.h"
@@ -12,7 +11,6 @@ namespace storage::cleaner {
 namespace {
 
 constexpr int most_steps = 200;
-constexpr int64_t producer_count = 3;
 
 class ForgetfulDisk final : public io::DiskView {
   public:
@@ -22,55 +20,8 @@ class ForgetfulDisk final : public io::DiskView {
 
 }  // namespace
 
-void Model::cut_back(base::Offset to) {
-    while (!batches.empty() && batches.back().next > to) batches.pop_back();
-}
-
-std::map<int, bool> Model::outcomes(base::Offset limit) const {
-    std::map<int, bool> out;
-    for (const Batch& b : batches) {
-        if (b.entries.empty() && b.next <= limit) out[b.transaction] = b.commits;
-    }
-    return out;
-}
-
-base::Offset Model::stable() const {
-    const auto ended = outcomes(high_watermark);
-    for (const Batch& b : batches) {
-        if (b.first >= high_watermark) break;
-        if (b.next <= start) continue;  // a replica that begins there knows nothing of it
-        if (b.transaction >= 0 && !ended.contains(b.transaction)) return b.first;
-    }
-    return high_watermark;
-}
-
-std::map<std::string, std::string> Model::table(base::Offset limit) const {
-    const auto ended = outcomes(high_watermark);
-    std::map<std::string, std::string> out;
-    for (const Batch& b : batches) {
-        if (b.first >= limit) break;
-        if (b.next <= start) continue;
-        if (b.transaction >= 0 && !ended.at(b.transaction)) continue;
-        for (size_t i = 0; i < b.entries.size(); ++i) {
-            const Entry& e = b.entries[i];
-            if (b.first + static_cast<base::Offset>(i) < start) continue;
-            if (e.value) out[e.key] = *e.value;
-            else out.erase(e.key);
-        }
-    }
-    return out;
-}
-
-/// One draw after the other: compilers differ in the order of a call's arguments.
-KeyMap CleaningSim::drawn_map() {
-    const Seed seed{random_(), random_()};
-    const size_t bytes = 16 * (2 + below(40));
-    return {bytes, seed};
-}
-
 CleaningSim::CleaningSim(uint64_t seed, Fault fault, bool journaled)
-    : random_(seed),
-      odd_(seed % 2 == 1),
+    : Workload(seed),
       fault_(fault),
       journaled_(journaled),
       disk_(std::make_unique<io::MemoryDisk>(random_())),
@@ -90,12 +41,6 @@ CleaningSim::CleaningSim(uint64_t seed, Fault fault, bool journaled)
     replica_ = *std::move(replica);
 }
 
-void CleaningSim::fail(const std::string& what) {
-    if (!failure_.empty()) return;
-    failure_ = "step " + std::to_string(steps_) + ": " + absl::CHexEscape(what) + "\n  after";
-    for (const auto& line : trace_) failure_ += " | " + line;
-}
-
 std::string CleaningSim::run() {
     open();
     while (failure_.empty() && steps_ < most_steps) {
@@ -110,7 +55,7 @@ std::string CleaningSim::run() {
 void CleaningSim::step() {
     now_ += static_cast<base::TimestampMs>(below(chance(2) ? 2 * retention_ms : 10));
     const uint64_t dice = below(1000);
-    if (dice < 300) append();
+    if (dice < 300) take(drawn_batch());
     else if (dice < 360) end_transaction();
     else if (dice < 460) sync();
     else if (dice < 480) truncate();
@@ -127,75 +72,19 @@ void CleaningSim::step() {
     if (failure_.empty() && !log_->health().ok()) crash();
 }
 
-CleaningSim::Writer CleaningSim::writer(int64_t id) const {
-    Writer out;
-    for (const auto& b : model_.batches) {
-        const kafka::BatchView batch(b.bytes);
-        if (batch.producer_id().value != id) continue;
-        if (batch.producer_epoch() != out.epoch) out = {.epoch = batch.producer_epoch()};
-        if (batch.control()) {
-            out.transaction = -1;
-        } else {
-            out.next_sequence = batch.last_sequence() + 1;
-            out.transaction = b.transaction;
-        }
-    }
-    return out;
-}
-
-/// Two may be those that markers have, which means nothing.
-std::string CleaningSim::key_of(uint64_t number) const {
-    if (odd_ && number < 2) return {0, 0, 0, static_cast<char>(number)};
-    return {static_cast<char>('a' + number)};
-}
-
-void CleaningSim::append() {
-    Model::Batch batch{.first = model_.end(), .appended_at = now_};
-    for (uint64_t n = 1 + below(4); n > 0; --n) {
-        Entry entry{.key = key_of(below(12))};
-        if (!chance(25)) entry.value = std::to_string(random_() % 100'000);
-        batch.entries.push_back(std::move(entry));
-    }
-    batch.next = batch.first + static_cast<base::Offset>(batch.entries.size());
-    kafka::BatchBuilder::Options options;
-    if (chance(20)) options.compression.codec = kafka::Codec::lz4;
-    const auto id = static_cast<int64_t>(below(producer_count + 1));
-    if (id < producer_count) {
-        const Writer from = writer(id);
-        options.producer_id = {id};
-        options.producer_epoch = from.epoch;
-        options.base_sequence = from.next_sequence;
-        options.transactional = from.transaction >= 0 || chance(60);
-        if (options.transactional)
-            batch.transaction = from.transaction >= 0 ? from.transaction : transactions_++;
-    }
-    options.base_offset = batch.first;
-    base::Bytes bytes = batch_of(batch.entries, options, now_);
-    take(std::move(bytes), std::move(batch));
-}
-
 void CleaningSim::end_transaction() {
-    const auto id = static_cast<int64_t>(below(producer_count));
-    const Writer from = writer(id);
-    if (from.transaction < 0) return;
-    Model::Batch batch{.first = model_.end(),
-                       .next = model_.end() + 1,
-                       .appended_at = now_,
-                       .transaction = from.transaction,
-                       .commits = chance(60),
-                       .raises_epoch = chance(30)};
-    const auto epoch = static_cast<int16_t>(from.epoch + (batch.raises_epoch ? 1 : 0));
-    base::Bytes bytes = marker_of(
-        batch.commits, {.base_offset = batch.first, .producer_id = {id}, .producer_epoch = epoch});
-    const bool raises_epoch = batch.raises_epoch;
-    take(std::move(bytes), std::move(batch));
+    auto marker = drawn_marker(static_cast<int64_t>(below(producer_count)));
+    if (!marker) return;
+    const bool raises_epoch = marker->raises_epoch;
+    take(*std::move(marker));
     if (!raises_epoch || !log_->health().ok()) return;
     // Were it lost, its coordinator would send it again before the producer goes on.
     sync();
     if (log_->health().ok()) model_.high_watermark = synced_;
 }
 
-void CleaningSim::take(base::Bytes bytes, Model::Batch batch) {
+void CleaningSim::take(Model::Batch batch) {
+    base::Bytes& bytes = batch.bytes;
     note((batch.entries.empty() ? "end " : "append ") + std::to_string(batch.first));
     if (chance(5)) ++epoch_;
     kafka::BatchEditor(bytes).set_leader_epoch(epoch_);
@@ -203,7 +92,6 @@ void CleaningSim::take(base::Bytes bytes, Model::Batch batch) {
     const auto done =
         marker ? log_->append_marker(*marker, 1, epoch_, now_) : log_->append(bytes, epoch_, now_);
     if (!done.ok() && log_->health().ok()) return fail("append: " + done.error().message);
-    batch.bytes = std::move(bytes);
     model_.batches.push_back(std::move(batch));  // after a failure all of it may be there, or none
 }
 

@@ -3,13 +3,12 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <random>
 #include <string>
 #include <vector>
 
 #include "io/memory_disk.h"
-#include "storage/cleaner/batches.h"
 #include "storage/cleaner/pass.h"
+#include "storage/cleaner/sim_workload.h"
 #include "storage/cleaner/table_reader.h"
 #include "storage/journal/prepared.h"
 #include "storage/partition_log.h"
@@ -17,50 +16,11 @@
 
 namespace storage::cleaner {
 
-/// Faults in what a pass relies on, which the checks must notice.
-enum class Fault : uint8_t {
-    none,
-    uncommitted_counts,  // the high watermark that it is told of is the end of the log
-    producers_unknown,   // it is told of none
-    clock_ahead,         // its clock is
-    segment_skipped,     // the log is taken for clean further than it is
-    copy_lost,           // a copy is not put in its place, and the pass counts all the same
-    no_directory_sync,   // the disk forgets sync_directory
-    replica_forgotten,   // what it has compacted itself is taken for what all have
-    recovery_point_lost  // a start reads the journal without it
-};
-
-/// What was appended to a log, kept by hand.
-struct Model {
-    struct Batch {
-        base::Offset first = 0;
-        base::Offset next = 0;
-        base::Bytes bytes;
-        std::vector<Entry> entries;  // none: a marker
-        base::TimestampMs appended_at = 0;
-        int transaction = -1;  // its number
-        bool commits = false;
-        bool raises_epoch = false;
-    };
-    std::vector<Batch> batches;
-    base::Offset start = 0;
-    base::Offset high_watermark = 0;
-
-    base::Offset end() const { return batches.empty() ? 0 : batches.back().next; }
-    void cut_back(base::Offset to);
-    /// Of each transaction that ended below the limit, whether it was committed.
-    std::map<int, bool> outcomes(base::Offset limit) const;
-    /// The last stable offset.
-    base::Offset stable() const;
-    /// The last committed value of each key below the limit.
-    std::map<std::string, std::string> table(base::Offset limit) const;
-};
-
 /// A log of random keyed records and transactions, cleaned again and again beside appends, cuts and
 /// crashes, while a replica copies it, which is cleaned at other times. Damaged segments are had
 /// from the other of the two. Consumers and new replicas read now here, now there. The seed decides
 /// all of it.
-class CleaningSim {
+class CleaningSim : Workload {
   public:
     /// `journaled`: syncs of the log go to a journal where it takes them.
     CleaningSim(uint64_t seed, Fault, bool journaled = false);
@@ -68,19 +28,9 @@ class CleaningSim {
     std::string run();
 
   private:
-    static constexpr int64_t retention_ms = 500;  // delete.retention.ms
-
-    uint64_t below(uint64_t n) { return random_() % n; }
-    bool chance(unsigned percent) { return below(100) < percent; }
-    KeyMap drawn_map();
-    void fail(const std::string& what);
-    void note(const std::string& what) { trace_.push_back(what); }
-
     void step();
-    std::string key_of(uint64_t number) const;
-    void append();
     void end_transaction();
-    void take(base::Bytes, Model::Batch);
+    void take(Model::Batch);
     void sync();
     void sync_log();
     void write_back();
@@ -91,8 +41,6 @@ class CleaningSim {
     void end_pass(const base::Status&);
     void put_in_place();
     void copy_to_replica(base::Offset limit);
-    /// Some of what it lacks. False: the power is off.
-    bool copy(const PartitionLog& from, PartitionLog& to, base::Offset limit);
     void add_replica();
     void clean_replica();
     void settle();
@@ -119,16 +67,6 @@ class CleaningSim {
     void check_lineage(const std::vector<base::Bytes>& found);
     void check_next_records(const std::vector<base::Bytes>& found);
 
-    struct Writer {
-        int16_t epoch = 0;
-        int32_t next_sequence = 0;
-        int transaction = -1;  // that is open
-    };
-    /// As the log has them now: what was cut is forgotten.
-    Writer writer(int64_t id) const;
-
-    std::mt19937_64 random_;
-    const bool odd_;  // the others still do what they did when some of them found a bug
     const Fault fault_;
     const bool journaled_;
     std::unique_ptr<io::MemoryDisk> disk_;
@@ -144,20 +82,13 @@ class CleaningSim {
     LogConfig config_;
     KeyMap map_;
     KeyMap replica_map_;
-    Model model_;
-    int transactions_ = 0;
-    base::LeaderEpoch epoch_ = 0;
     base::Offset synced_ = 0;
-    base::TimestampMs now_ = 1'000'000;
     std::optional<TableReader> reader_;
     base::Offset reader_start_ = 0;          // where the log started when it began
     base::TimestampMs reader_whole_at_ = 0;  // when it had all there was, or began
     std::optional<Pass> pass_;
     std::optional<Copy> copy_;
     bool refusal_expected_ = false;  // the log was cut since the pass began
-    std::string failure_;
-    std::vector<std::string> trace_;
-    int steps_ = 0;
 };
 
 }  // namespace storage::cleaner

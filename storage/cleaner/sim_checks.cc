@@ -31,6 +31,7 @@ void CleaningSim::check() {
     if (log_->end() != model_.end()) return fail("end " + std::to_string(log_->end()));
     const auto found = read_all();
     if (!failure_.empty() || found.empty()) return;
+    check_rows(*log_, model_);
     check_records(found);
     check_young(found);
     check_producers(found);

@@ -15,19 +15,6 @@ void CleaningSim::copy_to_replica(base::Offset limit) {
     note("replica at " + std::to_string(replica_->end()));
 }
 
-bool CleaningSim::copy(const PartitionLog& from, PartitionLog& to, base::Offset limit) {
-    const auto most = static_cast<uint32_t>(below(1000));
-    const auto read = from.read(to.end(), limit, most, true);
-    if (!read.ok()) return false;
-    for (const auto& slice : read->slices) {
-        base::Bytes bytes(slice.size);
-        if (!slice.file->read_at(slice.position, bytes).ok()) return false;
-        const auto done = to.append_replicated(bytes, epoch_, now_);
-        if (!done.ok()) fail("the replica: " + base::message(done));
-    }
-    return true;
-}
-
 /// Its leader changes while it copies the log. Wherever it stands, it knows which transactions have
 /// ended: one that it took for open would hold back its last stable offset for ever.
 void CleaningSim::add_replica() {
@@ -50,7 +37,7 @@ void CleaningSim::add_replica() {
 }
 
 void CleaningSim::clean_replica() {
-    if (auto taken = replica_->take_sync()) replica_->synced(*taken, taken->run());
+    sync_now(*replica_);
     settle();
     const auto committed = std::min(model_.high_watermark, replica_->end());
     const auto end = clean(*replica_, committed, now_, replica_map_);
@@ -60,7 +47,7 @@ void CleaningSim::clean_replica() {
 
 /// A segment of the replica is had from the log, whatever either of them has compacted.
 void CleaningSim::repair() {
-    if (auto taken = replica_->take_sync()) replica_->synced(*taken, taken->run());
+    sync_now(*replica_);
     const auto committed = std::min(model_.high_watermark, replica_->end());
     const auto more = static_cast<uint64_t>(std::max<base::Offset>(committed - log_->start(), 0));
     const auto from = log_->start() + static_cast<base::Offset>(below(more + 1));
@@ -68,25 +55,16 @@ void CleaningSim::repair() {
     if (!segment || segment->base < log_->start() || !replica_->mark_damaged(*segment)) return;
     settle();
     auto copy = replica_->begin_copy(*replica_->damaged());
-    while (copy.ok() && !(*copy)->complete()) {
-        const auto read = log_->read((*copy)->next(), model_.high_watermark, 1000, true);
-        if (!read.ok()) break;  // the power is off
-        for (const auto& slice : read->slices) {
-            base::Bytes bytes(slice.size);
-            if (!slice.file->read_at(slice.position, bytes).ok()) break;
-            if (const auto done = (*copy)->take(bytes); !done.ok())
-                return fail("the repair: " + base::message(done));
-        }
-        if (!log_->health().ok()) break;
-    }
+    const bool filled = copy.ok() && fill(**copy, *log_, model_.high_watermark);
     note("repair " + std::to_string(segment->base) + ".." + std::to_string(segment->end));
-    if (!copy.ok() || !(*copy)->complete()) {
+    if (!filled) {
         // Nobody else has it: the replica copies all again.
         if (!replica_->restart_at(log_->start()).ok()) fail("the replica can't restart");
         return;
     }
     if (!(*copy)->sync().ok() || !replica_->mend(*std::move(copy)).ok())
         fail("the repaired segment is refused");
+    check_rows(*replica_, model_);
 }
 
 /// Whoever reads on within delete.retention.ms has the last values, and nothing that was deleted,

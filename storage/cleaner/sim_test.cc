@@ -7,6 +7,7 @@
 
 #include "base/sim/seed_tests.h"
 #include "storage/cleaner/sim.h"
+#include "storage/cleaner/sim_set.h"
 
 namespace storage::cleaner {
 namespace {
@@ -30,6 +31,11 @@ TEST_F(CleaningSimTest, ReadersFindTheLastValueOfEachKeyWithAJournal) {
     });
 }
 
+TEST_F(CleaningSimTest, RowsFollowTheBytesInASetOfReplicas) {
+    base::sim::expect_each(base::sim::seeds_or(seeds_by_default / 3),
+                           [](uint64_t seed) { return ReplicaSetSim(seed, Fault::none).run(); });
+}
+
 /// A process that ends right after a copy has taken its place has not synced the directory. The
 /// next one did without the aborted transactions of the old segment, which then came back.
 TEST_F(CleaningSimTest, ASegmentThatTheNextProcessFindsIsThereToStay) {
@@ -46,8 +52,10 @@ class PlantedFaultTest : public CleaningSimTest, public testing::WithParamInterf
 
 TEST_P(PlantedFaultTest, IsNoticed) {
     const bool journaled = GetParam() == Fault::recovery_point_lost;
+    const bool of_set = GetParam() >= Fault::returning_log_kept;
     for (uint64_t seed = 1; seed <= 1000; ++seed) {
-        const std::string failure = CleaningSim(seed, GetParam(), journaled).run();
+        const std::string failure = of_set ? ReplicaSetSim(seed, GetParam()).run()
+                                           : CleaningSim(seed, GetParam(), journaled).run();
         if (failure.empty()) continue;
         std::printf("seed %lu: %s\n", seed, failure.substr(0, failure.find('\n')).c_str());
         return;
@@ -59,7 +67,9 @@ INSTANTIATE_TEST_SUITE_P(Each, PlantedFaultTest,
                          testing::Values(Fault::uncommitted_counts, Fault::producers_unknown,
                                          Fault::clock_ahead, Fault::segment_skipped,
                                          Fault::copy_lost, Fault::no_directory_sync,
-                                         Fault::replica_forgotten, Fault::recovery_point_lost));
+                                         Fault::replica_forgotten, Fault::recovery_point_lost,
+                                         Fault::returning_log_kept, Fault::purged_not_inherited,
+                                         Fault::unclean_leader_trusted));
 
 }  // namespace
 }  // namespace storage::cleaner

@@ -5,6 +5,7 @@
 
 #include "base/sim/mutants.h"
 #include "storage/cleaner/sim.h"
+#include "storage/cleaner/sim_set.h"
 
 namespace storage::cleaner {
 
@@ -18,7 +19,8 @@ TEST(CleanerMutants, AreNoticed) {
 #include "mutants.inc"
     };
     base::sim::expect_noticed(planted, mutant, [](const base::sim::Mutant& one) {
-        const std::string failure = CleaningSim(one.seed, Fault::none).run();
+        std::string failure = CleaningSim(one.seed, Fault::none).run();
+        if (failure.empty()) failure = ReplicaSetSim(one.seed, Fault::none).run();
         return failure.empty() ? std::nullopt
                                : std::optional(failure.substr(0, failure.find('\n')));
     });
