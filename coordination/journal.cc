@@ -41,10 +41,7 @@ class PartitionJournal final : public Journal {
     void unwatch(uint64_t key) override { partition_.unwatch(key); }
 
     bool leading() const override { return partition_.serving(); }
-    bool knows_end() const override { return partition_.knows_end(); }
-    std::chrono::milliseconds until_confirmation_check() const override {
-        return std::min(partition_.unconfirmed_for(), replication::Partition::confirmation_poll);
-    }
+    bool is_current() const override { return partition_.is_current_leader(); }
     base::LeaderEpoch epoch() const override { return partition_.leader_epoch(); }
     base::Offset start() const override { return partition_.log().start(); }
     base::Offset end() const override { return partition_.log().end(); }

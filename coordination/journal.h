@@ -44,10 +44,8 @@ class Journal {
 
     /// And not cut off from those who say so: another may lead already, and have its own members.
     virtual bool leading() const = 0;
-    /// Nor can another lead: what is not in this log is in nobody's.
-    virtual bool knows_end() const { return leading(); }
-    /// While a leader that has lost the controller finds that out: when to check again. Else 0.
-    virtual std::chrono::milliseconds until_confirmation_check() const { return {}; }
+    /// Nor is there a sign that another may have been elected: see Partition::is_current_leader.
+    virtual bool is_current() const { return leading(); }
     /// Of the newest leader that the replica knows; -1: none.
     virtual base::LeaderEpoch epoch() const = 0;
     virtual base::Offset start() const = 0;

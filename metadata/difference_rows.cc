@@ -53,7 +53,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .id = Difference::isolated_leader,
      .what = "A leader that reaches neither a controller nor all its in-sync followers answers "
              "error 6, names no leader, and closes the connection that asked. When it loses only "
-             "the controller, ListOffsets and transactions wait once for three seconds",
+             "the controller, ListOffsets waits during the first three seconds",
      .why = "It [may have been replaced](replication.md#a-leader-that-was-deposed-without-knowing-"
             "it): acks=1 records would be lost, and consumers would reset their positions",
      .test = "tests/cluster/test_deposed_leaders.py::test_what_others_have_is_not_past_the_end"},
@@ -137,6 +137,12 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "rejected if they would switch the feature on",
      .why = "There are no plug-ins, and renewed key files are reloaded automatically",
      .test = "controller/configs_test.cc::RefusesEachForItsReason"},
+    {.name = "described-configs",
+     .what = "DescribeConfigs shows the value of an unset `log.retention.ms`, not null, and the "
+             "file as the source of what is set there. `min.insync.replicas` may be removed from "
+             "the cluster's defaults, or set for one broker",
+     .why = "It shows the value in effect, and what a release has accepted stays accepted",
+     .test = "metadata/config_test.cc::ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName"},
     {.name = "metadata-version",
      .what = "`metadata.version` counts Moldau's own levels, which `kafka-features.sh` shows as "
              "`UNKNOWN 1` and so on",

@@ -112,6 +112,13 @@ std::chrono::milliseconds Partition::unconfirmed_for() const {
     return std::chrono::milliseconds(std::max<base::InstantMs>(streams_break_ms - waited, 0));
 }
 
+bool Partition::thawed() const {
+    constexpr base::InstantMs max_timer_delay_ms = 500;
+    if (!session_end_ || unconfirmed_for().count() == 0) return false;
+    const auto noticed_at = in_session_ ? shard_.now() : session_lost_at_;
+    return noticed_at - session_end_->load(std::memory_order_acquire) > max_timer_delay_ms;
+}
+
 /// What waits may wait for ever, and its client with it.
 void Partition::turn_away_if_cut_off() {
     if (!cut_off()) return;

@@ -160,8 +160,11 @@ class Partition {
     /// How long until a leader that has lost its session, but not its followers, can trust that
     /// they still follow; 0 for every other replica.
     std::chrono::milliseconds unconfirmed_for() const;
-    /// How often a request that waits for that checks again: the session may return sooner.
-    static constexpr std::chrono::milliseconds confirmation_poll{50};
+    /// Whether this process was paused while its session ended, and is still unconfirmed.
+    bool thawed() const;
+    /// Serving, with no sign that another was elected. Weaker than knows_end(): it holds in the
+    /// seconds in which a lost controller can't be told from a network partition.
+    bool is_current_leader() const { return serving() && !replica_.resigns() && !thawed(); }
     /// Leading, and not cut off from those who say so.
     bool serving() const { return leading() && !cut_off(); }
     base::LeaderEpoch leader_epoch() const { return replica_.epoch(); }

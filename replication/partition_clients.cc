@@ -19,6 +19,8 @@ namespace {
 
 /// Longer than any sync of a disk that is well.
 constexpr milliseconds settle_most{1000};
+/// How often a request checks whether an unconfirmed leader is confirmed, or has a session again.
+constexpr milliseconds confirmation_poll{50};
 
 Error not_leading() {
     return {ErrorCode::not_leader_or_follower, "not the leader of this partition"};

@@ -214,13 +214,24 @@ TEST_F(LeadingPartitionTest, WithoutAControllerAttachedFollowersConfirmTheLeader
     partition->settle([&](bool ok) { settled = ok; });
     shards.pass(partition->unconfirmed_for() - milliseconds(1));
     EXPECT_FALSE(partition->knows_end()) << "its streams may not have broken yet";
+    EXPECT_TRUE(partition->is_current_leader());
     EXPECT_EQ(settled, std::nullopt);
-    shards.pass(2 * Partition::confirmation_poll);
+    shards.pass(milliseconds(100));
     EXPECT_EQ(settled, true);
     EXPECT_TRUE(partition->knows_newest());
     EXPECT_TRUE(partition->knows_end());
     partition->follower_lost({1});
     EXPECT_FALSE(partition->knows_newest());
+}
+
+TEST_F(LeadingPartitionTest, ALeaderThatWasPausedPastItsSessionIsNotCurrent) {
+    attach();
+    session_end = shards.at(0).now() - 1000;
+    EXPECT_FALSE(partition->is_current_leader());
+    partition->set_in_session(false);
+    EXPECT_FALSE(partition->is_current_leader());
+    shards.pass(partition->unconfirmed_for());
+    EXPECT_TRUE(partition->is_current_leader()) << "its follower is still attached";
 }
 
 /// One that was in sync when there were enough may be elected.

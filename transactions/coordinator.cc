@@ -124,35 +124,25 @@ auto Coordinator::in_this_life(Call call) {
 ErrorCode Coordinator::answering() const {
     const auto error = serving();
     if (error != ErrorCode::none) return error;
-    return journal().knows_end() ? ErrorCode::none : ErrorCode::not_coordinator;
+    return journal().is_current() ? ErrorCode::none : ErrorCode::not_coordinator;
 }
 
-/// What comes while the ids are being loaded, or leadership is being confirmed, waits for that: a
+/// What comes while the ids are being loaded waits for that: it takes some milliseconds, and a
 /// client would sleep for longer. kafkajs asks for the end of a transaction only once.
-std::chrono::milliseconds Coordinator::hold_time() const {
-    const auto state = serving();
-    if (state == ErrorCode::coordinator_load_in_progress)
-        return std::chrono::milliseconds(config_.load_timeout_ms);
-    if (state != ErrorCode::none) return {};
-    return journal().until_confirmation_check();
-}
-
 void Coordinator::ask(Request request, Requests::Reply reply) {
-    const auto hold = hold_time();
-    if (hold.count() == 0 || early_.size() >= config_.requests_max)
+    if (serving() != ErrorCode::coordinator_load_in_progress || config_.load_timeout_ms == 0 ||
+        early_.size() >= config_.requests_max)
         return accept(std::move(request), std::move(reply));
     early_.push_back({std::move(request), std::move(reply)});
     if (!early_timer_)
-        early_timer_ = shard().after(hold, in_this_life([](Coordinator& c) { c.accept_early(); }));
+        early_timer_ = shard().after(std::chrono::milliseconds(config_.load_timeout_ms),
+                                     in_this_life([](Coordinator& c) { c.accept_early(); }));
 }
 
 void Coordinator::accept_early() {
     early_timer_.reset();
-    const bool unconfirmed = serving() == ErrorCode::none && hold_time().count() > 0;
-    for (auto& early : std::exchange(early_, {})) {
-        if (unconfirmed) ask(std::move(early.request), std::move(early.reply));
-        else accept(std::move(early.request), std::move(early.reply));
-    }
+    for (auto& early : std::exchange(early_, {}))
+        accept(std::move(early.request), std::move(early.reply));
 }
 
 void Coordinator::accept(Request request, Requests::Reply reply) {

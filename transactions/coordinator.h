@@ -77,7 +77,6 @@ class Coordinator final : public coordination::PartitionCoordinator {
     Transactions& core();
     void accept(Request, Requests::Reply);
     /// All that has waited for the ids, loaded or not.
-    std::chrono::milliseconds hold_time() const;
     void accept_early();
     /// What keeps Transactions from being asked.
     kafka::ErrorCode refusal(const Request&) const;

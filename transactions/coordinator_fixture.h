@@ -81,10 +81,7 @@ class FailingJournal final : public Journal {
     }
     void unwatch(uint64_t key) override { of_->unwatch(key); }
     bool leading() const override { return of_->leading(); }
-    bool knows_end() const override { return of_->knows_end(); }
-    std::chrono::milliseconds until_confirmation_check() const override {
-        return of_->until_confirmation_check();
-    }
+    bool is_current() const override { return of_->is_current(); }
     base::LeaderEpoch epoch() const override { return of_->epoch(); }
     base::Offset start() const override { return of_->start(); }
     base::Offset end() const override { return of_->end(); }
@@ -100,9 +97,11 @@ class FailingJournal final : public Journal {
 /// A real partition on a disk in memory, one shard run by hand, a client "ord".
 class TransactionCoordinatorTest : public testing::Test {
   protected:
-    static constexpr replication::Partition::Identity identity{
+    std::atomic<base::InstantMs> session_end{std::numeric_limits<base::InstantMs>::max()};
+    const replication::Partition::Identity identity{
         {.topic = {1, 3}, .index = 0},
-        {replication::testing::kSelf, replication::testing::kBrokerEpoch}};
+        {replication::testing::kSelf, replication::testing::kBrokerEpoch},
+        &session_end};
 
     TransactionCoordinatorTest() {
         auto own = std::make_unique<TestClocks>();

@@ -360,8 +360,10 @@ TEST_F(TransactionCoordinatorTest, ItAnswersNothingWhileAnotherMayLead) {
     partition->assign(replication::testing::assigned(0, 1, {0, 1}, {0}));
     shards.settle();
     EXPECT_EQ(state(), "Ongoing");
+    session_end = shards.at(0).now() - 1'000;  // as after a pause of the process
     partition->set_in_session(false);
     EXPECT_EQ(state(), "NOT_COORDINATOR");
+    session_end = shards.at(0).now() + 60'000;
     partition->set_in_session(true);
     pass(1'000);
     EXPECT_EQ(state(), "Ongoing");

@@ -17,8 +17,8 @@ std::vector<base::TopicPartition> isolated_on(const replication::Partitions& par
                                               const io::Shard& shard) {
     std::vector<base::TopicPartition> found;
     partitions.each(shard, [&](const auto& id, size_t, const replication::Partition* partition) {
-        if (partition != nullptr && partition->leading() && !partition->serving())
-            found.push_back(id);
+        if (partition == nullptr || !partition->leading()) return;
+        if (!partition->serving() || partition->thawed()) found.push_back(id);
     });
     return found;
 }
