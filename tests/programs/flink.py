@@ -11,6 +11,7 @@ Every ten seconds one of three brokers, drawn from the seed, is killed (-9) or f
 short the run, each of the two happens once.
 """
 
+import contextlib
 import functools
 import itertools
 import subprocess
@@ -18,6 +19,7 @@ import sys
 import time
 from collections.abc import Callable
 
+import bystanders
 import java
 import session
 from order_topics import LOOK_SECONDS, PARTITIONS, PATIENCE_SECONDS, Orders, Results, final_results, named
@@ -47,7 +49,8 @@ class Flink(session.Session):
         self.results = Results(self.nodes.addresses(), JOBS)
         session.until(self.all_committed, "each job commits a transaction", session.END_SECONDS)
         self.say("each job has committed a transaction")
-        self.inject_faults()
+        with bystanders.beside(self) if self.options.bystanders else contextlib.nullcontext():
+            self.inject_faults()
         count = orders.end()
         self.say(f"each job was given {count} orders")
         self.read_results(PATIENCE_SECONDS, lambda: not any(job.missing(count) for job in self.results.of.values()))
@@ -97,4 +100,6 @@ if __name__ == "__main__":
                         help="how long a broker stays frozen after it has lost its partitions")
     parser.add_argument("--fail-every", type=int, default=30, metavar="CHECKPOINTS",
                         help="each job throws an exception soon after its start and then this often, and recovers")
+    parser.add_argument("--bystanders", action="store_true",
+                        help="all faults hit one broker, and kafka-go, sarama and kafkajs on another must not notice")
     sys.exit(session.run(Flink, parser.parse_args()))

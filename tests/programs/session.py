@@ -82,6 +82,7 @@ def ends(bootstrap: str, partitions: Partitions, isolation: str) -> dict[tuple[s
 
 class Session:
     topics: tuple[str, ...] = ()  # have all replicas in sync again before the next broker is killed
+    victims: tuple[int, ...] = ALL  # the brokers that may be killed or frozen
     install = staticmethod(java.install)
 
     def __init__(self, options: argparse.Namespace, folder: pathlib.Path) -> None:
@@ -137,7 +138,7 @@ class Session:
 
     def kill_broker(self) -> None:
         """One is killed (-9), and soon started again."""
-        node = self.chance.choice(ALL)
+        node = self.chance.choice(self.victims)
         self.say(f"killing broker {node}")
         self.nodes.kill(node)
         time.sleep(AWAY_SECONDS)
@@ -146,7 +147,7 @@ class Session:
 
     def freeze_broker(self, seconds: float) -> None:
         """One is stopped (SIGSTOP) until others lead its partitions, and for so many seconds more."""
-        node = self.chance.choice(ALL)
+        node = self.chance.choice(self.victims)
         self.say(f"freezing broker {node}")
         taken_over(self.nodes, node, self.topics, self.nodes.pause)
         time.sleep(seconds)

@@ -1,0 +1,45 @@
+"""Applications of ./dev twin beside a program: their leader and coordinator is a broker to which nothing happens."""
+
+import contextlib
+import sys
+from collections.abc import Iterator
+
+import java
+import session
+
+sys.path.append(str(java.ROOT / "tests" / "twin"))
+
+from cells import CONSUMERS, COUNTS, HEALTHY, PRODUCERS  # noqa: E402
+from clusters import VICTIM, Cluster  # noqa: E402
+from events import Event, cells_of  # noqa: E402
+from libraries import LIBRARIES  # noqa: E402
+from trial import Pace, Trial  # noqa: E402
+
+CLIENTS = ("kafka-go", "sarama", "kafkajs")
+PACE = Pace(fault_seconds=0, hung_seconds=60, waits_for_bystanders=False)
+
+
+@contextlib.contextmanager
+def beside(program: session.Session) -> Iterator[None]:
+    """Leaves the program one broker for its faults. Raises session.Wrong if an application has noticed them."""
+    program.victims = (VICTIM,)
+    cells = cells_of("beside", Event(lambda _: None, affected=(), healthy=(*PRODUCERS, *CONSUMERS)), CLIENTS)
+    commands = {name: LIBRARIES[name].install() for name in CLIENTS}
+    # Never started: it only sends requests to the ports of the program's brokers.
+    cluster = Cluster(program.nodes.folder, program.nodes.first_port)
+    trial = Trial(cluster, cells, commands, PACE, program.folder, program.say)
+    try:
+        trial.create_topics(HEALTHY)
+        trial.start_applications(later=())
+        yield
+        results = trial.finish()
+    finally:
+        trial.stop_applications()
+    for client in CLIENTS:
+        pause, role = max((seen.pause, cell.role) for cell, seen in results.items() if cell.client == client)
+        program.say(f"{client}: longest pause {pause} s ({role})")
+    noticed = [f"{cell.client} {cell.role}: {seen}" for cell, seen in results.items()
+               if seen.state != "running" or any(getattr(seen, count) for count in COUNTS)]
+    if noticed:
+        raise session.Wrong("\n".join(["applications of a healthy broker have noticed the faults:", *noticed]))
+    program.say(f"{len(results)} applications of a healthy broker saw no error, loss, duplicate or rebalance")
