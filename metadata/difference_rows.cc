@@ -89,6 +89,22 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "One load balancer is enough",
      .test = "tests/cluster/test_single_endpoint.py::test_kafka_python_writes_and_reads",
      .option = "off by default"},
+    {.name = "commit-outcomes",
+     .what = "With EndTxn 5, committing an empty transaction succeeds, and a commit that lost "
+             "against a timeout is error 90. Kafka 4.4 answers error 48 to both",
+     .why = "They follow Kafka's later fixes, such as KAFKA-20785",
+     .test = "transactions/decisions_test.cc::AnEndWithAnEpochOfItsOwn"},
+    {.name = "unadded-offsets",
+     .what = "TxnOffsetCommit before version 4 gets error 48 instead of 120 if its group is not in "
+             "the transaction",
+     .why = "Clients of those versions don't know error 120",
+     .test =
+         "tests/cluster/test_transactional_offsets.py::test_offsets_of_no_transaction_are_refused"},
+    {.name = "invalid-new-topic",
+     .what = "Metadata answers error 17 instead of 3 for a topic that can't be auto-created "
+             "because its name is reserved or collides with another",
+     .why = "The client fails at once instead of retrying until its timeout",
+     .test = "controller/topics_test.cc::CollideInDotsAndUnderscores"},
     {.name = "repeated-topic",
      .what = "A topic or resource that a request names several times is answered once",
      .why = "A small request could ask for a huge response",
@@ -138,10 +154,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "There are no plug-ins, and renewed key files are reloaded automatically",
      .test = "controller/configs_test.cc::RefusesEachForItsReason"},
     {.name = "described-configs",
-     .what = "DescribeConfigs shows the value of an unset `log.retention.ms`, not null, and the "
-             "file as the source of what is set there. `min.insync.replicas` may be removed from "
-             "the cluster's defaults, or set for one broker",
-     .why = "It shows the value in effect, and what a release has accepted stays accepted",
+     .what = "DescribeConfigs and CreateTopics show normalized values, and the value in effect "
+             "where Kafka has null, as for `log.retention.ms`. Some synonyms, types and limits are "
+             "[Moldau's own](options.md): it accepts a `segment.bytes` below 1 MiB, and "
+             "`min.insync.replicas` for one broker",
+     .why = "What a release has accepted stays accepted",
      .test = "metadata/config_test.cc::ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName"},
     {.name = "metadata-version",
      .what = "`metadata.version` counts Moldau's own levels, which `kafka-features.sh` shows as "

@@ -133,6 +133,11 @@ MetadataResponse tell(const Call& call, const MetadataRequest& request, const Fa
     return response;
 }
 
+/// An internal topic of a feature that is not there.
+bool is_reserved(const std::string& topic) {
+    return internal_topic(topic) && topic != offsets_topic && topic != transactions_topic;
+}
+
 /// Topics by name that don't exist and may be made. Those that this client may not make fail.
 std::set<std::string> new_topics(const Call& call, const MetadataRequest& request,
                                  Failures& failures) {
@@ -144,6 +149,7 @@ std::set<std::string> new_topics(const Call& call, const MetadataRequest& reques
         if (!asked.name || call.local.image->topic(*asked.name) ||
             controller::refused_name(*asked.name) || !may(call, to_see_metadata, *asked.name))
             continue;
+        if (is_reserved(*asked.name)) continue;
         if (auto why = why_refused(call, to_create_missing, *asked.name))
             failures.emplace(*asked.name, *std::move(why));
         else names.insert(*asked.name);

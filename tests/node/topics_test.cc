@@ -40,6 +40,8 @@ TEST_F(TopicsTest, AskingForATopicMakesItIfTheClientAllows) {
     ASSERT_EQ(made.partitions.size(), 1u);
     EXPECT_EQ(made.partitions[0].leader_id, 0);
     EXPECT_EQ(describe("..", true).error_code, ErrorCode::invalid_topic_exception);
+    EXPECT_EQ(describe("__share_group_state", true).error_code,
+              ErrorCode::unknown_topic_or_partition);
 }
 
 TEST_F(TopicsTest, ADeletedTopicIsGoneAndItsSuccessorIsEmpty) {
