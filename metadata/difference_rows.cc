@@ -85,7 +85,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .test = "tests/node/pipeline_test.cc::AWaitingFetchHoldsUpTheAnswersAfterItButNotTheWork"},
     {.name = "one-address",
      .what = "With `single.endpoint`, every broker [forwards](configuration.md#one-address-for-all-"
-             "brokers) what another must answer",
+             "brokers) what another must answer. A quota then delays only the requests for the "
+             "broker that charges it",
      .why = "One load balancer is enough",
      .test = "tests/cluster/test_single_endpoint.py::test_kafka_python_writes_and_reads",
      .option = "off by default"},
@@ -94,12 +95,6 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "against a timeout is error 90. Kafka 4.4 answers error 48 to both",
      .why = "They follow Kafka's later fixes, such as KAFKA-20785",
      .test = "transactions/decisions_test.cc::AnEndWithAnEpochOfItsOwn"},
-    {.name = "unadded-offsets",
-     .what = "TxnOffsetCommit before version 4 gets error 48 instead of 120 if its group is not in "
-             "the transaction",
-     .why = "Clients of those versions don't know error 120",
-     .test =
-         "tests/cluster/test_transactional_offsets.py::test_offsets_of_no_transaction_are_refused"},
     {.name = "invalid-new-topic",
      .what = "Metadata answers error 17 instead of 3 for a topic that can't be auto-created "
              "because its name is reserved or collides with another",
@@ -132,6 +127,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "A returning replica would bring deleted keys back",
      .test = "tests/cluster/test_compaction.py::"
              "test_the_last_value_of_each_key_stays_and_deletes_stay_deleted"},
+    {.name = "compacted-transactions",
+     .what = "Compaction turns committed batches into plain ones, and removes their commit marker "
+             "although records of the transaction remain",
+     .why = "Replicas compact at different times, and none may be left with a transaction without "
+            "an end",
+     .test =
+         "storage/cleaner/pass_transactions_test.cc::RecordsOfSeveralSegmentsOutliveTheirMarker"},
     {.name = "delete-records-waits",
      .what = "DeleteRecords waits for all replicas that may lead next, and gets error 7 below "
              "`min.insync.replicas`",

@@ -137,11 +137,12 @@ EVENTS = {
 }
 
 # What ./dev test runs: traffic for which no count depends on the moment of the event or on the machine's speed. Roles
-# with a coordinator do not qualify while one of its followers is frozen.
+# with a coordinator do not qualify while one of its followers is frozen, nor do new groups: kafka-python sometimes
+# joins twice, when a metadata response arrives during its first join.
 WITHOUT_COORDINATOR = tuple(role for role in USUAL if role not in ("transactional", "group"))
 SHORT_EVENTS = {
     "frozen": Event(frozen, affected=(), healthy=WITHOUT_COORDINATOR),
-    "no-controller": Event(no_controller, affected=(), healthy=("acks=all", *NEW_CONSUMERS)),
+    "no-controller": Event(no_controller, affected=(), healthy=("acks=all", "new-consumer")),
     "compacted": Event(compacted, affected=("new-consumer",), healthy=()),
 }
 
