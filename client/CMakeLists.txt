@@ -52,6 +52,6 @@ moldau_test(client_test
     THEN
         cluster/cluster_test.cc consumer/consumer_test.cc producer/producer_test.cc producer/transaction_test.cc
         cluster/fake_broker.cc cluster/fake_cluster.cc cluster/fake_groups.cc cluster/fake_partition.cc
-        ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc ${CMAKE_SOURCE_DIR}/storage/producers.cc
+        ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc ${CMAKE_SOURCE_DIR}/storage/producer_states.cc ${CMAKE_SOURCE_DIR}/storage/producers.cc
     DEPS client_parts client_common proto_services absl::flat_hash_map
     THREADS)
