@@ -370,8 +370,9 @@ TEST_F(HandlerRights, ATopicIsMadeOnlyForThoseWhoMayMakeIt) {
     allow({topic(Operation::describe)}, "new");
     EXPECT_EQ(broker.ask(metadata, request).topics.at(0).error_code, no_topic);
     allow({topic(Operation::describe), topic(Operation::create)}, "new");
-    EXPECT_EQ(broker.ask(metadata, request).topics.at(0).error_code, ErrorCode::request_timed_out)
-        << "the controller was asked";
+    EXPECT_EQ(broker.ask(metadata, request).topics.at(0).error_code,
+              ErrorCode::unknown_topic_or_partition)
+        << "it is allowed, but no controller has created the topic yet";
 }
 
 TEST_F(HandlerRights, TopicsByIdHaveNoNameForThoseWhoMayNotSeeThem) {
