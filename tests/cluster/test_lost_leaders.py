@@ -47,11 +47,10 @@ def still_serves(connection):
 
 
 def test_librdkafka_leaves_a_frozen_leader(replicated):
-    """Its own timeouts would take five minutes. Only batches sent to the frozen broker may fail."""
+    """Its own timeouts would take five minutes."""
     frozen, living, _ = one_that_hangs(replicated)
-    producer = confluent_kafka.Producer({"bootstrap.servers": replicated.address(living), "retries": 0,
+    producer = confluent_kafka.Producer({"bootstrap.servers": replicated.address(living),
                                          "socket.timeout.ms": 300_000, "log_level": 0})
-    healthy = {p for p, leader in leaders(replicated).items() if leader != frozen}
     delivered, failed = [], []
 
     def report(error, message):
@@ -68,7 +67,7 @@ def test_librdkafka_leaves_a_frozen_leader(replicated):
     replicated.local("pause", frozen)
     delivered.clear()
     wait_until(delivers_to_the_frozen_partition, "it delivers to the new leader")
-    assert not healthy & set(failed)
+    assert not failed
     replicated.local("resume", frozen)
     producer.purge()
 
