@@ -118,7 +118,7 @@ class Run:
                 [topic], lambda body, name: body.string(name).array([0], Body.i32)).i32(10_000))
             until(lambda: self.leader(topic, first) == first, "the preferred leader", pause=0.1)
             all_listed(first)
-            time.sleep(2)  # the former leader reads its log anew
+            time.sleep(2)  # the former leader reads its log again
 
     def await_coordinator(self, kind: int, probe: Body, error_from_end: int) -> None:
         def found() -> bool:

@@ -52,7 +52,7 @@ base::Result<bool> PartitionLog::rows_agree(const cleaner::CopiedTransactions& c
     return !copied.reopen(at_end, end());
 }
 
-/// All aborted transactions go to rows with new numbers, which each snapshot counts anew. A search
+/// All aborted transactions go to rows with new numbers, which each snapshot recounts. A search
 /// that is running finds its rows gone, and its client fetches again.
 base::Status PartitionLog::rewrite_transactions(const cleaner::CopiedTransactions& copied,
                                                 WriteBatch& batch) {
