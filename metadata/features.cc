@@ -16,7 +16,7 @@ base::Status newer(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithLogReports}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithAudit}},
                                    {kTransactionVersion, {0, 2}}};
     return features;
 }
@@ -55,6 +55,10 @@ bool group_configs_served(const Image& image) {
 
 bool log_reports_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithLogReports;
+}
+
+bool audit_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithAudit;
 }
 
 Levels founding_levels(const std::vector<Features>& nodes) {

@@ -19,7 +19,8 @@ namespace metadata {
 /// (`Partition::recovering`). Level 3: what only newer nodes take part in, which is transactions
 /// and logs compacted without regard to older ones. Level 4: users, access control lists and
 /// quotas. Level 5: delegation tokens. Level 6: configs of groups. Level 7: replicas report
-/// their logs, and elections go by those reports.
+/// their logs, and elections go by those reports. Level 8: the audit topic, and ACLs with address
+/// ranges or Group: principals.
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;
@@ -27,6 +28,7 @@ inline constexpr int16_t kLevelWithSecurity = 4;
 inline constexpr int16_t kLevelWithTokens = 5;
 inline constexpr int16_t kLevelWithGroupConfigs = 6;
 inline constexpr int16_t kLevelWithLogReports = 7;
+inline constexpr int16_t kLevelWithAudit = 8;
 
 /// Kafka's feature by which clients and coordinators choose the protocol of transactions: by 2 they
 /// follow KIP-890. It needs kLevelWithTransactions.
@@ -58,6 +60,8 @@ bool tokens_served(const Image&);
 bool group_configs_served(const Image&);
 /// And of log reports.
 bool log_reports_served(const Image&);
+/// And of the audit topic, and of ACLs with address ranges or Group: principals.
+bool audit_served(const Image&);
 /// Of a new cluster: the newest that all of these nodes support.
 Levels founding_levels(const std::vector<Features>& nodes);
 
