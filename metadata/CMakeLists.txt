@@ -3,7 +3,7 @@ moldau_library(metadata
         config.cc config_notes.cc delta.cc delta_security.cc described_config.cc drained.cc environment.cc features.cc
         foreign_options.cc group_options.cc image.cc listener_key.cc listener_security.cc migration.cc options_doc.cc partition_state.cc
         properties.cc records.cc restart.cc server_properties.cc slips.cc snapshot.cc templates.cc
-        topic_options.cc unicode.cc voters.cc
+        topic_options.cc voters.cc
     THEN
         broker_options.cc coordinator_options.cc difference_rows.cc differences.cc
         listener_options.cc listener_view.cc listeners.cc option_rules.cc

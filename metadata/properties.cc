@@ -1,7 +1,8 @@
 #include <optional>
 
+#include "base/text_file.h"
+#include "base/unicode.h"
 #include "metadata/server_properties.h"
-#include "metadata/unicode.h"
 
 namespace metadata {
 
@@ -16,19 +17,6 @@ base::Status refused(int line, const std::string& why) {
 std::string_view without_leading_blanks(std::string_view s) {
     while (!s.empty() && blank(s.front())) s.remove_prefix(1);
     return s;
-}
-
-/// Takes a line from the front, without its end (\n, \r or \r\n).
-std::string_view take_line(std::string_view& text) {
-    auto end = text.find_first_of("\r\n");
-    auto line = text.substr(0, end);
-    if (end == std::string_view::npos) {
-        text = {};
-        return line;
-    }
-    bool two = text[end] == '\r' && end + 1 < text.size() && text[end + 1] == '\n';
-    text.remove_prefix(end + (two ? 2 : 1));
-    return line;
 }
 
 bool continues(std::string_view line) {
@@ -93,7 +81,7 @@ base::Result<std::string> unescaped(std::string_view s, int line) {
             case 'u': {
                 auto character = take_unicode(s);
                 if (!character) return refused(line, "a malformed \\uXXXX");
-                append_utf8(out, *character);
+                base::append_utf8(out, *character);
                 break;
             }
             default:
@@ -117,11 +105,11 @@ size_t key_end(std::string_view s) {
 base::Result<std::vector<Property>> parse_properties(std::string_view file) {
     std::vector<Property> out;
     int number = 0;
-    const std::string decoded = as_utf8(file);
+    const std::string decoded = base::as_utf8(file);
     std::string_view text = decoded;
     while (!text.empty()) {
         ++number;
-        auto line = without_leading_blanks(take_line(text));
+        auto line = without_leading_blanks(base::take_line(text));
         if (line.empty() || line.front() == '#' || line.front() == '!') continue;
         const int begin = number;
         std::string logical(line);
@@ -129,9 +117,9 @@ base::Result<std::vector<Property>> parse_properties(std::string_view file) {
             logical.pop_back();
             if (text.empty()) break;
             ++number;
-            logical += without_leading_blanks(take_line(text));
+            logical += without_leading_blanks(base::take_line(text));
         }
-        if (!valid_utf8(logical)) return refused(begin, "not UTF-8");
+        if (!base::valid_utf8(logical)) return refused(begin, "not UTF-8");
         std::string_view rest(logical);
         auto end = key_end(rest);
         ASSIGN_OR_RETURN(auto key, unescaped(rest.substr(0, end), begin));

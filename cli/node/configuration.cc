@@ -3,12 +3,11 @@
 #include <unistd.h>
 
 #include "absl/strings/str_cat.h"
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/client/access.h"
 #include "io/host.h"
 #include "metadata/broker_options.h"
 #include "metadata/environment.h"
-#include "metadata/unicode.h"
 
 namespace cli {
 
@@ -33,8 +32,7 @@ metadata::Environment environment_variables() {
 
 /// What a file holds instead of a variable: editors and `echo` end it with a newline.
 base::Result<std::string> read_value(const std::string& path) {
-    ASSIGN_OR_RETURN(const std::string file, base::read_file(path));
-    std::string text = metadata::as_utf8(file);
+    ASSIGN_OR_RETURN(std::string text, base::read_text_file(path));
     while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
     return text;
 }
@@ -59,7 +57,7 @@ base::Result<metadata::ConfigSources> Configuration::sources() const {
     metadata::ConfigSources out;
     out.file_name = file;
     if (!file.empty()) {
-        ASSIGN_OR_RETURN(out.file_text, base::read_file(file));
+        ASSIGN_OR_RETURN(out.file_text, base::read_text_file(file));
     }
     out.environment = environment_variables();
     out.environment.insert_or_assign(metadata::kHostName, io::host_name());

@@ -8,7 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "base/options.h"
-#include "metadata/unicode.h"
+#include "base/unicode.h"
 
 namespace lab {
 namespace {
@@ -43,7 +43,7 @@ std::string listed(const std::vector<std::string_view>& possible) {
 
 std::string plain_text(std::string_view file) {
     return absl::StrReplaceAll(
-        metadata::as_utf8(file),
+        base::as_utf8(file),
         {{"\r\n", "\n"}, {"\r", "\n"}, {"\xc2\xa0", " "}, {"≤", "<="}, {"≥", ">="}});
 }
 

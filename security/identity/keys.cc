@@ -10,6 +10,7 @@
 #include <iterator>
 
 #include "base/check.h"
+#include "base/unicode.h"
 #include "security/identity/key_formats.h"
 
 namespace identity {
@@ -67,7 +68,8 @@ base::Status read(const KeyText& text, const Opening& opening, Found& found) {
         }
         return read_pkcs12(bytes, opening, found);
     }
-    if (bytes.find("-----BEGIN ") != std::string_view::npos) return read_pem(bytes, opening, found);
+    const std::string pem = base::as_utf8(bytes);
+    if (pem.find("-----BEGIN ") != std::string::npos) return read_pem(pem, opening, found);
     return base::invalid("is neither PEM (-----BEGIN ...) nor a PKCS12 or JKS key store");
 }
 

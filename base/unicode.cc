@@ -1,8 +1,8 @@
-#include "metadata/unicode.h"
+#include "base/unicode.h"
 
 #include <optional>
 
-namespace metadata {
+namespace base {
 
 namespace {
 
@@ -58,6 +58,8 @@ bool valid_utf8(std::string_view s) {
     return true;
 }
 
+bool is_utf16(std::string_view file) { return order_of(file).has_value(); }
+
 std::string as_utf8(std::string_view file) {
     constexpr uint32_t mark = 0xfeff;
     if (file.starts_with("\xef\xbb\xbf")) return std::string(file.substr(3));
@@ -81,4 +83,4 @@ std::string as_utf8(std::string_view file) {
     return out;
 }
 
-}  // namespace metadata
+}  // namespace base
