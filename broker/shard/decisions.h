@@ -16,6 +16,8 @@ namespace broker {
 class Decisions {
   public:
     static constexpr size_t most = 10'000;
+    /// Of the text in all keys: clients choose the names, also those that they are refused.
+    static constexpr size_t max_bytes = 4 << 20;
 
     rights::Decision decide(const rights::Authorizer& by, const rights::Client& client,
                             const kafka::Right& right, std::string_view name) {
@@ -23,12 +25,17 @@ class Decisions {
         if (const auto known = known_.find(asked); known != known_.end()) return known->second;
         const auto decision = kafka::decide(by, client, right, name);
         if (decision.reason == rights::Decision::Reason::not_loaded) return decision;
-        if (known_.size() >= most) known_.clear();
+        const size_t bytes = bytes_of(asked);
+        if (known_.size() >= most || bytes_ + bytes > max_bytes) forget();
+        bytes_ += bytes;
         known_.emplace(asked, decision);
         return decision;
     }
     /// Others are in effect.
-    void forget() { known_.clear(); }
+    void forget() {
+        known_.clear();
+        bytes_ = 0;
+    }
     size_t size() const { return known_.size(); }
 
   private:
@@ -43,6 +50,9 @@ class Decisions {
         bool operator()(const View& a, const View& b) const { return a == b; }
     };
 
+    static size_t bytes_of(const View& key) {
+        return std::get<0>(key).size() + std::get<1>(key).size() + std::get<2>(key).size();
+    }
     /// Each row of kafka::api_rights has its own.
     static uint32_t code_of(const kafka::Right& right) {
         const auto api = right.api ? static_cast<uint32_t>(*right.api) + 1 : 0;
@@ -51,6 +61,7 @@ class Decisions {
     }
 
     absl::flat_hash_map<Key, rights::Decision, Hash, Same> known_;
+    size_t bytes_ = 0;
 };
 
 }  // namespace broker

@@ -65,5 +65,15 @@ TEST(Decisions, AreBounded) {
     EXPECT_LE(decisions.size(), Decisions::most);
 }
 
+TEST(Decisions, AreBoundedInBytes) {
+    const rights::Authorizer authorizer({}, allowing("orders"));
+    const std::string name(32'000, 'x');
+    Decisions decisions;
+    for (size_t i = 0; i < 300; ++i) {
+        decisions.decide(authorizer, ann, to_write, name + std::to_string(i));
+        ASSERT_LE(decisions.size() * name.size(), Decisions::max_bytes);
+    }
+}
+
 }  // namespace
 }  // namespace broker
