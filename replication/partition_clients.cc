@@ -123,7 +123,7 @@ std::optional<Error> Partition::refuse(Acks acks, uint64_t bytes) {
 base::Status Partition::take_room(uint64_t bytes) {
     if (!dir_) return base::ok();
     if (dir_->fenced()) return dir_->health();
-    if (options_.uses_reserve || dir_->take(bytes, io::monotonic_clock())) return base::ok();
+    if (options_.uses_reserve || dir_->take(bytes, shard_.now())) return base::ok();
     return absl::ResourceExhaustedError(absl::StrCat(
         "log directory ", dir_->path(), " has no more than storage.reserve.bytes free"));
 }

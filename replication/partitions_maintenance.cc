@@ -87,7 +87,7 @@ void Partitions::schedule_maintenance(size_t shard, milliseconds interval) {
             for (const auto& archive : archives_) archive->sweep(now);
             sync_store_if_full();
         }
-        for (const auto& dir : shared_) dir->recheck(io::monotonic_clock());
+        for (const auto& dir : shared_) dir->recheck(shards_.at(shard).now());
         begin_round({shards_.at(shard), timer, [now](Partition& p) { p.maintain(now); },
                      [this, shard, interval] { schedule_maintenance(shard, interval); }});
     });
