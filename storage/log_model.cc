@@ -23,8 +23,10 @@ void LogModel::cut_back(base::Offset to) {
 }
 
 LogModel LogModel::emptied() const {
+    Producers known = producers(end());
+    known.forget_transactions();
     return {.origin = start,
-            .before = producers(end()),
+            .before = std::move(known),
             .start = start,
             .acked = start,
             .written = start,

@@ -442,7 +442,11 @@ bool LogSim::accept_skipped() {
     const std::string found = log_->producers().serialize();
     bool known = false;
     for (base::Offset at = model_.origin; at <= model_.end() && !known; ++at) {
-        if (model_.boundary(at) == at) known = model_.producers(at).serialize() == found;
+        if (model_.boundary(at) != at) continue;
+        Producers expected = model_.producers(at);
+        known = at == model_.start && expected.serialize() == found;
+        expected.forget_transactions();  // their markers may be among the lost records
+        known = known || expected.serialize() == found;
     }
     if (!known) {
         std::string states;

@@ -159,6 +159,23 @@ TEST_F(LogTransactionsTest, TheStartOfAnOpenTransactionMayBeDeleted) {
     EXPECT_EQ(aborted(6, 11), (Found{{{7}, 0, 10}}));
 }
 
+TEST_F(LogTransactionsTest, AMarkerThatIsLostBelowTheLogStartLeavesNoTransactionOpen) {
+    open();
+    write(7, 0);
+    sync();
+    const uint64_t synced_bytes = log->size_bytes();
+    commit(7);
+    ASSERT_TRUE(log->advance_start(2).ok());
+    log.reset();
+    // As a power loss may leave it.
+    ASSERT_TRUE((*disk->open(path(0), io::Open::existing))->truncate(synced_bytes).ok());
+    open();
+    ASSERT_EQ(log->end(), 2);
+    append_many(3);
+    EXPECT_EQ(log->last_stable_offset(5), 5);
+    EXPECT_TRUE(log->producers().states().contains({7}));
+}
+
 TEST_F(LogTransactionsTest, RetentionTakesWhatWasAbortedWithTheRecords) {
     const auto rows = [&] {
         size_t count = 0;

@@ -133,6 +133,7 @@ base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) 
     set_mark({offset, offset, 0, -1});
     lineage_.clear();
     release(place_, std::exchange(producers_, std::move(producers)));
+    producers_.forget_transactions();
     ended_.unreplicated = {};
     ended_.aborted.remove_all(batch, place_.id);
     drop_snapshots_past(batch, -1);

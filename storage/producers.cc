@@ -133,6 +133,12 @@ void Producers::set_transaction_start(base::ProducerId id, base::Offset first) {
     if (first >= 0) open_.insert(first);
 }
 
+void Producers::forget_transactions() {
+    if (open_.empty()) return;
+    for (const auto& [id, state] : ProducerStates(states_))
+        if (state.current_transaction_start >= 0) set_transaction_start(id, -1);
+}
+
 base::Offset Producers::first_open() const {
     return open_.empty() ? std::numeric_limits<base::Offset>::max() : *open_.begin();
 }

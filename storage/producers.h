@@ -68,6 +68,8 @@ class Producers {
                                base::TimestampMs now = -1);
     /// Corrects where the producer's open transaction begins; -1: it has none.
     void set_transaction_start(base::ProducerId, base::Offset first);
+    /// For a log that restarts empty: the markers may have been among the records that it skips.
+    void forget_transactions();
     /// Where the oldest open transaction began; the largest offset if there is none.
     base::Offset first_open() const;
 

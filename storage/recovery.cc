@@ -464,6 +464,7 @@ base::Status Recovery::skip_to_start() {
         spdlog::warn("[{}] log ends at offset {}, below its start offset: restarting it at {}",
                      place_.label(), end, out_.start);
         out_.lineage.clear();
+        out_.producers.forget_transactions();
         was_.recovery = {out_.start, out_.start, 0, -1};
         RETURN_IF_ERROR(store_rows(was_.recovery, true, Store::Durability::synced));
         for (auto it = out_.segments.rbegin(); it != out_.segments.rend(); ++it) {
