@@ -5,17 +5,11 @@
 #include <cmath>
 
 #include "base/check.h"
+#include "base/text_file.h"
 
 namespace base {
 
 namespace {
-
-std::string_view trimmed(std::string_view s) {
-    constexpr std::string_view kBlank = " \t\r\n\f";
-    auto from = s.find_first_not_of(kBlank);
-    if (from == std::string_view::npos) return {};
-    return s.substr(from, s.find_last_not_of(kBlank) - from + 1);
-}
 
 Status refused(const Option& o, std::string_view text, const std::string& why) {
     std::string shown =
