@@ -7,12 +7,15 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <boost/beast/http/write.hpp>
+#include <map>
 #include <optional>
 #include <set>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "base/check.h"
+#include "io/host.h"
 #include "io/run_on.h"
 #include "io/shard.h"
 #include "io/socket.h"
@@ -57,9 +60,15 @@ class Server::Connections : public std::enable_shared_from_this<Connections> {
 
   private:
     void add(std::unique_ptr<io::Stream>, identity::Certificate of_client);
-    bool make_room();
+    bool make_room(const std::string& newcomer);
+    void evict_handshake();
 
-    size_t handshakes_ = 0;
+    struct Handshake {
+        std::string address;
+        io::Stream* stream;  // owned by the handshake until that ends
+    };
+    std::map<uint64_t, Handshake> handshakes_;  // in the order of their arrival
+    uint64_t arrivals_ = 0;
     std::set<std::shared_ptr<Connection>> all_;
     bool stopped_ = false;
 };
@@ -81,6 +90,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     }
     /// Nothing while it works on one.
     std::optional<base::InstantMs> idle_since() const { return idle_since_; }
+    std::string address() const { return io::host_of(stream_->peer()); }
 
     void close() {
         if (!std::exchange(open_, false)) return;
@@ -213,32 +223,52 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
 void Server::Connections::arrive(std::unique_ptr<io::Stream> stream) {
     if (!options.tls) return add(std::move(stream), nullptr);
-    if (stopped_ || handshakes_ >= options.most_handshakes) return;
-    ++handshakes_;
+    if (stopped_) return;
+    if (handshakes_.size() >= options.most_handshakes) evict_handshake();
+    const uint64_t id = ++arrivals_;
+    handshakes_.emplace(id, Handshake{io::host_of(stream->peer()), stream.get()});
     io::tls::accept(*options.tls(), std::move(stream), options.handshake_limit,
-                    [self = shared_from_this()](base::Result<io::tls::Secured> end) {
-                        --self->handshakes_;
+                    [self = shared_from_this(), id](base::Result<io::tls::Secured> end) {
+                        self->handshakes_.erase(id);
                         if (end.ok()) self->add(std::move(end->stream), std::move(end->peer));
                     });
 }
 
 void Server::Connections::add(std::unique_ptr<io::Stream> stream, identity::Certificate of_client) {
-    if (stopped_ || !make_room()) return;
+    if (stopped_ || !make_room(io::host_of(stream->peer()))) return;
     const auto connection =
         std::make_shared<Connection>(shared_from_this(), std::move(stream), std::move(of_client));
     all_.insert(connection);
     connection->await_request();
 }
 
-/// So that nobody who only holds connections open keeps a probe out.
-bool Server::Connections::make_room() {
+/// So that silent connections don't keep a probe out.
+void Server::Connections::evict_handshake() {
+    std::map<std::string, size_t> counts;
+    for (const auto& [id, one] : handshakes_) ++counts[one.address];
+    const auto victim = std::ranges::max_element(
+        handshakes_, {}, [&counts](const auto& one) { return counts.at(one.second.address); });
+    victim->second.stream->close();
+    handshakes_.erase(victim);
+}
+
+/// So that neither idle connections nor those that don't read their responses keep a probe out.
+bool Server::Connections::make_room(const std::string& newcomer) {
     if (all_.size() < options.most_connections) return true;
-    std::shared_ptr<Connection> longest;
-    for (const auto& one : all_)
-        if (one->idle_since() && (!longest || *one->idle_since() < *longest->idle_since()))
-            longest = one;
-    if (longest) longest->close();
-    return longest != nullptr;
+    std::map<std::string, size_t> counts;
+    for (const auto& one : all_) ++counts[one->address()];
+    const size_t own = counts[newcomer] + 1;
+    const auto rank = [&counts](const Connection& one) {
+        return std::tuple(counts.at(one.address()), one.idle_since().has_value(),
+                          -one.idle_since().value_or(0));
+    };
+    std::shared_ptr<Connection> victim;
+    for (const auto& one : all_) {
+        const bool may_go = one->idle_since() || counts.at(one->address()) > own;
+        if (may_go && (!victim || rank(*one) > rank(*victim))) victim = one;
+    }
+    if (victim) victim->close();
+    return victim != nullptr;
 }
 
 void Server::Connections::stop() {

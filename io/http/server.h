@@ -46,7 +46,8 @@ struct Request {
 class Server {
   public:
     struct Options {
-        /// When one more comes, the one that has been idle for longest goes.
+        /// When one more comes, the address with the most connections loses one: the one that has
+        /// been idle for longest, or a busy one if it has more than the newcomer's address.
         size_t most_connections = 64;
         uint32_t most_header_bytes = 8 << 10;
         /// Where a POST may go, with a body of so many bytes; empty: nowhere.
@@ -58,7 +59,8 @@ class Server {
         std::chrono::milliseconds answer_limit{30'000};
         /// What each new connection begins with; not set: they are in the clear.
         std::function<std::shared_ptr<const io::tls::Context>()> tls = nullptr;
-        /// Handshakes that last longer are ended, and those beyond `most_handshakes` not begun.
+        /// Handshakes that last longer are ended. Beyond `most_handshakes`, so is the oldest one of
+        /// the address that has the most.
         std::chrono::milliseconds handshake_limit{3000};
         size_t most_handshakes = 256;
     };

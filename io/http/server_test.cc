@@ -150,6 +150,41 @@ TEST_F(HttpServerTest, HasRoomForOneMore) {
     EXPECT_NE(over(first), over(second));
 }
 
+TEST_F(HttpServerTest, BusyConnectionsOfOneAddressMakeRoomForAnother) {
+    start({.most_connections = 2});
+    std::vector<io::Client> busy(2);
+    std::vector<Server::Reply> replies;
+    for (auto& one : busy) {
+        sockaddr_in from{};
+        from.sin_family = AF_INET;
+        from.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1);
+        ASSERT_EQ(::bind(one.descriptor(), reinterpret_cast<sockaddr*>(&from), sizeof from), 0);
+        one.connect(server_->port());
+        auto held = io::run_on(shards_->at(0), [this] {
+            held_ = std::promise<Server::Reply>();
+            return held_.get_future();
+        });
+        one.send("GET /later HTTP/1.1\r\n\r\n");
+        replies.push_back(held.get());
+    }
+    EXPECT_THAT(answer("GET / HTTP/1.1\r\nConnection: close\r\n\r\n"), HasSubstr("hello"));
+    io::run_on(shards_->at(0), [&replies] { replies.clear(); });
+}
+
+TEST_F(HttpServerTest, SilentHandshakesMakeRoomForAProbe) {
+    const io::tls::Party node("node");
+    io::tls::Config config;
+    config.identity = &node.identity;
+    start({.tls = [context = make_context(config)] { return context; },
+           .handshake_limit = std::chrono::hours(1),
+           .most_handshakes = 2});
+    auto oldest = client(), second = client();
+    io::tls::SecureClient probe(server_->port(), *make_context(client_of(node)));
+    probe.send("GET / HTTP/1.0\r\n\r\n");
+    EXPECT_EQ(body_of(probe.receive(1 << 16)), "hello\n");
+    EXPECT_EQ(oldest.receive(1), "");
+}
+
 TEST_F(HttpServerTest, TellsWhoAsks) {
     start();
     EXPECT_EQ(body_of(answer("GET /who HTTP/1.0\r\nAuthorization: Basic YTpi\r\n\r\n")),
