@@ -37,7 +37,7 @@ moldau_library(broker
         requests/known_leaders.cc requests/leader_view.cc requests/lost_leaders.cc requests/markers.cc
         requests/nearer_replicas.cc requests/produce_routing.cc requests/quotas.cc requests/refused_batches.cc
         requests/relay.cc requests/resolve.cc requests/rights.cc requests/transaction_gate.cc requests/transaction_links.cc
-        requests/tunnel.cc
+        requests/quota_wait.cc requests/tunnel.cc
         rpc/add_to_transaction.cc rpc/call_handle.cc rpc/client.cc rpc/fetch_stream.cc rpc/group_member.cc
         rpc/group_stream.cc rpc/kafka_call.cc
         rpc/kafka_questions.cc rpc/markers_stream.cc

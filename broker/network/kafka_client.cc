@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "broker/network/dispatch.h"
 #include "broker/requests/call.h"
+#include "broker/requests/quota_wait.h"
 #include "broker/requests/relay.h"
 #include "io/host.h"
 #include "io/run_on.h"
@@ -66,17 +68,19 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
         Frame frame = frame_of(base::View(bytes).subspan(kafka::frame_size_bytes));
         const auto request = kafka::read_request(frame.bytes);
         CHECK(request.ok()) << request.status();
-        dispatch(*request,
-                 std::make_shared<Call>(Call{.services = client_.services_,
-                                             .local = local,
-                                             .version = request->header.api_version,
-                                             .client_id = request->header.client_id.value_or(""),
-                                             .client_host = io::host_of(visitor.address),
-                                             .listener = HttpSettings::kListener,
-                                             .who = visitor.who,
-                                             .frame = std::move(frame),
-                                             .relay = relay_}),
-                 shared_from_this());
+        call_ = std::make_shared<Call>(Call{.services = client_.services_,
+                                            .local = local,
+                                            .version = request->header.api_version,
+                                            .client_id = request->header.client_id.value_or(""),
+                                            .client_host = io::host_of(visitor.address),
+                                            .listener = HttpSettings::kListener,
+                                            .who = visitor.who,
+                                            .frame = std::move(frame),
+                                            .relay = relay_});
+        quota_.emplace(*call_, std::nullopt).start(nullptr, [this, request = *request](bool) {
+            const RequestTime time(call_);
+            dispatch(request, call_, shared_from_this());
+        });
     }
 
     void answer(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
@@ -99,12 +103,15 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
         if (!done_) return;
         const auto self = shared_from_this();
         client_.open_.erase(self);
+        quota_->cancel();
         relay_->close();
         std::exchange(done_, nullptr)(std::move(answer));
         // The timer or the relay may be in the middle of it.
         client_.local_.shard.post([self] {
             self->timer_.reset();
             self->relay_.reset();
+            self->quota_.reset();
+            self->call_.reset();
         });
     }
 
@@ -128,6 +135,8 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
     Done done_;
     std::unique_ptr<io::Timer> timer_;
     std::shared_ptr<Relay> relay_;
+    CallPtr call_;
+    std::optional<QuotaWait> quota_;
 };
 
 KafkaClient::KafkaClient(Services& services, Local& local) : services_(services), local_(local) {}

@@ -40,6 +40,13 @@ int32_t throttle_ms(const Call& call, rights::Quota quota, double amount) {
     return ms;
 }
 
+std::chrono::milliseconds pause_left(const Call& call, rights::Quota quota) {
+    const auto limit = limit_of(call, quota);
+    if (!limit) return {};
+    return std::chrono::milliseconds(call.services.usage.pause_left_ms(
+        quota, *limit, {user_of(call), call.client_id}, io::monotonic_clock()));
+}
+
 bool has_quota(const Call& call, rights::Quota quota) { return limit_of(call, quota).has_value(); }
 
 bool limits_request_time(const Call& call) {

@@ -11,6 +11,9 @@ namespace broker {
 /// responses tell it; 0: it keeps to its quota, or has none.
 int32_t throttle_ms(const Call&, rights::Quota, double amount);
 
+/// What is left of the pause that the client has earned, by any of its connections or calls.
+std::chrono::milliseconds pause_left(const Call&, rights::Quota);
+
 bool has_quota(const Call&, rights::Quota);
 /// Whether the time that the client's requests take is limited (request_percentage).
 bool limits_request_time(const Call&);

@@ -27,14 +27,16 @@ struct Calls {
 /// The right to be in the gate.
 class Pass {
   public:
-    explicit Pass(Gate& gate) : gate_(&gate) {}
-    Pass(Pass&& other) noexcept : gate_(std::exchange(other.gate_, nullptr)) {}
+    Pass(Gate& gate, size_t client) : gate_(&gate), client_(client) {}
+    Pass(Pass&& other) noexcept
+        : gate_(std::exchange(other.gate_, nullptr)), client_(other.client_) {}
     ~Pass() {
-        if (gate_ != nullptr) gate_->leave();
+        if (gate_ != nullptr) gate_->leave(client_);
     }
 
   private:
     Gate* gate_;
+    size_t client_;
 };
 
 /// A call on a shard, to be told when the broker stops. Destroyed there, once gRPC is done with it.

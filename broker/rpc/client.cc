@@ -2,6 +2,7 @@
 
 #include <grpcpp/server_context.h>
 
+#include "absl/hash/hash.h"
 #include "absl/strings/str_replace.h"
 #include "io/host.h"
 #include "io/transport/security.h"
@@ -11,6 +12,10 @@ namespace broker::rpc {
 std::string address_in(const std::string& peer) {
     const std::string text = absl::StrReplaceAll(peer, {{"%5B", "["}, {"%5D", "]"}});
     return io::host_of(text.substr(text.find(':') + 1));
+}
+
+size_t share_of(const Client& client) {
+    return absl::Hash<std::string>()(client.who->known ? client.who->principal : client.host);
 }
 
 Client client_of(const grpc::CallbackServerContext& context, const transport::Security* security) {

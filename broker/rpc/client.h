@@ -23,6 +23,10 @@ struct Client {
 /// `security`: of the listener; null: it is open, and nobody is known.
 Client client_of(const grpc::CallbackServerContext&, const transport::Security* security);
 
+/// Whose share of the broker's calls it uses, as a hash: its principal's, or without one its
+/// address's.
+size_t share_of(const Client&);
+
 /// The address in gRPC's name of a peer, "ipv4:10.0.0.7:41234" or "ipv6:%5B::1%5D:41234".
 std::string address_in(const std::string& peer);
 

@@ -110,11 +110,13 @@ Fetch::Fetch(Host& host, const Client& client, FetchAsk ask, milliseconds patien
       ask_(std::move(ask)),
       began_(io::monotonic_clock()),
       patience_(patience),
-      room_(host.services.memory, host.local.shard) {}
+      room_(host.services.memory, host.local.shard),
+      quota_(*call_, rights::Quota::consumer_byte_rate) {}
 
 void Fetch::cancel() {
     timer_.reset();
     room_.cancel();
+    quota_.cancel();
     done_ = nullptr;
 }
 
@@ -125,6 +127,16 @@ milliseconds Fetch::wait_left() const {
 
 void Fetch::run(Done done) {
     done_ = std::move(done);
+    // The broker that forwards a call has applied the quotas.
+    if (ask_.forwarded || !quota_.is_needed()) return begin();
+    quota_.start(nullptr, [this](bool) {
+        const auto self = shared_from_this();  // `done_` may drop the last reference
+        begin();
+    });
+}
+
+void Fetch::begin() {
+    const RequestTime time(call_);
     const auto topic = find_topic(*host_.local.image, ask_.topic.ref());
     if (const auto why = why_refused(topic.get())) return fail(why->code, why->message);
     if (!topic)
@@ -232,7 +244,6 @@ void Fetch::read() {
 void Fetch::found(const kafka::FetchResponse& response,
                   std::vector<std::vector<storage::FileSlice>> files) {
     if (!done_) return;
-    over_quota_ = milliseconds(response.throttle_time_ms);
     const auto& p = response.responses.at(0).partitions.at(0);
     FetchHead told;
     told.error.code = p.error_code;
@@ -322,8 +333,7 @@ void Fetch::forwarded(const base::Status& status, const grpc::ByteBuffer& reply)
 
 void Fetch::pass_on(std::shared_ptr<grpc::ByteBuffer> reply, ErrorCode error, base::Offset next) {
     const size_t bytes = reply->Length();
-    over_quota_ = milliseconds(
-        throttle_ms(*call_, rights::Quota::consumer_byte_rate, static_cast<double>(bytes)));
+    throttle_ms(*call_, rights::Quota::consumer_byte_rate, static_cast<double>(bytes));
     room_.take(bytes,
                [this, reply = std::move(reply), error, next](base::Result<io::MemoryHold> hold) {
                    if (!hold.ok()) return finish({.status = hold.status()});
@@ -354,11 +364,6 @@ void Fetch::fail(ErrorCode code, const std::string& why) {
 
 void Fetch::finish(Answer answer) {
     timer_.reset();
-    if (const auto pause = std::exchange(over_quota_, {}); pause.count() > 0) {
-        timer_ = host_.local.shard.after(
-            pause, [this, answer = std::move(answer)]() mutable { finish(std::move(answer)); });
-        return;
-    }
     if (auto done = std::exchange(done_, nullptr)) done(std::move(answer));
 }
 

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "broker/requests/call.h"
+#include "broker/requests/quota_wait.h"
 #include "broker/rpc/asks.h"
 #include "broker/rpc/operation.h"
 #include "broker/rpc/replies.h"
@@ -25,6 +26,7 @@ class Fetch final : public Operation, public std::enable_shared_from_this<Fetch>
     class Found;
 
     std::optional<kafka::Error> why_refused(const metadata::Topic*) const;
+    void begin();
     void attempt();
     void give();
     void look_up_offset();
@@ -51,10 +53,10 @@ class Fetch final : public Operation, public std::enable_shared_from_this<Fetch>
     Done done_;
     base::TopicPartition at_;
     Pauses pauses_;
-    std::chrono::milliseconds over_quota_{0};  // how long the reply is held back
-    uint32_t attempts_ = 0;                    // a reply to an earlier one comes too late
+    uint32_t attempts_ = 0;  // a reply to an earlier one comes too late
     std::unique_ptr<io::Timer> timer_;
     ReplyRoom room_;
+    QuotaWait quota_;
 };
 
 }  // namespace broker::rpc

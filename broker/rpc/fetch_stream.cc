@@ -21,10 +21,10 @@ constexpr std::chrono::milliseconds kPatience = std::chrono::hours(1);
 /// reader holds one.
 class FetchStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, private Work {
   public:
-    FetchStream(Calls& calls, Pass pass, grpc::CallbackServerContext& context,
+    FetchStream(Calls& calls, Pass pass, Client client, grpc::CallbackServerContext& context,
                 const grpc::ByteBuffer& request)
         : Work(calls, std::move(pass)),
-          client_(client_of(context, calls.host.security)),
+          client_(std::move(client)),
           call_(context),
           request_(request),
           reader_(calls.host.services.memory, shard()),
@@ -109,10 +109,10 @@ class FetchStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
 
 }  // namespace
 
-grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_fetches(Calls& calls, Pass pass,
+grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_fetches(Calls& calls, Pass pass, Client client,
                                                            grpc::CallbackServerContext& context,
                                                            const grpc::ByteBuffer& request) {
-    auto* call = new FetchStream(calls, std::move(pass), context, request);
+    auto* call = new FetchStream(calls, std::move(pass), std::move(client), context, request);
     call->start();
     return call;
 }

@@ -53,10 +53,10 @@ class BrokerOfMember final : public GroupMember::Broker {
 /// A JoinGroup: a member of a group for as long as the call lasts.
 class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, private Work {
   public:
-    GroupStream(Calls& calls, Pass pass, grpc::CallbackServerContext& context,
+    GroupStream(Calls& calls, Pass pass, Client client, grpc::CallbackServerContext& context,
                 const grpc::ByteBuffer& request)
         : Work(calls, std::move(pass)),
-          client_(client_of(context, calls.host.security)),
+          client_(std::move(client)),
           call_(context),
           request_(request),
           reader_(calls.host.services.memory, shard()),
@@ -154,10 +154,10 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
 
 }  // namespace
 
-grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_member(Calls& calls, Pass pass,
+grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_member(Calls& calls, Pass pass, Client client,
                                                           grpc::CallbackServerContext& context,
                                                           const grpc::ByteBuffer& request) {
-    auto* call = new GroupStream(calls, std::move(pass), context, request);
+    auto* call = new GroupStream(calls, std::move(pass), std::move(client), context, request);
     call->start();
     return call;
 }

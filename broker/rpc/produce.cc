@@ -43,6 +43,7 @@ Produce::Produce(Host& host, const Client& client, ProduceAsk ask, std::shared_p
       ask_(std::move(ask)),
       memory_(std::move(memory)),
       deadline_(io::monotonic_clock() + ask_.timeout.count()),
+      quota_(*call_, rights::Quota::producer_byte_rate),
       connection_(client.connection) {}
 
 void Produce::run(Done done) {
@@ -87,6 +88,7 @@ void Produce::end_turn() {
 
 void Produce::cancel() {
     timer_.reset();
+    quota_.cancel();
     done_ = nullptr;
     if (placed_) std::exchange(placed_, nullptr)(false);
 }
@@ -98,10 +100,26 @@ milliseconds Produce::left() const {
 void Produce::place(Done done, base::Function<void(bool)> placed) {
     done_ = std::move(done);
     placed_ = std::move(placed);
+    // The broker that forwards a call has applied the quotas.
+    if (!ask_.forwarded && quota_.is_needed()) return wait_for_quota();
     look_for_topic();
 }
 
+void Produce::wait_for_quota() {
+    const auto* held = memory_->hold ? &host_.services.memory.requests : nullptr;
+    quota_.start(held, [this](bool over) {
+        const auto self = shared_from_this();  // `done_` may drop the last reference
+        if (!over)
+            return fail(ErrorCode::request_timed_out,
+                        "not appended: the client is over its quota, and others wait for memory");
+        // As on a muted connection, the timeout begins when the request is taken up.
+        deadline_ = io::monotonic_clock() + ask_.timeout.count();
+        look_for_topic();
+    });
+}
+
 void Produce::look_for_topic() {
+    const RequestTime time(call_);
     const auto topic = find_topic(*host_.local.image, ask_.topic.ref());
     if (const auto why = why_refused(topic.get())) return fail(why->code, why->message);
     if (topic) return choose(*topic);
@@ -176,6 +194,9 @@ void Produce::choose(const metadata::Topic& topic) {
         memory_->memory.reset();  // what it has reserved is the batch's now
     }
     idempotent_ = has_producer(ask_.batch);
+    // Charged now, so that calls that are cancelled or run side by side count too.
+    if (!ask_.forwarded)
+        throttle_ms(*call_, rights::Quota::producer_byte_rate, static_cast<double>(bytes()));
     std::exchange(placed_, nullptr)(true);
 }
 
@@ -190,6 +211,7 @@ void Produce::go(bool may_repeat) {
 }
 
 void Produce::attempt() {
+    const RequestTime time(call_);
     // An earlier attempt may have numbered it; that is outside of its checksum.
     if (pauses_.used() && ask_.batch.size() >= kafka::batch_header_size)
         kafka::BatchEditor(ask_.batch).set_base_offset(0);
@@ -209,8 +231,8 @@ void Produce::attempt() {
 void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
-    request.guards_order = host_.services.settings.differences.applies(
-        metadata::Difference::order_at_new_leader, metadata::ClientFamily::moldau);
+    request.guards_order = differs(*call_, metadata::Difference::order_at_new_leader);
+    request.waits_for_topic = differs(*call_, metadata::Difference::wait_for_new_topic);
     if (!ask_.transactional_id.empty())
         request.transactional = {
             .id = ask_.transactional_id, .version = 2, .knows_abortable = true};
@@ -283,17 +305,11 @@ void Produce::fail(ErrorCode code, const std::string& why) {
     answer(outcome);
 }
 
-/// Later to a client that is over its quota, as replies have no word for that.
 void Produce::answer(const AppendOutcome& outcome) {
-    Answer answer{.status = base::ok(),
-                  .reply = to_grpc(encode(outcome, ask_.partition.value_or(-1))),
-                  .hold = {},
-                  .error = outcome.error.code};
-    const milliseconds pause(
-        throttle_ms(*call_, rights::Quota::producer_byte_rate, static_cast<double>(bytes())));
-    if (pause.count() == 0) return finish(std::move(answer));
-    timer_ = host_.local.shard.after(
-        pause, [this, answer = std::move(answer)]() mutable { finish(std::move(answer)); });
+    finish({.status = base::ok(),
+            .reply = to_grpc(encode(outcome, ask_.partition.value_or(-1))),
+            .hold = {},
+            .error = outcome.error.code});
 }
 
 void Produce::finish(Answer answer) {

@@ -5,6 +5,7 @@
 
 #include "base/function.h"
 #include "broker/requests/append.h"
+#include "broker/requests/quota_wait.h"
 #include "broker/rpc/asks.h"
 #include "broker/rpc/message.h"
 #include "broker/rpc/operation.h"
@@ -22,8 +23,9 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     void run(Done done) override;
     void cancel() override;
 
-    /// Finds topic and partition, makes the topic if need be, and the batch. `placed` runs with
-    /// true if it is to go() then, and with false if `done` was called, or will not be.
+    /// Waits while the client is over its quota. Then finds topic and partition, makes the topic if
+    /// need be, and the batch. `placed` runs with true if it is to go() then, and with false if
+    /// `done` was called, or will not be.
     void place(Done done, base::Function<void(bool)> placed);
     const base::TopicPartition& at() const { return at_; }
     /// Of its batch, once it is placed.
@@ -36,6 +38,7 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     bool repeats() const { return pauses_.used(); }
 
   private:
+    void wait_for_quota();
     void look_for_topic();
     std::optional<kafka::Error> why_refused(const metadata::Topic*) const;
     void create_topic();
@@ -60,7 +63,8 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     const CallPtr call_;  // as if it had come to the Kafka port
     ProduceAsk ask_;
     std::shared_ptr<Message> memory_;
-    const base::InstantMs deadline_;
+    base::InstantMs deadline_;
+    QuotaWait quota_;
     const size_t connection_;
     std::shared_ptr<ProduceQueues> turn_in_;  // set while it counts against a window there
     Done done_;

@@ -32,9 +32,9 @@ constexpr size_t kMostBundledReplyBytes = 64 << 10;
 class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>,
                             private Work {
   public:
-    ProduceStream(Calls& calls, Pass pass, grpc::CallbackServerContext& context)
+    ProduceStream(Calls& calls, Pass pass, Client client, grpc::CallbackServerContext& context)
         : Work(calls, std::move(pass)),
-          client_(client_of(context, calls.host.security)),
+          client_(std::move(client)),
           call_(context),
           reader_(calls.host.services.memory, shard(), MessageReader::Records::where_received) {}
 
@@ -290,8 +290,8 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
 }  // namespace
 
 grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* answer_produces(
-    Calls& calls, Pass pass, grpc::CallbackServerContext& context) {
-    auto* call = new ProduceStream(calls, std::move(pass), context);
+    Calls& calls, Pass pass, Client client, grpc::CallbackServerContext& context) {
+    auto* call = new ProduceStream(calls, std::move(pass), std::move(client), context);
     call->start();
     return call;
 }

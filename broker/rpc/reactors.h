@@ -32,14 +32,14 @@ enum class Method : uint8_t {
     delete_topic,
 };
 
-grpc::ServerUnaryReactor* answer_one(Method, Calls&, Pass, grpc::CallbackServerContext&,
+grpc::ServerUnaryReactor* answer_one(Method, Calls&, Pass, Client, grpc::CallbackServerContext&,
                                      const grpc::ByteBuffer& request, grpc::ByteBuffer& reply);
 grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* answer_produces(
-    Calls&, Pass, grpc::CallbackServerContext&);
-grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_fetches(Calls&, Pass,
+    Calls&, Pass, Client, grpc::CallbackServerContext&);
+grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_fetches(Calls&, Pass, Client,
                                                            grpc::CallbackServerContext&,
                                                            const grpc::ByteBuffer& request);
-grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_member(Calls&, Pass,
+grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_member(Calls&, Pass, Client,
                                                           grpc::CallbackServerContext&,
                                                           const grpc::ByteBuffer& request);
 grpc::ServerWriteReactor<grpc::ByteBuffer>* answer_markers(Calls&, Pass,

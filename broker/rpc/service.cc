@@ -100,8 +100,8 @@ class Service::Methods final : public RawMethods {
     grpc::ServerWriteReactor<grpc::ByteBuffer>* JoinGroup(
         grpc::CallbackServerContext* context, const grpc::ByteBuffer* request) override {
         using Reactor = grpc::ServerWriteReactor<grpc::ByteBuffer>;
-        return admit<Reactor>(state_.gate, [&](Calls& calls, Pass pass) {
-            return answer_member(calls, std::move(pass), *context, *request);
+        return admit<Reactor>(state_.gate, *context, [&](Calls& calls, Pass pass, Client client) {
+            return answer_member(calls, std::move(pass), std::move(client), *context, *request);
         });
     }
     grpc::ServerUnaryReactor* LeaveGroup(grpc::CallbackServerContext* context,
@@ -137,21 +137,21 @@ class Service::Methods final : public RawMethods {
     grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* ProduceStream(
         grpc::CallbackServerContext* context) override {
         using Reactor = grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>;
-        return admit<Reactor>(state_.gate, [&](Calls& calls, Pass pass) {
-            return answer_produces(calls, std::move(pass), *context);
+        return admit<Reactor>(state_.gate, *context, [&](Calls& calls, Pass pass, Client client) {
+            return answer_produces(calls, std::move(pass), std::move(client), *context);
         });
     }
     grpc::ServerWriteReactor<grpc::ByteBuffer>* FetchStream(
         grpc::CallbackServerContext* context, const grpc::ByteBuffer* request) override {
         using Reactor = grpc::ServerWriteReactor<grpc::ByteBuffer>;
-        return admit<Reactor>(state_.gate, [&](Calls& calls, Pass pass) {
-            return answer_fetches(calls, std::move(pass), *context, *request);
+        return admit<Reactor>(state_.gate, *context, [&](Calls& calls, Pass pass, Client client) {
+            return answer_fetches(calls, std::move(pass), std::move(client), *context, *request);
         });
     }
     grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* Relay(
         grpc::CallbackServerContext* context) override {
         using Reactor = grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>;
-        return admit<Reactor>(state_.relays, [&](Calls& calls, Pass pass) {
+        return admit<Reactor>(state_.relays, *context, [&](Calls& calls, Pass pass, const Client&) {
             return take_relay(calls, std::move(pass), *context,
                               [this](std::unique_ptr<io::Stream> stream, const RelayedClient& of) {
                                   state_.connections->accept(std::move(stream), of.listener, &of);
@@ -161,40 +161,50 @@ class Service::Methods final : public RawMethods {
     grpc::ServerUnaryReactor* AddToTransaction(grpc::CallbackServerContext* context,
                                                const grpc::ByteBuffer* request,
                                                grpc::ByteBuffer* reply) override {
-        return admit<grpc::ServerUnaryReactor>(state_.transactions, [&](Calls& calls, Pass pass) {
-            return answer_one(Method::add_to_transaction, calls, std::move(pass), *context,
-                              *request, *reply);
-        });
+        return admit<grpc::ServerUnaryReactor>(
+            state_.transactions, *context, [&](Calls& calls, Pass pass, Client client) {
+                return answer_one(Method::add_to_transaction, calls, std::move(pass),
+                                  std::move(client), *context, *request, *reply);
+            });
     }
     grpc::ServerWriteReactor<grpc::ByteBuffer>* WriteMarkers(
         grpc::CallbackServerContext* context, const grpc::ByteBuffer* request) override {
         using Reactor = grpc::ServerWriteReactor<grpc::ByteBuffer>;
-        return admit<Reactor>(state_.transactions, [&](Calls& calls, Pass pass) {
-            return answer_markers(calls, std::move(pass), *context, *request);
-        });
+        return admit<Reactor>(state_.transactions, *context,
+                              [&](Calls& calls, Pass pass, const Client&) {
+                                  return answer_markers(calls, std::move(pass), *context, *request);
+                              });
     }
 
   private:
     /// A call of a client that has one request and one reply.
     grpc::ServerUnaryReactor* answer(Method method, grpc::CallbackServerContext& context,
                                      const grpc::ByteBuffer& request, grpc::ByteBuffer& reply) {
-        return admit<grpc::ServerUnaryReactor>(state_.gate, [&](Calls& calls, Pass pass) {
-            return answer_one(method, calls, std::move(pass), context, request, reply);
-        });
+        return admit<grpc::ServerUnaryReactor>(
+            state_.gate, context, [&](Calls& calls, Pass pass, Client client) {
+                return answer_one(method, calls, std::move(pass), std::move(client), context,
+                                  request, reply);
+            });
     }
 
     template <class Reactor, class Begin>
-    Reactor* admit(Gate& gate, Begin begin) {
-        switch (gate.enter()) {
+    Reactor* admit(Gate& gate, const grpc::CallbackServerContext& context, Begin begin) {
+        Client client = client_of(context, state_.security.get());
+        const size_t share = share_of(client);
+        switch (gate.enter(share)) {
             case Gate::Entry::closed:
                 return new Refused<Reactor>(base::unavailable(not_taken));
             case Gate::Entry::full:
                 return new Refused<Reactor>(base::exhausted("too many requests in flight"));
+            case Gate::Entry::over_share:
+                return new Refused<Reactor>(base::exhausted(
+                    "too many requests of this client in flight: close the streams that it no "
+                    "longer uses"));
             case Gate::Entry::in:
                 break;
         }
         auto& calls = *state_.calls[state_.turn++ % state_.calls.size()];
-        return begin(calls, Pass(gate));
+        return begin(calls, Pass(gate, share), std::move(client));
     }
 
     State& state_;

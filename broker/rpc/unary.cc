@@ -81,10 +81,10 @@ base::Result<std::shared_ptr<Operation>> operation(Method method, Host& host, co
 /// gRPC calls OnDone only after our Finish, so until then `this` is valid, and what gRPC gave.
 class Unary final : public grpc::ServerUnaryReactor, private Work {
   public:
-    Unary(Calls& calls, Pass pass, grpc::CallbackServerContext& context, grpc::ByteBuffer& request,
-          grpc::ByteBuffer& reply)
+    Unary(Calls& calls, Pass pass, Client client, grpc::CallbackServerContext& context,
+          grpc::ByteBuffer& request, grpc::ByteBuffer& reply)
         : Work(calls, std::move(pass)),
-          client_(client_of(context, calls.host.security)),
+          client_(std::move(client)),
           call_(context),
           request_(request),
           reply_(reply),
@@ -142,12 +142,12 @@ class Unary final : public grpc::ServerUnaryReactor, private Work {
 
 }  // namespace
 
-grpc::ServerUnaryReactor* answer_one(Method method, Calls& calls, Pass pass,
+grpc::ServerUnaryReactor* answer_one(Method method, Calls& calls, Pass pass, Client client,
                                      grpc::CallbackServerContext& context,
                                      const grpc::ByteBuffer& request, grpc::ByteBuffer& reply) {
     // gRPC would keep the request until the call is done, and has no use for it.
     auto& ours = const_cast<grpc::ByteBuffer&>(request);
-    auto* call = new Unary(calls, std::move(pass), context, ours, reply);
+    auto* call = new Unary(calls, std::move(pass), std::move(client), context, ours, reply);
     call->start(method);
     return call;
 }

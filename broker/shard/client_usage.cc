@@ -1,21 +1,47 @@
 #include "broker/shard/client_usage.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "security/identity/crypto.h"
 
 namespace broker {
 
+ClientUsage::Key ClientUsage::key_of(rights::Quota quota, const rights::Quotas::Limit& limit,
+                                     const Client& client) {
+    // A client id may have 32 KiB, and a client may send another with each request.
+    constexpr size_t max_id_bytes = 256;
+    const std::string_view id = limit.by_client_id ? client.client_id : "";
+    return Key(
+        quota, limit.by_user ? client.user : "",
+        id.size() > max_id_bytes ? identity::digest(identity::Hash::sha256, id) : std::string(id));
+}
+
 int64_t ClientUsage::spend(rights::Quota quota, const rights::Quotas::Limit& limit,
                            const Client& client, double amount, base::InstantMs now) {
-    Key key(quota, limit.by_user ? client.user : "", limit.by_client_id ? client.client_id : "");
+    Key key = key_of(quota, limit, client);
     const std::lock_guard lock(mutex_);
     if (used_.size() >= forget_at_) {
-        std::erase_if(used_, [now](const auto& one) { return one.second.per_second(now) <= 0; });
+        std::erase_if(used_,
+                      [now](const auto& one) { return one.second.usage.per_second(now) <= 0; });
         forget_at_ = std::max(many, 2 * used_.size());
     }
-    auto& usage = used_.try_emplace(std::move(key), windows_).first->second;
-    usage.add(amount, now);
-    const auto ms = usage.throttle_ms(limit.limit, now);
-    return quota == rights::Quota::request_percentage ? std::min(ms, windows_.ms) : ms;
+    auto& entry = used_.try_emplace(std::move(key), Entry{rights::Usage(windows_)}).first->second;
+    entry.usage.add(amount, now);
+    int64_t ms = entry.usage.throttle_ms(limit.limit, now);
+    if (quota == rights::Quota::request_percentage) ms = std::min(ms, windows_.ms);
+    if (std::exchange(entry.limit, limit.limit) != limit.limit) entry.paused_until = 0;
+    if (ms > 0) entry.paused_until = std::max(entry.paused_until, now + ms);
+    return ms;
+}
+
+int64_t ClientUsage::pause_left_ms(rights::Quota quota, const rights::Quotas::Limit& limit,
+                                   const Client& client, base::InstantMs now) const {
+    const Key key = key_of(quota, limit, client);
+    const std::lock_guard lock(mutex_);
+    const auto found = used_.find(key);
+    if (found == used_.end() || found->second.limit != limit.limit) return 0;
+    return std::max<int64_t>(found->second.paused_until - now, 0);
 }
 
 double ClientUsage::most_at_once(const rights::Quotas::Limit& limit) const {

@@ -30,16 +30,25 @@ class ClientUsage {
     /// for the time of requests one window at the most, as Kafka has it.
     int64_t spend(rights::Quota, const rights::Quotas::Limit&, const Client&, double amount,
                   base::InstantMs now);
+    /// What is left of the longest pause that spend() has returned under this very limit, in ms.
+    int64_t pause_left_ms(rights::Quota, const rights::Quotas::Limit&, const Client&,
+                          base::InstantMs now) const;
     /// The most that can be used at once without a pause.
     double most_at_once(const rights::Quotas::Limit&) const;
     size_t size() const;
 
   private:
     using Key = std::tuple<rights::Quota, std::string, std::string>;
+    struct Entry {
+        rights::Usage usage;
+        double limit = 0;
+        base::InstantMs paused_until = 0;  // under that limit
+    };
+    static Key key_of(rights::Quota, const rights::Quotas::Limit&, const Client&);
 
     const rights::Windows windows_;
     mutable std::mutex mutex_;
-    std::map<Key, rights::Usage> used_;
+    std::map<Key, Entry> used_;
     size_t forget_at_ = many;
 };
 

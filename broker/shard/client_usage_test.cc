@@ -27,6 +27,27 @@ TEST(ClientUsage, IsOfEachClientIdWhereItsQuotaIs) {
     EXPECT_GT(usage.spend(produced, of_both, {"ann", "app-2"}, 900, start), 0);
 }
 
+TEST(ClientUsage, TellsLongClientIdsApart) {
+    ClientUsage usage{rights::Windows{}};
+    const rights::Quotas::Limit of_id{.limit = 100, .by_user = false, .by_client_id = true};
+    const std::string id(30'000, 'x');
+    EXPECT_EQ(usage.spend(produced, of_id, {"ann", id + "1"}, 900, start), 0);
+    EXPECT_EQ(usage.spend(produced, of_id, {"ann", id + "2"}, 900, start), 0);
+    EXPECT_GT(usage.spend(produced, of_id, {"ann", id + "2"}, 900, start), 0);
+}
+
+TEST(ClientUsage, APauseOutlastsTheWindowsButNotItsQuota) {
+    ClientUsage usage{rights::Windows{}};
+    rights::Quotas::Limit of_user{.limit = 100, .by_user = true, .by_client_id = false};
+    EXPECT_EQ(usage.pause_left_ms(produced, of_user, {"ann", ""}, start), 0);
+    EXPECT_EQ(usage.spend(produced, of_user, {"ann", ""}, 10'000, start), 90'000);
+    EXPECT_EQ(usage.pause_left_ms(produced, of_user, {"ann", ""}, start + 60'000), 30'000);
+    EXPECT_EQ(usage.pause_left_ms(produced, of_user, {"ann", ""}, start + 90'001), 0);
+    EXPECT_EQ(usage.pause_left_ms(produced, of_user, {"bob", ""}, start), 0);
+    of_user.limit = 1'000'000;
+    EXPECT_EQ(usage.pause_left_ms(produced, of_user, {"ann", ""}, start), 0);
+}
+
 TEST(ClientUsage, ForgetsIdleClientsWhenThereAreMany) {
     ClientUsage usage{rights::Windows{}};
     const rights::Quotas::Limit of_id{.limit = 100, .by_user = false, .by_client_id = true};
