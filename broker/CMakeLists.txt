@@ -7,6 +7,7 @@ moldau_embed(console_files broker::console
 moldau_library(broker
     SOURCES
         settings.cc
+        access/jwks_endpoint.cc access/passwords.cc
         access/access.cc access/issuer_keys.cc access/keys.cc access/scram_users.cc access/tokens.cc
         handlers/add_to_txn.cc handlers/api_versions.cc handlers/auto_create_topics.cc
         handlers/controlled.cc handlers/delegation_tokens.cc handlers/delete_records.cc handlers/describe_cluster.cc
@@ -58,7 +59,7 @@ moldau_library(broker
     APART
         ${console_files}
         metrics/of_process.cc
-        monitor/monitor.cc monitor/passwords.cc monitor/visitors.cc
+        monitor/monitor.cc monitor/visitors.cc
         peers/dialler.cc
         rpc/donors.cc
     DEPS
@@ -72,7 +73,7 @@ set_source_files_properties(metrics/of_process.cc PROPERTIES
 moldau_test(broker_test
     SOURCES
         settings_test.cc
-        access/keys_test.cc
+        access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc
         membership/call_outcome_test.cc membership/clean_stop_test.cc membership/controller_link_test.cc
         membership/initial_users_test.cc membership/session_test.cc membership/stalls_test.cc

@@ -35,17 +35,32 @@ base::Status check_tls(const ListenerConfig& listener, const ListenerView& view)
         "moldau certificate make makes one"));
 }
 
+/// Why PLAIN can't be served; empty: it can.
+std::string plain_problem(const ListenerConfig& listener, const ListenerView& view) {
+    constexpr const char* kClusterUsers = "sasl.plain.cluster.users.enable";
+    const std::string own = absl::AsciiStrToLower(listener.name);
+    const bool tls = by_tls(listener.protocol);
+    const bool cluster_users = is_on(view, kClusterUsers);
+    if (cluster_users && !tls)
+        return absl::StrCat(
+            "PLAIN would take the passwords of the cluster's users without TLS: make the listener "
+            "SASL_SSL, or set ",
+            ListenerKey{own, "", kClusterUsers}.text(), "=false");
+    if (cluster_users || view.set("PLAIN", "sasl.jaas.config")) return "";
+    return absl::StrCat("PLAIN has no users: set ",
+                        ListenerKey{own, "plain", "sasl.jaas.config"}.text(),
+                        " to org.apache.kafka.common.security.plain.PlainLoginModule required "
+                        "user_NAME=\"PASSWORD\";",
+                        tls ? absl::StrCat(" or set ", kClusterUsers, "=true") : "");
+}
+
 /// Why nobody could log in by the mechanism; empty: it can be served.
 std::string lacking(const std::string& mechanism, const ListenerConfig& listener,
                     const ListenerView& view) {
     if (mechanism == "GSSAPI") return "GSSAPI (Kerberos) is not served; leave it out";
-    if (mechanism == "PLAIN" && !view.set(mechanism, "sasl.jaas.config"))
-        return absl::StrCat(
-            "PLAIN has no users: set ",
-            ListenerKey{absl::AsciiStrToLower(listener.name), "plain", "sasl.jaas.config"}.text(),
-            " to org.apache.kafka.common.security.plain.PlainLoginModule required "
-            "user_NAME=\"PASSWORD\";");
-    if (mechanism == "OAUTHBEARER" && !view.set("sasl.oauthbearer.jwks.endpoint.url"))
+    if (mechanism == "PLAIN") return plain_problem(listener, view);
+    if (mechanism == "OAUTHBEARER" &&
+        !view.of_mechanism(mechanism).set("sasl.oauthbearer.jwks.endpoint.url"))
         return "OAUTHBEARER has no keys to verify tokens by: set "
                "sasl.oauthbearer.jwks.endpoint.url";
     return "";

@@ -23,8 +23,15 @@ ListenerView::ListenerView(const Configs& static_configs, std::string_view liste
     : configs_(static_configs),
       prefix_(std::string(kOfListeners) + absl::AsciiStrToLower(std::string(listener)) + ".") {}
 
+ListenerView ListenerView::of_mechanism(std::string_view mechanism) const {
+    ListenerView out = *this;
+    out.mechanism_ = absl::AsciiStrToLower(std::string(mechanism)) + ".";
+    return out;
+}
+
 Configs::const_iterator ListenerView::find(std::string_view option) const {
-    const auto own = configs_.find(prefix_ + std::string(option));
+    auto own = configs_.find(prefix_ + mechanism_ + std::string(option));
+    if (own == configs_.end()) own = configs_.find(prefix_ + std::string(option));
     return own != configs_.end() ? own : configs_.find(option);
 }
 

@@ -14,6 +14,8 @@ class ListenerView {
   public:
     /// `listener`: its name, in any case.
     ListenerView(const Configs& static_configs, std::string_view listener);
+    /// The same for one mechanism of SASL, whose listener.name.NAME.MECHANISM.OPTION goes first.
+    ListenerView of_mechanism(std::string_view mechanism) const;
 
     /// As it was set; nothing: it was not, or to nothing.
     std::optional<std::string> set(std::string_view option) const;
@@ -29,7 +31,8 @@ class ListenerView {
     Configs::const_iterator find(std::string_view option) const;
 
     const Configs& configs_;
-    std::string prefix_;  // "listener.name.external."
+    std::string prefix_;     // "listener.name.external."
+    std::string mechanism_;  // "oauthbearer."; empty: none
 };
 
 }  // namespace metadata

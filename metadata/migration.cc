@@ -90,7 +90,7 @@ Row judge(const Property& p, const Others& others) {
     if (!key)
         return {{p.key, p.line, Fate::used, ""}, p.value, true};  // check_together() refuses it
     const auto& name = key->option;
-    if (per_mechanism(name) && key->mechanism != "plain")
+    if (per_mechanism(name) && !applies_to_mechanism(name, key->mechanism))
         return row(Fate::ignored, kWithoutMechanism);
     if (const auto* option = broker_options().find(name)) {
         if (!option->no_effect.empty()) return row(Fate::ignored, option->no_effect);

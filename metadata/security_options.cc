@@ -98,8 +98,14 @@ std::vector<Option> sasl() {
                  "The users of PLAIN, for one listener, as "
                  "listener.name.NAME.plain.sasl.jaas.config: "
                  "org.apache.kafka.common.security.plain.PlainLoginModule required "
-                 "user_ANN=\"PASSWORD\"; with as many users as there are. Of other mechanisms, and "
-                 "without a listener, it is ignored."),
+                 "user_ANN=\"PASSWORD\"; with as many users as there are. As "
+                 "listener.name.NAME.oauthbearer.sasl.jaas.config, its ssl.truststore.* and "
+                 "ssl.keystore.* options are used to fetch the issuer's keys by https. Of other "
+                 "mechanisms, and without a listener, it is ignored."),
+        boolean("sasl.plain.cluster.users.enable", false,
+                "Whether PLAIN also accepts the cluster's SCRAM users, beside those in "
+                "sasl.jaas.config. Only for SASL_SSL listeners.")
+            .own(),
         int32("sasl.server.max.receive.size", 524'288,
               "Largest message of a client that has not logged in, in bytes.")
             .at_least(1)
@@ -120,8 +126,6 @@ std::vector<Option> sasl() {
     };
 }
 
-constexpr const char* kOwnPace = "keys that are missing are asked for every 10 s";
-
 std::vector<Option> bearer() {
     return {
         string("sasl.oauthbearer.jwks.endpoint.url", std::nullopt,
@@ -131,13 +135,13 @@ std::vector<Option> bearer() {
               "Interval in which the keys are read again.")
             .at_least(1),
         int64("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100,
-              "How long to wait before the keys are asked for again after a failure.")
-            .at_least(0)
-            .without_effect(kOwnPace),
+              "How long to wait before the keys are asked for again after a failure. It "
+              "doubles with each further failure.")
+            .at_least(0),
         int64("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10'000,
-              "The longest such wait.")
-            .at_least(0)
-            .without_effect(kOwnPace),
+              "The longest such wait. Tokens with an unknown key cause at most one request in this "
+              "time.")
+            .at_least(0),
         int32("sasl.oauthbearer.clock.skew.seconds", 30,
               "How far the clock of who issues tokens may be off.")
             .at_least(0),
@@ -148,6 +152,11 @@ std::vector<Option> bearer() {
                "Who must have issued a token. Not set: anybody whose key is known."),
         string("sasl.oauthbearer.sub.claim.name", "sub", "The claim with the user's name."),
         string("sasl.oauthbearer.scope.claim.name", "scope", "The claim with the scope."),
+        string("sasl.oauthbearer.groups.claim.name", std::nullopt,
+               "The claim with the user's groups, which ACLs name as Group:NAME: a list of strings "
+               "or one string. Dots select a nested claim, as in realm_access.roles. Not set: "
+               "tokens give no groups.")
+            .own(),
     };
 }
 
@@ -230,6 +239,12 @@ bool per_listener(std::string_view option) {
 }
 
 bool per_mechanism(std::string_view option) { return option == kJaas; }
+
+bool applies_to_mechanism(std::string_view option, std::string_view mechanism) {
+    if (option == kJaas) return mechanism == "plain" || mechanism == "oauthbearer";
+    if (option.starts_with("sasl.oauthbearer.")) return mechanism == "oauthbearer";
+    return option == "connections.max.reauth.ms";
+}
 
 base::Status check_security_text(const Option& option, std::string_view text) {
     if (option.name == "super.users") return rights::super_users(text).status();

@@ -13,9 +13,12 @@ std::vector<base::Option> security_options();
 bool per_listener(std::string_view option);
 /// Whether it counts only for a mechanism of a listener: listener.name.NAME.plain.OPTION.
 bool per_mechanism(std::string_view option);
-/// Why it is ignored elsewhere.
+/// Whether listener.name.NAME.MECHANISM.OPTION has an effect. `mechanism` is in lower case.
+bool applies_to_mechanism(std::string_view option, std::string_view mechanism);
+/// Why an option that is per_mechanism() is ignored elsewhere.
 constexpr const char* kWithoutMechanism =
-    "only the users of PLAIN are said so, as listener.name.NAME.plain.sasl.jaas.config";
+    "it is read only as listener.name.NAME.plain.sasl.jaas.config, for the users of PLAIN, and as "
+    "listener.name.NAME.oauthbearer.sasl.jaas.config, for TLS to the issuer of tokens";
 
 /// What parse() doesn't know of a value: rules, principals, users. The message has no secret.
 base::Status check_security_text(const base::Option&, std::string_view text);

@@ -66,6 +66,11 @@ TEST(SecurityOptions, RefuseWhatNobodyCouldUseOrEverybody) {
              Row{sasl + "sasl.enabled.mechanisms=GSSAPI", "GSSAPI (Kerberos) is not served"},
              Row{sasl + "sasl.enabled.mechanisms=PLAIN",
                  "PLAIN has no users: set listener.name.sasl_ssl.plain.sasl.jaas.config to "},
+             Row{"listeners=SASL_PLAINTEXT://:1\nsasl.enabled.mechanisms=PLAIN\n"
+                 "sasl.plain.cluster.users.enable=true",
+                 "PLAIN would take the passwords of the cluster's users without TLS"},
+             Row{"listener.name.plaintext.plain.sasl.oauthbearer.sub.claim.name=x",
+                 "leave out plain"},
              Row{sasl + "sasl.enabled.mechanisms=OAUTHBEARER",
                  "file line 3: sasl.enabled.mechanisms: at SASL_SSL, OAUTHBEARER has no keys"},
              Row{"authorizer.class.name=X", "authorizer.class.name: it is not supported; there is"},
@@ -110,6 +115,27 @@ TEST(SecurityOptions, AListenerMayHaveItsOwn) {
     EXPECT_FALSE(is_on(external, "ssl.allow.san.changes"));
     ASSERT_EQ(p->ignored.size(), 1u);
     EXPECT_EQ(p->ignored[0].key, "listener.name.external.ssl.keystore.type");
+}
+
+TEST(SecurityOptions, AMechanismMayHaveItsOwn) {
+    const auto p = configured(
+        std::string(kSecured) +
+        "sasl.enabled.mechanisms=OAUTHBEARER,PLAIN\nsasl.plain.cluster.users.enable=true\n"
+        "sasl.oauthbearer.expected.issuer=all\nsasl.oauthbearer.sub.claim.name=all\n"
+        "listener.name.external.sasl.oauthbearer.expected.issuer=listener\n"
+        "listener.name.external.oauthbearer.sasl.oauthbearer.expected.issuer=mechanism\n"
+        "listener.name.external.oauthbearer.sasl.oauthbearer.jwks.endpoint.url=file:/keys\n"
+        "listener.name.external.oauthbearer.connections.max.reauth.ms=1000\n"
+        "listener.name.external.oauthbearer.sasl.jaas.config=X required;\n");
+    ASSERT_TRUE(p.ok()) << p.status();
+    EXPECT_TRUE(p->ignored.empty());
+    const auto configs = p->configs();
+    const ListenerView external(configs, "EXTERNAL");
+    const auto bearer = external.of_mechanism("OAUTHBEARER");
+    EXPECT_EQ(bearer.set("sasl.oauthbearer.expected.issuer"), "mechanism");
+    EXPECT_EQ(bearer.set("sasl.oauthbearer.sub.claim.name"), "all");
+    EXPECT_EQ(number_of(bearer, "connections.max.reauth.ms"), 1000);
+    EXPECT_EQ(number_of(external.of_mechanism("PLAIN"), "connections.max.reauth.ms"), 0);
 }
 
 TEST(SecurityOptions, WhoLogsInNeedsACertificateOnlyWhereTheListenerSaysSo) {

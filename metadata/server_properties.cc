@@ -226,7 +226,7 @@ void Reader::settle_listeners() {
 }
 
 void Reader::settle(const Said& said, const ListenerKey& key) {
-    if (per_mechanism(key.option) && key.mechanism != "plain") {
+    if (per_mechanism(key.option) && !applies_to_mechanism(key.option, key.mechanism)) {
         out_.ignored.push_back({said.key, said.from, kWithoutMechanism});
         return;
     }
@@ -234,7 +234,7 @@ void Reader::settle(const Said& said, const ListenerKey& key) {
     if (known && !per_listener(key.option))
         return problem(said.from, said.key + ": a listener has no " + key.option +
                                       " of its own; set it without listener.name." + key.listener);
-    if (known && !key.mechanism.empty() && !per_mechanism(key.option))
+    if (known && !key.mechanism.empty() && !applies_to_mechanism(key.option, key.mechanism))
         return problem(said.from,
                        said.key + ": it holds for all mechanisms; leave out " + key.mechanism);
     set({key.text(), said.value, said.from, said.unknown}, key.option);

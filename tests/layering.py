@@ -74,7 +74,7 @@ PURE = [
     r"replication/streams/(outbox|wire)",
     r"replication/replica/\w+",
     r"replication/unknown_producers",
-    r"broker/requests/leader_view",
+    r"broker/(access/refresh_schedule|requests/leader_view)",
     r"groups/(groups?|join|sync|rebalance|commits|describe|effects|offsets|pending_offsets)",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"metadata/\w+",

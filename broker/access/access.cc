@@ -37,8 +37,8 @@ base::Result<std::unique_ptr<Access>> Access::open(const Settings& settings) {
                                      : cluster.protocol));
     if (settings.http)
         RETURN_IF_ERROR(out->add(settings, HttpSettings::kListener, settings.http->protocol));
-    const bool renews = std::ranges::any_of(
-        out->listeners_, [](const auto& l) { return l.second.keys || l.second.issuer; });
+    const bool renews = std::ranges::any_of(out->listeners_,
+                                            [](const auto& l) { return l.second.keys != nullptr; });
     if (!renews) return out;
     out->shards_ = io::Shards::start(1, 1);
     out->shards_->at(0).post([self = out.get()] { self->renew_keys(); });
@@ -63,15 +63,18 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
     }
     if (!by_sasl(protocol)) return base::ok();
     out.mechanisms = options.list("sasl.enabled.mechanisms");
-    out.longest_session_ms = metadata::number_of(options, "connections.max.reauth.ms");
+    out.plain_cluster_users =
+        by_tls(protocol) && metadata::is_on(options, "sasl.plain.cluster.users.enable");
     for (const std::string& mechanism : out.mechanisms)
-        if (const auto status = add_mechanism(out, options, mechanism); !status.ok())
+        if (const auto status = add_mechanism(out, options.of_mechanism(mechanism), mechanism);
+            !status.ok())
             return refused(listener, "sasl.enabled.mechanisms=" + mechanism, base::message(status));
     return base::ok();
 }
 
 base::Status Access::add_mechanism(OfListener& to, const metadata::ListenerView& options,
                                    const std::string& mechanism) {
+    to.max_session_ms[mechanism] = metadata::number_of(options, "connections.max.reauth.ms");
     if (identity::scram_hash(mechanism)) return base::ok();
     if (mechanism == kBearer) {
         ASSIGN_OR_RETURN(to.issuer, IssuerKeys::open(options));
@@ -81,6 +84,7 @@ base::Status Access::add_mechanism(OfListener& to, const metadata::ListenerView&
         return base::invalid(
             "it is not supported; there are SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and OAUTHBEARER");
     const auto users = options.set(mechanism, "sasl.jaas.config");
+    if (!users && to.plain_cluster_users) return base::ok();
     if (!users)
         return base::invalid(
             "plain.sasl.jaas.config is not set, which names the users and their "
@@ -94,7 +98,6 @@ void Access::renew_keys() {
         shards_->block([this] {
             for (auto& [name, listener] : listeners_) {
                 if (listener.keys) listener.keys->renew_if_changed();
-                if (listener.issuer) listener.issuer->renew_if_due();
             }
             shards_->at(0).post([this] { renew_keys(); });
         });
@@ -121,14 +124,14 @@ identity::LoginRules Access::logins(std::string_view listener, const GetImage& i
     identity::LoginRules out;
     const auto found = listeners_.find(listener);
     if (found == listeners_.end()) return out;
-    out.longest_session_ms = found->second.longest_session_ms;
+    out.max_session_ms = found->second.max_session_ms;
     for (const std::string& mechanism : found->second.mechanisms) {
         if (const auto hash = identity::scram_hash(mechanism))
             out.mechanisms[mechanism] = scram_logins(*hash, image, token_key_);
         else if (mechanism == kBearer) out.mechanisms[mechanism] = found->second.issuer->logins();
         else
-            out.mechanisms[mechanism] = [&users = found->second.plain] {
-                return identity::plain(users);
+            out.mechanisms[mechanism] = [&own = found->second] {
+                return identity::plain(own.plain, own.plain_cluster_users);
             };
     }
     return out;

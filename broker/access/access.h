@@ -48,8 +48,9 @@ class Access {
         identity::PrincipalRules names;
         std::vector<std::string> mechanisms;
         identity::JaasLogin plain;
-        std::unique_ptr<IssuerKeys> issuer;  // of tokens for OAUTHBEARER
-        int64_t longest_session_ms = 0;
+        bool plain_cluster_users = false;                            // never without TLS
+        std::unique_ptr<IssuerKeys> issuer;                          // of tokens for OAUTHBEARER
+        std::map<std::string, int64_t, std::less<>> max_session_ms;  // by mechanism
     };
     Access();
 

@@ -1,11 +1,9 @@
 #include "broker/access/issuer_keys.h"
 
-#include <curl/curl.h>
-
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
-#include "base/check.h"
-#include "base/file.h"
 #include "io/shard.h"
 #include "metadata/listener_options.h"
 #include "spdlog/spdlog.h"
@@ -14,95 +12,95 @@ namespace broker {
 
 namespace {
 
-constexpr const char* kUrl = "sasl.oauthbearer.jwks.endpoint.url";
-constexpr size_t kMostBytes = 1 << 20;
-constexpr long kPatienceSeconds = 10;
-/// An unknown key is asked for no more often, whoever sends tokens.
-constexpr base::InstantMs kAskAgainMs = 10'000;
-
-size_t take(const char* bytes, size_t, size_t size, void* to) {
-    auto& out = *static_cast<std::string*>(to);
-    if (out.size() + size > kMostBytes) return 0;  // ends the transfer with an error
-    out.append(bytes, size);
-    return size;
+identity::TokenRules token_rules(const metadata::ListenerView& options) {
+    using metadata::text_of;
+    return {.audiences = options.list("sasl.oauthbearer.expected.audience"),
+            .issuer = text_of(options, "sasl.oauthbearer.expected.issuer"),
+            .subject_claim = text_of(options, "sasl.oauthbearer.sub.claim.name"),
+            .scope_claim = text_of(options, "sasl.oauthbearer.scope.claim.name"),
+            .groups_claim = text_of(options, "sasl.oauthbearer.groups.claim.name"),
+            .clock_skew_ms =
+                metadata::number_of(options, "sasl.oauthbearer.clock.skew.seconds") * 1000};
 }
 
-base::Result<std::string> download(const std::string& url) {
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(),
-                                                                   &curl_easy_cleanup);
-    CHECK(curl != nullptr);
-    std::string out;
-    curl_easy_setopt(curl.get(), CURLOPT_URL, url.c_str());
-    curl_easy_setopt(curl.get(), CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl.get(), CURLOPT_FAILONERROR, 1L);
-    curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, kPatienceSeconds);
-    curl_easy_setopt(curl.get(), CURLOPT_WRITEFUNCTION, &take);
-    curl_easy_setopt(curl.get(), CURLOPT_WRITEDATA, &out);
-    const CURLcode failed = curl_easy_perform(curl.get());
-    if (failed != CURLE_OK) return base::unavailable(url + ": " + curl_easy_strerror(failed));
-    return out;
+RefreshSchedule::Settings refresh_settings(const metadata::ListenerView& options) {
+    using metadata::number_of;
+    return {.refresh_ms = number_of(options, "sasl.oauthbearer.jwks.endpoint.refresh.ms"),
+            .backoff_ms = number_of(options, "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms"),
+            .max_backoff_ms =
+                number_of(options, "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms")};
 }
 
 }  // namespace
 
+IssuerKeys::IssuerKeys(JwksEndpoint endpoint, const metadata::ListenerView& options)
+    : endpoint_(std::move(endpoint)),
+      rules_(token_rules(options)),
+      shards_(io::Shards::start(1, 1)),
+      schedule_(refresh_settings(options)) {}
+
+IssuerKeys::~IssuerKeys() {
+    stopping_ = true;
+    shards_->stop();
+}
+
 base::Result<std::unique_ptr<IssuerKeys>> IssuerKeys::open(const metadata::ListenerView& options) {
-    const auto url = options.set(kUrl);
-    if (!url)
-        return base::invalid(std::string(kUrl) +
-                             " is not set: without the issuer's keys no token can be verified");
-    std::unique_ptr<IssuerKeys> out(new IssuerKeys(*url));
-    auto& rules = out->rules_;
-    rules.audiences = options.list("sasl.oauthbearer.expected.audience");
-    rules.issuer = metadata::text_of(options, "sasl.oauthbearer.expected.issuer");
-    rules.subject_claim = metadata::text_of(options, "sasl.oauthbearer.sub.claim.name");
-    rules.scope_claim = metadata::text_of(options, "sasl.oauthbearer.scope.claim.name");
-    rules.clock_skew_ms =
-        metadata::number_of(options, "sasl.oauthbearer.clock.skew.seconds") * 1000;
-    out->refresh_ms_ = metadata::number_of(options, "sasl.oauthbearer.jwks.endpoint.refresh.ms");
-    out->wanted_ = true;
-    out->fetched_at_ = io::monotonic_clock() - kAskAgainMs;
-    out->renew_if_due();
-    const bool remote = url->starts_with("http://") || url->starts_with("https://");
-    if (!remote && out->keys_.load() == nullptr)
-        return base::invalid(std::string(kUrl) + "=" + *url +
-                             " has no keys: name a JSON Web Key Set by file:, http: or https:");
+    ASSIGN_OR_RETURN(auto endpoint, JwksEndpoint::open(options));
+    std::unique_ptr<IssuerKeys> out(new IssuerKeys(std::move(endpoint), options));
+    const base::Status first = out->fetch();
+    if (!first.ok() && out->endpoint_.is_file())
+        return base::invalid("sasl.oauthbearer.jwks.endpoint.url=" + out->endpoint_.name() +
+                             " has no keys: " + base::message(first));
+    out->shards_->at(0).post([self = out.get(), first] { self->fetched(first); });
     return out;
 }
 
-base::Result<std::string> IssuerKeys::fetch() const {
-    constexpr std::string_view file = "file:";
-    if (!url_.starts_with(file)) return download(url_);
-    std::string path = url_.substr(file.size());
-    if (path.starts_with("//")) path.erase(0, 2);
-    return base::read_file(path);
+base::Status IssuerKeys::fetch() {
+    key_missing_ = false;
+    ASSIGN_OR_RETURN(const std::string text, endpoint_.fetch(stopping_));
+    ASSIGN_OR_RETURN(auto keys, identity::KeySet::parse(text));
+    keys_ = std::make_shared<const identity::KeySet>(std::move(keys));
+    return base::ok();
 }
 
-void IssuerKeys::renew_if_due() {
-    const auto now = io::monotonic_clock();
-    const bool due = now - fetched_at_ >= refresh_ms_ ||
-                     (wanted_.exchange(false) && now - fetched_at_ >= kAskAgainMs);
-    if (!due) return;
-    fetched_at_ = now;
-    const auto text = fetch();
-    auto keys = text.ok() ? identity::KeySet::parse(*text) : text.status();
-    if (keys.ok()) {
-        keys_ = std::make_shared<const identity::KeySet>(*std::move(keys));
-        failing_ = false;
-        return;
-    }
-    wanted_ = true;
-    if (!std::exchange(failing_, true))
-        spdlog::error("keys for OAUTHBEARER can't be read, {}: {}",
-                      keys_.load() ? "the old ones stay" : "no token is accepted",
-                      base::message(keys.status()));
+void IssuerKeys::fetched(const base::Status& status) {
+    if (stopping_) return;
+    log_change(status);
+    fetching_ = false;
+    schedule_.fetched(status.ok(), shards_->at(0).now());
+    schedule_fetch();
+}
+
+void IssuerKeys::log_change(const base::Status& status) {
+    const std::string why = base::message(status);
+    // libcurl adds how long it has tried, which differs each time.
+    const std::string failure = why.substr(0, why.find(" after "));
+    if (std::exchange(logged_failure_, failure) == failure) return;
+    if (status.ok()) spdlog::info("keys for OAUTHBEARER were read from {}", endpoint_.name());
+    else
+        spdlog::error("keys for OAUTHBEARER can't be read, {}: {}: {}",
+                      keys_.load() ? "the old ones stay" : "no token is accepted", endpoint_.name(),
+                      why);
+}
+
+void IssuerKeys::schedule_fetch() {
+    if (fetching_) return;
+    auto& shard = shards_->at(0);
+    const std::chrono::milliseconds delay(
+        std::max<int64_t>(schedule_.next(key_missing_) - shard.now(), 0));
+    timer_ = shard.after(delay, [this, &shard] {
+        fetching_ = true;
+        shards_->block(
+            [this, &shard] { shard.post([this, status = fetch()] { fetched(status); }); });
+    });
 }
 
 base::Result<identity::Token> IssuerKeys::verify(std::string_view token) {
     const auto keys = keys_.load();
     if (!keys) return base::unavailable("the keys of the issuer are not known yet");
     auto out = identity::verify_jwt(token, *keys, rules_, io::wall_clock());
-    if (absl::IsNotFound(out.status())) wanted_ = true;
+    if (absl::IsNotFound(out.status()) && !key_missing_.exchange(true))
+        shards_->at(0).post([this] { schedule_fetch(); });
     return out;
 }
 

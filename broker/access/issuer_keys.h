@@ -4,39 +4,50 @@
 #include <string>
 
 #include "base/status.h"
-#include "base/time.h"
+#include "broker/access/jwks_endpoint.h"
+#include "broker/access/refresh_schedule.h"
 #include "metadata/listener_view.h"
 #include "security/identity/jwt.h"
 #include "security/identity/mechanism.h"
 
+namespace io {
+class Shards;
+class Timer;
+}  // namespace io
+
 namespace broker {
 
-/// Log-ins by OAUTHBEARER: the keys of those who issue the tokens, from the file or the URL in
-/// sasl.oauthbearer.jwks.endpoint.url, and the rules for what tokens say.
+/// Log-ins by OAUTHBEARER: the issuer's keys, and the rules for a token's claims. It refreshes the
+/// keys on threads of its own, so an issuer that hangs delays nothing else.
 class IssuerKeys {
   public:
-    /// kInvalidArgument: without keys no token can be verified, or an option can't be right. A URL
-    /// that does not answer is told in the log, and asked again: until then no token is taken.
+    /// Blocks for the first fetch. kInvalidArgument: an option is wrong, or a file has no keys. A
+    /// URL that fails is logged and retried; until it answers no token is accepted.
     static base::Result<std::unique_ptr<IssuerKeys>> open(const metadata::ListenerView&);
+    ~IssuerKeys();
 
     /// Log-ins on any thread. Outlives them.
     identity::BeginMechanism logins();
-    /// Gets the keys anew if it is time, or if a token was signed by one that is not known. Blocks;
-    /// one call at a time.
-    void renew_if_due();
 
   private:
-    explicit IssuerKeys(std::string url) : url_(std::move(url)) {}
+    IssuerKeys(JwksEndpoint, const metadata::ListenerView&);
     base::Result<identity::Token> verify(std::string_view token);
-    base::Result<std::string> fetch() const;
+    base::Status fetch();
+    void fetched(const base::Status&);
+    void log_change(const base::Status&);
+    void schedule_fetch();
 
-    const std::string url_;
-    identity::TokenRules rules_;
-    int64_t refresh_ms_ = 0;
+    const JwksEndpoint endpoint_;
+    const identity::TokenRules rules_;
     std::atomic<std::shared_ptr<const identity::KeySet>> keys_;
-    std::atomic<bool> wanted_ = false;  // by a token whose key is not there
-    base::InstantMs fetched_at_ = 0;
-    bool failing_ = false;
+    std::atomic<bool> key_missing_ = false;  // a token has named one since the last fetch began
+    std::atomic<bool> stopping_ = false;
+    std::unique_ptr<io::Shards> shards_;
+    // On the shard:
+    RefreshSchedule schedule_;
+    std::unique_ptr<io::Timer> timer_;
+    bool fetching_ = false;
+    std::string logged_failure_;  // empty: the last fetch succeeded
 };
 
 }  // namespace broker

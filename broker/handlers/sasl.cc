@@ -16,6 +16,19 @@ void answer(const CallPtr& call, Response response, Reply<Response> reply) {
         [response = std::move(response), reply = std::move(reply)]() mutable { reply(response); });
 }
 
+kafka::SaslAuthenticateResponse authenticate_response(const ClientLogin::Outcome& taken) {
+    kafka::SaslAuthenticateResponse response;
+    if (taken) {
+        const auto token = base::as_bytes(taken->token);
+        response.auth_bytes.assign(token.begin(), token.end());
+        response.session_lifetime_ms = taken->lifetime_ms;
+    } else {
+        response.error_code = taken.error().code;
+        response.error_message = taken.error().message;
+    }
+    return response;
+}
+
 }  // namespace
 
 void sasl_handshake(CallPtr call, kafka::SaslHandshakeRequest request,
@@ -33,22 +46,18 @@ void sasl_handshake(CallPtr call, kafka::SaslHandshakeRequest request,
 
 void sasl_authenticate(CallPtr call, kafka::SaslAuthenticateRequest request,
                        Reply<kafka::SaslAuthenticateResponse> reply) {
-    kafka::SaslAuthenticateResponse response;
     if (!call->login) {
+        kafka::SaslAuthenticateResponse response;
         response.error_code = ErrorCode::illegal_sasl_state;
         response.error_message = "This listener has no SASL";
         return reply(response);
     }
-    auto taken = call->login->take(base::as_text(request.auth_bytes));
-    if (taken) {
-        const auto token = base::as_bytes(taken->token);
-        response.auth_bytes.assign(token.begin(), token.end());
-        response.session_lifetime_ms = taken->lifetime_ms;
-    } else {
-        response.error_code = taken.error().code;
-        response.error_message = taken.error().message;
-    }
-    answer(call, std::move(response), std::move(reply));
+    call->login->take(base::as_text(request.auth_bytes),
+                      [call, reply = std::move(reply)](const ClientLogin::Outcome& taken) mutable {
+                          if (!taken && taken.error().code == ErrorCode::network_exception)
+                              return reply.close(taken.error().message);
+                          answer(call, authenticate_response(taken), std::move(reply));
+                      });
 }
 
 }  // namespace broker::handlers

@@ -32,7 +32,9 @@ std::optional<BasicLogin> basic_login(std::string_view authorization) {
 }
 
 Visitors::Visitors(const Settings& settings, const Access& access, io::Shards& own)
-    : settings_(settings), access_(access), passwords_(own) {
+    : settings_(settings),
+      access_(access),
+      passwords_(own, {.max_waiting = 256, .max_per_address = 4}) {
     if (settings.authorizer) authorizer_.emplace(*settings.authorizer, nullptr);
 }
 
@@ -72,16 +74,15 @@ void Visitors::identify(const http::Request& request, base::Function<void(Identi
     }
     auto login = basic_login(request.authorization);
     if (!login) return done(log_in("log in by the name and the password of a user"));
-    const auto* user = image_->scram_users().find(login->name);
-    // Of two ways only one is taken.
-    const auto answer = std::make_shared<base::Function<void(Identity)>>(std::move(done));
-    const auto checked = [name = login->name, answer](bool right) {
-        if (!right) return (*answer)(log_in("the name or the password is wrong"));
-        (*answer)(std::make_shared<const Who>(Who{.principal = "User:" + name, .known = true}));
-    };
-    if (!passwords_.check(io::host_of(request.peer), user == nullptr ? nullptr : *user,
-                          std::move(login->password), checked))
-        (*answer)(http::Response{429, "too many log in at once; try again\n"});
+    passwords_.check(
+        {io::host_of(request.peer), image_->scram_users(), login->name, std::move(login->password)},
+        [name = login->name, done = std::move(done)](Passwords::Verdict verdict) mutable {
+            if (verdict == Passwords::Verdict::busy)
+                return done(http::Response{429, "too many log in at once; try again\n"});
+            if (verdict == Passwords::Verdict::wrong)
+                return done(log_in("the name or the password is wrong"));
+            done(std::make_shared<const Who>(Who{.principal = "User:" + name, .known = true}));
+        });
 }
 
 }  // namespace broker::monitor

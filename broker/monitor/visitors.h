@@ -6,7 +6,7 @@
 #include "base/expected.h"
 #include "base/function.h"
 #include "broker/access/access.h"
-#include "broker/monitor/passwords.h"
+#include "broker/access/passwords.h"
 #include "io/http/server.h"
 #include "security/rights/authorizer.h"
 

@@ -141,9 +141,10 @@ Connection::Connection(Services& services, Local& local, std::unique_ptr<io::Str
       memory_(visitor_.origin == Origin::broker ? services.memory.forwarded
                                                 : services.memory.requests),
       frames_(services.settings.max_request_bytes, memory_),
-      login_(visitor_.logins == nullptr ? nullptr
-                                        : std::make_shared<ClientLogin>(local, *visitor_.logins,
-                                                                        visitor_.listener, peer_)),
+      login_(visitor_.logins == nullptr
+                 ? nullptr
+                 : std::make_shared<ClientLogin>(local, *visitor_.logins, *visitor_.passwords,
+                                                 visitor_.listener, peer_)),
       family_(visitor_.family),
       refused_batches_(differs(Difference::reject_behind_rejected)
                            ? std::make_shared<RefusedBatches>()
@@ -175,6 +176,7 @@ std::shared_ptr<Relay> Connection::make_relay() {
 
 bool Connection::may_take_more() const {
     const size_t max_requests = differs(Difference::concurrent_requests) ? most_requests : 1;
+    if (login_ && login_->checking()) return false;
     return !pause_timer_ && pipeline_.size() < max_requests && answer_bytes_ < most_answer_bytes;
 }
 
@@ -269,12 +271,14 @@ void Connection::take_token(const Frame& frame) {
     const auto answers = std::make_shared<Slot>(
         shared_from_this(), pipeline_.begin(Effect::changes),
         *kafka::find_api(static_cast<int16_t>(kafka::ApiKey::sasl_authenticate)));
-    const auto taken = login_->take(base::as_text(frame.bytes));
-    login_->pace([answers, taken, self = shared_from_this()] {
-        if (taken) return answers->answer(frame_of(base::as_bytes(taken->token)));
-        answers->no_answer();
-        self->close("its client failed to log in");
-    });
+    login_->take(base::as_text(frame.bytes),
+                 [answers, self = shared_from_this()](const ClientLogin::Outcome& taken) {
+                     self->login_->pace([answers, taken, self] {
+                         if (taken) return answers->answer(frame_of(base::as_bytes(taken->token)));
+                         self->close("its client failed to log in");
+                         answers->no_answer();
+                     });
+                 });
 }
 
 void Connection::note_request(const kafka::Request& request) {

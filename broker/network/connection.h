@@ -27,6 +27,7 @@ struct Visitor {
     /// As its certificate, or the other broker, says.
     std::shared_ptr<const Who> who = Call::anonymous();
     const identity::LoginRules* logins = nullptr;  // null: it has no SASL to log in by
+    Passwords* passwords = nullptr;                // set with `logins`
     /// As the other broker says; a client names its own by ApiVersions.
     metadata::ClientFamily family = metadata::ClientFamily::other;
 };

@@ -21,6 +21,8 @@ using std::chrono::milliseconds;
 /// Who sends again does so within this, after an answer that says who leads.
 constexpr milliseconds quiet_for{150};
 constexpr milliseconds quiet_patience{1000};
+/// After a restart all clients log in at once, and many may share an address.
+constexpr Passwords::Limits kPlainLimits{.max_waiting = 4096, .max_per_address = 256};
 
 }  // namespace
 
@@ -28,7 +30,8 @@ Connections::Connections(Services& services, std::vector<std::unique_ptr<Local>>
     : services_(services),
       locals_(locals),
       of_shard_(locals.size()),
-      counts_(services.settings.quota_windows) {
+      counts_(services.settings.quota_windows),
+      passwords_(services.shards, kPlainLimits) {
     for (const auto& listener : services.settings.listeners)
         for (size_t i = 0; i < locals.size() && by_sasl(listener.protocol); ++i)
             of_shard_[i].logins[listener.name] = services.access.logins(
@@ -190,6 +193,7 @@ void Connections::admitted(std::unique_ptr<io::Stream> stream, const std::string
         // A certificate beside it says nothing of who logs in.
         visitor.who = Call::anonymous();
         visitor.logins = &rules->second;
+        visitor.passwords = &passwords_;
     }
     const std::string listener = visitor.listener;
     auto connection = std::make_shared<Connection>(services_, *locals_[shard], std::move(stream),
@@ -265,6 +269,7 @@ void Connections::stop() {
             of_shard_[i].stopped = true;
             of_shard_[i].timer.reset();
             of_shard_[i].waits.clear();
+            if (i == 0) passwords_.stop();
             const auto all = std::exchange(of_shard_[i].connections, {});
             for (const auto& connection : all) connection->close("the broker is stopping");
             done[i].set_value();

@@ -81,6 +81,7 @@ class Connections {
     std::vector<std::unique_ptr<Local>>& locals_;
     std::vector<OfShard> of_shard_;
     ConnectionCounts counts_;  // on the first shard
+    Passwords passwords_;      // on the first shard
     IdleHeap idle_heap_;       // on the first shard
     uint64_t refused_ = 0;     // connections, on the first shard
     std::optional<base::InstantMs> told_refused_at_;

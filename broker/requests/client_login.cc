@@ -11,10 +11,29 @@ namespace broker {
 using kafka::ApiKey;
 using kafka::ErrorCode;
 
-ClientLogin::ClientLogin(Local& local, const identity::LoginRules& rules, std::string listener,
-                         std::string address)
+namespace {
+
+Who who_is(const identity::Proven& proven) {
+    Who who{.principal = "User:" + proven.name, .by_token = !proven.token.empty(), .known = true};
+    for (const auto& group : proven.groups) who.groups.push_back("Group:" + group);
+    return who;
+}
+
+/// A user may be deleted, or get another password, while its password waits to be checked.
+bool same_credentials(const Passwords::Users& before, const Passwords::Users& now,
+                      const std::string& name) {
+    const auto* checked = before.find(name);
+    const auto* current = now.find(name);
+    return checked != nullptr && current != nullptr && **checked == **current;
+}
+
+}  // namespace
+
+ClientLogin::ClientLogin(Local& local, const identity::LoginRules& rules, Passwords& passwords,
+                         std::string listener, std::string address)
     : local_(local),
       rules_(rules),
+      passwords_(passwords),
       listener_(std::move(listener)),
       address_(std::move(address)),
       login_(rules) {}
@@ -42,8 +61,43 @@ ErrorCode ClientLogin::begin(const std::string& mechanism, bool headless) {
     return ErrorCode::illegal_sasl_state;
 }
 
-kafka::Outcome<identity::Login::Answer> ClientLogin::take(std::string_view token) {
-    auto answer = login_.answer(token, io::monotonic_clock(), io::wall_clock());
+void ClientLogin::take(std::string_view token, base::Function<void(Outcome)> done) {
+    auto deferred = login_.deferred(token);
+    if (!deferred)
+        return done(conclude(login_.answer(token, io::monotonic_clock(), io::wall_clock())));
+    checked_ = std::move(done);
+    check_password(*std::move(deferred));
+}
+
+void ClientLogin::check_password(identity::PlainLogin login) {
+    const auto& users = local_.image->scram_users();
+    // Only a weak pointer crosses shards: the connection is destroyed on its own.
+    auto resume = [weak = weak_from_this(), name = login.user, users](Passwords::Verdict verdict) {
+        const auto self = weak.lock();
+        if (!self || !self->checking()) return;
+        if (verdict == Passwords::Verdict::right &&
+            !same_credentials(users, self->local_.image->scram_users(), name))
+            verdict = Passwords::Verdict::wrong;
+        std::exchange(self->checked_, nullptr)(self->password_checked(name, verdict));
+    };
+    passwords_.check(
+        {address_, users, std::move(login.user), std::move(login.password)},
+        [&shard = local_.shard, resume = std::move(resume)](Passwords::Verdict verdict) {
+            shard.post([resume, verdict] { resume(verdict); });
+        });
+}
+
+ClientLogin::Outcome ClientLogin::password_checked(const std::string& user,
+                                                   Passwords::Verdict verdict) {
+    if (verdict == Passwords::Verdict::busy)
+        return kafka::Error{ErrorCode::network_exception, "too many passwords wait to be checked"};
+    if (verdict == Passwords::Verdict::wrong)
+        return conclude(base::invalid(identity::kWrongPassword));
+    return conclude(login_.accept({.name = user, .cluster_user = true}, io::monotonic_clock(),
+                                  io::wall_clock()));
+}
+
+ClientLogin::Outcome ClientLogin::conclude(base::Result<identity::Login::Answer> answer) {
     if (!answer.ok()) {
         fail(answer.status());
         return kafka::Error{ErrorCode::sasl_authentication_failed,
@@ -51,17 +105,16 @@ kafka::Outcome<identity::Login::Answer> ClientLogin::take(std::string_view token
     }
     if (login_.under_way()) return *std::move(answer);
     const auto& proven = *login_.who();
-    who_ = std::make_shared<const Who>(
-        Who{.principal = "User:" + proven.name, .by_token = !proven.token.empty(), .known = true});
+    who_ = std::make_shared<const Who>(who_is(proven));
     ++local_.counters.logins.succeeded;
     return *std::move(answer);
 }
 
 bool ClientLogin::user_is_gone() const {
-    if (!who_ || !identity::scram_hash(mechanism_)) return false;
+    if (!who_) return false;
     const auto& proven = *login_.who();
-    return proven.token.empty() ? !local_.image->scram_users().contains(proven.name)
-                                : !local_.image->delegation_tokens().contains(proven.token);
+    if (proven.cluster_user) return !local_.image->scram_users().contains(proven.name);
+    return !proven.token.empty() && !local_.image->delegation_tokens().contains(proven.token);
 }
 
 void ClientLogin::pace(base::Function<void()> answer) {

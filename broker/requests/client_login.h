@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/function.h"
+#include "broker/access/passwords.h"
 #include "broker/access/who.h"
 #include "broker/shard/local.h"
 #include "io/shard.h"
@@ -15,24 +16,32 @@ namespace broker {
 
 /// The log-in by SASL of one connection's client, and later ones that go on with its session. On
 /// the connection's shard.
-class ClientLogin {
+class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
   public:
-    /// The rules outlive it.
-    ClientLogin(Local&, const identity::LoginRules&, std::string listener, std::string address);
+    /// The rules and the passwords outlive it.
+    ClientLogin(Local&, const identity::LoginRules&, Passwords&, std::string listener,
+                std::string address);
 
     /// Whether the connection goes on with such a request. Before a log-in that is one for the
     /// versions, once, and those of SASL; after the session's end only those of SASL.
     bool admits(kafka::ApiKey);
     /// SaslHandshake. `headless`: of version 0, after which tokens come without a header.
     kafka::ErrorCode begin(const std::string& mechanism, bool headless);
-    /// A token of the client. After a failure the connection ends.
-    kafka::Outcome<identity::Login::Answer> take(std::string_view token);
+    using Outcome = kafka::Outcome<identity::Login::Answer>;
+    /// A token of the client. `done` runs now, or once its password is checked. After a failure the
+    /// connection ends; after network_exception without a response, so that the client retries.
+    void take(std::string_view token, base::Function<void(Outcome)> done);
+    /// Whether a password is being checked: no other request may begin.
+    bool checking() const { return checked_ != nullptr; }
 
     /// Runs `answer`: at once, or after a failure later, so that attempts cost the client time and
     /// the broker none.
     void pace(base::Function<void()> answer);
     /// The connection is closed: what waits does not run any more.
-    void stop() { timer_.reset(); }
+    void stop() {
+        timer_.reset();
+        checked_ = nullptr;
+    }
 
     const identity::LoginRules& rules() const { return rules_; }
     /// Whether the next frame is a token and nothing else.
@@ -44,10 +53,14 @@ class ClientLogin {
     bool user_is_gone() const;
 
   private:
+    void check_password(identity::PlainLogin);
+    Outcome password_checked(const std::string& user, Passwords::Verdict);
+    Outcome conclude(base::Result<identity::Login::Answer>);
     void fail(const base::Status& why);
 
     Local& local_;
     const identity::LoginRules& rules_;
+    Passwords& passwords_;
     const std::string listener_;
     const std::string address_;
     identity::Login login_;
@@ -57,6 +70,7 @@ class ClientLogin {
     bool headless_ = false;
     bool failed_ = false;
     std::unique_ptr<io::Timer> timer_;
+    base::Function<void(Outcome)> checked_;
 };
 
 }  // namespace broker

@@ -1,7 +1,7 @@
 moldau_library(identity
     SOURCES
         bearer.cc crypto.cc jaas.cc jks.cc key_formats.cc keys.cc pem.cc pkcs12.cc
-    THEN issuer.cc jwt.cc login.cc mechanism.cc plain.cc principal_rules.cc renewal.cc scram.cc
+    THEN group_claim.cc issuer.cc jwt.cc login.cc mechanism.cc plain.cc principal_rules.cc renewal.cc scram.cc
          scram_text.cc subject.cc
     DEPS base OpenSSL::Crypto PkgConfig::pc_re2 nlohmann_json::nlohmann_json)
 

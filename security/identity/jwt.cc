@@ -12,8 +12,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "security/identity/crypto.h"
+#include "security/identity/group_claim.h"
 #include "security/identity/key_formats.h"
 
 namespace identity {
@@ -34,10 +36,13 @@ struct Curve {
 };
 constexpr Curve kCurves[] = {{"P-256", 32}, {"P-384", 48}, {"P-521", 66}};
 
+/// The key type of Ed25519 and Ed448 (RFC 8037), which share one algorithm.
+constexpr std::string_view kEdwards = "OKP";
+
 struct Algorithm {
     std::string_view name;
-    const EVP_MD* (*hash)();
-    std::string_view curve;  // empty: RSA
+    const EVP_MD* (*hash)();  // null: the curve implies it
+    std::string_view curve;   // empty: RSA
     bool pss = false;
 };
 constexpr Algorithm kAlgorithms[] = {
@@ -45,8 +50,16 @@ constexpr Algorithm kAlgorithms[] = {
     {"RS512", EVP_sha512, ""},       {"PS256", EVP_sha256, "", true},
     {"PS384", EVP_sha384, "", true}, {"PS512", EVP_sha512, "", true},
     {"ES256", EVP_sha256, "P-256"},  {"ES384", EVP_sha384, "P-384"},
-    {"ES512", EVP_sha512, "P-521"},
+    {"ES512", EVP_sha512, "P-521"},  {"EdDSA", nullptr, kEdwards},
 };
+
+/// Like Kafka, also accepts the padding and the characters + and / that some issuers write.
+std::optional<std::string> decode_part(std::string_view text) {
+    if (text.size() % 4 == 0)
+        for (int i = 0; i < 2 && text.ends_with('='); ++i) text.remove_suffix(1);
+    return from_base64url(
+        absl::StrReplaceAll({text.data(), text.size()}, {{"+", "-"}, {"/", "_"}}));
+}
 
 Json parsed_json(std::string_view text) {
     return Json::parse(text.begin(), text.end(), nullptr, /*allow_exceptions=*/false);
@@ -77,8 +90,8 @@ std::shared_ptr<EVP_PKEY> made(const char* kind, OSSL_PARAM_BLD* fields) {
 }
 
 std::shared_ptr<EVP_PKEY> rsa_key(const Json& jwk) {
-    const auto modulus = from_base64url(text_of(jwk, "n"));
-    const auto exponent = from_base64url(text_of(jwk, "e"));
+    const auto modulus = decode_part(text_of(jwk, "n"));
+    const auto exponent = decode_part(text_of(jwk, "e"));
     // 2,048 to 8,192 bits: fewer are not safe, more take long to verify.
     if (!modulus || !exponent || modulus->size() < 256 || modulus->size() > 1025 ||
         exponent->empty() || exponent->size() > 8)
@@ -95,7 +108,7 @@ std::shared_ptr<EVP_PKEY> rsa_key(const Json& jwk) {
 
 /// As long as the curve has it: some issuers leave out zeros at its beginning, or add one.
 std::optional<std::string> coordinate(const Json& jwk, const char* name, const Curve& curve) {
-    const auto bytes = from_base64url(text_of(jwk, name));
+    const auto bytes = decode_part(text_of(jwk, name));
     if (!bytes || bytes->empty() || bytes->size() > curve.size + 1) return std::nullopt;
     std::string padded(curve.size, '\0');
     if (BN_bn2binpad(to_number(*bytes).get(), reinterpret_cast<unsigned char*>(padded.data()),
@@ -116,6 +129,16 @@ std::shared_ptr<EVP_PKEY> curve_key(const Json& jwk, const Curve& curve) {
     return made("EC", fields.get());
 }
 
+std::shared_ptr<EVP_PKEY> edwards_key(const Json& jwk) {
+    const std::string curve = text_of(jwk, "crv");
+    const auto x = decode_part(text_of(jwk, "x"));
+    if (!x || (curve != "Ed25519" && curve != "Ed448")) return nullptr;
+    EVP_PKEY* key =
+        EVP_PKEY_new_raw_public_key_ex(nullptr, curve.c_str(), nullptr, octets_in(*x), x->size());
+    if (key == nullptr) return nullptr;
+    return {key, EVP_PKEY_free};
+}
+
 /// Its key is null if no token here can be signed with it.
 KeySet::Key key_of(const Json& jwk) {
     KeySet::Key key{text_of(jwk, "kid"), text_of(jwk, "alg"), "", nullptr};
@@ -123,6 +146,10 @@ KeySet::Key key_of(const Json& jwk) {
     if (!use.empty() && use != "sig") return key;
     const std::string kind = text_of(jwk, "kty");
     if (kind == "RSA") key.key = rsa_key(jwk);
+    if (kind == kEdwards) {
+        key.curve = kEdwards;
+        key.key = edwards_key(jwk);
+    }
     if (kind != "EC") return key;
     key.curve = text_of(jwk, "crv");
     for (const Curve& curve : kCurves)
@@ -147,7 +174,7 @@ std::string to_der(const std::string& signature) {
 bool signed_by(const KeySet::Key& key, const Algorithm& algorithm, std::string_view text,
                const std::string& signature) {
     std::string shown = signature;
-    if (!algorithm.curve.empty()) {
+    if (!algorithm.curve.empty() && algorithm.curve != kEdwards) {
         const auto* curve = std::find_if(std::begin(kCurves), std::end(kCurves),
                                          [&](const Curve& c) { return algorithm.curve == c.name; });
         if (signature.size() != 2 * curve->size) return false;
@@ -155,8 +182,8 @@ bool signed_by(const KeySet::Key& key, const Algorithm& algorithm, std::string_v
     }
     const Owned<EVP_MD_CTX, EVP_MD_CTX_free> context(EVP_MD_CTX_new());
     EVP_PKEY_CTX* settings = nullptr;  // the context's
-    if (EVP_DigestVerifyInit(context.get(), &settings, algorithm.hash(), nullptr, key.key.get()) !=
-        1)
+    const EVP_MD* hash = algorithm.hash != nullptr ? algorithm.hash() : nullptr;
+    if (EVP_DigestVerifyInit(context.get(), &settings, hash, nullptr, key.key.get()) != 1)
         return false;
     if (algorithm.pss && (EVP_PKEY_CTX_set_rsa_padding(settings, RSA_PKCS1_PSS_PADDING) != 1 ||
                           EVP_PKEY_CTX_set_rsa_pss_saltlen(settings, RSA_PSS_SALTLEN_DIGEST) != 1))
@@ -171,7 +198,7 @@ base::Status check_signature(const Json& header, std::string_view text,
     const auto* algorithm = std::find_if(std::begin(kAlgorithms), std::end(kAlgorithms),
                                          [&](const Algorithm& a) { return a.name == name; });
     if (algorithm == std::end(kAlgorithms))
-        return base::invalid("the token is not signed by RS, PS or ES 256, 384 or 512");
+        return base::invalid("the token is not signed by RS, PS or ES 256, 384 or 512, or EdDSA");
     if (header.contains("crit"))
         return base::invalid("the token needs an extension that is not supported (crit)");
     const std::string id = text_of(header, "kid");
@@ -249,7 +276,9 @@ base::Result<Token> check_claims(const Json& claims, const TokenRules& rules,
     if (!rules.issuer.empty() && text_of(claims, "iss") != rules.issuer)
         return base::invalid("the token is from another issuer");
     RETURN_IF_ERROR(check_audience(claims, rules));
-    Token token{text_of(claims, rules.subject_claim), *expires, {}};
+    Token token{text_of(claims, rules.subject_claim),
+                *expires > now ? *expires : *expires + rules.clock_skew_ms,
+                {}};
     if (blank(token.principal))
         return base::invalid("the token names nobody in the claim " + rules.subject_claim);
     auto scopes = scopes_of(claims, rules.scope_claim);
@@ -258,6 +287,11 @@ base::Result<Token> check_claims(const Json& claims, const TokenRules& rules,
         std::adjacent_find(scopes->begin(), scopes->end()) != scopes->end())
         return base::invalid("the token's scopes are malformed: blank, or one twice");
     token.scopes = *std::move(scopes);
+    if (rules.groups_claim.empty()) return token;
+    // Only in the scope do blanks separate names: "Domain Users" is one group.
+    const bool by_scope = rules.groups_claim == rules.scope_claim;
+    const Json scope = Json::object({{rules.scope_claim, token.scopes}});
+    ASSIGN_OR_RETURN(token.groups, groups_in_claim(by_scope ? scope : claims, rules.groups_claim));
     return token;
 }
 
@@ -278,8 +312,8 @@ base::Result<KeySet> KeySet::parse(std::string_view json) {
     }
     if (parsed.keys_.empty())
         return base::invalid(
-            "has no key that signs tokens: RSA of 2,048 bits or more, or EC on "
-            "P-256, P-384 or P-521");
+            "has no key that signs tokens: RSA of 2,048 bits or more, EC on "
+            "P-256, P-384 or P-521, Ed25519 or Ed448");
     return parsed;
 }
 
@@ -292,9 +326,9 @@ base::Result<Token> verify_jwt(std::string_view token, const KeySet& keys, const
     if (second == std::string_view::npos)
         return base::invalid("the token is no JSON Web Token: it has to have three parts");
     if (first > kLongestHeader) return base::invalid("the token's header is longer than 64 KiB");
-    const auto header = from_base64url(token.substr(0, first));
-    const auto payload = from_base64url(token.substr(first + 1, second - first - 1));
-    const auto signature = from_base64url(token.substr(second + 1));
+    const auto header = decode_part(token.substr(0, first));
+    const auto payload = decode_part(token.substr(first + 1, second - first - 1));
+    const auto signature = decode_part(token.substr(second + 1));
     const Json head = header ? parsed_json(*header) : Json();
     if (!payload || !signature || !head.is_object())
         return base::invalid("the token is no JSON Web Token: a part of it is malformed");

@@ -9,8 +9,8 @@
 #include "base/status.h"
 #include "base/time.h"
 
-/// JSON Web Tokens (RFC 7519) that are signed with a private key, by RS, PS or ES 256, 384 or 512.
-/// Those without a signature, or with one by a shared secret, are never taken.
+/// JSON Web Tokens (RFC 7519) that are signed with a private key, by RS, PS or ES 256, 384 or 512,
+/// or EdDSA. Those without a signature, or with one by a shared secret, are never taken.
 namespace identity {
 
 /// The public keys of an issuer: a JSON Web Key Set (RFC 7517).
@@ -22,7 +22,7 @@ class KeySet {
     struct Key {
         std::string id;         // empty: it has none
         std::string algorithm;  // empty: any that fits its kind, as RS256 fits RSA
-        std::string curve;      // empty: RSA
+        std::string curve;      // empty: RSA; "OKP": Ed25519 or Ed448
         std::shared_ptr<EVP_PKEY> key;
     };
     const std::vector<Key>& keys() const { return keys_; }
@@ -37,14 +37,17 @@ struct TokenRules {
     std::string issuer;                  // empty: any
     std::string subject_claim = "sub";
     std::string scope_claim = "scope";
+    std::string groups_claim = {};  // empty: tokens give no groups
     base::TimestampMs clock_skew_ms = 30'000;
 };
 
 /// What a token says that was verified.
 struct Token {
     std::string principal;
+    /// Its claim exp; if that has passed by this clock, the end of the allowed clock skew.
     base::TimestampMs expires = 0;
     std::vector<std::string> scopes;
+    std::vector<std::string> groups = {};  // sorted, without "Group:"
 };
 
 /// kNotFound: the set has no key for it, and a newer one may. Any other error is final; no error

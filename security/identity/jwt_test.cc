@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "base/check.h"
 #include "security/identity/bearer.h"
@@ -60,6 +61,17 @@ Signer curve_signer(const std::string& algorithm, const char* curve, int size) {
     return made;
 }
 
+Signer edwards_signer(const char* curve) {
+    Signer made{PrivateKey(EVP_PKEY_Q_keygen(nullptr, nullptr, curve)), "EdDSA", ""};
+    std::string x(57, '\0');
+    size_t size = x.size();
+    CHECK(EVP_PKEY_get_raw_public_key(made.key.get(), reinterpret_cast<unsigned char*>(x.data()),
+                                      &size) == 1);
+    made.jwk = std::string(R"({"kty":"OKP","crv":")") + curve + R"(","x":")" +
+               absl::WebSafeBase64Escape(x.substr(0, size)) + "\"}";
+    return made;
+}
+
 const Signer& rsa() {
     static const Signer made = rsa_signer("RS256");
     return made;
@@ -86,7 +98,7 @@ std::string signature(const Signer& signer, const std::string& text) {
     CHECK(EVP_DigestSign(context.get(), bytes, &size,
                          reinterpret_cast<const unsigned char*>(text.data()), text.size()) == 1);
     out.resize(size);
-    if (name[0] != 'E') return out;
+    if (!name.starts_with("ES")) return out;
     const unsigned char* at = bytes;
     const Owned<ECDSA_SIG, ECDSA_SIG_free> both(
         d2i_ECDSA_SIG(nullptr, &at, static_cast<long>(size)));
@@ -136,6 +148,70 @@ TEST(JwtTest, EveryAlgorithmIsVerified) {
         changed[token.find('.') + 5] ^= 1;
         EXPECT_EQ(verified(changed, keys), "the token's signature is wrong") << algorithm;
     }
+}
+
+TEST(JwtTest, EdwardsCurvesAreVerified) {
+    for (const char* curve : {"Ed25519", "Ed448"}) {
+        const Signer signer = edwards_signer(curve);
+        const KeySet keys = set_of(p256().jwk + "," + signer.jwk);
+        EXPECT_EQ(verified(token_of(signer), keys), "anna until 1798000060000") << curve;
+        EXPECT_THAT(verified(token_of(edwards_signer(curve)), keys), HasSubstr("is wrong"));
+        EXPECT_THAT(verified(token_of(p256(), kClaims, R"({"alg":"EdDSA"})"), keys),
+                    HasSubstr("is wrong"));
+    }
+}
+
+TEST(JwtTest, Base64MayBePadded) {
+    const auto padded = [](const std::string& url) {
+        return absl::Base64Escape(*from_base64url(url));
+    };
+    const std::string n = number(rsa().key.get(), OSSL_PKEY_PARAM_RSA_N);
+    const KeySet keys = set_of(absl::StrReplaceAll(rsa().jwk, {{n, padded(n)}}));
+    const std::string text =
+        absl::Base64Escape(R"({"alg":"RS256" })") + "." + absl::Base64Escape(kClaims);
+    EXPECT_EQ(verified(text + "." + absl::Base64Escape(signature(rsa(), text)), keys),
+              "anna until 1798000060000");
+}
+
+TEST(JwtTest, ASessionLastsThroughTheClockSkew) {
+    const std::string token = token_of(p256(), R"({"sub":"anna","iat":1,"exp":1797999990})");
+    EXPECT_EQ(verified(token, set_of(p256().jwk)), "anna until 1798000020000");
+}
+
+/// The groups of a token with these claims, joined by "|", or the error.
+std::string groups_of(const std::string& claims, const std::string& claim) {
+    const std::string all = R"({"sub":"anna","iat":1,"exp":1798000060,)" + claims + "}";
+    const auto token =
+        verify_jwt(token_of(p256(), all), set_of(p256().jwk), {.groups_claim = claim}, kTestNow);
+    return token.ok() ? absl::StrJoin(token->groups, "|") : base::message(token.status());
+}
+
+TEST(JwtTest, AClaimGivesGroups) {
+    EXPECT_EQ(groups_of(R"("g":["b","/a/x","b",""])", "g"), "/a/x|b");
+    EXPECT_EQ(groups_of(R"("g":"Domain Users, all")", "g"), "Domain Users, all");
+    EXPECT_EQ(groups_of(R"("scope":"write read")", "scope"), "read|write");
+    EXPECT_EQ(groups_of(R"("realm_access":{"roles":["a"]})", "realm_access.roles"), "a");
+    EXPECT_EQ(groups_of(R"("r":{"my":7,"my.app":{"roles":["a"]}})", "r.my.app.roles"), "a");
+    EXPECT_EQ(groups_of(R"("https://x.example/g":["a"])", "https://x.example/g"), "a");
+    for (const char* none : {R"("other":["a"])", R"("g":null)", R"("g":[])"})
+        EXPECT_EQ(groups_of(none, "g"), "") << none;
+    EXPECT_EQ(groups_of(R"("groups":["a"],"":["b"])", ""), "") << "no claim is configured";
+}
+
+TEST(JwtTest, NoGroupIsDroppedSilently) {
+    for (const char* wrong : {R"("g":7)", R"("g":["a",7])", R"("g":{"a":"b"})", R"("g":[["a"]])"})
+        EXPECT_THAT(groups_of(wrong, "g"), HasSubstr("neither a string nor a list")) << wrong;
+    EXPECT_THAT(groups_of(R"("_claim_names":{"g":"src1"})", "g"), HasSubstr("is a link"));
+    const auto many = [](int count, size_t bytes) {
+        std::vector<std::string> names;
+        for (int i = 0; i < count; ++i)
+            names.push_back(std::to_string(100 + i) + std::string(bytes - 3, 'x'));
+        return groups_of(R"("g":[")" + absl::StrJoin(names, R"(",")") + R"("])", "g");
+    };
+    EXPECT_THAT(many(200, 36), HasSubstr("|299x"));
+    EXPECT_THAT(many(201, 36), HasSubstr("more than 200 groups"));
+    EXPECT_THAT(many(100, 256), HasSubstr("12 KiB"));
+    EXPECT_THAT(many(1, 257), HasSubstr("longer than 256 bytes"));
 }
 
 TEST(JwtTest, TokensWithoutASignatureAreNeverTaken) {

@@ -33,11 +33,19 @@ base::Result<Login::Answer> Login::answer(std::string_view token, base::InstantM
     ASSIGN_OR_RETURN(std::string told, exchange_->answer(token));
     const auto proven = exchange_->proven();
     if (!proven) return Answer{std::move(told)};
-    RETURN_IF_ERROR(check_same(*proven));
+    ASSIGN_OR_RETURN(Answer last, accept(*proven, now, wall));
+    last.token = std::move(told);
+    return last;
+}
+
+base::Result<Login::Answer> Login::accept(const Proven& proven, base::InstantMs now,
+                                          base::TimestampMs wall) {
+    RETURN_IF_ERROR(check_same(proven));
     std::optional<int64_t> lifetime_ms;
-    if (rules_.longest_session_ms > 0) lifetime_ms = rules_.longest_session_ms;
-    if (proven->until) {
-        const int64_t left_ms = *proven->until - wall;
+    const auto max = rules_.max_session_ms.find(wanted_);
+    if (max != rules_.max_session_ms.end() && max->second > 0) lifetime_ms = max->second;
+    if (proven.until) {
+        const int64_t left_ms = *proven.until - wall;
         if (left_ms <= 0) return base::invalid("the proof has expired");
         lifetime_ms = std::min(lifetime_ms.value_or(left_ms), left_ms);
     }
@@ -46,7 +54,7 @@ base::Result<Login::Answer> Login::answer(std::string_view token, base::InstantM
     who_ = proven;
     since_ = now;
     ends_ = lifetime_ms ? std::optional(now + *lifetime_ms) : std::nullopt;
-    return Answer{std::move(told), lifetime_ms.value_or(0)};
+    return Answer{"", lifetime_ms.value_or(0)};
 }
 
 bool Login::serves(base::InstantMs now) const {

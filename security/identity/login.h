@@ -16,8 +16,9 @@ namespace identity {
 struct LoginRules {
     /// By their names, as sasl.enabled.mechanisms has them.
     std::map<std::string, BeginMechanism, std::less<>> mechanisms;
-    /// connections.max.reauth.ms; 0: only the end of a proof ends a session.
-    int64_t longest_session_ms = 0;
+    /// connections.max.reauth.ms, by mechanism; absent or 0: only the end of a proof ends a
+    /// session.
+    std::map<std::string, int64_t, std::less<>> max_session_ms;
 };
 
 /// Who a connection belongs to, from its first SaslHandshake on: the state that Kafka's SASL keeps,
@@ -43,6 +44,12 @@ class Login {
     /// shown to the client.
     base::Result<Answer> answer(std::string_view token, base::InstantMs now,
                                 base::TimestampMs wall);
+    /// See Mechanism::deferred(). Instead of answer(), accept() follows if the password is right.
+    std::optional<PlainLogin> deferred(std::string_view token) const {
+        return under_way() ? exchange_->deferred(token) : std::nullopt;
+    }
+    /// Ends the log-in that is under way, and begins a session. Errors as those of answer().
+    base::Result<Answer> accept(const Proven&, base::InstantMs now, base::TimestampMs wall);
 
     /// A token is to come.
     bool under_way() const { return exchange_ != nullptr; }

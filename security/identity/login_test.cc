@@ -15,7 +15,7 @@ constexpr base::TimestampMs kWall = 1'800'000'000'000;
 /// A token with a name and an end, which needs no signature here.
 BearerServer bearer_of(const std::string& name, base::TimestampMs expires) {
     return BearerServer([=](std::string_view) -> base::Result<Token> {
-        return Token{.principal = name, .expires = expires, .scopes = {}};
+        return Token{.principal = name, .expires = expires, .scopes = {}, .groups = {"ops"}};
     });
 }
 
@@ -77,6 +77,26 @@ TEST_F(LoginTest, AWrongPasswordTellsNothing) {
     EXPECT_FALSE(login_.serves(now_));
 }
 
+TEST_F(LoginTest, PlainDefersToTheClustersUsersOnlyWhereItMay) {
+    const std::string carl = to_message(PlainLogin{"carl", "his own"});
+    Login other(rules_);
+    ASSERT_EQ(other.begin("PLAIN", now_), Handshake::accepted);
+    EXPECT_FALSE(other.deferred(carl));
+
+    rules_.mechanisms["PLAIN"] = [this] { return plain(users_, true); };
+    EXPECT_FALSE(login_.deferred(carl)) << "before a handshake";
+    ASSERT_EQ(login_.begin("PLAIN", now_), Handshake::accepted);
+    EXPECT_FALSE(login_.deferred(to_message(PlainLogin{"anna", "secret"})));
+    EXPECT_TRUE(login_.deferred(to_message(PlainLogin{"anna", "guess"})))
+        << "a quick refusal would show that the JAAS text has her";
+    EXPECT_FALSE(login_.deferred("malformed"));
+    EXPECT_FALSE(login_.deferred(to_message(PlainLogin{"carl", std::string(5000, 'x')})));
+    EXPECT_EQ(login_.deferred(carl).value_or(PlainLogin{}).password, "his own");
+    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_TRUE(login_.accept({.name = "carl", .cluster_user = true}, now_, kWall).ok());
+    EXPECT_TRUE(login_.serves(now_));
+}
+
 TEST_F(LoginTest, ScramTakesTwoMessages) {
     EXPECT_EQ(login_.begin("SCRAM-SHA-256", now_), Handshake::accepted);
     ScramClient client(Hash::sha256, {"anna"}, "secret", "client-nonce");
@@ -124,7 +144,7 @@ TEST_F(LoginTest, WithoutAnEndOfTheSessionNobodyLogsInAgain) {
 }
 
 TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
-    rules_.longest_session_ms = 10'000;
+    rules_.max_session_ms["PLAIN"] = 10'000;
     EXPECT_EQ(plain_as("anna", "secret")->lifetime_ms, 10'000);
     now_ = 999;
     EXPECT_EQ(login_.begin("PLAIN", now_), Handshake::illegal_state) << "too soon";
@@ -139,7 +159,7 @@ TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
 }
 
 TEST_F(LoginTest, AConnectionKeepsItsUserAndItsMechanism) {
-    rules_.longest_session_ms = 10'000;
+    rules_.max_session_ms["PLAIN"] = 10'000;
     ASSERT_TRUE(plain_as("anna", "secret").ok());
     now_ = 5'000;
     EXPECT_THAT(base::message(plain_as("bob", "other").status()), HasSubstr("can't change"));
@@ -157,8 +177,10 @@ TEST_F(LoginTest, AConnectionKeepsItsUserAndItsMechanism) {
 }
 
 TEST_F(LoginTest, ASessionEndsWithItsTokenAtTheLatest) {
+    rules_.max_session_ms["PLAIN"] = 1'000;
     EXPECT_EQ(bearer_again()->lifetime_ms, 60'000);
-    rules_.longest_session_ms = 10'000;
+    EXPECT_THAT(login_.who()->groups, testing::ElementsAre("ops"));
+    rules_.max_session_ms["OAUTHBEARER"] = 10'000;
     now_ = 30'000;
     EXPECT_EQ(bearer_again()->lifetime_ms, 10'000);
     now_ = 55'000;

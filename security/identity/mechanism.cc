@@ -2,26 +2,33 @@
 
 #include <utility>
 
-#include "security/identity/plain.h"
-
 namespace identity {
 namespace {
 
 class Plain final : public Mechanism {
   public:
-    explicit Plain(const JaasLogin& listener) : listener_(listener) {}
+    Plain(const JaasLogin& listener, bool cluster_users)
+        : listener_(listener), cluster_users_(cluster_users) {}
 
     base::Result<std::string> answer(std::string_view message) override {
         if (proven_) return base::invalid("PLAIN has one message");
         ASSIGN_OR_RETURN(const PlainLogin login, parse_plain(message));
-        if (!knows(listener_, login)) return base::invalid("the user or the password is wrong");
+        if (!knows(listener_, login)) return base::invalid(kWrongPassword);
         proven_ = Proven{.name = login.user};
         return std::string();
     }
     std::optional<Proven> proven() const override { return proven_; }
+    std::optional<PlainLogin> deferred(std::string_view message) const override {
+        constexpr size_t max_bytes = 4 << 10;  // many of them may wait in memory
+        if (!cluster_users_ || message.size() > max_bytes) return std::nullopt;
+        auto login = parse_plain(message);
+        if (!login.ok() || knows(listener_, *login)) return std::nullopt;
+        return *std::move(login);
+    }
 
   private:
     const JaasLogin& listener_;
+    const bool cluster_users_;
     std::optional<Proven> proven_;
 };
 
@@ -34,7 +41,7 @@ class Scram final : public Mechanism {
         ASSIGN_OR_RETURN(std::string answered, server_.answer(message));
         if (!server_.done()) return answered;
         const ScramName& who = server_.who();
-        if (!who.token) proven_ = Proven{.name = who.name};
+        if (!who.token) proven_ = Proven{.name = who.name, .cluster_user = true};
         else if (owner_) proven_ = owner_(who.name);
         if (!proven_) return base::invalid("the delegation token was deleted");
         return answered;
@@ -56,7 +63,8 @@ class Bearer final : public Mechanism {
     }
     std::optional<Proven> proven() const override {
         if (!server_.done()) return std::nullopt;
-        return Proven{.name = server_.token().principal, .until = server_.token().expires};
+        const Token& token = server_.token();
+        return Proven{.name = token.principal, .until = token.expires, .groups = token.groups};
     }
 
   private:
@@ -65,8 +73,8 @@ class Bearer final : public Mechanism {
 
 }  // namespace
 
-std::unique_ptr<Mechanism> plain(const JaasLogin& listener) {
-    return std::make_unique<Plain>(listener);
+std::unique_ptr<Mechanism> plain(const JaasLogin& listener, bool cluster_users) {
+    return std::make_unique<Plain>(listener, cluster_users);
 }
 std::unique_ptr<Mechanism> scram(ScramServer server, TokenOwner owner) {
     return std::make_unique<Scram>(std::move(server), std::move(owner));

@@ -11,6 +11,15 @@ import ssl
 from wire import Body
 
 
+class RefusedError(AssertionError):
+    """The broker has refused a log-in."""
+
+
+def _secure(connection, authority):
+    context = ssl.create_default_context(cafile=authority)
+    connection.socket = context.wrap_socket(connection.socket, server_hostname="localhost")
+
+
 class Login:
     """By TLS and SCRAM, with the client.properties that `moldau local start --secure` writes."""
 
@@ -24,8 +33,7 @@ class Login:
 
     def enter(self, connection):
         """With a connection on which nothing was sent yet."""
-        context = ssl.create_default_context(cafile=self.authority)
-        connection.socket = context.wrap_socket(connection.socket, server_hostname="localhost")
+        _secure(connection, self.authority)
         assert connection.call(Body("SaslHandshake", 1).string(self.mechanism)).i16() == 0
         function = self.mechanism.removeprefix("SCRAM-").replace("-", "").lower()
         bare = f"n={self.user},r={secrets.token_hex(16)}"
@@ -39,8 +47,45 @@ class Login:
         _say(connection, f"{final},p={base64.b64encode(proof).decode()}")
 
 
+class _OneMessage:
+    """By TLS and a mechanism whose client sends one message."""
+
+    def secure(self, connection):
+        _secure(connection, self.authority)
+
+    def authenticate(self, connection):
+        assert connection.call(Body("SaslHandshake", 1).string(self.mechanism)).i16() == 0
+        if _say(connection, self.message()):
+            _say(connection, "\x01")  # OAUTHBEARER gives its reason after this
+
+    def enter(self, connection):
+        self.secure(connection)
+        self.authenticate(connection)
+
+
+class PlainLogin(_OneMessage):
+    mechanism = "PLAIN"
+
+    def __init__(self, authority, user, password):
+        self.authority, self.user, self.password = authority, user, password
+
+    def message(self):
+        return f"\0{self.user}\0{self.password}"
+
+
+class TokenLogin(_OneMessage):
+    mechanism = "OAUTHBEARER"
+
+    def __init__(self, authority, token):
+        self.authority, self.token = authority, token
+
+    def message(self):
+        return f"n,,\x01auth=Bearer {self.token}\x01\x01"
+
+
 def _say(connection, text):
     answer = connection.call(Body("SaslAuthenticate", 1).blob(text.encode()))
     error, why = answer.i16(), answer.string()
-    assert error == 0, why
+    if error != 0:
+        raise RefusedError(why)
     return answer.blob().decode()

@@ -1,40 +1,13 @@
 """How clients of the lab get into a cluster: renewed tokens, settings of a pipe, and brokers that are silent."""
 
-import base64
 import json
 import signal
 import socket
 import subprocess
-import time
 
 import pytest
 from conftest import BINARY, OK, PATIENCE_SECONDS, USAGE, Cluster, environment, wait_until
-
-
-def encoded(data):
-    """As JSON Web Tokens have it."""
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
-class Issuer:
-    """Signs tokens, as an identity provider does."""
-
-    def __init__(self, folder, name):
-        self.name, self.key = name, folder / f"{name}.key"
-        self.openssl("genrsa", "-out", self.key, "2048")
-        modulus = self.openssl("rsa", "-in", self.key, "-noout", "-modulus").decode().strip().split("=")[1]
-        self.public = {"kty": "RSA", "kid": name, "n": encoded(bytes.fromhex(modulus)), "e": "AQAB"}
-
-    @staticmethod
-    def openssl(*arguments, text=""):
-        return subprocess.run(["openssl", *map(str, arguments)], input=text.encode(), capture_output=True,
-                              check=True).stdout
-
-    def token(self):
-        now = int(time.time())
-        parts = ({"alg": "RS256", "kid": self.name}, {"sub": "admin", "iat": now, "exp": now + 3600})
-        text = ".".join(encoded(json.dumps(part).encode()) for part in parts)
-        return f"{text}.{encoded(self.openssl('dgst', '-sha256', '-sign', self.key, text=text))}"
+from issuer import Issuer
 
 
 class Load:

@@ -1,0 +1,137 @@
+#include "broker/access/jwks_endpoint.h"
+
+#include <curl/curl.h>
+
+#include <array>
+#include <memory>
+#include <optional>
+
+#include "base/check.h"
+#include "base/text_file.h"
+#include "io/shard.h"
+#include "io/tls/options.h"
+
+namespace broker {
+
+namespace {
+
+constexpr const char* kJwksUrl = "sasl.oauthbearer.jwks.endpoint.url";
+constexpr size_t kMaxJwksBytes = 1 << 20;
+constexpr long kJwksTimeoutSeconds = 10;
+constexpr long kMaxRedirects = 20;  // as in Java
+
+size_t append_body(const char* bytes, size_t, size_t size, void* to) {
+    auto& out = *static_cast<std::string*>(to);
+    if (out.size() + size > kMaxJwksBytes) return 0;  // ends the transfer with an error
+    out.append(bytes, size);
+    return size;
+}
+
+int abort_if_cancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+    return *static_cast<const std::atomic<bool>*>(cancelled) ? 1 : 0;
+}
+
+base::Result<io::tls::Material> read_stores(const identity::JaasLogin& jaas) {
+    const auto option = [&jaas](std::string_view name) -> std::optional<std::string> {
+        const auto* value = jaas.find(std::string(name));
+        if (value == nullptr || value->empty()) return std::nullopt;
+        return *value;
+    };
+    auto material = io::tls::read_material(option, io::wall_clock());
+    if (material.ok()) return material;
+    return base::invalid("oauthbearer.sasl.jaas.config: " + base::message(material.status()));
+}
+
+void set_pem(CURL* curl, CURLoption option, std::string pem) {
+    curl_blob blob{.data = pem.data(), .len = pem.size(), .flags = CURL_BLOB_COPY};
+    CHECK(curl_easy_setopt(curl, option, &blob) == CURLE_OK);
+}
+
+void use_stores(CURL* curl, const io::tls::Material& material) {
+    if (!material.config.trusted.empty()) {
+        set_pem(curl, CURLOPT_CAINFO_BLOB, identity::to_pem(material.config.trusted));
+        // A trust store replaces the system's authorities.
+        curl_easy_setopt(curl, CURLOPT_CAINFO, nullptr);
+        curl_easy_setopt(curl, CURLOPT_CAPATH, nullptr);
+    }
+    if (!material.identity) return;
+    set_pem(curl, CURLOPT_SSLCERT_BLOB, identity::to_pem(material.identity->chain));
+    set_pem(curl, CURLOPT_SSLKEY_BLOB, identity::to_pem(*material.identity->key));
+}
+
+base::Result<std::string> download_jwks(const std::string& url, const io::tls::Material& material,
+                                        const std::atomic<bool>& cancelled) {
+    std::string body;
+    std::array<char, CURL_ERROR_SIZE> error{};
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owner(curl_easy_init(),
+                                                                    &curl_easy_cleanup);
+    CURL* curl = owner.get();
+    CHECK(curl != nullptr);
+    // Keys that were asked for over TLS never arrive without it.
+    const char* protocols = url.starts_with("https:") ? "https" : "http,https";
+    curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, protocols);
+    curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 1L);
+    curl_easy_setopt(curl, CURLOPT_MAXREDIRS, kMaxRedirects);
+    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
+    curl_easy_setopt(curl, CURLOPT_TIMEOUT, kJwksTimeoutSeconds);
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error.data());
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &append_body);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
+    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, &abort_if_cancelled);
+    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &cancelled);
+    use_stores(curl, material);
+    const CURLcode code = curl_easy_perform(curl);
+    if (code == CURLE_OK) return body;
+    if (code == CURLE_WRITE_ERROR) return base::unavailable("the response is longer than 1 MiB");
+    if (code == CURLE_UNSUPPORTED_PROTOCOL)
+        return base::unavailable(std::string("redirected to a protocol other than ") + protocols);
+    std::string why = error.front() != '\0' ? error.data() : curl_easy_strerror(code);
+    if (code == CURLE_PEER_FAILED_VERIFICATION)
+        why +=
+            "; a private authority is named by ssl.truststore.location=\"FILE\" in "
+            "listener.name.NAME.oauthbearer.sasl.jaas.config";
+    return base::unavailable(why);
+}
+
+}  // namespace
+
+std::string url_without_secrets(std::string_view url) {
+    const size_t slashes = url.find("://");
+    if (slashes == std::string_view::npos) return std::string(url);
+    const std::string scheme(url.substr(0, slashes + 3));
+    // A password may contain an unescaped '/' or '?', and a query an '@'.
+    const size_t at = url.rfind('@');
+    const size_t host = at == std::string_view::npos ? scheme.size() : at + 1;
+    const size_t query = url.find('?');
+    return scheme + (query < host ? "(hidden)" : std::string(url.substr(host, query - host)));
+}
+
+base::Result<JwksEndpoint> JwksEndpoint::open(const metadata::ListenerView& options) {
+    JwksEndpoint out;
+    out.url_ = options.set(kJwksUrl).value_or("");
+    if (out.url_.empty())
+        return base::invalid(std::string(kJwksUrl) +
+                             " is not set: without the issuer's keys no token can be verified");
+    const auto jaas = options.set("OAUTHBEARER", "sasl.jaas.config");
+    if (!jaas || !out.url_.starts_with("https:")) return out;
+    ASSIGN_OR_RETURN(out.jaas_, identity::parse_jaas(*jaas));
+    RETURN_IF_ERROR(read_stores(out.jaas_).status());
+    return out;
+}
+
+std::string JwksEndpoint::name() const { return is_file() ? url_ : url_without_secrets(url_); }
+
+base::Result<std::string> JwksEndpoint::fetch(const std::atomic<bool>& cancelled) const {
+    if (is_file()) {
+        std::string path = url_.substr(url_.find(':') + 1);
+        if (path.starts_with("//")) path.erase(0, 2);
+        return base::read_text_file(path);
+    }
+    ASSIGN_OR_RETURN(const auto material, read_stores(jaas_));
+    return download_jwks(url_, material, cancelled);
+}
+
+}  // namespace broker

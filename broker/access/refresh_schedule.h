@@ -1,0 +1,53 @@
+#pragma once
+#include <algorithm>
+#include <cstdint>
+
+#include "base/time.h"
+
+namespace broker {
+
+/// When to fetch an issuer's keys next. Pure.
+class RefreshSchedule {
+  public:
+    /// sasl.oauthbearer.jwks.endpoint.{refresh,retry.backoff,retry.backoff.max}.ms
+    struct Settings {
+        int64_t refresh_ms = 0;
+        int64_t backoff_ms = 0;
+        int64_t max_backoff_ms = 0;
+    };
+    /// Whatever the options say, the issuer is not polled in a tight loop.
+    static constexpr int64_t min_delay_ms = 10;
+
+    explicit RefreshSchedule(const Settings& settings)
+        : refresh_ms_(bounded(settings.refresh_ms)),
+          max_backoff_ms_(std::min(bounded(settings.max_backoff_ms), refresh_ms_)),
+          first_backoff_ms_(bounded(settings.backoff_ms)) {}
+
+    void fetched(bool ok, base::InstantMs now) {
+        last_ = now;
+        backoff_ms_ =
+            ok ? 0 : std::min(std::max(first_backoff_ms_, 2 * backoff_ms_), max_backoff_ms_);
+    }
+
+    /// `key_missing`: a token has named an unknown key since the last fetch. Anybody can send one,
+    /// so it causes at most one fetch per maximum backoff.
+    base::InstantMs next(bool key_missing) const {
+        if (backoff_ms_ > 0) return last_ + backoff_ms_;
+        return last_ + (key_missing ? max_backoff_ms_ : refresh_ms_);
+    }
+
+  private:
+    /// The options go up to INT64_MAX, which no clock can add.
+    static int64_t bounded(int64_t ms) {
+        constexpr int64_t year_ms = int64_t{365} * 86'400'000;
+        return std::clamp(ms, min_delay_ms, year_ms);
+    }
+
+    const int64_t refresh_ms_;
+    const int64_t max_backoff_ms_;
+    const int64_t first_backoff_ms_;
+    base::InstantMs last_ = 0;
+    int64_t backoff_ms_ = 0;  // 0: the last fetch succeeded
+};
+
+}  // namespace broker
