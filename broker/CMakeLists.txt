@@ -30,7 +30,7 @@ moldau_library(broker
         network/advertised_loopback.cc network/connection.cc network/connection_counts.cc
         network/connection_limits.cc network/connections.cc network/dispatch.cc
         network/new_topics.cc network/route.cc
-        node/node.cc node/node_service.cc
+        node/node.cc node/node_service.cc node/start_check.cc
         peers/fields.cc peers/forwarder.cc peers/transaction_calls.cc
         replicas/assignments.cc replicas/cleaning.cc replicas/isr_changes.cc replicas/log_reporter.cc
         replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc

@@ -21,12 +21,13 @@ moldau_library(cli
         cluster/health.cc cluster/look.cc cluster/offsets.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
         cluster/transactions.cc cluster/users.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
-        node/certificates.cc node/configuration.cc node/own_node.cc node/service_manager.cc
+        node/certificates.cc node/configuration.cc node/image_sources.cc node/image_tls.cc node/image_users.cc
+        node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc
         terminal/live_view.cc terminal/password.cc terminal/progress.cc terminal/record_text.cc terminal/signals.cc
     APART partitions/reassign.cc terminal/exhaustion.cc terminal/live_picture.cc
     THEN partitions/set_aside_records.cc
-    DEPS cli_survey lab lab_report metadata replication absl::status absl::strings PkgConfig::rdkafka)
+    DEPS cli_survey lab lab_report metadata replication absl::status absl::strings PkgConfig::rdkafka spdlog::spdlog)
 
 # The clients of the failover lab.
 moldau_library(cli_load
@@ -56,7 +57,8 @@ moldau_test(cli_test
         lab/platform_test.cc lab/reassignment_test.cc lab/risks_test.cc lab/setup_test.cc lab/silence_test.cc
         load/tally_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc
-        node/certificates_test.cc node/configuration_test.cc node/own_node_test.cc node/service_manager_test.cc
+        node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc
+        node/own_node_test.cc node/service_manager_test.cc
         partitions/moves_test.cc
         terminal/live_picture_test.cc terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc
     THEN partitions/set_aside_records_test.cc

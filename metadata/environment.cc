@@ -5,6 +5,8 @@
 
 #include "metadata/broker_options.h"
 #include "metadata/listener_key.h"
+#include "metadata/server_properties.h"
+#include "security/identity/jaas.h"
 
 namespace metadata {
 
@@ -18,8 +20,11 @@ constexpr Prefix kPrefixes[] = {{"KAFKA_", true}, {"KAFKA_CFG_", false}, {"MOLDA
 
 /// Of Kafka's images, for the JVM and their scripts.
 constexpr std::string_view kScriptVariables[] = {
-    "HEAP_OPTS",     "OPTS",         "JVM_PERFORMANCE_OPTS", "GC_LOG_OPTS", "HOME",     "VERSION",
-    "SCALA_VERSION", "ENABLE_KRAFT", "TOOLS_LOG4J_LOGLEVEL", "DEBUG",       "CLASSPATH"};
+    "HEAP_OPTS", "OPTS", "JVM_PERFORMANCE_OPTS", "GC_LOG_OPTS", "HOME", "VERSION", "SCALA_VERSION",
+    "ENABLE_KRAFT", "TOOLS_LOG4J_LOGLEVEL", "DEBUG", "CLASSPATH",
+    // For the client settings that Bitnami's image writes.
+    "CLIENT_LISTENER_NAME", "CLIENT_SASL_MECHANISM", "SASL_MECHANISM", "MAX_REQUEST_SIZE",
+    "MAX_PARTITION_FETCH_BYTES"};
 
 bool of_scripts(std::string_view rest) {
     return rest.starts_with("LOG4J_") || rest.starts_with("JMX_") ||
@@ -53,12 +58,21 @@ std::string key_of(std::string_view rest) {
     return out;
 }
 
+/// Kafka's images copy values into a properties file, so compose files write JAAS with that
+/// format's backslashes. A text that is valid as it stands is left alone.
+std::string unescaped_jaas(const std::string& text) {
+    if (identity::parse_jaas(text).ok()) return text;
+    const auto properties = parse_properties("jaas=" + text);
+    return properties.ok() && properties->size() == 1 ? properties->front().value : text;
+}
+
 /// `rest` is the variable's name without the prefix.
 EnvironmentSetting meaning(const std::string& variable, std::string_view rest,
                            const std::string& value, bool may_be_other) {
     EnvironmentSetting out{variable, "", value, may_be_other};
     if (of_scripts(rest)) return out;
     out.key = rest == "KRAFT_CLUSTER_ID" ? "cluster.id" : key_of(rest);
+    if (out.key.ends_with("sasl.jaas.config")) out.value = unescaped_jaas(value);
     return out;
 }
 

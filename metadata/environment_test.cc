@@ -39,6 +39,16 @@ TEST(Environment, AFileMayHoldTheValue) {
               (Environment{{"KAFKA_CLUSTER_ID_FILE", "KAFKA_CLUSTER_ID"}}));
 }
 
+TEST(Environment, JaasMayHaveTheBackslashesOfAPropertiesFile) {
+    const auto jaas = [](const char* text) {
+        return settings_in({{"KAFKA_SASL_JAAS_CONFIG", text}}).front().value;
+    };
+    EXPECT_EQ(jaas("M required \\\n  a=\"b\";\n"), "M required a=\"b\";");
+    EXPECT_EQ(jaas(R"(M required \ a="b";)"), R"(M required  a="b";)");
+    EXPECT_EQ(jaas(R"(M required a=\"b\";)"), R"(M required a="b";)");
+    EXPECT_EQ(jaas(R"(M required a="b\"c";)"), R"(M required a="b\"c";)") << "valid as it is";
+}
+
 TEST(Environment, WhatScriptsNeedSetsNothing) {
     EXPECT_EQ(shown({{"KAFKA_HEAP_OPTS", "-Xmx1g"},
                      {"KAFKA_JMX_PORT", "9999"},

@@ -37,6 +37,8 @@ constexpr ForeignRow kForeign[] = {
     {"sasl.client.callback.handler.class", kIgnored, kOwnLogin},
     {"sasl.login.*", kIgnored, kOwnLogin},
     {"sasl.mechanism.*", kIgnored, kOwnLogin},
+    {"controller.user", kIgnored, kOwnLogin},
+    {"controller.password", kIgnored, kOwnLogin},
     {"sasl.kerberos.*", kIgnored, "Kerberos is not served"},
     {"sasl.*", kRefused, kNoneSuch},
     {"listener.name.*", kRefused,

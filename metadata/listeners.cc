@@ -88,7 +88,8 @@ base::Result<Protocol> controller_protocol(const std::string& name, const Protoc
         return refused(kProtocols, name +
                                        " is the controller listener, where nodes prove themselves "
                                        "by certificates, not by SASL; make it " +
-                                       name + ":SSL");
+                                       name + ":SSL (or " + name +
+                                       ":PLAINTEXT, if nobody else reaches that port)");
     if (said != protocols.end()) return said->second;
     const auto secured = std::ranges::find_if(
         clients, [](const auto& l) { return l.protocol != Protocol::plaintext; });
@@ -103,7 +104,9 @@ base::Result<Protocol> controller_protocol(const std::string& name, const Protoc
 
 base::Status advertise(const ListenerUri& uri, ListenerConfig& listener,
                        const char* option = kAdvertised) {
-    if (any_address(uri.host))
+    // As in Kafka, a listener that advertises no host advertises the name of this machine.
+    const bool own_name = uri.host.empty() && std::string_view(option) == kAdvertised;
+    if (any_address(uri.host) && !own_name)
         return refused(option, uri.name + " advertises " +
                                    (uri.host.empty() ? "no host" : uri.host) +
                                    ", which no client can connect to");
@@ -154,14 +157,17 @@ std::string implied_listeners(const ToldListeners& told) {
         to += (to.empty() ? "" : ",") + name + "://:" + std::to_string(port);
     };
     const auto own = listener_names(told.controller);
+    bool port_taken = false;
     for (const auto& one : base::split_list(told.advertised)) {
         const auto uri = parse_listener(one);
         if (!uri.ok()) continue;  // resolve_listeners() refuses it
         const bool controllers = std::ranges::find(own, uri->name) != own.end();
         add(controllers ? controller : clients, uri->name, uri->port);
+        port_taken = port_taken || uri->port == controller_port;
     }
     if (clients.empty() && told.broker) add(clients, "PLAINTEXT", clients_port);
-    const bool meant = !own.empty() && (told.controller_port || own.front() == "CONTROLLER");
+    const bool meant =
+        !own.empty() && (told.controller_port || (own.front() == "CONTROLLER" && !port_taken));
     if (controller.empty() && meant)
         add(controller, own.front(), told.controller_port.value_or(controller_port));
     return clients + (clients.empty() || controller.empty() ? "" : ",") + controller;
@@ -191,8 +197,11 @@ base::Result<Listeners> resolve_listeners(const ListenerOptions& options) {
     for (const auto& name : controller_names) {
         const auto uri = std::ranges::find(all, name, &ListenerUri::name);
         if (uri == all.end()) continue;
-        ASSIGN_OR_RETURN(const auto spoken, controller_protocol(name, protocols, out.clients));
-        out.controller = opened(*uri, spoken);
+        const auto spoken = controller_protocol(name, protocols, out.clients);
+        const bool optional = options.alone && (options.implied || protocols.contains(name));
+        if (!spoken.ok() && !optional) return spoken.status();
+        if (spoken.ok()) out.controller = opened(*uri, *spoken);
+        else out.closed_controller = name;
         break;
     }
     if (options.broker && out.clients.empty())

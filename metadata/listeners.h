@@ -39,11 +39,16 @@ struct ListenerOptions {
     std::string protocols;   // listener.security.protocol.map
     std::string controller;  // controller.listener.names
     bool broker = true;      // process.roles: whether clients are served
+    bool alone = false;      // a broker and the only controller: it needs no controller listener
+    bool implied = false;    // `listeners` is from implied_listeners()
 };
 struct Listeners {
     std::vector<ListenerConfig> clients;
     /// Of those that `controller` names the first that there is; others of them are not opened.
     std::optional<ListenerConfig> controller;
+    /// The controller listener that a node alone leaves closed, as it can't be secured as
+    /// configured.
+    std::string closed_controller;
 };
 /// The listeners to open: none twice by name or address, none that advertises an address that
 /// nobody can connect to, and a controller listener in the open only where that is said or the

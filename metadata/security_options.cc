@@ -119,6 +119,9 @@ std::vector<Option> sasl() {
               "time.")
             .at_least(0)
             .without_effect("it is 100 ms"),
+        password("initial.users",
+                 "Lines as in initial.users.file. For a user in both, the file takes precedence.")
+            .own(),
         string("initial.users.file", std::nullopt,
                "File with lines of NAME=PASSWORD: the users that a new cluster begins with. They "
                "log in by SCRAM. Without effect once it has users.")

@@ -41,6 +41,27 @@ TEST(SecurityOptions, ListenersSpeakWhatTheMapSays) {
                 ElementsAre("SCRAM-SHA-256", "SCRAM-SHA-512"));
 }
 
+TEST(SecurityOptions, ANodeAloneLeavesAControllerListenerClosedThatItCantSecure) {
+    for (const char* file :
+         {"listeners=A://:9092,CONTROLLER://:9093\ncontroller.quorum.voters=0@kafka:9093\n"
+          "listener.security.protocol.map=A:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+          "advertised.listeners=SASL_PLAINTEXT://kafka:9092"}) {
+        const auto p = configured(file);
+        ASSERT_TRUE(p.ok()) << p.status();
+        EXPECT_FALSE(p->controller_listener);
+        ASSERT_EQ(p->ignored.size(), 1u);
+        EXPECT_THAT(p->ignored[0].why, HasSubstr("CONTROLLER:SSL"));
+    }
+}
+
+TEST(SecurityOptions, AdvertisedListenersMayLackAHostAndUseTheControllersDefaultPort) {
+    const auto p = configured("advertised.listeners=PLAINTEXT://:19092");
+    ASSERT_TRUE(p.ok()) << p.status();
+    EXPECT_EQ(p->listeners[0].advertised_host, "");
+    EXPECT_EQ(p->listeners[0].advertised_port, 19092);
+    EXPECT_FALSE(p->controller_listener);
+}
+
 TEST(SecurityOptions, RefuseWhatNobodyCouldUseOrEverybody) {
     struct Row {
         std::string file, why;
@@ -55,7 +76,8 @@ TEST(SecurityOptions, RefuseWhatNobodyCouldUseOrEverybody) {
                  "SSL is secured, so say how nodes talk to each other: SSL:SSL,CONTROLLER:SSL (or "
                  "CONTROLLER:PLAINTEXT"},
              Row{"listeners=SSL://:1,C://:2\ncontroller.listener.names=C\n" + keys +
-                     "listener.security.protocol.map=SSL:SSL,C:SASL_SSL",
+                     "listener.security.protocol.map=SSL:SSL,C:SASL_SSL\n"
+                     "controller.quorum.voters=0@a:2,1@b:2",
                  "where nodes prove themselves by certificates, not by SASL; make it C:SSL"},
              Row{"listeners=SSL://:1,C://:2\ncontroller.listener.names=C\n" + keys +
                      "listener.security.protocol.map=SSL:SSL,C:SSL",

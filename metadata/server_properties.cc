@@ -23,6 +23,8 @@ namespace metadata {
 
 namespace {
 
+constexpr const char* kImplied = "implied by other options";
+
 class Reader {
   public:
     explicit Reader(const ConfigSources& sources) : sources_(sources) {}
@@ -50,6 +52,7 @@ class Reader {
     void settle(const Said&, const ListenerKey&);
     void check_together();
     void check_cluster_id(const std::string&);
+    base::Result<Listeners> listeners_of(const ConfigView&, bool broker);
     base::Status check_cluster(const ConfigView&);
     void problem(const std::string& from, const std::string& what) {
         problems_.push_back({from, what});
@@ -188,8 +191,7 @@ void Reader::imply_listeners() {
          .controller = text_of("controller.listener.names"),
          .broker = std::ranges::find(roles, "broker") != roles.end(),
          .controller_port = own == voters.end() ? std::nullopt : std::optional(own->port)});
-    if (implied != text_of("listeners"))
-        out_.settings["listeners"] = {implied, "implied by other options"};
+    if (implied != text_of("listeners")) out_.settings["listeners"] = {implied, kImplied};
 }
 
 /// Who logs in by SASL needs a certificate only where that listener itself says so.
@@ -292,6 +294,27 @@ void Reader::check_together() {
     }
 }
 
+base::Result<Listeners> Reader::listeners_of(const ConfigView& view, bool broker) {
+    // A bad list of voters is refused later.
+    const auto voters = parse_voters(view.broker_string("controller.quorum.voters"));
+    const auto is_own = [&](const VoterConfig& v) { return v.id == view.broker_int("node.id"); };
+    ASSIGN_OR_RETURN(auto listeners,
+                     resolve_listeners(
+                         {.listeners = view.broker("listeners").value.value_or(""),
+                          .advertised = view.broker("advertised.listeners").value,
+                          .protocols = view.broker_string("listener.security.protocol.map"),
+                          .controller = view.broker("controller.listener.names").value.value_or(""),
+                          .broker = broker,
+                          .alone = broker && voters.ok() && std::ranges::all_of(*voters, is_own),
+                          .implied = from("listeners") == kImplied}));
+    if (const std::string& name = listeners.closed_controller; !name.empty())
+        out_.ignored.push_back({"listener " + name, from("listeners"),
+                                "this node is alone, so it stays closed; for other nodes to join, "
+                                "set " +
+                                    name + ":SSL in listener.security.protocol.map"});
+    return listeners;
+}
+
 /// Where the node listens, and with whom it makes a cluster.
 base::Status Reader::check_cluster(const ConfigView& view) {
     const auto roles = view.broker_list("process.roles");
@@ -299,12 +322,7 @@ base::Status Reader::check_cluster(const ConfigView& view) {
         return std::ranges::find(roles, role) != roles.end();
     };
     const auto node_id = static_cast<int32_t>(view.broker_int("node.id"));
-    const auto controller_names = view.broker("controller.listener.names").value.value_or("");
-    const auto listen = view.broker("listeners").value.value_or("");
-    ASSIGN_OR_RETURN(auto listeners,
-                     resolve_listeners({listen, view.broker("advertised.listeners").value,
-                                        view.broker_string("listener.security.protocol.map"),
-                                        controller_names, has_role("broker")}));
+    ASSIGN_OR_RETURN(auto listeners, listeners_of(view, has_role("broker")));
     if (const auto one = view.broker_string("single.endpoint"); !one.empty())
         RETURN_IF_ERROR(advertise_one_address(one, node_id, listeners.clients));
     ASSIGN_OR_RETURN(out_.voters, parse_voters(view.broker_string("controller.quorum.voters")));

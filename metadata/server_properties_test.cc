@@ -163,7 +163,7 @@ TEST(ServerProperties, RefuseNamingTheLine) {
              Row{"listeners=", "listeners: there is none"},
              Row{"advertised.listeners=PLAINTEXT://0.0.0.0:9092",
                  "server.properties line 1: advertised.listeners: PLAINTEXT advertises 0.0.0.0"},
-             Row{"advertised.listeners=PLAINTEXT://:9092", "advertises no host"},
+             Row{"single.endpoint=:9092", "advertises no host"},
              Row{"advertised.listeners=PLAINTEXT://a:0", "advertises port 0"},
              Row{"listeners=PLAINTEXT://:1\nadvertised.listeners=B://a:1",
                  "line 2: advertised.listeners: there is no listener B"},

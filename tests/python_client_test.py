@@ -191,6 +191,14 @@ def test_files_that_make_no_connection_are_refused(tls):
         moldau.Consumer("a:1", tls=moldau.Tls(tls.ca, tls.certificate, "gone"))
 
 
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be"])
+def test_pem_files_may_be_saved_on_windows(tls, encoding):
+    expected = moldau.tls.read(tls)
+    for path in (tls.ca, tls.key, tls.certificate):
+        path.write_text(path.read_text(encoding="utf-8"), encoding=encoding, newline="\r\n")
+    assert moldau.tls.read(tls) == expected
+
+
 def test_renewed_certificates_are_used_once_a_connection_fails(tls, monkeypatch):
     class Broker(Topic):
         def Metadata(self, request, timeout):

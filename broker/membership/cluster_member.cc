@@ -59,8 +59,7 @@ base::Status ClusterMember::open(storage::Store& store, const std::string& clust
     log.draw = [random = absl::BitGen()]() mutable { return absl::Uniform<uint64_t>(random); };
     ASSIGN_OR_RETURN(auto opened, quorum::LogStore::open(store, std::move(log)));
     controller::Service::Options options;
-    ASSIGN_OR_RETURN(options.initial_users,
-                     read_initial_users(settings_.initial_users_file, is_blank(opened)));
+    ASSIGN_OR_RETURN(options.initial_users, read_initial_users(settings_, is_blank(opened)));
     if (is_blank(opened)) RETURN_IF_ERROR(form(opened, settings_, home(), stopping, security_));
     cluster_id_ = opened.log->cluster_id();
     ASSIGN_OR_RETURN(topics_at_open_, quorum::known_topics(opened));

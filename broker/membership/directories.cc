@@ -71,33 +71,52 @@ base::Result<std::unique_ptr<io::DirectoryLock>> lock_once_free(
 base::Result<std::unique_ptr<Directories>> Directories::open(
     io::Disk& disk, const Settings& settings, const std::function<bool()>& stopping) {
     std::unique_ptr<Directories> out(new Directories(disk, settings));
+    RETURN_IF_ERROR(
+        out->load(settings, [&](const std::string& path) { return out->take(path, stopping); }));
+    return out;
+}
+
+base::Result<bool> Directories::inspect(io::Disk& disk, const Settings& settings) {
+    Directories found(disk, settings);
+    RETURN_IF_ERROR(found.load(settings, [](const std::string&) { return base::ok(); }));
+    return !found.directories_.front().mark.there;
+}
+
+base::Status Directories::load(const Settings& settings, const Prepare& prepare) {
     std::vector<std::string> paths = {settings.metadata_dir};
     for (const auto& dir : settings.log_dirs)
         if (std::find(paths.begin(), paths.end(), dir) == paths.end()) paths.push_back(dir);
-    out->cluster_id_ = settings.cluster_id;
-    for (const auto& path : paths) RETURN_IF_ERROR(out->take(path, stopping));
+    cluster_id_ = settings.cluster_id;
+    for (const auto& path : paths) {
+        RETURN_IF_ERROR(check_not_kafkas(disk_, path));
+        RETURN_IF_ERROR(prepare(path));
+        RETURN_IF_ERROR(add(path));
+    }
     const auto bare = [](const Directory& d) { return !d.mark.there; };
-    const bool no_metadata = bare(out->directories_.front());
-    if (no_metadata && !std::ranges::all_of(out->directories_, bare))
+    const bool no_metadata = bare(directories_.front());
+    if (no_metadata && !std::ranges::all_of(directories_, bare))
         return base::data_loss(
             "other directories of this node hold data, but its metadata directory " +
             settings.metadata_dir +
             " is empty: the list of topics is gone. Restore "
             "it, or empty the others too to start without data.");
     // The mark is written when the store is there; without this file of its RocksDB it is not.
-    if (!no_metadata && !disk.exists(store_path(settings) + "/CURRENT"))
+    if (!no_metadata && !disk_.exists(store_path(settings) + "/CURRENT"))
         return base::data_loss(settings.metadata_dir + " holds data, but not " +
                                store_path(settings) +
                                ": the list of topics is gone. Restore it, or empty this node's "
                                "directories to start without data.");
-    return out;
+    return base::ok();
 }
 
 base::Status Directories::take(const std::string& path, const std::function<bool()>& stopping) {
-    RETURN_IF_ERROR(check_not_kafkas(disk_, path));
     if (!disk_.exists(path + mark_name)) RETURN_IF_ERROR(make_durable(disk_, path));
     ASSIGN_OR_RETURN(auto lock, lock_once_free(disk_, path, stopping));
     locks_.push_back(std::move(lock));
+    return base::ok();
+}
+
+base::Status Directories::add(const std::string& path) {
     ASSIGN_OR_RETURN(const Mark mark, read_mark(path));
     directories_.push_back({path, mark});
     if (!mark.there) return base::ok();

@@ -23,6 +23,10 @@ class Directories {
     static base::Result<std::unique_ptr<Directories>> open(
         io::Disk&, const Settings&, const std::function<bool()>& stopping = [] { return false; });
 
+    /// The checks of open(), without a lock or a write. Whether the node is new: it has no data
+    /// yet.
+    static base::Result<bool> inspect(io::Disk&, const Settings&);
+
     /// Where the store of metadata and checkpoints lies.
     static std::string store_path(const Settings& settings) {
         return settings.metadata_dir + "/store";
@@ -58,7 +62,11 @@ class Directories {
 
     Directories(io::Disk& disk, const Settings& settings)
         : disk_(disk), id_(settings.id), log_dirs_(settings.log_dirs) {}
+    using Prepare = std::function<base::Status(const std::string& path)>;
+    /// Reads and checks the marks, each after `prepare` for its directory.
+    base::Status load(const Settings&, const Prepare& prepare);
     base::Status take(const std::string& path, const std::function<bool()>& stopping);
+    base::Status add(const std::string& path);
     base::Result<Mark> read_mark(const std::string& path);
     base::Status write_mark(const Directory&);
 

@@ -1,36 +1,67 @@
 #include "broker/membership/initial_users.h"
 
-#include "base/file.h"
-#include "metadata/server_properties.h"
+#include "base/text_file.h"
 
 namespace broker {
 
 namespace {
 
+using InitialPasswords = std::map<std::string, std::string>;
+
 // Each costs the active controller some milliseconds, during which it does nothing else.
-constexpr size_t kMostUsers = 100;
+constexpr size_t kMaxInitialUsers = 100;
+
+/// Name and password of a line. As in a properties file, the name ends at the first '=' or ':' that
+/// no backslash precedes, or else at the first blank.
+std::pair<std::string, std::string> split_user_line(std::string_view line) {
+    const bool has_separator = line.find_first_of("=:") != std::string_view::npos;
+    const std::string_view separators = has_separator ? "=:" : " \t";
+    std::string name;
+    size_t at = 0;
+    for (; at < line.size() && separators.find(line[at]) == std::string_view::npos; ++at) {
+        if (line[at] == '\\' && at + 1 < line.size()) ++at;
+        name += line[at];
+    }
+    const std::string_view password = at < line.size() ? line.substr(at + 1) : "";
+    return {std::string(base::trimmed(name)), std::string(base::trimmed(password))};
+}
+
+base::Status add_initial_users(const std::string& source, std::string_view text,
+                               InitialPasswords& out) {
+    const auto lines = base::content_lines(text, "#!");
+    if (!lines.ok()) return base::precondition(source + base::message(lines.status()));
+    for (const base::TextLine& line : *lines) {
+        const auto [name, password] = split_user_line(line.text);
+        const std::string at = source + "line " + std::to_string(line.number) + ": ";
+        if (name.empty() || password.empty())
+            return base::precondition(at + "a name or a password is missing; write NAME=PASSWORD");
+        if (!out.emplace(name, password).second)
+            return base::precondition(at + "a user for the second time");
+        if (out.size() > kMaxInitialUsers)
+            return base::precondition(at + "more than " + std::to_string(kMaxInitialUsers) +
+                                      " users");
+    }
+    return base::ok();
+}
 
 }  // namespace
 
-base::Result<std::map<std::string, std::string>> read_initial_users(const std::string& path,
+base::Result<std::map<std::string, std::string>> read_initial_users(const Settings& settings,
                                                                     bool new_to_its_cluster) {
-    std::map<std::string, std::string> out;
+    InitialPasswords out;
+    const auto listed = settings.static_configs.find("initial.users");
+    if (listed != settings.static_configs.end())
+        RETURN_IF_ERROR(add_initial_users("initial.users: ", listed->second, out));
+    const std::string& path = settings.initial_users_file;
     if (path.empty()) return out;
-    const std::string what = "initial.users.file=" + path + ": ";
-    const auto text = base::read_file(path);
+    const auto text = base::read_text_file(path);
     if (!text.ok() && !new_to_its_cluster) return out;
-    if (!text.ok()) return base::precondition(what + "can't be read");
-    const auto users = metadata::parse_properties(*text);
-    if (!users.ok()) return base::precondition(what + base::message(users.status()));
-    for (const auto& [name, password, line] : *users) {
-        const std::string at = what + "line " + std::to_string(line) + ": ";
-        if (password.empty()) return base::precondition(at + "a user without a password");
-        if (!out.emplace(name, password).second)
-            return base::precondition(at + "a user for the second time");
-        if (out.size() > kMostUsers)
-            return base::precondition(at + "more than " + std::to_string(kMostUsers) + " users");
-    }
-    return out;
+    if (!text.ok())
+        return base::precondition("initial.users.file: " + base::message(text.status()));
+    InitialPasswords of_file;
+    RETURN_IF_ERROR(add_initial_users("initial.users.file=" + path + ": ", *text, of_file));
+    of_file.merge(out);
+    return of_file;
 }
 
 }  // namespace broker

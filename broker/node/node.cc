@@ -39,7 +39,7 @@ base::Result<std::unique_ptr<storage::Store>> open_store(const std::string& path
 
 }  // namespace
 
-/// What lies on disk, and the threads.
+/// What lies on disk, and the threads. A step that validates files belongs in check_start() too.
 base::Status Node::Parts::open() {
     RETURN_IF_ERROR(check_settings(settings));
     ASSIGN_OR_RETURN(access, Access::open(settings));

@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "absl/strings/ascii.h"
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/terminal/files.h"
 #include "io/tls/options.h"
 #include "metadata/server_properties.h"
@@ -15,6 +15,8 @@
 
 namespace cli {
 namespace {
+
+constexpr std::string_view kNameAlgorithm = "ssl.endpoint.identification.algorithm";
 
 /// For each client of a program, and for as long as it runs. Some files can be read once only, as
 /// that of `--command-config <(…)`, and others are gone for a moment.
@@ -26,7 +28,7 @@ base::Result<std::string> read_again(const std::string& path) {
     std::error_code error;
     if (before != read_before.end() && !std::filesystem::is_regular_file(path, error))
         return before->second;
-    auto text = base::read_file(path);
+    auto text = base::read_text_file(path);
     if (text.ok() && !text->empty()) read_before[path] = *text;
     else if (before != read_before.end()) return before->second;
     return text;
@@ -56,7 +58,16 @@ class Reader {
         return base::ok();
     }
 
+    base::Status check_name_algorithm() const {
+        const std::string value = options_(kNameAlgorithm).value_or("");
+        const std::string lower = absl::AsciiStrToLower(value);
+        if (lower.empty() || lower == "https" || lower == "none") return base::ok();
+        return base::invalid(std::string(kNameAlgorithm) + "=" + value +
+                             " is unknown; write https, or none to skip the check of host names");
+    }
+
     base::Status read_tls() {
+        RETURN_IF_ERROR(check_name_algorithm());
         ASSIGN_OR_RETURN(io::tls::Material material, io::tls::read_material(options_, now_));
         const auto& trusted = material.config.trusted;
         if (!trusted.empty()) out_.pem.trusted = identity::to_pem(trusted);
@@ -133,22 +144,24 @@ base::Result<Access> read_access(const std::string& file) {
         auto properties = metadata::parse_properties(text);
         if (!properties.ok())
             return base::invalid(file + ": " + base::message(properties.status()));
-        for (auto& [key, value, line] : *properties) set[key] = std::move(value);
+        // Kafka's clients trim every value.
+        for (const auto& [key, value, line] : *properties) set[key] = base::trimmed(value);
     }
     for (const auto& [option, variable] : access_variables) {
         const char* value = std::getenv(variable);
         if (value == nullptr) continue;
         // Whom to trust instead of the others, not besides them.
         if (option == "ssl.ca.location")
-            for (const char* other : {"ssl.truststore.location", "ssl.truststore.certificates"})
+            for (const char* other :
+                 {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.pem"})
                 set.erase(other);
-        set[std::string(option)] = value;
+        set[std::string(option)] = option == "sasl.password" ? value : base::trimmed(value);
     }
     const ClientOptions options = [&](std::string_view option) -> std::optional<std::string> {
         // Set to nothing is not set, but for the one that is switched off so.
-        constexpr std::string_view names = "ssl.endpoint.identification.algorithm";
         const auto found = set.find(option);
-        if (found == set.end() || (found->second.empty() && option != names)) return std::nullopt;
+        if (found == set.end() || (found->second.empty() && option != kNameAlgorithm))
+            return std::nullopt;
         return found->second;
     };
     auto access = access_by(options, wall_clock());
@@ -159,7 +172,7 @@ base::Result<Access> read_access(const std::string& file) {
 
 base::Result<std::string> read_token(const std::string& file) {
     ASSIGN_OR_RETURN(const std::string text, read_again(file));
-    return std::string(absl::StripAsciiWhitespace(text));
+    return std::string(base::trimmed(text));
 }
 
 }  // namespace cli

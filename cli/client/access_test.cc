@@ -56,6 +56,20 @@ TEST_F(AccessTest, IsOpenUnlessSaidOtherwise) {
     EXPECT_EQ(open->tls, nullptr);
 }
 
+TEST_F(AccessTest, ValuesAreTrimmedAndAnUnknownNameCheckIsRejected) {
+    const auto read = [&](const std::string& algorithm) {
+        const std::string file = path_ + "/client.properties";
+        const std::string text =
+            "security.protocol=SSL \r\nssl.ca.location=" + Authority::trust_path(path_) +
+            "\t\r\nssl.endpoint.identification.algorithm=" + algorithm;
+        EXPECT_TRUE(write_file(file, text, secret_mode).ok());
+        return read_access(file);
+    };
+    EXPECT_TRUE(read("https ").value().tls->checks_names());
+    EXPECT_FALSE(read(" ").value().tls->checks_names());
+    EXPECT_THAT(base::message(read("https # on").status()), HasSubstr("is unknown; write https"));
+}
+
 TEST_F(AccessTest, TakesTheSettingsOfJavasClients) {
     const auto found = access(
         {{"security.protocol", "SASL_SSL"},

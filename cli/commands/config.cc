@@ -3,9 +3,11 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "broker/node/start_check.h"
 #include "broker/settings.h"
 #include "cli/commands/options.h"
 #include "cli/node/configuration.h"
+#include "cli/node/logging.h"
 #include "cli/terminal/output.h"
 #include "io/host.h"
 #include "metadata/config_problems.h"
@@ -63,7 +65,8 @@ struct Check {
             return refuse(problems);
         ASSIGN_OR_RETURN(const auto properties, metadata::read_server_properties(sources));
         const auto settings = broker::settings_from(properties);
-        if (const auto status = broker::check_settings(settings); !status.ok())
+        log_to_stderr("warning");
+        if (const auto status = broker::check_start(settings); !status.ok())
             return refuse({metadata::ConfigProblem{"", base::message(status)}});
         accept(listeners_of(properties, settings), properties, settings.id);
         return base::ok();

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/commands/config.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/files.h"
@@ -43,7 +43,7 @@ struct Migrate {
     Common common;
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(const std::string text, base::read_file(file));
+        ASSIGN_OR_RETURN(const std::string text, base::read_text_file(file));
         const auto migration = metadata::migrate(text);
         if (!migration.ok()) return base::invalid(file + " " + base::message(migration.status()));
         if (common.format == Format::json) print_as_json(*migration);

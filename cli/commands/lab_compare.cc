@@ -1,6 +1,6 @@
 #include <nlohmann/json.hpp>
 
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/commands/lab.h"
 #include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
@@ -14,7 +14,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 base::Result<lab::Run> read_report(const std::string& path) {
-    ASSIGN_OR_RETURN(const std::string text, base::read_file(path));
+    ASSIGN_OR_RETURN(const std::string text, base::read_text_file(path));
     auto run = lab::read_run(text);
     if (!run.ok()) return base::invalid(path + ": " + base::message(run.status()));
     return run;

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/commands/lab.h"
 #include "cli/lab/controllers.h"
 #include "cli/lab/drawn.h"
@@ -25,7 +25,7 @@ namespace fs = std::filesystem;
 base::Result<lab::Scenario> read_scenario(const std::string& name) {
     for (const lab::ReadyScenario& ready : lab::ready_scenarios())
         if (ready.name == name) return lab::parse_scenario(name, ready.text);
-    const auto text = base::read_file(name);
+    const auto text = base::read_text_file(name);
     if (!text.ok()) {
         std::string names;
         for (const lab::ReadyScenario& ready : lab::ready_scenarios())

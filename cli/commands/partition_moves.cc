@@ -1,10 +1,9 @@
 #include "cli/commands/partition_moves.h"
 
 #include <cstdio>
-#include <fstream>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
+#include "base/text_file.h"
 #include "cli/cluster/look.h"
 #include "cli/commands/options.h"
 #include "cli/partitions/carry_out.h"
@@ -19,14 +18,6 @@ using Json = nlohmann::ordered_json;
 using std::chrono::milliseconds;
 
 constexpr milliseconds kLook{1000};
-
-base::Result<std::string> content(const std::string& path) {
-    std::ifstream file(path);
-    std::ostringstream out;
-    out << file.rdbuf();
-    if (!file) return base::not_found("can't read " + path);
-    return out.str();
-}
 
 std::string name_of(const std::string& topic, int32_t partition) {
     return topic + ":" + std::to_string(partition);
@@ -68,7 +59,7 @@ struct MoveCommand {
             named.push_back(std::move(one));
         }
         if (!plan.empty()) {
-            ASSIGN_OR_RETURN(const auto text, content(plan));
+            ASSIGN_OR_RETURN(const auto text, base::read_text_file(plan));
             return parse_plan(text);
         }
         Moves out;

@@ -1,14 +1,15 @@
-#include <spdlog/sinks/stdout_color_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <cctype>
 #include <cstdio>
 
+#include "absl/strings/ascii.h"
 #include "broker/node/node.h"
 #include "broker/settings.h"
 #include "cli/commands/options.h"
 #include "cli/node/configuration.h"
+#include "cli/node/logging.h"
 #include "cli/node/service_manager.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/signals.h"
@@ -24,15 +25,6 @@ struct Serve {
 
     base::Status run() const;
 };
-
-/// Standard error, so that standard output has the ready line alone.
-void log_to_stderr(const std::string& level) {
-    auto logger = spdlog::stderr_color_mt("moldau");
-    logger->set_level(spdlog::level::from_str(level));
-    logger->set_pattern(logs_to_journal() ? "%l %v" : "%Y-%m-%d %H:%M:%S.%e %^%l%$ %v");
-    logger->flush_on(spdlog::level::info);
-    spdlog::set_default_logger(std::move(logger));
-}
 
 void tell_manager(const std::string& state) {
     if (const auto told = tell_service_manager(state); !told.ok())
@@ -96,6 +88,25 @@ void warn_of_grpc(const broker::Settings& settings) {
                 option);
 }
 
+/// Kafka replicates over the inter-broker listener, so its configurations often leave the
+/// controller listener open.
+void warn_of_open_replication(const broker::Settings& settings) {
+    const auto& cluster = settings.cluster;
+    if (cluster.listen.empty() || metadata::by_tls(cluster.protocol)) return;
+    const metadata::ListenerView options(settings.static_configs, "");
+    const auto name = absl::AsciiStrToUpper(options.set("inter.broker.listener.name").value_or(""));
+    const bool secured =
+        options.set("security.inter.broker.protocol").value_or("PLAINTEXT") != "PLAINTEXT" ||
+        std::ranges::any_of(settings.listeners, [&](const auto& l) {
+            return l.name == name && l.protocol != metadata::Protocol::plaintext;
+        });
+    if (!secured) return;
+    spdlog::warn(
+        "the inter-broker listener is secured, but brokers replicate over the controller listener, "
+        "which is PLAINTEXT: set {}:SSL in listener.security.protocol.map",
+        cluster.listener);
+}
+
 base::Status Serve::run() const {
     ignore_closed_pipes();
     log_to_stderr(log_level);
@@ -109,6 +120,7 @@ base::Status Serve::run() const {
     warn_of_single_endpoint(settings);
     warn_of_rack(settings);
     warn_of_grpc(settings);
+    warn_of_open_replication(settings);
     Signals signals;  // before the node starts its threads
     std::optional<int> signal;
     const auto stopping = [&] {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/text_file.h"
 #include "cli/client/access.h"
+#include "cli/node/image_sources.h"
 #include "io/host.h"
 #include "metadata/broker_options.h"
 #include "metadata/environment.h"
@@ -69,6 +70,9 @@ base::Result<metadata::ConfigSources> Configuration::sources() const {
                                  ": it must be KEY=VALUE");
         out.set.emplace_back(one.substr(0, equals), one.substr(equals + 1));
     }
+    ImageSources image(out, "");
+    RETURN_IF_ERROR(apply_image_tls(image));
+    RETURN_IF_ERROR(apply_image_users(image));
     return out;
 }
 

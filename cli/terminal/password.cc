@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <iostream>
 
-#include "base/file.h"
+#include "base/text_file.h"
 
 namespace cli {
 namespace {
@@ -39,27 +39,18 @@ std::string ask(const std::string& prompt) {
     return line;
 }
 
-std::string first_line(const std::string& text) {
-    std::string out = text.substr(0, text.find('\n'));
-    if (out.ends_with('\r')) out.pop_back();
-    return out;
-}
-
 }  // namespace
 
 base::Result<std::string> read_password(const std::string& file, const std::string& prompt) {
     std::string out;
     if (!file.empty()) {
-        ASSIGN_OR_RETURN(const std::string text, base::read_file(file));
-        out = first_line(text);
+        ASSIGN_OR_RETURN(out, base::read_first_line(file));
     } else if (isatty(STDIN_FILENO) == 1) {
         out = ask(prompt);
         if (ask("The same again") != out)
             return base::invalid("the two passwords differ; nothing was changed");
     } else {
-        std::string line;
-        std::getline(std::cin, line);
-        out = first_line(line);
+        ASSIGN_OR_RETURN(out, base::read_first_line(std::cin, "standard input"));
     }
     if (out.empty()) return base::invalid("the password is empty");
     return out;

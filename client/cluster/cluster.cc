@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "base/file.h"
+#include "base/text_file.h"
 #include "client/cluster/ask.h"
 #include "client/cluster/errors.h"
 #include "client/cluster/fork.h"
@@ -30,7 +30,7 @@ Value value_of(base::Result<Value> value) {
 }
 
 identity::KeyText text_in(const std::string& path) {
-    return {.name = path, .bytes = value_of(base::read_file(path))};
+    return {.name = path, .bytes = value_of(base::read_user_file(path))};
 }
 
 /// gRPC itself would take any files, and fail each connection without a reason.

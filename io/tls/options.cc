@@ -1,17 +1,48 @@
 #include "io/tls/options.h"
 
+#include <algorithm>
+#include <filesystem>
 #include <iterator>
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "base/file.h"
 #include "base/options.h"
+#include "base/text_file.h"
 
 namespace io::tls {
 
 namespace {
 
 using identity::KeyText;
+
+/// Only Java's and librdkafka's words for that do: a typo must not.
+bool disables_name_check(const std::string& algorithm) {
+    return algorithm.empty() || absl::AsciiStrToLower(algorithm) == "none";
+}
+
+/// The PEM files of a directory that have certificates, as one text. `files` gains their paths.
+base::Result<std::string> read_certificates_in(const std::string& directory,
+                                               std::vector<std::string>& files) {
+    namespace fs = std::filesystem;
+    std::vector<std::string> paths;
+    std::error_code error;
+    for (fs::directory_iterator it(directory, error); !error && it != fs::directory_iterator();
+         it.increment(error))
+        paths.push_back(it->path().string());
+    if (error) return base::not_found("can't read " + directory + ": " + error.message());
+    std::ranges::sort(paths);
+    std::string out;
+    for (const std::string& path : paths) {
+        if (!fs::is_regular_file(path, error) || out.size() > base::kMaxUserFileBytes) continue;
+        // The directory may also have private keys that this user can't read.
+        const std::string text = base::read_text_file(path).value_or("");
+        if (text.find("-----BEGIN CERTIFICATE") == std::string::npos) continue;
+        out += text + "\n";
+        files.push_back(path);
+    }
+    if (out.empty()) return base::not_found(directory + " has no PEM file with a certificate");
+    return out;
+}
 
 /// Reads what options say, and keeps the names of the files.
 class Reader {
@@ -26,7 +57,7 @@ class Reader {
             out_.config.protocols = base::split_list(*protocols);
         out_.config.cipher_suites = base::split_list(options_("ssl.cipher.suites").value_or(""));
         if (const auto names = options_("ssl.endpoint.identification.algorithm"))
-            out_.config.check_names = absl::AsciiStrToLower(*names) == "https";
+            out_.config.check_names = !disables_name_check(*names);
         return std::move(out_);
     }
 
@@ -35,7 +66,11 @@ class Reader {
     base::Result<std::optional<KeyText>> file(const char* option) {
         const auto path = options_(option);
         if (!path) return std::nullopt;
-        auto text = base::read_file(*path);
+        std::error_code error;
+        const bool is_directory = std::string_view(option) == "ssl.ca.location" &&
+                                  std::filesystem::is_directory(*path, error);
+        auto text =
+            is_directory ? read_certificates_in(*path, out_.files) : base::read_user_file(*path);
         if (!text.ok())
             return base::invalid(std::string(option) + ": " + base::message(text.status()));
         out_.files.push_back(*path);
@@ -63,7 +98,8 @@ class Reader {
     base::Status read_identity() {
         ASSIGN_OR_RETURN(
             const auto found,
-            texts({"ssl.keystore.key", "ssl.keystore.certificate.chain"},
+            texts({"ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.key.pem",
+                   "ssl.certificate.pem"},
                   {"ssl.keystore.location", "ssl.key.location", "ssl.certificate.location"}));
         if (found.empty()) return base::ok();
         ASSIGN_OR_RETURN(
@@ -74,7 +110,7 @@ class Reader {
     }
 
     base::Status read_trusted() {
-        ASSIGN_OR_RETURN(const auto found, texts({"ssl.truststore.certificates"},
+        ASSIGN_OR_RETURN(const auto found, texts({"ssl.truststore.certificates", "ssl.ca.pem"},
                                                  {"ssl.truststore.location", "ssl.ca.location"}));
         for (const KeyText& text : found) {
             ASSIGN_OR_RETURN(

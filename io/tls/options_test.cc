@@ -64,6 +64,33 @@ TEST_F(OptionsTest, TakesFilesByJavasNames) {
     EXPECT_TRUE(context_of(*found).ok());
 }
 
+TEST_F(OptionsTest, OnlyAnEmptyAlgorithmOrNoneDisablesTheNameCheck) {
+    for (const char* value : {"https", "HTTPS", "https ", "\"https\"", "http", "", "none"}) {
+        set["ssl.endpoint.identification.algorithm"] = value;
+        EXPECT_EQ(read()->config.check_names, *value != '\0' && *value != 'n') << value;
+    }
+}
+
+TEST_F(OptionsTest, TakesLibrdkafkasPemTexts) {
+    set = {{"ssl.key.pem", key}, {"ssl.certificate.pem", certificate}, {"ssl.ca.pem", certificate}};
+    const auto found = read();
+    ASSERT_TRUE(found.ok()) << found.status();
+    EXPECT_TRUE(found->identity);
+    EXPECT_EQ(found->config.trusted.size(), 1u);
+}
+
+TEST_F(OptionsTest, AuthoritiesMayBeInADirectoryAndInUtf16) {
+    set["ssl.ca.location"] = std::filesystem::path(write("README", "text")).parent_path();
+    EXPECT_THAT(why(), testing::HasSubstr("has no PEM file with a certificate"));
+    std::string utf16 = "\xff\xfe";
+    for (const char c : certificate) (utf16 += c) += '\0';
+    write("one.pem", certificate);
+    const std::string second = write("two.pem", utf16);
+    EXPECT_EQ(read()->config.trusted.size(), 2u);
+    set["ssl.ca.location"] = second;
+    EXPECT_EQ(read()->config.trusted.size(), 1u);
+}
+
 TEST_F(OptionsTest, TakesFilesByLibrdkafkasNames) {
     set["ssl.key.location"] = write("tls.key", key);
     set["ssl.certificate.location"] = write("tls.crt", certificate);

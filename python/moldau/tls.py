@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import codecs
 import contextlib
 import dataclasses
 import os
 import pathlib
 import ssl
+import tempfile
 from typing import NamedTuple
+
+_MAX_FILE_BYTES = 16 << 20
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,9 +32,40 @@ class Keys(NamedTuple):
     certificate: bytes
 
 
+def _as_utf8(saved: bytes) -> bytes:
+    """Without a byte order mark. Windows' editors and PowerShell write UTF-16."""
+    if saved.startswith(codecs.BOM_UTF16_LE) or saved[1:2] == b"\0":
+        saved = saved.decode("utf-16-le", "replace").encode()
+    elif saved.startswith((codecs.BOM_UTF16_BE, b"\0")):
+        saved = saved.decode("utf-16-be", "replace").encode()
+    return saved.removeprefix(codecs.BOM_UTF8).replace(b"\r\n", b"\n").replace(b"\r", b"\n")
+
+
+def _read_file(path: str | os.PathLike[str]) -> bytes:
+    with open(path, "rb") as file:
+        saved = file.read(_MAX_FILE_BYTES + 1)
+    if len(saved) > _MAX_FILE_BYTES:
+        raise ValueError(f"{path} is larger than {_MAX_FILE_BYTES >> 20} MiB: check that it is the right file")
+    return saved
+
+
 def read(tls: Tls) -> Keys:
     """Raises ValueError if they don't fit together: gRPC would take them, and fail each connection without a reason."""
-    keys = Keys(*(pathlib.Path(path).read_bytes() for path in (tls.ca, tls.key, tls.certificate)))
+    saved = Keys(*map(_read_file, (tls.ca, tls.key, tls.certificate)))
+    keys = Keys(*map(_as_utf8, saved))
+    if keys == saved:
+        _check(tls, tls)
+        return keys
+    # The ssl module reads keys from files only. Only this user can enter the directory.
+    with tempfile.TemporaryDirectory() as directory:
+        paths = {name: pathlib.Path(directory, name) for name in Keys._fields}
+        for path, text in zip(paths.values(), keys):
+            path.write_bytes(text)
+        _check(Tls(**paths), tls)
+    return keys
+
+
+def _check(tls: Tls, named: Tls) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     with contextlib.suppress(ssl.SSLError):  # LibreSSL does not know them
         context.set_ciphers("DEFAULT:@SECLEVEL=0")  # whether a key is long enough is for the brokers to say
@@ -38,6 +73,5 @@ def read(tls: Tls) -> Keys:
         context.load_verify_locations(tls.ca)
         context.load_cert_chain(tls.certificate, tls.key, password="")
     except ssl.SSLError as why:
-        raise ValueError(f"{tls} can't be used: {why}. To do: give files in PEM, and with the certificate its own key, "
-                         "not encrypted") from None
-    return keys
+        raise ValueError(f"{named} can't be used: {why}. To do: give files in PEM, and with the certificate its own "
+                         "key, not encrypted") from None

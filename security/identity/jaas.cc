@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "security/identity/jaas_file.h"
+
 namespace identity {
 namespace {
 
@@ -11,7 +13,16 @@ constexpr size_t kLongestJaas = 1u << 20;
 /// java.io.StreamTokenizer, as Kafka sets it up.
 class Tokens {
   public:
-    explicit Tokens(std::string_view text) : text_(text) {}
+    enum class Locate : uint8_t { by_character, by_line };
+
+    Tokens(std::string_view text, Locate locate) : text_(text), locate_(locate) {}
+
+    base::Status wrong(size_t position, const char* why) const {
+        if (locate_ == Locate::by_character)
+            return base::invalid("character " + std::to_string(position) + ": " + why);
+        const auto line = 1 + std::ranges::count(text_.substr(0, position - 1), '\n');
+        return base::invalid("line " + std::to_string(line) + ": " + why);
+    }
 
     /// Where the next one begins, counted from 1.
     size_t position() {
@@ -49,7 +60,7 @@ class Tokens {
             const std::string_view rest = text_.substr(at_);
             size_t size = 0;
             if (static_cast<unsigned char>(rest[0]) <= ' ') size = 1;
-            else if (rest.starts_with("//")) size = rest.find('\n');
+            else if (rest.starts_with("//")) size = rest.find_first_of("\r\n");
             else if (rest.starts_with("/*")) size = past(rest.find("*/", 2), 2);
             if (size == 0) return;
             at_ += std::min(size, rest.size());
@@ -86,6 +97,7 @@ class Tokens {
     }
 
     std::string_view text_;
+    Locate locate_;
     size_t at_ = 0;
 };
 
@@ -95,8 +107,29 @@ bool is_flag(std::string word) {
     return word == "required" || word == "requisite" || word == "sufficient" || word == "optional";
 }
 
-base::Status wrong(size_t position, const char* why) {
-    return base::invalid("character " + std::to_string(position) + ": " + why);
+base::Result<JaasLogin> take_login(Tokens& tokens) {
+    JaasLogin login;
+    std::string word;
+    size_t position = tokens.position();
+    if (!tokens.take_text(login.module))
+        return tokens.wrong(position, "a login module's name is missing");
+    position = tokens.position();
+    if (!tokens.take_text(word) || !is_flag(word))
+        return tokens.wrong(position, "the word required is missing after the login module's name");
+    while (!tokens.take(';')) {
+        position = tokens.position();
+        if (tokens.end()) return tokens.wrong(position, "a semicolon is missing at the end");
+        if (!tokens.take_text(word))
+            return tokens.wrong(position,
+                                "an option is expected: name=\"value\"; values need quotes");
+        if (!tokens.take('='))
+            return tokens.wrong(tokens.position(), "an option has no = after its name");
+        position = tokens.position();
+        if (!tokens.take_text(login.options[word]))
+            return tokens.wrong(position,
+                                "an option has no value, or its quotes don't end in that line");
+    }
+    return login;
 }
 
 }  // namespace
@@ -108,26 +141,30 @@ const std::string* JaasLogin::find(const std::string& option) const {
 
 base::Result<JaasLogin> parse_jaas(std::string_view text) {
     if (text.size() > kLongestJaas) return base::invalid("longer than 1 MiB");
-    Tokens tokens(text);
-    JaasLogin login;
-    std::string word;
-    size_t position = tokens.position();
-    if (!tokens.take_text(login.module)) return wrong(position, "a login module's name is missing");
-    position = tokens.position();
-    if (!tokens.take_text(word) || !is_flag(word))
-        return wrong(position, "the word required is missing after the login module's name");
-    while (!tokens.take(';')) {
-        position = tokens.position();
-        if (tokens.end()) return wrong(position, "a semicolon is missing at the end");
-        if (!tokens.take_text(word))
-            return wrong(position, "an option is expected: name=\"value\"; values need quotes");
-        if (!tokens.take('=')) return wrong(tokens.position(), "an option has no = after its name");
-        position = tokens.position();
-        if (!tokens.take_text(login.options[word]))
-            return wrong(position, "an option has no value, or its quotes don't end in that line");
-    }
-    if (!tokens.end()) return wrong(tokens.position(), "there may be only one login module");
+    Tokens tokens(text, Tokens::Locate::by_character);
+    ASSIGN_OR_RETURN(JaasLogin login, take_login(tokens));
+    if (!tokens.end()) return tokens.wrong(tokens.position(), "there may be only one login module");
     return login;
+}
+
+base::Result<JaasSections> parse_jaas_file(std::string_view text) {
+    if (text.size() > kLongestJaas) return base::invalid("longer than 1 MiB");
+    Tokens tokens(text, Tokens::Locate::by_line);
+    JaasSections out;
+    while (!tokens.end()) {
+        const size_t position = tokens.position();
+        std::string name;
+        if (!tokens.take_text(name) || !tokens.take('{'))
+            return tokens.wrong(position, "a section is expected, as KafkaServer { ... };");
+        const auto [section, is_new] = out.try_emplace(name);
+        if (!is_new) return tokens.wrong(position, "a second section of that name");
+        while (!tokens.take('}')) {
+            ASSIGN_OR_RETURN(JaasLogin login, take_login(tokens));
+            section->second.push_back(std::move(login));
+        }
+        tokens.take(';');
+    }
+    return out;
 }
 
 std::string to_jaas(std::string_view option, std::string_view value) {

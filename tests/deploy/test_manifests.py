@@ -267,8 +267,14 @@ def test_a_machine_has_an_address_of_either_kind(machine, told):
 
 @pytest.mark.parametrize("still_open, listeners", [
     ("", ["SASL_SSL"]), ("nodes", ["SASL_SSL"]), ("clients", ["SASL_SSL", "PLAINTEXT"])])
-def test_moldau_takes_the_configuration_of_a_secured_node(still_open, listeners):
+def test_moldau_takes_the_configuration_of_a_secured_node(still_open, listeners, tmp_path):
     settings = environment(objects(helm("tls.secret=moldau-tls", f"tls.open={still_open}")))
+    # The secrets, as a pod has them mounted.
+    moldau("certificate", "make", "moldau-node", "--host", "localhost", "--dir", tmp_path)
+    for name, source in (("tls.key", "moldau-node.pem"), ("tls.crt", "moldau-node.pem"), ("ca.crt", "ca.pem")):
+        (tmp_path / name).symlink_to(source)
+    (tmp_path / "initial.users").write_text("admin=secret\n", encoding="ascii")
+    settings = {name: re.sub("^/etc/moldau/(tls|users)", str(tmp_path), value) for name, value in settings.items()}
     checked = moldau("config", "check", "-o", "json", env=settings)
     assert [one["name"] for one in checked.json["listeners"]] == [*listeners, "CONTROLLER"], checked
 

@@ -1,0 +1,19 @@
+#pragma once
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/status.h"
+#include "security/identity/jaas.h"
+
+namespace identity {
+
+/// The login modules of a JAAS file, by the name of their section.
+using JaasSections = std::map<std::string, std::vector<JaasLogin>>;
+
+/// `KafkaServer { MODULE required user_ann="secret"; };`, any number of times. Errors have the
+/// line, never its text.
+base::Result<JaasSections> parse_jaas_file(std::string_view text);
+
+}  // namespace identity
