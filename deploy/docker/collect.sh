@@ -16,21 +16,27 @@ for shim in "$(dirname "$program")"/libmoldau_{disk,clock}_shim.so; do
 done
 install -D -m 644 "$sources/LICENSE" "$root/usr/share/doc/moldau/copyright"
 
+# For the start scripts and health checks that are written for Kafka's images. None of them is a network client.
+tools=(/bin/{bash,cat,chmod,cp,date,echo,false,grep,hostname,ls,mkdir,mv,rm,sed,sleep,touch,true}
+    /usr/bin/{cut,env,head,id,seq,stat,tail,test,timeout,tr,wc})
+install -m 755 -t "$root/usr/bin" "${tools[@]}"
+"$sources/deploy/docker/drop-in.sh" "$root"
+
 # "libz.so.1 => /lib/…/libz.so.1 (0x7f…)"; the loader has no arrow; "libz.so.1 => not found".
-needed=$(ldd "$program")
+needed=$(ldd "$program" "${tools[@]}")
 if [[ $needed == *"not found"* ]]; then
     printf 'collect.sh: this machine lacks libraries that %s needs:\n%s\n' \
         "$program" "$(grep 'not found' <<<"$needed")" >&2
     exit 1
 fi
-mapfile -t libraries < <(sed -nE 's/^.*[[:space:]](\/[^ ]+) \(0x.*/\1/p' <<<"$needed")
+mapfile -t libraries < <(sed -nE 's/^.*[[:space:]](\/[^ ]+) \(0x.*/\1/p' <<<"$needed" | sort -u)
 # What the program finds by name: ciphers of old key stores, and the letters beyond ASCII for names of users.
 libraries+=(/usr/lib/*/ossl-modules/legacy.so /usr/lib/locale/C.utf8/LC_CTYPE)
 cp --parents --dereference "${libraries[@]}" "$root"
 
 # dpkg knows some files by their names below /usr, though both are one place.
 mapfile -t packages < <({
-    dpkg-query --search "${libraries[@]}" "${libraries[@]/#//usr}" 2>/dev/null || true
+    dpkg-query --search "${tools[@]}" "${libraries[@]}" "${libraries[@]/#//usr}" 2>/dev/null || true
 } | cut -d: -f1 | sort -u)
 mkdir -p "$root/var/lib/dpkg/status.d"
 for package in "${packages[@]}"; do

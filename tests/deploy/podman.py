@@ -2,10 +2,13 @@
 of it is left behind."""
 
 import concurrent.futures
+import contextlib
 import ctypes
 import os
 import pathlib
+import shlex
 import subprocess
+import time
 
 import pytest
 
@@ -63,6 +66,22 @@ class Podman:
         return subprocess.Popen(
             ["nsenter", f"--target={self.inner}", "--net", "--", *map(str, arguments)],
             stdout=subprocess.PIPE, text=True)
+
+    @contextlib.contextmanager
+    def service(self, socket):
+        """Docker's API of this podman, at that path."""
+        pid_file = socket.with_suffix(".pid")
+        start = f'echo $$ >{shlex.quote(str(pid_file))}; exec podman system service --time=0 "$0"'
+        with subprocess.Popen(self.command("sh", "-c", start, f"unix://{socket}"), env=self.environment()) as process:
+            try:
+                while not socket.exists():
+                    assert process.poll() is None, "podman's service has ended"
+                    time.sleep(0.05)
+                yield
+            finally:
+                # nsenter passes no signal on.
+                if process.poll() is None:
+                    self.inside("sh", "-c", 'kill -KILL "$0"', pid_file.read_text(encoding="ascii").strip())
 
     def call(self, function, *arguments):
         """The same for a function, whose sockets are then in that network."""

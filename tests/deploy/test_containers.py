@@ -65,12 +65,12 @@ def steady_client(podman, topic):
     assert client.returncode == 0, told
 
 
-def test_the_image_is_small_and_holds_the_program_alone(podman):
+def test_the_image_is_small_and_has_no_package_manager(podman):
     told, = json.loads(podman("image", "inspect", "moldau"))
     assert told["Size"] < MOST_IMAGE_BYTES
     assert told["Config"]["User"] == "10001:10001"
     assert "moldau" in podman("run", "--rm", "--read-only", "moldau", "--version")
-    podman("run", "--rm", "--entrypoint", "/bin/sh", "moldau", code=127)
+    podman("run", "--rm", "--entrypoint", "/usr/bin/dpkg", "moldau", code=127)
 
 
 def test_signals_reach_the_broker(podman):
