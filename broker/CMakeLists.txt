@@ -56,6 +56,8 @@ moldau_library(broker
         console/cluster.cc console/configs.cc console/console.cc console/controllers.cc console/groups.cc
         console/messages.cc console/offsets.cc console/produce.cc console/safety.cc
         console/timeline.cc
+        audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
+        network/audited.cc requests/auditing.cc rpc/audit_writer.cc
     APART
         ${console_files}
         metrics/of_process.cc
@@ -65,7 +67,7 @@ moldau_library(broker
     DEPS
         base proto_services io http transport kafka records metadata store storage controller controller_rpc
         quorum replication replication_streams groups transactions identity rights tls
-        absl::flat_hash_map absl::flat_hash_set absl::random_random absl::synchronization
+        absl::flat_hash_map absl::flat_hash_set absl::random_random absl::synchronization absl::time
         nlohmann_json::nlohmann_json CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog)
 set_source_files_properties(metrics/of_process.cc PROPERTIES
                             COMPILE_DEFINITIONS MOLDAU_VERSION="${PROJECT_VERSION}")
@@ -96,6 +98,10 @@ moldau_test(broker_test
     APART requests/markers_test.cc requests/resolve_test.cc
     DEPS broker
     THREADS)
+
+moldau_test(audit_test
+    SOURCES audit/changes_test.cc audit/event_test.cc audit/queue_test.cc audit/trail_test.cc
+    DEPS broker)
 
 moldau_test(metrics_test
     SOURCES

@@ -26,8 +26,9 @@ moldau_library(cli
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc
         terminal/live_view.cc terminal/password.cc terminal/progress.cc terminal/record_text.cc terminal/signals.cc
     APART partitions/reassign.cc terminal/exhaustion.cc terminal/live_picture.cc
-    THEN partitions/set_aside_records.cc
-    DEPS cli_survey lab lab_report metadata replication absl::status absl::strings PkgConfig::rdkafka spdlog::spdlog)
+    THEN cluster/audit.cc partitions/set_aside_records.cc
+    DEPS cli_survey lab lab_report metadata replication absl::status absl::strings absl::time PkgConfig::rdkafka
+        spdlog::spdlog)
 
 # The clients of the failover lab.
 moldau_library(cli_load
@@ -74,7 +75,7 @@ if(NOT MOLDAU_SANITIZE STREQUAL "thread")
         THREADS)
 endif()
 
-set(apart commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
+set(apart commands/audit.cc commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
           commands/config_migrate.cc commands/group_view.cc commands/partition.cc
           commands/partition_set_aside.cc)
 add_executable(moldau main.cc terminal/command.cc

@@ -76,6 +76,7 @@ int main(int argc, char** argv) {
     cli::add_token(app, chosen);
     cli::add_acl(app, chosen);
     cli::add_quota(app, chosen);
+    cli::add_audit(app, chosen);
     cli::add_certificate(app, chosen);
     cli::add_config(app, chosen);
     cli::add_metrics(app, chosen);

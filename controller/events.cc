@@ -152,18 +152,19 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     add_drains(delta, after, out);
     // Each election tells whole why it was held: its line may be all that is looked for.
     const std::string why = out.empty() ? cause : out.back().text;
+    const std::string by = cause.empty() ? "" : ": " + cause;
     for (const auto& [id, change] : delta.topics()) {
         const auto now = after.topic(id);
         const auto old = delta.base()->topic(id);
         if (old && now) add_partition_events(after, *old, *now, change, why, out);
         else if (now)
             out.push_back(
-                {Event::info, fmt::format("[{}] topic created with {} partitions, ID {}", now->name,
-                                          now->partitions.size(), id.to_string())});
+                {Event::info, fmt::format("[{}] topic created with {} partitions, ID {}{}",
+                                          now->name, now->partitions.size(), id.to_string(), by)});
     }
     for (const auto& [id, topic] : delta.removed_topics())
-        out.push_back(
-            {Event::info, fmt::format("[{}] topic deleted, ID {}", topic->name, id.to_string())});
+        out.push_back({Event::info, fmt::format("[{}] topic deleted, ID {}{}", topic->name,
+                                                id.to_string(), by)});
     return out;
 }
 

@@ -101,8 +101,9 @@ TEST_F(EventsTest, TopicsAreNamedWithTheirIds) {
         events({metadata::topic_record("new", {0, 8}),
                 metadata::partition_record({0, 8}, {.replicas = {k0}, .isr = {k0}, .leader = k0})}),
         ElementsAre(Event{Event::info, "[new] topic created with 1 partitions, ID " + id}));
-    EXPECT_THAT(events({metadata::remove_topic_record({0, 8})}),
-                ElementsAre(Event{Event::info, "[new] topic deleted, ID " + id}));
+    const std::string by = "requested by User:ann from ::1";
+    EXPECT_THAT(events({metadata::remove_topic_record({0, 8})}, by),
+                ElementsAre(Event{Event::info, "[new] topic deleted, ID " + id + ": " + by}));
 }
 
 TEST_F(EventsTest, AMoveIsToldAtBothEnds) {

@@ -29,6 +29,9 @@ Error refused(std::string why) { return {ErrorCode::invalid_update_version, std:
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
+        state.image.topic("__moldau_audit"))
+        return "the cluster has an audit trail, which" + at + " neither writes nor protects";
     if (level < metadata::kLevelWithGroupConfigs && !state.image.all_group_configs().empty())
         return "there are configs of groups, which" + at + " can't record: delete them";
     if (level < metadata::kLevelWithTokens && !state.image.delegation_tokens().empty())

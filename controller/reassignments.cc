@@ -147,6 +147,7 @@ Records add_internal_replicas(const State& state, size_t most) {
     };
     constexpr Internal all[] = {
         {"__consumer_offsets", "offsets.topic.replication.factor"},
+        {"__moldau_audit", "offsets.topic.replication.factor"},
         {"__transaction_state", "transaction.state.log.replication.factor"}};
     const Alive alive = [&](BrokerId id) { return state.image.active(id); };
     Ids able;

@@ -30,7 +30,8 @@ std::vector<base::Option> coordinator_options() {
               "Partitions of __consumer_offsets. Without effect once the topic exists.")
             .at_least(1),
         int16("offsets.topic.replication.factor", 3,
-              "Replicas of __consumer_offsets. Unless this is set, a cluster of fewer brokers has "
+              "Replicas of __consumer_offsets and __moldau_audit. Unless this is set, a cluster of "
+              "fewer brokers has "
               "one on each. The topic gets more once there are brokers for them.")
             .at_least(1),
         int32("offsets.topic.segment.bytes", 104'857'600, "Segment size of __consumer_offsets.")

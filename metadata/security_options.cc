@@ -194,6 +194,18 @@ std::vector<Option> access() {
                "Users that may do everything, separated by semicolons: User:admin;User:CN=ops."),
         boolean("allow.everyone.if.no.acl.found", false,
                 "Whether everybody may use what no ACL applies to."),
+        string("audit.enable", "auto",
+               "Whether this broker records changes, denials and log-ins in the topic "
+               "__moldau_audit. auto: if it has an authorizer.")
+            .one_of({"auto", "true", "false"})
+            .own(),
+        int64("audit.retention.ms", 7'776'000'000, "How long audit records are kept; -1: no limit.")
+            .at_least(-1)
+            .own(),
+        int64("audit.retention.bytes", 268'435'456,
+              "How much is kept of each of the four partitions of __moldau_audit.")
+            .at_least(1 << 20)
+            .own(),
         int32("quota.window.num", 11, "Samples that the use of a client's quota is measured over.")
             .at_least(1),
         int32("quota.window.size.seconds", 1, "Length of each sample.").at_least(1),

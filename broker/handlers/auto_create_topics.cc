@@ -4,6 +4,7 @@
 
 #include "broker/handlers/controlled.h"
 #include "broker/membership/controller_link.h"
+#include "broker/requests/auditing.h"
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/resolve.h"
 #include "spdlog/spdlog.h"
@@ -53,6 +54,17 @@ bool is_not_created_yet(kafka::ErrorCode code) {
     return code == throttling_quota_exceeded || code == request_timed_out || code == not_controller;
 }
 
+void audit_auto_creation(const Call& call, const std::string& topic, kafka::ErrorCode error) {
+    if (error == kafka::ErrorCode::topic_already_exists) return;
+    record_audit_event(call.local, {.client = audit_client(call),
+                                    .operation = std::string(Request::api.name),
+                                    .resource_type = "topic",
+                                    .resource = topic,
+                                    .outcome = audit::outcome_of(error),
+                                    .error = error,
+                                    .details = {{"automatic", "true"}}});
+}
+
 void request_auto_creation(const CallPtr& call, const std::set<std::string>& names,
                            base::Function<void(std::map<std::string, kafka::Error>)> done) {
     Request request;
@@ -61,13 +73,14 @@ void request_auto_creation(const CallPtr& call, const std::set<std::string>& nam
     const bool for_client = std::ranges::none_of(names, internal_topic);
     handlers::ask_controller(
         call, std::move(request),
-        [client = call->client_id, host = call->client_host,
+        [call, for_client,
          done = std::move(done)](const kafka::CreateTopicsResponse& response) mutable {
             std::map<std::string, kafka::Error> failed;
             for (const auto& topic : response.topics) {
+                if (for_client) audit_auto_creation(*call, topic.name, topic.error_code);
                 if (topic.error_code == kafka::ErrorCode::none)
-                    spdlog::info("[{}] topic auto-created for client {} at {}", topic.name, client,
-                                 host);
+                    spdlog::info("[{}] topic auto-created for client {} at {}", topic.name,
+                                 call->client_id, call->client_host);
                 else if (is_not_created_yet(topic.error_code))
                     failed[topic.name] = {kafka::ErrorCode::unknown_topic_or_partition,
                                           "not created yet: " + topic.error_message.value_or("")};

@@ -2,6 +2,7 @@
 // acts by what was decided.
 #include "broker/handlers/controlled.h"
 
+#include "broker/audit/topic.h"
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "broker/membership/controller_link.h"
@@ -109,8 +110,9 @@ Response take_refused_resources(const Call& call, Request& request) {
     take_refused(
         request, &Request::resources,
         [&](const auto& resource) {
-            return why_configs_refused<api, Operation::alter_configs>(call, resource.resource_type,
-                                                                      resource.resource_name);
+            auto why = why_configs_refused<api, Operation::alter_configs>(
+                call, resource.resource_type, resource.resource_name);
+            return why ? why : audit::why_configs_fixed(resource);
         },
         out);
     return out;

@@ -24,6 +24,8 @@ Scrape::Scrape(Observed observed)
                 led.push_back({topic.get(), p.get(), states.of(*topic, *p)});
         }
     }
+    logins = http_logins;
+    authorizations = http_authorizations;
     for (const auto& shard : shards) {
         for (const auto& p : shard->partitions) here.emplace(p.id, &p);
         traffic.add(shard->counters.all());

@@ -8,6 +8,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "base/histogram.h"
 #include "base/time.h"
+#include "broker/audit/queue.h"
 #include "broker/metrics/changes.h"
 #include "broker/metrics/figures.h"
 #include "broker/settings.h"
@@ -61,6 +62,9 @@ struct Observed {
     std::map<std::string, base::Histogram> failovers_ms;  // by reason
     std::vector<base::Histogram> recent_requests_us;      // by row of kafka::apis
     io::ProcessUse process;
+    Logins http_logins;
+    Authorizations http_authorizations;
+    std::array<audit::Counts, audit::kCategories> audit_counts;
 };
 
 /// That, and what several metrics need of it.

@@ -12,6 +12,19 @@ void tell_throttling(const Scrape& s, Samples& to, Value value) {
         to.add(value(s.throttled[i]), {std::string(rights::name(static_cast<rights::Quota>(i)))});
 }
 
+std::string audit_category(size_t index) {
+    return std::string(name(static_cast<audit::Category>(index)));
+}
+
+void add_audit_events(const Scrape& s, Samples& to) {
+    for (size_t i = 0; i < audit::kCategories; ++i) {
+        const auto& counts = s.audit_counts.at(i);
+        to.add(counts.recorded, {audit_category(i), "recorded"});
+        to.add(counts.folded, {audit_category(i), "folded"});
+        to.add(counts.dropped, {audit_category(i), "dropped"});
+    }
+}
+
 }  // namespace
 
 Section of_security() {
@@ -21,7 +34,8 @@ Section of_security() {
                  Kind::counter,
                  "log-ins",
                  {"result"},
-                 "SASL log-ins: \"succeeded\" and \"failed\", including failed TLS handshakes.",
+                 "SASL log-ins: \"succeeded\" and \"failed\", including failed TLS handshakes "
+                 "and wrong passwords over HTTP.",
                  [](const Scrape& s, Samples& to) {
                      to.add(s.logins.succeeded, {"succeeded"});
                      to.add(s.logins.failed, {"failed"});
@@ -42,6 +56,22 @@ Section of_security() {
                  [](const Scrape& s, Samples& to) {
                      to.add(s.authorizations.allowed, {"allowed"});
                      to.add(s.authorizations.denied, {"denied"});
+                 }},
+                {"moldau_audit_events_total",
+                 Kind::counter,
+                 "events",
+                 {"category", "result"},
+                 "Events of the audit trail: \"recorded\" in a record of their own, \"folded\" "
+                 "into that of an equal event, or \"dropped\".",
+                 add_audit_events},
+                {"moldau_audit_queued_bytes",
+                 Kind::gauge,
+                 "bytes",
+                 {"category"},
+                 "Audit records that wait in memory to be written.",
+                 [](const Scrape& s, Samples& to) {
+                     for (size_t i = 0; i < audit::kCategories; ++i)
+                         to.add(s.audit_counts.at(i).queued_bytes, {audit_category(i)});
                  }},
                 {"moldau_acls",
                  Kind::gauge,

@@ -72,7 +72,8 @@ class Monitor::Core {
     metadata::ImagePtr image_ = metadata::Image::empty();
     quorum::Standing standing_;
     bool in_session_ = true;
-    const Services* services_ = nullptr;  // null: not there yet, or any more
+    const Services* services_ = nullptr;   // null: not there yet, or any more
+    std::shared_ptr<audit::Trail> audit_;  // null: not there yet, or off
     std::vector<Turns::Thread> loops_;
     std::vector<Metrics::Thread> sources_;
     std::unique_ptr<Turns> turns_;

@@ -159,6 +159,8 @@ void Monitor::Core::watch(io::Shard& home, controller::Service& service) {
 void Monitor::Core::watch(const Services& services,
                           const std::vector<std::unique_ptr<Local>>& locals) {
     services_ = &services;
+    audit_ = locals.front()->audit;
+    visitors_.set_audit(audit_);
     for (const auto& local : locals)
         add_loop(std::to_string(local->shard.index()), local->shard,
                  [&services, &of = *local] { return metrics::look_at(services, of); });

@@ -84,7 +84,13 @@ void Monitor::Core::console(const http::Request& request, Reply reply) {
     visitors_.identify(request, [this, request, reply = std::move(reply)](
                                     monitor::Visitors::Identity who) mutable {
         if (!who.ok()) return reply(who.error());
-        console_->answer(request, *who, std::move(reply));
+        console_->answer(request, *who,
+                         [this, who = *who, peer = request.peer, path = request.target.path,
+                          reply = std::move(reply)](Response response) mutable {
+                             if (response.status == 403)
+                                 visitors_.note_denial(who->principal, peer, path);
+                             reply(std::move(response));
+                         });
     });
 }
 
@@ -145,6 +151,9 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
     out.image = image_;
     out.failovers_ms = failovers_ms_;
     out.process = io::process_use();
+    out.http_logins.failed = visitors_.failed_logins();
+    out.http_authorizations.denied = visitors_.denials();
+    if (audit_) out.audit_counts = audit_->counts();
     if (services_) {
         const auto add = [&out](const char* name, const io::MemoryBudget& budget) {
             out.memory.push_back({name, budget.size(), budget.used()});

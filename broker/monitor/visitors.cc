@@ -5,7 +5,9 @@
 
 #include "absl/strings/ascii.h"
 #include "io/host.h"
+#include "kafka/printable.h"
 #include "security/identity/crypto.h"
+#include "spdlog/spdlog.h"
 
 namespace broker::monitor {
 
@@ -17,6 +19,14 @@ http::Response log_in(const char* why) {
     return {.status = 401,
             .body = std::string(why) + "\n",
             .challenge = "Basic realm=\"Moldau\", charset=\"UTF-8\""};
+}
+
+audit::Client http_client(const std::string& principal, const std::string& peer) {
+    return {principal, io::host_of(peer), HttpSettings::kListener};
+}
+
+std::string times_suffix(uint64_t times) {
+    return times > 1 ? fmt::format("; {} times since it was last logged", times) : "";
 }
 
 }  // namespace
@@ -60,8 +70,12 @@ std::optional<http::Response> Visitors::refusal(const std::string& principal,
 
 void Visitors::admit(const http::Request& request, Done done) {
     if (open_to_all(request.target.path)) return done(std::nullopt);
-    identify(request, [this, peer = request.peer, done = std::move(done)](Identity who) mutable {
-        done(who.ok() ? refusal((*who)->principal, peer) : who.error());
+    identify(request, [this, peer = request.peer, path = request.target.path,
+                       done = std::move(done)](Identity who) mutable {
+        if (!who.ok()) return done(who.error());
+        auto refused = refusal((*who)->principal, peer);
+        if (refused) note_denial((*who)->principal, peer, path);
+        done(std::move(refused));
     });
 }
 
@@ -69,20 +83,68 @@ void Visitors::identify(const http::Request& request, base::Function<void(Identi
     if (!authorizer_) return done(std::make_shared<const Who>());
     if (request.certificate != nullptr) {
         auto who = access_.owner(HttpSettings::kListener, request.certificate);
-        if (!who.ok()) return done(http::Response{403, base::message(who.status()) + "\n"});
+        if (!who.ok()) {
+            note_failed_login({}, request.peer, "TLS", base::message(who.status()));
+            return done(http::Response{403, base::message(who.status()) + "\n"});
+        }
+        note_login(who->principal, request.peer, "TLS");
         return done(std::make_shared<const Who>(*std::move(who)));
     }
     auto login = basic_login(request.authorization);
     if (!login) return done(log_in("log in by the name and the password of a user"));
     passwords_.check(
         {io::host_of(request.peer), image_->scram_users(), login->name, std::move(login->password)},
-        [name = login->name, done = std::move(done)](Passwords::Verdict verdict) mutable {
+        [this, name = login->name, peer = request.peer,
+         done = std::move(done)](Passwords::Verdict verdict) mutable {
             if (verdict == Passwords::Verdict::busy)
                 return done(http::Response{429, "too many log in at once; try again\n"});
-            if (verdict == Passwords::Verdict::wrong)
-                return done(log_in("the name or the password is wrong"));
+            if (verdict == Passwords::Verdict::wrong) {
+                constexpr const char* wrong = "the name or the password is wrong";
+                note_failed_login(name, peer, "Basic", wrong);
+                return done(log_in(wrong));
+            }
+            note_login("User:" + name, peer, "Basic");
             done(std::make_shared<const Who>(Who{.principal = "User:" + name, .known = true}));
         });
+}
+
+void Visitors::note_login(const std::string& principal, const std::string& peer,
+                          const char* mechanism) {
+    record(audit::login_succeeded(http_client(principal, peer), mechanism));
+}
+
+void Visitors::note_failed_login(const std::string& user, const std::string& peer,
+                                 const char* mechanism, const std::string& reason) {
+    ++failed_logins_;
+    const bool exists = image_->scram_users().contains(user);
+    const auto client = http_client(exists ? "User:" + user : "", peer);
+    record(audit::login_failed(client, mechanism, reason));
+    const std::string line = fmt::format("[listener HTTP] log-in by {} from {} failed: {}",
+                                         mechanism, client.address, reason);
+    if (const auto times = logged_.tell(line, io::monotonic_clock()))
+        spdlog::warn("{}{}", line, times_suffix(*times));
+}
+
+void Visitors::note_denial(const std::string& principal, const std::string& peer,
+                           const std::string& path) {
+    ++denials_;
+    const auto client = http_client(principal, peer);
+    record({.client = client,
+            .operation = "Http",
+            .resource_type = "path",
+            .resource = path,
+            .outcome = audit::Outcome::denied});
+    const std::string line =
+        fmt::format("authorization failed, {} from {}: HTTP request for {}",
+                    kafka::printable(principal), client.address, kafka::printable(path));
+    if (const auto times = logged_.tell(line, io::monotonic_clock()))
+        spdlog::info("{}{}", line, times_suffix(*times));
+}
+
+void Visitors::record(audit::Event event) {
+    if (!audit_) return;
+    event.time = io::wall_clock();
+    audit_->record(*image_, std::move(event), io::monotonic_clock());
 }
 
 }  // namespace broker::monitor

@@ -7,6 +7,8 @@
 #include "base/function.h"
 #include "broker/access/access.h"
 #include "broker/access/passwords.h"
+#include "broker/audit/trail.h"
+#include "broker/shard/repeated.h"
 #include "io/http/server.h"
 #include "security/rights/authorizer.h"
 
@@ -32,7 +34,20 @@ class Visitors {
     using Done = base::Function<void(std::optional<http::Response>)>;
     void admit(const http::Request&, Done done);
 
+    /// Failed log-ins and denials are logged and counted, and from now on recorded there too.
+    void set_audit(std::shared_ptr<audit::Trail> trail) { audit_ = std::move(trail); }
+    /// `peer`: ADDRESS:PORT.
+    void note_denial(const std::string& principal, const std::string& peer,
+                     const std::string& path);
+    uint64_t failed_logins() const { return failed_logins_; }
+    uint64_t denials() const { return denials_; }
+
   private:
+    void note_login(const std::string& principal, const std::string& peer, const char* mechanism);
+    /// `user`: the name that the client gave; empty: none.
+    void note_failed_login(const std::string& user, const std::string& peer, const char* mechanism,
+                           const std::string& reason);
+    void record(audit::Event);
     bool open_to_all(const std::string& path) const;
     std::optional<http::Response> refusal(const std::string& principal,
                                           const std::string& peer) const;
@@ -42,6 +57,10 @@ class Visitors {
     metadata::ImagePtr image_ = metadata::Image::empty();
     std::optional<rights::Authorizer> authorizer_;  // nothing: everybody may read everything
     Passwords passwords_;
+    std::shared_ptr<audit::Trail> audit_;  // null: there is none
+    Repeated logged_;
+    uint64_t failed_logins_ = 0;
+    uint64_t denials_ = 0;
 };
 
 /// The name and the password of a header "Authorization: Basic …".

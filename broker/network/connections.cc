@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "broker/network/advertised_loopback.h"
+#include "broker/requests/auditing.h"
 #include "broker/shard/client_usage.h"
 #include "io/descriptors.h"
 #include "io/heap.h"
@@ -152,7 +153,10 @@ void Connections::secure(const ListenerKeys& keys, std::unique_ptr<io::Stream> s
 void Connections::tell_insecure(size_t shard, const Visitor& visitor, const std::string& address,
                                 const base::Status& why) {
     constexpr base::InstantMs warn_every_ms = 1000;
+    if (absl::IsCancelled(why)) return;  // a TCP probe, as of a load balancer
     auto& local = *locals_[shard];
+    record_audit_event(
+        local, audit::login_failed({{}, address, visitor.listener}, "TLS", base::message(why)));
     const auto count = ++local.counters.logins.failed;
     const auto now = io::monotonic_clock();
     if (now - local.login_warned_at < warn_every_ms) return;
@@ -195,6 +199,10 @@ void Connections::admitted(std::unique_ptr<io::Stream> stream, const std::string
         visitor.logins = &rules->second;
         visitor.passwords = &passwords_;
     }
+    if (visitor.origin == Origin::client && visitor.who->known)
+        record_audit_event(
+            *locals_[shard],
+            audit::login_succeeded({visitor.who->principal, address, visitor.listener}, "TLS"));
     const std::string listener = visitor.listener;
     auto connection = std::make_shared<Connection>(services_, *locals_[shard], std::move(stream),
                                                    std::move(visitor));

@@ -1,6 +1,7 @@
 #include "broker/network/dispatch.h"
 
 #include "broker/handlers/handlers.h"
+#include "broker/network/audited.h"
 #include "broker/network/new_topics.h"
 #include "broker/network/route.h"
 #include "broker/requests/relay.h"
@@ -108,6 +109,8 @@ void serve(CallPtr call, Request request, std::shared_ptr<Answers> answers, int3
     if (passed_on(call, request, answers)) return;
     // Only record batches stay where they were received.
     if constexpr (!std::is_same_v<Request, kafka::ProduceRequest>) call->frame = {};
+    if constexpr (audit::Audited<Request, Response>)
+        answers = audited<Response>(*call, request, std::move(answers));
     const auto version = call->version;
     Handler(std::move(call), std::move(request),
             Reply<Response>(std::move(answers), correlation, version));

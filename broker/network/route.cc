@@ -188,6 +188,10 @@ OF_ONE_GROUP(OffsetDelete)
 OF_ONE_GROUP(TxnOffsetCommit)
 #undef OF_ONE_GROUP
 
+bool coordinated_elsewhere(const Call& call, const std::string& group) {
+    return coordinator(call, group).has_value();
+}
+
 Elsewhere who_answers(const Call& call, const kafka::OffsetFetchRequest& request) {
     return coordinator(call,
                        request.groups.empty() ? request.group_id : request.groups.front().group_id);

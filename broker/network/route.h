@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <string>
 
 #include "base/ids.h"
 #include "broker/handlers/handlers.h"
@@ -43,5 +44,7 @@ MOLDAU_ROUTED(EndTxn)
 MOLDAU_ROUTED(TxnOffsetCommit)
 MOLDAU_ROUTED(WriteTxnMarkers)
 #undef MOLDAU_ROUTED
+
+bool coordinated_elsewhere(const Call&, const std::string& group);
 
 }  // namespace broker

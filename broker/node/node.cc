@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "absl/synchronization/mutex.h"
+#include "broker/audit/topic.h"
 #include "broker/membership/clean_stop.h"
 #include "broker/membership/node_security.h"
 #include "broker/node/node_parts.h"
@@ -35,6 +36,18 @@ base::Result<std::unique_ptr<storage::Store>> open_store(const std::string& path
     auto store = storage::open_rocks_store(path, end_process);
     if (absl::IsDataLoss(store.status())) return quorum::damaged(base::message(store.status()));
     return store;
+}
+
+std::vector<std::unique_ptr<Local>> make_locals(io::Shards& shards, const Settings& settings) {
+    std::shared_ptr<audit::Trail> trail;
+    if (audit::enabled(settings))
+        trail = std::make_shared<audit::Trail>(settings.id.value, io::wall_clock());
+    std::vector<std::unique_ptr<Local>> locals;
+    for (size_t i = 0; i < shards.count(); ++i) {
+        locals.push_back(std::make_unique<Local>(shards.at(i), settings));
+        locals.back()->audit = trail;
+    }
+    return locals;
 }
 
 }  // namespace
@@ -125,8 +138,7 @@ base::Status Node::Parts::open_broker() {
     if (count == 0) count = io::usable_cores();
     // Each log directory may keep two busy for long: see SyncQueue::write_back_soon and Removals.
     shards = io::Shards::start(count, settings.blocking_threads + 2 * settings.log_dirs.size());
-    for (size_t i = 0; i < count; ++i)
-        locals.push_back(std::make_unique<Local>(shards->at(i), settings));
+    locals = make_locals(*shards, settings);
     partitions = std::make_unique<replication::Partitions>(
         *shards, *disk, *store, settings.id, settings.log_dirs, settings.storage_reserve_bytes);
     partitions->sync_by(

@@ -23,6 +23,7 @@
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
 #include "broker/requests/transaction_links.h"
+#include "broker/rpc/audit_writer.h"
 #include "broker/rpc/donors.h"
 #include "broker/rpc/service.h"
 #include "broker/services.h"
@@ -104,6 +105,7 @@ class Node::Parts {
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;
     std::unique_ptr<rpc::Donors> donors;
+    std::unique_ptr<rpc::AuditWriter> audit_writer;  // null: audit.enable is off
     std::vector<std::unique_ptr<io::Listener>> listeners;
     bool stopped = false;
 

@@ -113,6 +113,8 @@ base::Status Node::Parts::join() {
     RETURN_IF_ERROR(catch_up_to(served, "for the metadata record that unfences this broker"));
     partitions->maintain_every(std::chrono::seconds(5), settings.retention_check);
     partitions->scrub(settings.scrub, *donors);
+    if (Local& first = *locals.front(); first.audit)
+        audit_writer = std::make_unique<rpc::AuditWriter>(*services, first);
     connections->start();
     rpc_service->open(*services, locals, *forwarder, *connections);
     member->set_serving(true);
@@ -138,6 +140,9 @@ base::Status Node::Parts::listen() {
 
 base::Status Node::Parts::stop_broker() {
     constexpr std::chrono::seconds patience{5};
+    constexpr std::chrono::seconds audit_timeout{1};
+    // Once now: when all brokers stop together, the topic soon has no leader.
+    if (audit_writer) audit_writer->flush(audit_timeout);
     // Others lead first, while this one still serves.
     bool others = false;
     const int64_t epoch = io::wait_for<int64_t>([&](auto done) {
@@ -170,6 +175,10 @@ base::Status Node::Parts::stop_broker() {
     if (console_client) console_client->stop();
     io::run_on(home(), [this] { lost_leaders->stop(); });
     connections->stop();
+    if (audit_writer) {
+        audit_writer->flush(audit_timeout);
+        audit_writer->stop();
+    }
     forwarder->stop();
     // Nothing is opened or handed to coordinators any more.
     io::wait_for([this](auto done) { follower->stop(std::move(done)); });

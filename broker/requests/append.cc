@@ -65,7 +65,8 @@ class Appending : public std::enable_shared_from_this<Appending> {
         if (found.error != ErrorCode::none) return refuse(found.error, {});
         if (request.acks < -1 || request.acks > 1)
             return refuse(ErrorCode::invalid_required_acks, "acks must be -1, 0 or 1");
-        if (internal_topic(found.topic->name))
+        if (internal_topic(found.topic->name) &&
+            !(request.may_write_audit && found.topic->name == audit_topic))
             return refuse(ErrorCode::invalid_topic_exception,
                           "clients can't write to internal topics");
         if (batch_.front().data() == nullptr)

@@ -41,6 +41,7 @@ struct AppendRequest {
     /// Whether the client may write to a topic that this broker has heard of only while the request
     /// has waited for it. Null: it may write to any.
     std::function<std::optional<kafka::Error>(const std::string& topic)> why_refused = nullptr;
+    bool may_write_audit = false;  // the batch is from a broker's own audit trail
 };
 
 struct AppendOutcome {

@@ -2,8 +2,11 @@
 
 #include <utility>
 
+#include "broker/requests/auditing.h"
 #include "metadata/delegation_token.h"
 #include "metadata/scram_user.h"
+#include "security/identity/plain.h"
+#include "security/identity/scram_text.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {
@@ -62,6 +65,7 @@ ErrorCode ClientLogin::begin(const std::string& mechanism, bool headless) {
 }
 
 void ClientLogin::take(std::string_view token, base::Function<void(Outcome)> done) {
+    note_claimed_user(token);
     auto deferred = login_.deferred(token);
     if (!deferred)
         return done(conclude(login_.answer(token, io::monotonic_clock(), io::wall_clock())));
@@ -107,7 +111,20 @@ ClientLogin::Outcome ClientLogin::conclude(base::Result<identity::Login::Answer>
     const auto& proven = *login_.who();
     who_ = std::make_shared<const Who>(who_is(proven));
     ++local_.counters.logins.succeeded;
+    auto event = audit::login_succeeded({who_->principal, address_, listener_}, mechanism_);
+    if (who_->by_token) event.details.emplace_back("delegation_token", proven.token);
+    record_audit_event(local_, std::move(event));
     return *std::move(answer);
+}
+
+void ClientLogin::note_claimed_user(std::string_view token) {
+    std::optional<std::string> name;
+    if (mechanism_ == "PLAIN") {
+        if (const auto login = identity::parse_plain(token); login.ok()) name = login->user;
+    } else if (identity::scram_hash(mechanism_) && identity::take_gs2_header(token)) {
+        name = identity::from_saslname(identity::take_attribute(token, "n=").value_or(""));
+    }
+    if (name && local_.image->scram_users().contains(*name)) claimed_ = "User:" + *name;
 }
 
 bool ClientLogin::user_is_gone() const {
@@ -127,6 +144,8 @@ void ClientLogin::pace(base::Function<void()> answer) {
 void ClientLogin::fail(const base::Status& why) {
     constexpr base::InstantMs warn_every_ms = 1000;
     failed_ = true;
+    record_audit_event(local_, audit::login_failed({claimed_, address_, listener_}, mechanism_,
+                                                   base::message(why)));
     const auto count = ++local_.counters.logins.failed;
     const auto now = io::monotonic_clock();
     if (now - local_.login_warned_at < warn_every_ms) return;

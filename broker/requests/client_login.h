@@ -57,6 +57,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     Outcome password_checked(const std::string& user, Passwords::Verdict);
     Outcome conclude(base::Result<identity::Login::Answer>);
     void fail(const base::Status& why);
+    void note_claimed_user(std::string_view token);
 
     Local& local_;
     const identity::LoginRules& rules_;
@@ -65,6 +66,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     const std::string address_;
     identity::Login login_;
     std::string mechanism_;
+    std::string claimed_;  // the principal that the client names, if that is a user of the cluster
     std::shared_ptr<const Who> who_;
     bool asked_versions_ = false;
     bool headless_ = false;

@@ -4,6 +4,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
+#include "broker/requests/auditing.h"
 #include "io/shard.h"
 #include "kafka/printable.h"
 #include "spdlog/spdlog.h"
@@ -91,6 +92,7 @@ kafka::ErrorCode refusal(const Call& call, const kafka::Right& right, std::strin
     const auto decision = local.decisions.decide(*authorizer, client_of(call), right, name);
     local.counters.authorized(decision.allowed);
     tell(call, right, name, decision);
+    if (!decision) audit_denial(call, right, name);
     return decision ? kafka::ErrorCode::none : kafka::refusal(right, decision);
 }
 

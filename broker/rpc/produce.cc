@@ -15,6 +15,7 @@
 #include "controller/names.h"
 #include "io/transport/connection.h"
 #include "io/transport/convert.h"
+#include "io/transport/security.h"
 #include "kafka/records/batch.h"
 
 namespace broker::rpc {
@@ -25,7 +26,6 @@ using std::chrono::milliseconds;
 
 namespace {
 
-constexpr char kMethod[] = "/moldau.broker.v1.Broker/Produce";
 // The leader tells of its timeout itself, if it can.
 constexpr milliseconds kGrace{500};
 // The leader's answer to an append is small.
@@ -142,12 +142,26 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
         kafka::right(ApiKey::produce, rights::Operation::write, rights::ResourceType::topic);
     constexpr auto to_write_as_id = kafka::right(ApiKey::produce, rights::Operation::write,
                                                  rights::ResourceType::transactional_id);
+    const bool to_audit = (topic == nullptr ? ask_.topic.name : topic->name) == audit_topic;
+    if (to_audit && from_audit_writer()) return std::nullopt;
     if (ask_.forwarded) return broker::why_refused(*call_, to_forward);
     if (!ask_.transactional_id.empty())
         if (auto why = broker::why_refused(*call_, to_write_as_id, ask_.transactional_id))
             return why;
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
-    return broker::why_refused(*call_, to_write, topic == nullptr ? ask_.topic.name : topic->name);
+    auto why =
+        broker::why_refused(*call_, to_write, topic == nullptr ? ask_.topic.name : topic->name);
+    // Here, because the leader would take the forwarded call for one of this broker's own.
+    if (!why && to_audit)
+        why = kafka::Error{ErrorCode::invalid_topic_exception,
+                           "clients can't write to internal topics"};
+    return why;
+}
+
+/// A listener that accepts connections without TLS can't tell nodes from clients.
+bool Produce::from_audit_writer() const {
+    return ask_.forwarded &&
+           (call_->who->node || host_.security == nullptr || host_.security->mixed());
 }
 
 void Produce::create_topic() {
@@ -231,6 +245,7 @@ void Produce::attempt() {
 void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
+    request.may_write_audit = from_audit_writer();
     request.guards_order = differs(*call_, metadata::Difference::order_at_new_leader);
     request.waits_for_topic = differs(*call_, metadata::Difference::wait_for_new_topic);
     if (!ask_.transactional_id.empty())
@@ -251,7 +266,7 @@ void Produce::forward(base::BrokerId leader) {
     ask_.timeout = std::max(left(), milliseconds(1));
     const auto request = to_grpc(encode_head(ask_), base::Slice(owner_, ask_.batch));
     host_.forwarder.call(
-        host_.local.shard, leader, kMethod, *request, ask_.timeout + kGrace,
+        host_.local.shard, leader, kProduceMethod, *request, ask_.timeout + kGrace,
         [self = shared_from_this()](const base::Status& status, const grpc::ByteBuffer& reply) {
             self->forwarded(status, reply);
         });

@@ -13,6 +13,8 @@
 
 namespace broker::rpc {
 
+inline constexpr char kProduceMethod[] = "/moldau.broker.v1.Broker/Produce";
+
 /// A Produce. It is placed first, and goes to that partition then; run() is both, and waits
 /// for its turn in between.
 class Produce final : public Operation, public std::enable_shared_from_this<Produce> {
@@ -41,6 +43,7 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     void wait_for_quota();
     void look_for_topic();
     std::optional<kafka::Error> why_refused(const metadata::Topic*) const;
+    bool from_audit_writer() const;
     void create_topic();
     void choose(const metadata::Topic&);
     base::PartitionIndex in_turn(const metadata::Topic&);

@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <set>
 #include <string>
 
@@ -18,6 +19,10 @@
 #include "security/rights/authorizer.h"
 
 namespace broker {
+
+namespace audit {
+class Trail;
+}
 
 /// What one shard has of its own; used on its thread only.
 struct Local {
@@ -58,8 +63,9 @@ struct Local {
     FetchSessions fetch_sessions;
     absl::BitGen random;
     metrics::Counters counters;
-    uint64_t refused = 0;               // connections dropped for what they sent
-    base::InstantMs warned_at = -1000;  // when one of them was told in the log
+    std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
+    uint64_t refused = 0;                 // connections dropped for what they sent
+    base::InstantMs warned_at = -1000;    // when one of them was told in the log
     base::InstantMs login_warned_at = -1000;
 };
 

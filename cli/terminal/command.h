@@ -59,6 +59,7 @@ void add_partition(CLI::App& app, Chosen& chosen);
 void add_wait(CLI::App& app, Chosen& chosen);
 void add_config(CLI::App& app, Chosen& chosen);
 void add_acl(CLI::App& app, Chosen& chosen);
+void add_audit(CLI::App& app, Chosen& chosen);
 void add_certificate(CLI::App& app, Chosen& chosen);
 void add_quota(CLI::App& app, Chosen& chosen);
 void add_token(CLI::App& app, Chosen& chosen);

@@ -183,8 +183,12 @@ class SecureStream final : public Stream {
 
 class Handshake : public std::enable_shared_from_this<Handshake> {
   public:
-    Handshake(std::unique_ptr<Stream> stream, std::unique_ptr<Session> session, Shaken done)
-        : stream_(std::move(stream)), session_(std::move(session)), done_(std::move(done)) {}
+    Handshake(std::unique_ptr<Stream> stream, std::unique_ptr<Session> session, Shaken done,
+              bool as_server = false)
+        : stream_(std::move(stream)),
+          session_(std::move(session)),
+          done_(std::move(done)),
+          silent_(as_server) {}
 
     void begin(std::chrono::milliseconds patience) {
         stream_->shard().post([self = shared_from_this(), patience] {
@@ -213,6 +217,7 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
         stream_->read_some(session_->input(),
                            [self = shared_from_this()](const base::Result<size_t>& bytes) {
                                if (!bytes.ok()) return self->fail(bytes.status());
+                               self->silent_ = self->silent_ && *bytes == 0;
                                self->session_->received(*bytes);
                                self->go_on();
                            });
@@ -221,6 +226,7 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
     void fail(const base::Status& why) {
         timer_.reset();
         stream_->close();
+        if (silent_) return done_(absl::CancelledError("TLS: the peer sent nothing"));
         done_(too_late_ ? base::unavailable("TLS: the peer has not finished the handshake in time")
                         : why);
     }
@@ -237,6 +243,7 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
     Shaken done_;
     std::unique_ptr<Timer> timer_;
     bool too_late_ = false;
+    bool silent_;  // the peer is a client that has sent no byte yet
 };
 
 }  // namespace
@@ -244,7 +251,8 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
 // A session keeps what it needs of its context.
 void accept(const Context& context, std::unique_ptr<Stream> stream,
             std::chrono::milliseconds patience, Shaken done) {
-    std::make_shared<Handshake>(std::move(stream), Session::of_server(context), std::move(done))
+    std::make_shared<Handshake>(std::move(stream), Session::of_server(context), std::move(done),
+                                true)
         ->begin(patience);
 }
 

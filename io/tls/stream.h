@@ -17,6 +17,7 @@ using Shaken = base::Function<void(base::Result<Secured>)>;
 
 /// Secures a stream as a server, or as the client of `host`, within `patience`. `done` is called
 /// once, on the stream's shard and not inside this call. Errors: kUnavailable, with the reason.
+/// From accept() kCancelled instead if the peer sent nothing at all.
 /// Work that is left when the shards stop is destroyed without a call.
 void accept(const Context&, std::unique_ptr<Stream>, std::chrono::milliseconds patience,
             Shaken done);

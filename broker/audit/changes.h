@@ -1,0 +1,85 @@
+#pragma once
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "broker/audit/event.h"
+#include "controller/requests.h"
+#include "kafka/api.h"
+#include "kafka/messages/alter_replica_log_dirs.h"
+#include "kafka/messages/delete_groups.h"
+#include "kafka/messages/delete_records.h"
+#include "kafka/messages/offset_commit.h"
+#include "kafka/messages/offset_delete.h"
+#include "kafka/messages/write_txn_markers.h"
+#include "metadata/image.h"
+
+/// The changes that the controller decides. It may deny them too, so their denials are taken from
+/// the response.
+#define MOLDAU_AUDITED_AT_CONTROLLER(X) \
+    X(AddRaftVoter)                     \
+    X(AlterClientQuotas)                \
+    X(AlterConfigs)                     \
+    X(AlterPartitionReassignments)      \
+    X(AlterUserScramCredentials)        \
+    X(CreateAcls)                       \
+    X(CreateDelegationToken)            \
+    X(CreatePartitions)                 \
+    X(CreateTopics)                     \
+    X(DeleteAcls)                       \
+    X(DeleteTopics)                     \
+    X(ElectLeaders)                     \
+    X(ExpireDelegationToken)            \
+    X(IncrementalAlterConfigs)          \
+    X(RemoveRaftVoter)                  \
+    X(RenewDelegationToken)             \
+    X(UnregisterBroker)                 \
+    X(UpdateFeatures)
+
+/// The changes that a leader or a coordinator makes. Their denials are recorded where the right is
+/// checked, as those of reads are.
+#define MOLDAU_AUDITED_AT_BROKER(X) \
+    X(AlterReplicaLogDirs)          \
+    X(DeleteGroups)                 \
+    X(DeleteRecords)                \
+    X(OffsetCommit)                 \
+    X(OffsetDelete)                 \
+    X(WriteTxnMarkers)
+
+namespace broker::audit {
+
+/// One resource that a request changes.
+struct Change {
+    std::string resource_type;
+    std::string resource;
+    Details details = {};
+    /// Nothing: the response has no result for it.
+    std::optional<kafka::ErrorCode> error = std::nullopt;
+};
+
+struct ChangeSink {
+    const metadata::Image& image;  // from before the change: resolves the ids of topics and tokens
+    std::function<void(Change)> add;
+};
+
+/// Adds the changes of a request with their results. Secrets are left out, and so are error
+/// messages, which may quote them.
+#define MOLDAU_DESCRIBE(Name) \
+    void describe(const kafka::Name##Request&, const kafka::Name##Response&, const ChangeSink&);
+MOLDAU_AUDITED_AT_CONTROLLER(MOLDAU_DESCRIBE)
+MOLDAU_AUDITED_AT_BROKER(MOLDAU_DESCRIBE)
+#undef MOLDAU_DESCRIBE
+
+template <class Request, class Response>
+concept Audited = requires(const Request& request, const Response& response,
+                           const ChangeSink& sink) {
+    describe(request, response, sink);
+};
+
+constexpr bool denials_are_in_response(kafka::ApiKey key) {
+#define MOLDAU_IS(Name) key == kafka::Name##Request::api.key ||
+    return MOLDAU_AUDITED_AT_CONTROLLER(MOLDAU_IS) false;
+#undef MOLDAU_IS
+}
+
+}  // namespace broker::audit

@@ -1,0 +1,68 @@
+#pragma once
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <mutex>
+#include <optional>
+
+#include "base/bytes.h"
+#include "base/function.h"
+#include "broker/audit/queue.h"
+#include "metadata/image.h"
+
+namespace broker::audit {
+
+/// One broker's events on their way to the topic. Thread-safe: all shards and the HTTP thread
+/// record, and a post for each event would be an unbounded queue. Produce and Fetch take the lock
+/// only when they are denied.
+class Trail {
+  public:
+    /// How long a response waits for the record of its change.
+    static constexpr base::InstantMs kMaxWaitMs = 1000;
+
+    Trail(int32_t broker, base::TimestampMs started, Queue::Limits limits = {});
+    /// Logs what was not written.
+    ~Trail();
+
+    /// Does nothing while the image's metadata.version has no audit trail.
+    void record(const metadata::Image&, Event, base::InstantMs now);
+    /// Calls `done` once the changes recorded so far are written, or after kMaxWaitMs; at once
+    /// while writes are stalled. It runs on any thread and under the lock, so it should only post.
+    void after_changes_written(base::InstantMs now, base::Function<void()> done);
+    /// By Category.
+    std::array<Counts, kCategories> counts() const;
+
+    // For the writer.
+
+    /// `wake` is called, like `done` above, when an empty queue gets a record. Null: no writer.
+    void set_writer(base::Function<void()> wake);
+    struct Batch {
+        base::Bytes bytes;
+        size_t records = 0;
+    };
+    /// The oldest records. They stay queued until written() is called.
+    std::optional<Batch> next_batch(Category) const;
+    void written(Category, size_t records);
+    void tick(base::InstantMs now);
+    void end_windows();
+    bool empty() const;
+
+  private:
+    struct Waiter {
+        uint64_t written = 0;  // of the changes, at which it is done
+        base::InstantMs deadline = 0;
+        base::Function<void()> done;
+    };
+
+    Queue& queue(Category category) { return queues_[static_cast<size_t>(category)]; }
+    void release_waiters(uint64_t written);
+
+    mutable std::mutex mutex_;
+    std::deque<Queue> queues_;  // by Category
+    base::Function<void()> wake_;
+    std::deque<Waiter> waiters_;  // each holds a request, which bounds them
+    bool stalled_ = false;        // a wait timed out, and no change was written since
+};
+
+}  // namespace broker::audit

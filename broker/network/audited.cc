@@ -1,0 +1,92 @@
+#include "broker/network/audited.h"
+
+#include <string>
+#include <vector>
+
+#include "broker/audit/trail.h"
+#include "broker/requests/auditing.h"
+
+namespace broker {
+
+namespace {
+
+class AuditedAnswers final : public Answers {
+  public:
+    AuditedAnswers(const Call& call, const kafka::Api& api, bool dry_run, DescribeChanges describe,
+                   std::shared_ptr<Answers> answers)
+        : local_(call.local),
+          image_(call.local.newest),
+          client_(audit_client(call)),
+          api_(api),
+          dry_run_(dry_run),
+          describe_(std::move(describe)),
+          answers_(std::move(answers)) {}
+
+    /// A request that ends without a response may have changed something all the same.
+    ~AuditedAnswers() override {
+        if (describe_) record({});
+    }
+
+    void answer(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+        if (!record(base::View(frame.bytes).subspan(kafka::frame_size_bytes)))
+            return answers_->answer(std::move(frame), std::move(files));
+        auto send = [answers = answers_, frame = std::move(frame)]() mutable {
+            answers->answer(std::move(frame), {});
+        };
+        local_.audit->after_changes_written(
+            io::monotonic_clock(), [&shard = local_.shard, send = std::move(send)]() mutable {
+                shard.post(std::move(send));
+            });
+    }
+    void answer(Frame frame) override {
+        record(frame.bytes);
+        answers_->answer(std::move(frame));
+    }
+    void no_answer() override { answers_->no_answer(); }
+    int32_t throttle_ms(int32_t ms) override { return answers_->throttle_ms(ms); }
+    void pause(std::chrono::milliseconds time) override { answers_->pause(time); }
+    void close(const std::string& why) override { answers_->close(why); }
+    bool wanted() const override { return answers_->wanted(); }
+
+  private:
+    /// Returns whether any event is of Category::changes.
+    bool record(base::View response) {
+        bool changed = false;
+        const auto add = [&](audit::Change change) {
+            const bool known = change.error && !response.empty();
+            audit::Event event{
+                .client = client_,
+                .operation = std::string(api_.name),
+                .resource_type = std::move(change.resource_type),
+                .resource = std::move(change.resource),
+                .outcome = known ? audit::outcome_of(*change.error) : audit::Outcome::unknown,
+                .error = change.error.value_or(kafka::ErrorCode::none),
+                .details = std::move(change.details)};
+            const bool denied = event.outcome == audit::Outcome::denied;
+            if (denied ? !audit::denials_are_in_response(api_.key) : dry_run_) return;
+            changed = changed || audit::category_of(event) == audit::Category::changes;
+            record_audit_event(local_, std::move(event));
+        };
+        std::exchange(describe_, nullptr)(response, {*image_, add});
+        return changed;
+    }
+
+    const Local& local_;
+    const metadata::ImagePtr image_;
+    const audit::Client client_;
+    const kafka::Api api_;
+    const bool dry_run_;
+    DescribeChanges describe_;  // null once recorded
+    const std::shared_ptr<Answers> answers_;
+};
+
+}  // namespace
+
+std::shared_ptr<Answers> record_changes(const Call& call, const kafka::Api& api, bool dry_run,
+                                        DescribeChanges describe,
+                                        std::shared_ptr<Answers> answers) {
+    return std::make_shared<AuditedAnswers>(call, api, dry_run, std::move(describe),
+                                            std::move(answers));
+}
+
+}  // namespace broker

@@ -1,0 +1,39 @@
+#include "broker/requests/auditing.h"
+
+#include <string>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "broker/audit/changes.h"
+#include "broker/audit/trail.h"
+
+namespace broker {
+
+audit::Client audit_client(const Call& call) {
+    // gRPC's Produce and Fetch have no listener. Its other calls share that of the console.
+    const bool grpc = call.listener.empty() ||
+                      (call.listener == HttpSettings::kListener && call.client_id == "grpc");
+    if (grpc) return {call.who->principal, call.client_host, "gRPC"};
+    return {call.who->principal, call.client_host, call.listener, call.client_id};
+}
+
+void record_audit_event(const Local& local, audit::Event event) {
+    if (!local.audit) return;
+    event.time = io::wall_clock();
+    local.audit->record(*local.image, std::move(event), io::monotonic_clock());
+}
+
+void audit_denial(const Call& call, const kafka::Right& right, std::string_view name) {
+    if (!call.local.audit || (right.api && audit::denials_are_in_response(*right.api))) return;
+    record_audit_event(
+        call.local,
+        {.client = audit_client(call),
+         .operation = std::string(right.api ? kafka::api_of(*right.api).name : "Forward"),
+         .resource_type = absl::AsciiStrToLower(std::string(rights::name(right.on))),
+         .resource = std::string(right.on_any ? "" : name),
+         .outcome = audit::Outcome::denied,
+         .error = right.refusal,
+         .details = {{"required", std::string(rights::name(right.operation))}}});
+}
+
+}  // namespace broker
