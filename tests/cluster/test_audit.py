@@ -252,3 +252,20 @@ def test_records_reach_another_broker_and_outlast_its_absence(three: Cluster, co
     three.local("start", leader)
     assert fields(recorded(three, 2, "--resource", "orders", "--outcome", "succeeded"), "operation") == [
         ("CreateTopics",), ("IncrementalAlterConfigs",)]
+
+
+def test_it_begins_with_the_upgrade_and_counts_once_behind_one_address(three: Cluster) -> None:
+    three.start("--set=audit.enable=true", f"--set=single.endpoint={three.address()}",
+                "--set=offsets.topic.num.partitions=3")
+    three("cluster", "features", "downgrade", "-f", "metadata.version=7")
+    three("topic", "create", "early")
+    three("audit", code=ERROR)
+    three("cluster", "features", "upgrade")
+    groups = ["a", "b", "c"]  # one at each coordinator
+    for group in groups:
+        three("group", "seek", group, "early", "--to", "end")
+    three("group", "delete", *groups)
+    assert sorted(fields(recorded(three, 3, "--operation", "DeleteGroups"), "resource", "outcome")) == [
+        (group, "succeeded") for group in groups]
+    assert recorded(three, 1, "--resource", "feature:metadata.version")[0]["details"] == {"level": "8"}
+    assert three("audit", "-o", "json", "--operation", "CreateTopics").out == ""
