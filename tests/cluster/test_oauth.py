@@ -69,8 +69,8 @@ def test_a_private_authority_and_redirects(issuer, tmp_path):
     with (KeyServer(issuer, certificate=company / "issuer.pem", authority=company / "ca.pem") as server,
           KeyServer(issuer) as without_tls):
         server.redirects["/keys"] = without_tls.url
-        options = {OF_MECHANISM + URL: f"{server.url}/keys", **jaas(truststore=trusted, keystore=company / "broker.pem")}
-        with started(tmp_path, options) as cluster:
+        stores = jaas(truststore=trusted, keystore=company / "broker.pem")
+        with started(tmp_path, {OF_MECHANISM + URL: f"{server.url}/keys", **stores}) as cluster:
             wait_until(lambda: "a private authority is named by" in cluster.log(), "the issuer is not trusted")
             renewed = tmp_path / "renewed.pem"
             renewed.write_bytes((company / "ca.pem").read_bytes())
