@@ -8,6 +8,7 @@ moldau_library(broker
     SOURCES
         settings.cc
         access/jwks_endpoint.cc access/passwords.cc
+        access/file_stamps.cc access/revocation_file.cc
         access/access.cc access/issuer_keys.cc access/keys.cc access/scram_users.cc access/tokens.cc
         handlers/add_to_txn.cc handlers/api_versions.cc handlers/auto_create_topics.cc
         handlers/controlled.cc handlers/delegation_tokens.cc handlers/delete_records.cc handlers/describe_cluster.cc
@@ -25,7 +26,7 @@ moldau_library(broker
         metrics/changes.cc metrics/doc.cc metrics/figures.cc metrics/observed.cc metrics/of_clients.cc
         metrics/of_controllers.cc metrics/of_groups.cc metrics/of_partitions.cc metrics/of_security.cc
         metrics/of_transactions.cc
-        metrics/table.cc
+        metrics/of_certificates.cc metrics/table.cc
         monitor/cluster_json.cc monitor/history.cc monitor/probes.cc monitor/routes.cc
         network/advertised_loopback.cc network/connection.cc network/connection_counts.cc
         network/connection_limits.cc network/connections.cc network/dispatch.cc

@@ -165,6 +165,12 @@ std::vector<Option> network() {
                 "connects to others as listener.security.protocol.map says. As long as it is on, "
                 "anybody who reaches the listener can do everything.")
             .own(),
+        string("controller.listener.node.identities", std::nullopt,
+               "The certificates of the cluster's nodes, separated by semicolons: whole subjects, "
+               "SPIFFE ids or DNS names, to which no mapping rule is applied. If it is set, no "
+               "other certificate is a node's. Not set: nodes are recognized by super.users, "
+               "their subjects and their hosts.")
+            .own(),
         string("inter.broker.listener.name", std::nullopt,
                "The listener that brokers use among themselves.")
             .without_effect("brokers speak gRPC among themselves"),

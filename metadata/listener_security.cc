@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "metadata/listener_key.h"
 #include "metadata/listener_options.h"
+#include "security/identity/tls_versions.h"
 
 namespace metadata {
 
@@ -22,10 +23,7 @@ bool any_of(const ListenerView& view, std::initializer_list<const char*> options
 }
 
 base::Status check_tls(const ListenerConfig& listener, const ListenerView& view) {
-    for (const auto& protocol : view.list("ssl.enabled.protocols"))
-        if (protocol != "TLSv1.2" && protocol != "TLSv1.3")
-            return base::invalid("ssl.enabled.protocols: " + protocol +
-                                 " is not supported; there are TLSv1.2 and TLSv1.3");
+    RETURN_IF_ERROR(identity::check_tls_versions(view.list("ssl.enabled.protocols")));
     if (any_of(view, {"ssl.keystore.location", "ssl.keystore.key", "ssl.key.location"}))
         return base::ok();
     return base::invalid(absl::StrCat(

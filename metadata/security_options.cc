@@ -55,6 +55,10 @@ std::vector<Option> keys() {
                  "changes."),
         password("ssl.truststore.certificates",
                  "The certificates of authorities themselves, as PEM, instead of a file."),
+        string("ssl.crl.location", std::nullopt,
+               "File with the revocation lists of authorities, as PEM or DER. Certificates on it "
+               "are refused, and their open connections closed. Reloaded when it changes.")
+            .own(),
         boolean("ssl.allow.dn.changes", false,
                 "Whether a renewed certificate may have another subject."),
         boolean("ssl.allow.san.changes", false,
@@ -71,7 +75,8 @@ std::vector<Option> tls() {
             .one_of({"required", "requested", "none"})
             .in(broker),
         list("ssl.enabled.protocols", "TLSv1.2,TLSv1.3",
-             "Versions of TLS that are spoken: TLSv1.2, TLSv1.3.")
+             "Versions of TLS that are spoken: TLSv1.2, TLSv1.3. Older ones beside them are "
+             "ignored.")
             .in(broker),
         list("ssl.cipher.suites", "",
              "Cipher suites that are spoken, by Java's names. Empty: all that OpenSSL holds safe.")
@@ -84,6 +89,12 @@ std::vector<Option> tls() {
                "Which user a client's certificate makes it: DEFAULT, the whole subject, or "
                "RULE:regex/replacement/, then maybe L or U for its letters. Separated by commas; "
                "the first rule that fits holds, and without one the client is refused."),
+        list("ssl.principal.source", "subject",
+             "Which name of a client's certificate ssl.principal.mapping.rules is applied to: its "
+             "subject, its SPIFFE id, or its first DNS name or email address. Of several, the "
+             "first that the certificate has; with none of them the client is refused.")
+            .one_of({"subject", "spiffe", "dns", "email"})
+            .own(),
     };
 }
 

@@ -83,7 +83,7 @@ TEST(SecurityOptions, RefuseWhatNobodyCouldUseOrEverybody) {
                      "listener.security.protocol.map=SSL:SSL,C:SSL",
                  "at C anybody could pass for a node"},
              Row{"listener.security.protocol.map=A:TLS", "A:TLS: the protocols are PLAINTEXT,"},
-             Row{sasl + "ssl.enabled.protocols=TLSv1.2,TLSv1.1",
+             Row{sasl + "ssl.enabled.protocols=TLSv1.1,TLSv1",
                  "ssl.enabled.protocols: TLSv1.1 is not supported"},
              Row{sasl + "sasl.enabled.mechanisms=GSSAPI", "GSSAPI (Kerberos) is not served"},
              Row{sasl + "sasl.enabled.mechanisms=PLAIN",

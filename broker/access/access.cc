@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/check.h"
 #include "broker/access/scram_users.h"
 #include "io/shard.h"
 #include "metadata/delegation_token.h"
 #include "metadata/listener_options.h"
-#include "security/identity/subject.h"
+#include "security/identity/principal_source.h"
 
 namespace broker {
 
@@ -37,6 +38,7 @@ base::Result<std::unique_ptr<Access>> Access::open(const Settings& settings) {
                                      : cluster.protocol));
     if (settings.http)
         RETURN_IF_ERROR(out->add(settings, HttpSettings::kListener, settings.http->protocol));
+    out->follow_controller_listener(settings.cluster.listener);
     const bool renews = std::ranges::any_of(out->listeners_,
                                             [](const auto& l) { return l.second.keys != nullptr; });
     if (!renews) return out;
@@ -60,6 +62,7 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
         if (!names.ok())
             return refused(listener, "ssl.principal.mapping.rules", base::message(names.status()));
         out.names = *std::move(names);
+        out.name_sources = options.list("ssl.principal.source");
     }
     if (!by_sasl(protocol)) return base::ok();
     out.mechanisms = options.list("sasl.enabled.mechanisms");
@@ -93,11 +96,38 @@ base::Status Access::add_mechanism(OfListener& to, const metadata::ListenerView&
     return base::ok();
 }
 
+/// Only the controller listener can try a certificate, on other nodes. A listener that reads the
+/// same file waits for its verdict: clients are likely to refuse what nodes refuse.
+void Access::follow_controller_listener(const std::string& name) {
+    const ListenerKeys* controller = keys(name);
+    if (controller == nullptr) return;
+    const auto own = controller->loaded();
+    for (auto& [other, listener] : listeners_) {
+        if (!listener.keys || other == name) continue;
+        const auto theirs = listener.keys->loaded();
+        if (own->files.empty() || theirs->files.empty() || own->files[0] != theirs->files[0] ||
+            own->pem.certificates != theirs->pem.certificates)
+            continue;
+        const auto follow = [controller, name](const ListenerKeys::Loaded& before,
+                                               const ListenerKeys::Loaded& after) {
+            const std::string& renewed = after.pem.certificates;
+            if (renewed == before.pem.certificates ||
+                renewed == controller->loaded()->pem.certificates)
+                return base::ok();
+            return base::precondition("listener " + name + " has not accepted the certificate");
+        };
+        listener.keys->set_hooks({.try_renewal = follow});
+        followed_ = keys(name);
+    }
+}
+
 void Access::renew_keys() {
     timer_ = shards_->at(0).after(kLookAtKeysEvery, [this] {
         shards_->block([this] {
+            if (followed_ != nullptr) followed_->renew_if_changed();
             for (auto& [name, listener] : listeners_) {
-                if (listener.keys) listener.keys->renew_if_changed();
+                if (listener.keys && listener.keys.get() != followed_)
+                    listener.keys->renew_if_changed();
             }
             shards_->at(0).post([this] { renew_keys(); });
         });
@@ -109,14 +139,24 @@ ListenerKeys* Access::keys(std::string_view listener) const {
     return found == listeners_.end() ? nullptr : found->second.keys.get();
 }
 
+std::vector<CertificateStatus> Access::certificates() const {
+    std::vector<CertificateStatus> out;
+    for (const auto& [name, listener] : listeners_)
+        if (listener.keys) out.push_back(listener.keys->status());
+    return out;
+}
+
 base::Result<Who> Access::owner(std::string_view listener, const X509* certificate) const {
     if (certificate == nullptr) return Who{};
-    const std::string subject = identity::subject_of(*certificate);
     const auto found = listeners_.find(listener);
-    const auto name = found == listeners_.end() ? subject : found->second.names.apply(subject);
+    CHECK(found != listeners_.end()) << "a certificate at the unknown listener " << listener;
+    const auto shown = identity::principal_name_of(*certificate, found->second.name_sources);
+    if (!shown)
+        return absl::PermissionDeniedError(
+            "the certificate has none of the names in ssl.principal.source");
+    const auto name = found->second.names.apply(*shown);
     if (!name)
-        return absl::PermissionDeniedError("no rule of ssl.principal.mapping.rules fits " +
-                                           subject);
+        return absl::PermissionDeniedError("no rule of ssl.principal.mapping.rules fits " + *shown);
     return Who{.principal = "User:" + *name, .known = true};
 }
 

@@ -33,8 +33,11 @@ class Access {
     /// Null: the listener speaks no TLS.
     ListenerKeys* keys(std::string_view listener) const;
 
-    /// Who shows this certificate there; null: it has shown none. kPermissionDenied if no rule of
-    /// ssl.principal.mapping.rules fits.
+    /// Of each listener that speaks TLS. From any thread.
+    std::vector<CertificateStatus> certificates() const;
+
+    /// Who shows this certificate there; null: it has shown none. kPermissionDenied if it has no
+    /// name that ssl.principal.source asks for, or no rule of ssl.principal.mapping.rules fits.
     base::Result<Who> owner(std::string_view listener, const X509* certificate) const;
 
     /// How clients log in there by SASL. `image` gives the newest one, with its users, on the
@@ -45,6 +48,7 @@ class Access {
   private:
     struct OfListener {
         std::unique_ptr<ListenerKeys> keys;
+        std::vector<std::string> name_sources = {"subject"};
         identity::PrincipalRules names;
         std::vector<std::string> mechanisms;
         identity::JaasLogin plain;
@@ -57,9 +61,11 @@ class Access {
     base::Status add(const Settings&, const std::string& listener, metadata::Protocol);
     static base::Status add_mechanism(OfListener&, const metadata::ListenerView&,
                                       const std::string& mechanism);
+    void follow_controller_listener(const std::string& name);
     void renew_keys();
 
     std::map<std::string, OfListener, std::less<>> listeners_;
+    ListenerKeys* followed_ = nullptr;    // the controller listener's, if others wait for them
     std::string token_key_;               // delegation.token.secret.key
     std::unique_ptr<io::Shards> shards_;  // null: there is nothing to renew
     std::unique_ptr<io::Timer> timer_;

@@ -1,45 +1,36 @@
 #include "broker/access/keys.h"
 
-#include <sys/stat.h>
-
 #include <utility>
 
+#include "broker/access/file_stamps.h"
 #include "io/shard.h"
 #include "metadata/listener_options.h"
+#include "security/identity/certificate.h"
 #include "security/identity/renewal.h"
-#include "security/identity/subject.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {
 
 namespace {
 
-/// What changes whenever the files do, also where they are links, as in Kubernetes' volumes.
-std::string stamps_of(const std::vector<std::string>& files) {
-    std::string out;
-    for (const std::string& file : files) {
-        struct stat found {};
-        if (::stat(file.c_str(), &found) != 0) out += "gone;";
-        else
-            out += std::to_string(found.st_ino) + "," + std::to_string(found.st_size) + "," +
-                   std::to_string(found.st_mtim.tv_sec) + "." +
-                   std::to_string(found.st_mtim.tv_nsec) + ";";
-    }
-    return out;
-}
+constexpr base::InstantMs kRepeatExpiryWarningMs = 86'400'000;
 
 }  // namespace
 
 base::Result<std::unique_ptr<ListenerKeys>> ListenerKeys::open(const metadata::Configs& configs,
                                                                const std::string& listener) {
     std::unique_ptr<ListenerKeys> out(new ListenerKeys(configs, listener));
+    if (auto path = out->options_.set("ssl.crl.location"))
+        out->crl_.emplace(listener, *std::move(path));
     ASSIGN_OR_RETURN(auto state, out->read());
+    if (out->crl_) RETURN_IF_ERROR(out->crl_->load(state->trusted));
     out->stamps_ = stamps_of(state->files);
     out->now_ = std::move(state);
+    out->update_status();
     return out;
 }
 
-base::Result<std::shared_ptr<const ListenerKeys::State>> ListenerKeys::read() const {
+base::Result<std::shared_ptr<const ListenerKeys::Loaded>> ListenerKeys::read() const {
     ASSIGN_OR_RETURN(
         io::tls::Material found,
         io::tls::read_material([this](std::string_view option) { return options_.set(option); },
@@ -48,33 +39,37 @@ base::Result<std::shared_ptr<const ListenerKeys::State>> ListenerKeys::read() co
         return base::invalid("listener " + listener_ +
                              " speaks TLS, but has no key: set ssl.keystore.location, to a PEM, "
                              "PKCS12 or JKS file with a private key and its certificate");
-    auto state = std::make_shared<State>();
+    if (crl_) found.config.revocations = crl_->current();
+    auto state = std::make_shared<Loaded>();
     ASSIGN_OR_RETURN(state->context, io::tls::context_of(found));
-    const auto& own = *found.identity;
-    state->pem = {identity::to_pem(*own.key), identity::to_pem(own.chain),
-                  identity::to_pem(found.config.trusted)};
-    state->subject = identity::subject_of(*own.chain.front());
-    state->certificate = std::move(found.identity->chain.front());
+    state->chain = std::move(found.identity->chain);
+    state->trusted = std::move(found.config.trusted);
+    state->pem = {identity::to_pem(*found.identity->key), identity::to_pem(state->chain),
+                  identity::to_pem(state->trusted)};
+    state->expiries = identity::expiries_of(state->chain, state->trusted);
     state->files = std::move(found.files);
     return state;
 }
 
-bool ListenerKeys::allows(std::string_view option) const {
-    return metadata::is_on(options_, option);
-}
-
-base::Status ListenerKeys::check_renewal(const State& after) const {
-    return identity::check_renewal(*now_.load()->certificate, *after.certificate,
-                                   allows("ssl.allow.dn.changes"), allows("ssl.allow.san.changes"));
+std::shared_ptr<const identity::RevocationList> ListenerKeys::revoked() const {
+    return crl_ ? crl_->current()->load() : nullptr;
 }
 
 void ListenerKeys::renew_if_changed() {
-    const std::string stamps = stamps_of(now_.load()->files);
+    const auto hooks = hooks_.load();
+    if (crl_) crl_->reload_if_changed(loaded()->trusted);
+    renew_keys(*hooks);
+    update_status();
+    if (hooks->after_check) hooks->after_check(*this);
+}
+
+void ListenerKeys::renew_keys(const Hooks& hooks) {
+    const std::string stamps = stamps_of(loaded()->files);
     // What was refused may have been half of a renewal, which can end without another stamp.
     if (stamps == stamps_ && refused_.empty()) return;
     stamps_ = stamps;
     auto read = this->read();
-    const auto status = read.ok() ? check_renewal(**read) : read.status();
+    const auto status = read.ok() ? check_renewal(**read, hooks) : read.status();
     if (!status.ok()) {
         const std::string why = base::message(status);
         if (std::exchange(refused_, why) != why)
@@ -85,7 +80,31 @@ void ListenerKeys::renew_if_changed() {
     refused_.clear();
     now_ = *std::move(read);
     spdlog::info("[listener {}] new keys are used from now on", listener_);
-    if (tell_) tell_(pem());
+}
+
+base::Status ListenerKeys::check_renewal(const Loaded& after, const Hooks& hooks) const {
+    const auto before = loaded();
+    RETURN_IF_ERROR(identity::check_renewal(*before->chain.front(), *after.chain.front(),
+                                            metadata::is_on(options_, "ssl.allow.dn.changes"),
+                                            metadata::is_on(options_, "ssl.allow.san.changes")));
+    if (identity::check_usage(*before->chain.front(), identity::Role::server).ok())
+        RETURN_IF_ERROR(identity::check_usage(*after.chain.front(), identity::Role::server));
+    if (const auto list = revoked(); list && list->check(before->chain).ok())
+        RETURN_IF_ERROR(list->check(after.chain));
+    return hooks.try_renewal ? hooks.try_renewal(*before, after) : base::ok();
+}
+
+void ListenerKeys::update_status() {
+    CertificateStatus status{listener_, loaded()->expiries, refused_, crl_ ? crl_->rejected() : ""};
+    if (const auto list = revoked())
+        for (auto& one : identity::expiries_of(*list)) status.expiries.push_back(std::move(one));
+    const std::string warning = identity::expiry_warning(status.expiries, io::wall_clock());
+    status_ = std::make_shared<const CertificateStatus>(std::move(status));
+    const auto now = io::monotonic_clock();
+    const bool changed = std::exchange(expiry_warning_, warning) != warning;
+    if (warning.empty() || (!changed && now - warned_at_ < kRepeatExpiryWarningMs)) return;
+    warned_at_ = now;
+    spdlog::warn("[listener {}] certificates need attention: {}", listener_, warning);
 }
 
 }  // namespace broker

@@ -45,17 +45,17 @@ TEST_F(ListenerKeysTest, TakesOverARenewedCertificate) {
     issue("broker-1");
     const auto keys = ListenerKeys::open(configs, "SSL");
     ASSERT_TRUE(keys.ok()) << keys.status();
-    EXPECT_EQ((*keys)->subject(), "CN=broker-1");
     const auto before = (*keys)->context();
     std::string told;
-    (*keys)->on_renewal([&](const ListenerKeys::Pem& now) { told = now.certificates; });
+    (*keys)->set_hooks(
+        {.after_check = [&](const ListenerKeys& now) { told = now.loaded()->pem.certificates; }});
 
     (*keys)->renew_if_changed();
     EXPECT_EQ((*keys)->context(), before) << "nothing has changed";
     issue("broker-1");
     (*keys)->renew_if_changed();
     EXPECT_NE((*keys)->context(), before);
-    EXPECT_EQ(told, (*keys)->pem().certificates);
+    EXPECT_EQ(told, (*keys)->loaded()->pem.certificates);
 }
 
 TEST_F(ListenerKeysTest, KeepsTheOldOneWhileTheNewOneIsOfNoUse) {
@@ -72,6 +72,43 @@ TEST_F(ListenerKeysTest, KeepsTheOldOneWhileTheNewOneIsOfNoUse) {
     issue("broker-1", {"localhost", "broker-1.example.org"});
     (*keys)->renew_if_changed();
     EXPECT_NE((*keys)->context(), before);
+}
+
+TEST_F(ListenerKeysTest, ARenewalThatFailsItsTrialIsTriedAgain) {
+    issue("broker-1");
+    const auto keys = ListenerKeys::open(configs, "SSL");
+    ASSERT_TRUE(keys.ok()) << keys.status();
+    const auto before = (*keys)->context();
+    auto trial = base::precondition("node 2 refuses");
+    (*keys)->set_hooks({.try_renewal = [&](const auto&, const auto&) { return trial; }});
+    issue("broker-1");
+    (*keys)->renew_if_changed();
+    EXPECT_EQ((*keys)->context(), before);
+    EXPECT_EQ((*keys)->status().keys_rejected, "node 2 refuses");
+    trial = base::ok();
+    (*keys)->renew_if_changed();
+    EXPECT_NE((*keys)->context(), before);
+    EXPECT_EQ((*keys)->status().keys_rejected, "");
+}
+
+TEST_F(ListenerKeysTest, TheLastRevocationListStaysWhileItsFileIsUnreadable) {
+    issue("broker-1");
+    const std::string path = configs["ssl.crl.location"] =
+        configs["ssl.keystore.location"] + ".crl";
+    EXPECT_THAT(base::message(ListenerKeys::open(configs, "SSL").status()),
+                testing::HasSubstr("ssl.crl.location: can't read"));
+    std::ofstream(path) << identity::make_crl(authority, {"0A"}, validity.from);
+    const auto keys = ListenerKeys::open(configs, "SSL");
+    ASSERT_TRUE(keys.ok()) << keys.status();
+    std::ofstream(path) << "";
+    (*keys)->renew_if_changed();
+    EXPECT_EQ((*keys)->revoked()->size(), 1u);
+    EXPECT_THAT((*keys)->status().crl_rejected, testing::HasSubstr("has no revocation list"));
+    write("keys that are rejected meanwhile");
+    std::ofstream(path) << identity::make_crl(authority, {"0A", "0B"}, validity.from);
+    (*keys)->renew_if_changed();
+    EXPECT_EQ((*keys)->revoked()->size(), 2u);
+    EXPECT_EQ((*keys)->status().crl_rejected, "");
 }
 
 TEST_F(ListenerKeysTest, AListenersOwnOptionsGoFirst) {

@@ -4,10 +4,13 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "broker/access/access.h"
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "controller/names.h"
+#include "metadata/certificate_warnings.h"
 #include "metadata/described_config.h"
 
 namespace broker::handlers {
@@ -76,6 +79,20 @@ kafka::Outcome<std::vector<metadata::ConfigEntry>> entries(
     }
 }
 
+DescribeConfigsResponse::DescribeConfigsResourceResult certificate_warnings(const Access& access) {
+    std::string lines;
+    for (const CertificateStatus& listener : access.certificates())
+        for (std::string& warning : listener.warnings(io::wall_clock())) {
+            std::ranges::replace_if(warning, absl::ascii_iscntrl, ' ');
+            lines += warning + "\n";
+        }
+    DescribeConfigsResponse::DescribeConfigsResourceResult out;
+    out.name = metadata::kCertificateWarnings;
+    out.value = std::move(lines);
+    out.read_only = true;
+    return out;
+}
+
 }  // namespace
 
 void describe_configs(CallPtr call, DescribeConfigsRequest request,
@@ -100,6 +117,9 @@ void describe_configs(CallPtr call, DescribeConfigsRequest request,
             if (!keys || keys->empty() ||
                 std::find(keys->begin(), keys->end(), entry.option->name) != keys->end())
                 out.configs.push_back(describe(entry, request));
+        if (asked.resource_type == resource::broker && !asked.resource_name.empty() && keys &&
+            std::ranges::count(*keys, metadata::kCertificateWarnings) > 0)
+            out.configs.push_back(certificate_warnings(call->services.access));
     }
     reply(response);
 }

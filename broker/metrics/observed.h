@@ -8,6 +8,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "base/histogram.h"
 #include "base/time.h"
+#include "broker/access/certificate_status.h"
 #include "broker/audit/queue.h"
 #include "broker/metrics/changes.h"
 #include "broker/metrics/figures.h"
@@ -65,6 +66,8 @@ struct Observed {
     Logins http_logins;
     Authorizations http_authorizations;
     std::array<audit::Counts, audit::kCategories> audit_counts;
+    std::vector<CertificateStatus> certificates;
+    base::TimestampMs wall_clock = 0;
 };
 
 /// That, and what several metrics need of it.

@@ -40,6 +40,7 @@ Section of_partitions();
 Section of_logs();
 Section of_clients();
 Section of_security();
+Section of_certificates();
 Section of_groups();
 Section of_transactions();
 Section of_controllers();

@@ -65,6 +65,7 @@ class Monitor::Core {
 
     const Settings settings_;
     const base::InstantMs began_ = io::monotonic_clock();
+    const Access& access_;
     io::Shards& own_;
     monitor::Visitors visitors_;
     probes::Stage stage_ = probes::Stage::starting;

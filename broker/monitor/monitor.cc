@@ -134,6 +134,7 @@ void Monitor::let_go() {
 
 Monitor::Core::Core(const Settings& settings, const Access& access, io::Shards& own)
     : settings_(settings),
+      access_(access),
       own_(own),
       visitors_(settings_, access, own),
       changes_(settings.id),

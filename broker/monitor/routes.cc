@@ -154,6 +154,8 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
     out.http_logins.failed = visitors_.failed_logins();
     out.http_authorizations.denied = visitors_.denials();
     if (audit_) out.audit_counts = audit_->counts();
+    out.certificates = access_.certificates();
+    out.wall_clock = io::wall_clock();
     if (services_) {
         const auto add = [&out](const char* name, const io::MemoryBudget& budget) {
             out.memory.push_back({name, budget.size(), budget.used()});

@@ -78,6 +78,7 @@ base::Status Node::Parts::open_member() {
     events.on_failover = [this](const controller::Failover& one) { monitor->failed_over(one); };
     events.on_failure = end_process;
     events.on_addresses = [this](const auto& addresses) {
+        if (security) security->set_members(addresses);
         if (replicates_) streams.set_addresses(addresses);
         if (forwarder) forwarder->set_addresses(addresses);
     };

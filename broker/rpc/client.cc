@@ -20,7 +20,7 @@ size_t share_of(const Client& client) {
 
 Client client_of(const grpc::CallbackServerContext& context, const transport::Security* security) {
     const auto peer = transport::peer_of(context, security);
-    const std::string address = context.peer();
+    const std::string& address = peer.address;
     return {.host = address_in(address),
             .who = std::make_shared<const Who>(
                 Who{.principal = peer.principal, .known = peer.known, .node = peer.node}),

@@ -38,6 +38,9 @@ void count_brokers(const Survey& survey, Health& out) {
         if (!w.answers() && (broker == nullptr || !broker->is_fenced))
             out.silent.push_back({id, w.address.text(), w.silence});
         if (w.mixed && id) out.mixed.push_back(*id);
+        for (const std::string& warning : w.certificate_warnings)
+            if (id)
+                out.certificate_warnings.insert("broker " + std::to_string(*id) + ", " + warning);
         if (w.answers() && w.quorum_known && !w.quorum && best->quorum && id)
             out.cut_off.push_back(*id);
     }
@@ -296,6 +299,7 @@ nlohmann::ordered_json Health::json() const {
             {"degraded_topics", degraded},
             {"offline_partitions", leaderless},
             {"offline_replicas", replicas},
+            {"certificate_warnings", certificate_warnings},
             {"problems", problems()},
             {"what_to_do", what_to_do()},
             {"notes", notes()}};

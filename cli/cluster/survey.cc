@@ -3,15 +3,20 @@
 #include <algorithm>
 #include <thread>
 
+#include "absl/strings/str_split.h"
 #include "cli/cluster/describe.h"
+#include "metadata/certificate_warnings.h"
 
 namespace cli {
 namespace {
 
 using std::chrono::milliseconds;
 
-/// Whether the option is on, of a broker that has it, and tells this user.
-bool is_on(KafkaClient& client, const Witness& of, const char* option) {
+constexpr char kMigrationOption[] = "controller.listener.ssl.migration.enable";
+
+/// Those of the options that the broker has, if it shows them to this user.
+std::vector<Config> own_configs(KafkaClient& client, const Witness& of,
+                                const std::vector<std::string>& names) {
     const auto& brokers = of.cluster.brokers;
     const auto self = std::ranges::find_if(brokers, [&of](const auto& b) {
         return same_place({b.host, static_cast<uint16_t>(b.port)}, of.address);
@@ -20,20 +25,24 @@ bool is_on(KafkaClient& client, const Witness& of, const char* option) {
     constexpr int32_t may_describe_configs = 1 << 10;
     if (self == brokers.end() ||
         (of.cluster.cluster_authorized_operations & may_describe_configs) == 0)
-        return false;
+        return {};
     const auto connection = client.any();
-    if (!connection.ok()) return false;
-    const auto told =
-        describe_configs(**connection, ConfigOf::broker, {std::to_string(self->broker_id)},
-                         std::vector<std::string>{option}, client.deadline());
-    return told.ok() && !told->empty() && told->front().value == "true";
+    if (!connection.ok()) return {};
+    return describe_configs(**connection, ConfigOf::broker, {std::to_string(self->broker_id)},
+                            names, client.deadline())
+        .value_or(std::vector<Config>());
 }
 
 base::Status ask(Witness& witness, const Access& access, Deadline deadline) {
     ASSIGN_OR_RETURN(KafkaClient client,
                      KafkaClient::connect(witness.address.text(), access, deadline));
     ASSIGN_OR_RETURN(witness.cluster, client.retry([&] { return describe_cluster(client); }));
-    witness.mixed = is_on(client, witness, "controller.listener.ssl.migration.enable");
+    for (const Config& config :
+         own_configs(client, witness, {kMigrationOption, metadata::kCertificateWarnings})) {
+        if (config.name == kMigrationOption) witness.mixed = config.value == "true";
+        if (config.name == metadata::kCertificateWarnings)
+            witness.certificate_warnings = absl::StrSplit(config.value, '\n', absl::SkipEmpty());
+    }
     // Between two controllers there is none for a moment.
     const auto quorum = client.retry([&]() -> base::Result<Quorum> {
         ASSIGN_OR_RETURN(Quorum out, describe_quorum(client));

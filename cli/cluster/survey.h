@@ -20,6 +20,7 @@ struct Witness {
     std::optional<Quorum> quorum;  // nothing: it knows no active controller
     bool quorum_known = true;      // false: brokers of its kind know no quorum
     bool mixed = false;            // its controller listener takes connections without TLS too
+    std::vector<std::string> certificate_warnings = {};
 
     bool answers() const { return silence.empty(); }
 };

@@ -1,17 +1,19 @@
 #include <openssl/x509.h>
-#include <openssl/x509v3.h>
 
 #include <array>
 #include <cstdio>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
+#include "security/identity/certificate.h"
+#include "security/identity/expiry.h"
 #include "security/identity/subject.h"
+#include "security/identity/trust.h"
 
 namespace cli {
 namespace {
@@ -32,7 +34,7 @@ struct CertificateMake {
         const std::string path = directory + "/" + name + ".pem";
         identity::Holder holder{name, hosts};
         if (const auto present = read_identity_file(path, now); present.ok() && hosts.empty())
-            holder.hosts = hosts_of(*present->chain.front());
+            holder.hosts = identity::hosts_of(*present->chain.front());
         std::error_code error;
         std::filesystem::create_directories(directory, error);
         if (error) return base::internal("can't make " + directory + ": " + error.message());
@@ -56,23 +58,23 @@ struct KeyFile {
 
     base::Result<std::optional<std::string>> password() const {
         if (password_path.empty()) return std::nullopt;
-        ASSIGN_OR_RETURN(const std::string text, base::read_file(password_path));
-        return text.substr(0, text.find_first_of("\r\n"));
+        ASSIGN_OR_RETURN(std::string line, base::read_first_line(password_path));
+        return line;
     }
     base::Result<identity::Identity> identity() const {
         ASSIGN_OR_RETURN(const auto opened_by, password());
-        ASSIGN_OR_RETURN(std::string text, base::read_file(path));
+        ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
         const std::array<identity::KeyText, 1> texts{identity::KeyText{path, std::move(text)}};
         return identity::read_identity(texts, {opened_by, opened_by}, wall_clock());
     }
     /// Those to trust, or else those of its own key.
     base::Result<std::vector<identity::Certificate>> certificates() const {
         ASSIGN_OR_RETURN(const auto opened_by, password());
-        ASSIGN_OR_RETURN(std::string text, base::read_file(path));
+        ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
         auto trusted = identity::read_trusted({path, std::move(text)}, opened_by, wall_clock());
-        if (trusted.ok()) return trusted;
         auto own = identity();
-        if (!own.ok()) return trusted.status();
+        // As a trust store, a key store has its key's certificate without the rest of the chain.
+        if (!own.ok() || (trusted.ok() && trusted->size() >= own->chain.size())) return trusted;
         return std::move(own->chain);
     }
 };
@@ -88,18 +90,21 @@ struct CertificateShow {
         for (const auto& one : certificates) {
             const std::string subject = identity::subject_of(*one);
             const std::string issuer = identity::to_text(*X509_get_issuer_name(one.get()));
-            const ValidFor valid = valid_for(*one);
+            const auto valid = identity::valid_for(*one);
             const int64_t days = (valid.until - wall_clock()) / ms_per_day;
-            const auto hosts = hosts_of(*one);
+            const auto hosts = identity::hosts_of(*one);
             std::string all;
             for (const std::string& host : hosts) all += (all.empty() ? "" : ", ") + host;
             table.add({subject, issuer, std::to_string(days), all.empty() ? "-" : all});
+            const auto spiffe_id = identity::spiffe_id_of(*one);
             json.push_back({{"subject", subject},
                             {"principal", "User:" + subject},
                             {"issuer", issuer},
                             {"valid_from_ms", valid.from},
                             {"valid_until_ms", valid.until},
-                            {"hosts", hosts}});
+                            {"hosts", hosts},
+                            {"serial", identity::serial_of(*one)},
+                            {"spiffe_id", spiffe_id ? Json(*spiffe_id) : Json()}});
         }
         if (common.format == Format::json) print_json(json);
         else table.print();
@@ -108,39 +113,100 @@ struct CertificateShow {
 };
 
 struct CertificateCheck {
+    using Chain = std::vector<identity::Certificate>;
     Common common;
     KeyFile file;
     std::string authority;
+    std::string crl;
+    std::string use;
     std::vector<std::string> hosts;
 
     base::Status run() const {
-        std::vector<std::string> problems;
         const auto own = file.identity();
-        if (!own.ok()) problems.push_back(base::message(own.status()));
-        else look_at(own->chain, problems);
+        const auto problems =
+            own.ok() ? problems_of(own->chain) : std::vector{base::message(own.status())};
+        const auto warnings = own.ok() ? warnings_of(own->chain) : std::vector<std::string>();
         if (common.format == Format::json)
-            print_json({{"good", problems.empty()}, {"problems", problems}});
+            print_json(
+                {{"good", problems.empty()}, {"problems", problems}, {"warnings", warnings}});
         else if (problems.empty()) std::printf("%s is good\n", file.path.c_str());
+        for (const std::string& one : warnings) std::fprintf(stderr, "warning: %s\n", one.c_str());
         if (problems.empty()) return base::ok();
         std::string all;
         for (const std::string& one : problems) all += (all.empty() ? "" : "\n") + one;
         return ending_with(Exit::unmet, base::precondition(all));
     }
 
-    void look_at(const std::vector<identity::Certificate>& chain,
-                 std::vector<std::string>& problems) const {
-        if (!authority.empty()) {
-            const auto trusted = KeyFile{authority, ""}.certificates();
-            const base::Status status =
-                trusted.ok() ? check_signed(chain, *trusted) : trusted.status();
-            if (!status.ok())
-                problems.push_back("those who trust " + authority +
-                                   " refuse it: " + base::message(status));
-        }
+    std::vector<std::string> problems_of(const Chain& chain) const {
+        std::vector<std::string> out;
+        for (const auto& status : {check_use(*chain.front()), check_trust(chain), check_crl(chain)})
+            if (!status.ok()) out.push_back(base::message(status));
         for (const std::string& host : hosts)
-            if (X509_check_host(chain.front().get(), host.data(), host.size(), 0, nullptr) != 1 &&
-                X509_check_ip_asc(chain.front().get(), host.c_str(), 0) != 1)
-                problems.push_back("it is not for the host " + host);
+            if (!identity::name_matching(*chain.front(), host))
+                out.push_back("it is not for the host " + host);
+        return out;
+    }
+
+    std::vector<std::string> warnings_of(const Chain& chain) const {
+        std::vector<std::string> out;
+        auto expiry = identity::expiry_warning(identity::expiries_of(chain, {}), wall_clock());
+        if (!expiry.empty()) out.push_back(std::move(expiry));
+        if (authority.empty())
+            out.emplace_back("its authority is not checked: name the nodes' trust store by --ca");
+        return out;
+    }
+
+    base::Status check_use(const X509& certificate) const {
+        auto as_client = identity::check_usage(certificate, identity::Role::client);
+        auto as_server = identity::check_usage(certificate, identity::Role::server);
+        if (use == "server") return as_server;
+        if (use == "client" || (use.empty() && hosts.empty() && !as_server.ok())) return as_client;
+        if (!as_server.ok() || as_client.ok()) return as_server;
+        return base::precondition(base::message(as_client) +
+                                  ", so other nodes refuse it at the controller listener; for a "
+                                  "listener of clients alone, check it with --use server");
+    }
+
+    base::Status check_trust(const Chain& chain) const {
+        if (authority.empty()) return base::ok();
+        ASSIGN_OR_RETURN(std::string text, base::read_user_file(authority));
+        ASSIGN_OR_RETURN(const auto trusted, identity::read_trusted({authority, std::move(text)},
+                                                                    std::nullopt, wall_clock()));
+        const auto path = identity::Trust(trusted).verify(chain, wall_clock());
+        if (path.ok()) return base::ok();
+        return base::precondition("those who trust " + authority +
+                                  " refuse it: " + base::message(path.status()));
+    }
+
+    base::Status check_crl(const Chain& chain) const {
+        if (crl.empty()) return base::ok();
+        ASSIGN_OR_RETURN(std::string text, base::read_user_file(crl));
+        ASSIGN_OR_RETURN(const auto list,
+                         identity::RevocationList::parse({crl, std::move(text)}, {}));
+        return list.check(chain);
+    }
+};
+
+struct CertificateRevoke {
+    Common common;
+    std::string directory = ".";
+    std::vector<std::string> paths;
+
+    base::Status run() const {
+        if (!std::filesystem::exists(Authority::key_path(directory)))
+            return base::precondition("there is no " + Authority::key_path(directory) +
+                                      ": name the authority's directory by --dir");
+        ASSIGN_OR_RETURN(const Authority authority, Authority::open(directory, wall_clock()));
+        std::vector<identity::Certificate> certificates;
+        for (const std::string& path : paths) {
+            ASSIGN_OR_RETURN(auto chain, (KeyFile{path, ""}.certificates()));
+            certificates.push_back(std::move(chain.front()));
+        }
+        const std::string list = Authority::crl_path(directory);
+        ASSIGN_OR_RETURN(const size_t count, authority.revoke(certificates, list, wall_clock()));
+        if (common.format == Format::json) print_json({{"crl", list}, {"revoked", count}});
+        else std::printf("wrote %s; revoked certificates: %zu\n", list.c_str(), count);
+        return base::ok();
     }
 };
 
@@ -148,7 +214,7 @@ struct CertificateCheck {
 
 void add_certificate(CLI::App& app, Chosen& chosen) {
     CLI::App* certificate =
-        app.add_subcommand("certificate", "Make, show and check keys and certificates");
+        app.add_subcommand("certificate", "Make, show, check and revoke keys and certificates");
     certificate->require_subcommand(1);
     auto [make, make_options] = add_command<CertificateMake>(
         *certificate, chosen, "make",
@@ -173,7 +239,22 @@ void add_certificate(CLI::App& app, Chosen& chosen) {
     check->add_option("--ca", check_options->authority,
                       "A file with those that must have signed it");
     each_once(check->add_option("--host", check_options->hosts, "Where it must be valid"));
+    check->add_option("--crl", check_options->crl, "A revocation list that it must not be on");
+    check
+        ->add_option("--use", check_options->use,
+                     "What it is for (default: node, unless it is only for clients)")
+        ->check(CLI::IsMember({"node", "server", "client"}));
     add_format_option(*check, check_options->common);
+
+    auto [revoke, revoke_options] = add_command<CertificateRevoke>(
+        *certificate, chosen, "revoke",
+        "Add certificates to their authority's revocation list, crl.pem, for ssl.crl.location");
+    revoke->add_option("FILE", revoke_options->paths,
+                       "Certificates in PEM; none: only make the list");
+    revoke
+        ->add_option("--dir", revoke_options->directory, "Where the authority is that signed them")
+        ->capture_default_str();
+    add_format_option(*revoke, revoke_options->common);
 }
 
 }  // namespace cli

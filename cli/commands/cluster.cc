@@ -26,8 +26,11 @@ struct ClusterStatus {
         const Health health = health_of(survey, metadata, needed);
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
+        std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
         for (const std::string& note : health.notes())
             std::fprintf(stderr, "note: %s\n", note.c_str());
+        for (const std::string& warning : health.certificate_warnings)
+            std::fprintf(stderr, "warning: %s\n", warning.c_str());
         return outcome(health);
     }
 

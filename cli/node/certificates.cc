@@ -1,16 +1,16 @@
 #include "cli/node/certificates.h"
 
-#include <arpa/inet.h>
 #include <openssl/x509.h>
-#include <openssl/x509v3.h>
 
 #include <array>
-#include <ctime>
 #include <filesystem>
+#include <set>
 
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/terminal/files.h"
-#include "security/identity/key_formats.h"
+#include "security/identity/certificate.h"
+#include "security/identity/revocation.h"
+#include "security/identity/subject.h"
 
 namespace cli {
 namespace {
@@ -18,28 +18,15 @@ namespace {
 constexpr int32_t authority_days = 3650;
 constexpr int32_t certificate_days = 730;
 
-base::TimestampMs time_of(const ASN1_TIME* text) {
-    std::tm parts{};
-    ASN1_TIME_to_tm(text, &parts);
-    return static_cast<base::TimestampMs>(timegm(&parts)) * 1000;
-}
-
-/// What is on it belongs to others.
-void free_stack(STACK_OF(X509) * stack) { sk_X509_free(stack); }
-
 std::string pem_of(const identity::Identity& identity) {
     return identity::to_pem(*identity.key) + identity::to_pem(identity.chain);
 }
 
 }  // namespace
 
-ValidFor valid_for(const X509& certificate) {
-    return {time_of(X509_get0_notBefore(&certificate)), time_of(X509_get0_notAfter(&certificate))};
-}
-
 base::Result<identity::Identity> read_identity_file(const std::string& path,
                                                     base::TimestampMs now) {
-    ASSIGN_OR_RETURN(std::string text, base::read_file(path));
+    ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
     const std::array<identity::KeyText, 1> texts{identity::KeyText{path, std::move(text)}};
     return identity::read_identity(texts, {}, now);
 }
@@ -68,49 +55,41 @@ base::Result<bool> Authority::keep_certified(const identity::Holder& holder,
                                              const std::string& path, base::TimestampMs now) const {
     const auto present = read_identity_file(path, now);  // an error also once it has expired
     if (present.ok()) {
-        const ValidFor valid = valid_for(*present->chain.front());
+        const auto valid = identity::valid_for(*present->chain.front());
         if (now < valid.from + (valid.until - valid.from) / 2) return false;
     }
     RETURN_IF_ERROR(certify(holder, path, now));
     return true;
 }
 
-std::vector<std::string> hosts_of(const X509& certificate) {
-    using identity::Owned;
-    const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
-        X509_get_ext_d2i(&certificate, NID_subject_alt_name, nullptr, nullptr)));
-    std::vector<std::string> out;
-    for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
-        int type = 0;
-        const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), i), &type);
-        if (type != GEN_DNS && type != GEN_IPADD) continue;
-        const auto* text = static_cast<const ASN1_STRING*>(value);
-        const unsigned char* bytes = ASN1_STRING_get0_data(text);
-        const int size = ASN1_STRING_length(text);
-        if (type == GEN_DNS) {
-            out.emplace_back(reinterpret_cast<const char*>(bytes), size);
-            continue;
+base::Result<size_t> Authority::revoke(const std::vector<identity::Certificate>& certificates,
+                                       const std::string& path, base::TimestampMs now) const {
+    const std::string name = identity::subject_of(*self_.chain.front());
+    std::set<std::string> serials;
+    if (std::filesystem::exists(path)) {
+        ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
+        ASSIGN_OR_RETURN(const auto list,
+                         identity::RevocationList::parse({path, std::move(text)}, self_.chain));
+        for (const auto& [issuer, revoked] : list.serials()) {
+            if (issuer != name)
+                return base::precondition(path + " has the list of another authority, " + issuer +
+                                          ", which would be lost: keep that in a file of its own");
+            serials = revoked;
         }
-        std::array<char, INET6_ADDRSTRLEN> address{};
-        if (inet_ntop(size == 4 ? AF_INET : AF_INET6, bytes, address.data(), address.size()))
-            out.emplace_back(address.data());
     }
-    return out;
-}
-
-base::Status check_signed(const std::vector<identity::Certificate>& chain,
-                          const std::vector<identity::Certificate>& trusted) {
-    using identity::Owned;
-    const identity::QuietErrors quiet;
-    const Owned<X509_STORE, X509_STORE_free> store(X509_STORE_new());
-    X509_STORE_set_flags(store.get(), X509_V_FLAG_PARTIAL_CHAIN);
-    for (const auto& one : trusted) X509_STORE_add_cert(store.get(), one.get());
-    const Owned<STACK_OF(X509), free_stack> others(sk_X509_new_null());
-    for (const auto& one : chain) sk_X509_push(others.get(), one.get());
-    const Owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new());
-    X509_STORE_CTX_init(check.get(), store.get(), chain.front().get(), others.get());
-    if (X509_verify_cert(check.get()) == 1) return base::ok();
-    return base::precondition(X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())));
+    for (const auto& one : certificates) {
+        if (X509_cmp(one.get(), self_.chain.front().get()) == 0)
+            return base::invalid(
+                "an authority can't revoke itself: remove it from the trust stores");
+        if (X509_verify(one.get(), self_.key.get()) != 1)
+            return base::invalid("the certificate of " + identity::subject_of(*one) +
+                                 " is not signed by " + name +
+                                 ", and only its own authority can "
+                                 "revoke it");
+        serials.insert(identity::serial_of(*one));
+    }
+    RETURN_IF_ERROR(write_file(path, identity::make_crl(self_, serials, now)));
+    return serials.size();
 }
 
 }  // namespace cli

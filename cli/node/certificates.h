@@ -18,6 +18,7 @@ class Authority {
         return directory + "/authority.pem";
     }
     static std::string trust_path(const std::string& directory) { return directory + "/ca.pem"; }
+    static std::string crl_path(const std::string& directory) { return directory + "/crl.pem"; }
 
     /// Writes a new key and a certificate for the holder, in place of what is there.
     base::Status certify(const identity::Holder& holder, const std::string& path,
@@ -26,27 +27,18 @@ class Authority {
     base::Result<bool> keep_certified(const identity::Holder& holder, const std::string& path,
                                       base::TimestampMs now) const;
 
+    /// Adds certificates that it has signed to the revocation list at `path`, which is made if it
+    /// is not there. Returns how many are on it then.
+    base::Result<size_t> revoke(const std::vector<identity::Certificate>&, const std::string& path,
+                                base::TimestampMs now) const;
+
   private:
     explicit Authority(identity::Identity self) : self_(std::move(self)) {}
 
     identity::Identity self_;
 };
 
-/// From when to when the certificate in a PEM file is valid.
-struct ValidFor {
-    base::TimestampMs from = 0;
-    base::TimestampMs until = 0;
-};
-ValidFor valid_for(const X509& certificate);
-
-/// The names and addresses that it is for.
-std::vector<std::string> hosts_of(const X509& certificate);
 /// The key of a PEM file with its certificates, its own first, while that is valid.
 base::Result<identity::Identity> read_identity_file(const std::string& path, base::TimestampMs now);
-
-/// kFailedPrecondition, with the reason: none of `trusted` has signed the first one of the chain,
-/// by way of the others.
-base::Status check_signed(const std::vector<identity::Certificate>& chain,
-                          const std::vector<identity::Certificate>& trusted);
 
 }  // namespace cli

@@ -6,6 +6,8 @@
 #include <filesystem>
 
 #include "cli/terminal/files.h"
+#include "security/identity/certificate.h"
+#include "security/identity/trust.h"
 
 namespace cli {
 namespace {
@@ -49,7 +51,7 @@ TEST_F(CertificatesTest, SayFromWhenToWhenTheyAreValid) {
     ASSERT_TRUE(certify(now));
     const auto found = read_identity_file(path_ + "/node.pem", now);
     ASSERT_TRUE(found.ok()) << found.status();
-    const ValidFor valid = valid_for(*found->chain.front());
+    const auto valid = identity::valid_for(*found->chain.front());
     EXPECT_EQ(valid.from, now);
     EXPECT_EQ(valid.until, now + 730 * day_ms);
 }
@@ -61,12 +63,12 @@ TEST_F(CertificatesTest, AreForTheirHostsAndSignedByTheAuthority) {
     ASSERT_TRUE(authority->certify({"b1", hosts}, path_ + "/b1.pem", now).ok());
     const auto found = read_identity_file(path_ + "/b1.pem", now);
     ASSERT_TRUE(found.ok()) << found.status();
-    EXPECT_EQ(hosts_of(*found->chain.front()), hosts);
+    EXPECT_EQ(identity::hosts_of(*found->chain.front()), hosts);
 
     const auto own = read_identity_file(Authority::key_path(path_), now);
-    EXPECT_TRUE(check_signed(found->chain, own->chain).ok());
+    EXPECT_TRUE(identity::Trust(own->chain).verify(found->chain, now).ok());
     const identity::Identity stranger = identity::make_authority("other", {now, 10});
-    EXPECT_FALSE(check_signed(found->chain, stranger.chain).ok());
+    EXPECT_FALSE(identity::Trust(stranger.chain).verify(found->chain, now).ok());
 }
 
 }  // namespace

@@ -152,6 +152,35 @@ spec:
             summary: "No coordinator ends a transaction that is {{ $value | humanizeDuration }} late: read_committed consumers don't get past it"
             runbook_url: docs/runbooks/alerts.md#moldaulatetransaction
 
+        - alert: MoldauCertificateRenewalDue
+          expr: moldau_certificate_expiry_seconds and moldau_certificate_renewal_due == 1
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Listener {{ $labels.listener }} of {{ $labels.instance }} has {{ $value | humanizeDuration }} left for {{ $labels.subject }} ({{ $labels.kind }})"
+            runbook_url: docs/runbooks/alerts.md#moldaucertificaterenewaldue
+
+        - alert: MoldauCertificateExpires
+          expr: |-
+            moldau_certificate_expiry_seconds{kind=~"own|chain"} < 3 * 86400
+            and moldau_certificate_renewal_due == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "In {{ $value | humanizeDuration }} nobody can connect to listener {{ $labels.listener }} of {{ $labels.instance }}: {{ $labels.subject }} expires"
+            runbook_url: docs/runbooks/alerts.md#moldaucertificateexpires
+
+        - alert: MoldauCertificateReloadRejected
+          expr: moldau_certificate_reload_rejected == 1
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Listener {{ $labels.listener }} of {{ $labels.instance }} rejects its new keys or its new revocation list"
+            runbook_url: docs/runbooks/alerts.md#moldaucertificatereloadrejected
+
         - alert: MoldauSlowDisk
           expr: |-
             histogram_quantile(0.99,

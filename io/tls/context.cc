@@ -7,44 +7,36 @@
 #include <string_view>
 
 #include "base/check.h"
+#include "security/identity/tls_versions.h"
 
 namespace io::tls {
 
 namespace {
 
-base::Result<int> version_of(const std::string& protocol) {
-    if (protocol == "TLSv1.2") return TLS1_2_VERSION;
-    if (protocol == "TLSv1.3") return TLS1_3_VERSION;
-    return base::invalid("ssl.enabled.protocols: " + protocol +
-                         " is not supported; there are TLSv1.2 and TLSv1.3");
-}
-
+/// Versions before TLS 1.2 are left out, as Java's security policy leaves them out.
 base::Status set_protocols(SSL_CTX* context, const std::vector<std::string>& protocols) {
-    if (protocols.empty()) return base::invalid("ssl.enabled.protocols is empty");
-    std::vector<int> versions;
-    for (const std::string& protocol : protocols) {
-        ASSIGN_OR_RETURN(const int version, version_of(protocol));
-        versions.push_back(version);
-    }
-    const auto [least, most] = std::minmax_element(versions.begin(), versions.end());
-    SSL_CTX_set_min_proto_version(context, *least);
-    SSL_CTX_set_max_proto_version(context, *most);
+    RETURN_IF_ERROR(identity::check_tls_versions(protocols));
+    const auto has = [&](const char* name) { return std::ranges::count(protocols, name) > 0; };
+    SSL_CTX_set_min_proto_version(context, has("TLSv1.2") ? TLS1_2_VERSION : TLS1_3_VERSION);
+    SSL_CTX_set_max_proto_version(context, has("TLSv1.3") ? TLS1_3_VERSION : TLS1_2_VERSION);
     return base::ok();
 }
 
-/// Those of TLS 1.3 have the same names everywhere, and a list of their own.
+/// Those of TLS 1.3 have the same names everywhere, and a list of their own. Those that OpenSSL
+/// lacks are left out, such as Java's pseudo suite TLS_EMPTY_RENEGOTIATION_INFO_SCSV.
 base::Status set_ciphers(SSL_CTX* context, const std::vector<std::string>& names) {
     if (names.empty()) return base::ok();
     std::string older, newer;
     for (const std::string& name : names) {
-        const bool of_tls13 = name.find("_WITH_") == std::string::npos;
-        const char* known = of_tls13 ? name.c_str() : OPENSSL_cipher_name(name.c_str());
-        if (std::string_view(known) == "(NONE)")
-            return base::invalid("ssl.cipher.suites: OpenSSL doesn't know " + name);
-        std::string& list = of_tls13 ? newer : older;
+        const std::string_view known = OPENSSL_cipher_name(name.c_str());
+        if (known == "(NONE)" || name.ends_with("_SCSV")) continue;
+        std::string& list = name.find("_WITH_") == std::string::npos ? newer : older;
         if (!list.empty()) list += ':';
         list += known;
     }
+    if (older.empty() && newer.empty())
+        return base::invalid("ssl.cipher.suites: OpenSSL doesn't know " + names.front() +
+                             (names.size() > 1 ? ", nor any of the others" : ""));
     // A version that is left with no suite must not be offered.
     if (newer.empty()) SSL_CTX_set_max_proto_version(context, TLS1_2_VERSION);
     if (older.empty()) SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
@@ -105,7 +97,7 @@ int verify_mode(ClientAuth wanted) {
 void Context::Free::operator()(SSL_CTX* context) const { SSL_CTX_free(context); }
 
 base::Result<std::shared_ptr<const Context>> Context::make(const Config& config) {
-    std::shared_ptr<const Context> made(new Context(SSL_CTX_new(TLS_method()), config.check_names));
+    std::shared_ptr<const Context> made(new Context(SSL_CTX_new(TLS_method()), config));
     SSL_CTX* context = made->get();
     CHECK(context != nullptr);
     // Kafka's requests say their own length, so that a cut can't pass for an end.

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "security/identity/certificate.h"
 
 namespace io::tls {
 
@@ -93,8 +94,41 @@ Session::~Session() = default;
 
 std::unique_ptr<Session> Session::of_server(const Context& context) {
     std::unique_ptr<Session> session(new Session(context));
-    SSL_set_accept_state(session->ssl_.get());
+    SSL* ssl = session->ssl_.get();
+    SSL_set_accept_state(ssl);
+    session->revocations_ = context.revocations();
+    if (session->revocations_ != nullptr) {
+        SSL_set_app_data(ssl, session.get());
+        SSL_set_verify(ssl, SSL_get_verify_mode(ssl), refuse_revoked);
+    }
     return session;
+}
+
+/// OpenSSL calls it for each certificate of the peer's path.
+int Session::refuse_revoked(int verified, X509_STORE_CTX* check) {
+    if (verified != 1) return verified;
+    const auto* ssl =
+        static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
+    const auto list = static_cast<Session*>(SSL_get_app_data(ssl))->revocations_->load();
+    if (!list->contains(*X509_STORE_CTX_get_current_cert(check))) return 1;
+    X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
+    return 0;
+}
+
+bool Session::revocable() const {
+    return revocations_ != nullptr && SSL_get0_peer_certificate(ssl_.get()) != nullptr;
+}
+
+base::Status Session::check_revocation() {
+    const auto list = revocations_->load();
+    if (list == checked_.lock()) return base::ok();
+    const auto* verified = SSL_get0_verified_chain(ssl_.get());
+    std::vector<identity::Certificate> path;
+    for (int i = 0; i < sk_X509_num(verified); ++i)
+        path.push_back(identity::share(*sk_X509_value(verified, i)));
+    RETURN_IF_ERROR(list->check(path));
+    checked_ = list;
+    return base::ok();
 }
 
 std::unique_ptr<Session> Session::of_client(const Context& context, const std::string& host) {

@@ -28,6 +28,11 @@ class Session {
     base::Result<bool> shake_hands();
     /// The certificate that the peer has proved to own; null: it has shown none.
     identity::Certificate peer_certificate() const;
+    /// Whether the peer has shown a certificate that a revocation list applies to.
+    bool revocable() const;
+    /// kUnauthenticated if that certificate, or an authority above it, has been revoked since the
+    /// handshake. Only if revocable().
+    base::Status check_revocation();
 
     /// How many bytes there are; 0: the peer sends no more; nothing: it has to send more first.
     base::Result<std::optional<size_t>> read(base::MutableView to);
@@ -59,6 +64,7 @@ class Session {
     static int give(BIO*, char* to, size_t most, size_t* given);
     static int take(BIO*, const char* from, size_t size, size_t* taken);
     static long control(BIO*, int command, long, void*);
+    static int refuse_revoked(int verified, X509_STORE_CTX*);
     base::Status failure() const;
 
     /// A connection that waits keeps the least, one that is busy gets more.
@@ -66,6 +72,8 @@ class Session {
 
     Wire wire_;
     size_t next_input_ = kLeastInput;
+    std::shared_ptr<const Revocations> revocations_;         // null: there is no list
+    std::weak_ptr<const identity::RevocationList> checked_;  // the last that the peer has passed
     std::unique_ptr<SSL, Free> ssl_;
 };
 

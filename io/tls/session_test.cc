@@ -1,5 +1,7 @@
 #include "io/tls/session.h"
 
+#include <openssl/ssl.h>
+
 #include <algorithm>
 #include <cstring>
 #include <random>
@@ -194,6 +196,19 @@ TEST(ContextTest, ASettingThatCannotBeRightIsNamed) {
     EXPECT_EQ(why(config), "");
     config.cipher_suites = {"TLS_OF_WITH_MINE"};
     EXPECT_THAT(why(config), HasSubstr("OpenSSL doesn't know TLS_OF_WITH_MINE"));
+    config.cipher_suites = {};
+    config.protocols = {"TLSv1.2", "TLSv1.4"};
+    EXPECT_THAT(why(config), HasSubstr("ssl.enabled.protocols: TLSv1.4"));
+}
+
+TEST(ContextTest, WhatJavaListsAndOpensslLacksIsLeftOut) {
+    Config config;
+    config.protocols = {"TLSv1.2", "TLSv1.1", "TLSv1", "SSLv2Hello"};
+    config.cipher_suites = {"TLS_EMPTY_RENEGOTIATION_INFO_SCSV", "SSL_RSA_WITH_RC4_128_MD5",
+                            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"};
+    const auto context = make_context(config);
+    EXPECT_EQ(SSL_CTX_get_min_proto_version(context->get()), TLS1_2_VERSION);
+    EXPECT_EQ(SSL_CTX_get_max_proto_version(context->get()), TLS1_2_VERSION);
 }
 
 }  // namespace

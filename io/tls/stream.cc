@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "io/piece_write.h"
 #include "io/tls/session.h"
+#include "spdlog/spdlog.h"
 
 namespace io::tls {
 
@@ -15,6 +16,7 @@ namespace {
 /// What is encrypted at once, and what is sent at once: a large write must not keep its shard.
 constexpr size_t kStepBytes = 64 << 10;
 constexpr size_t kTurnBytes = 256 << 10;
+constexpr std::chrono::seconds kCheckRevocationEvery{2};
 
 /// Encrypts the pieces of one write, a step at a time.
 class Plain : public PieceWrite {
@@ -52,6 +54,7 @@ class Link : public std::enable_shared_from_this<Link> {
         : below_(std::move(below)), session_(std::move(session)) {}
 
     Stream& below() { return *below_; }
+    Session& session() { return *session_; }
 
     void read_some(base::MutableView to, base::Function<void(base::Result<size_t>)> done) {
         CHECK(below_->shard().here() && !reader_ && !to.empty());
@@ -161,7 +164,9 @@ class Link : public std::enable_shared_from_this<Link> {
 class SecureStream final : public Stream {
   public:
     SecureStream(std::unique_ptr<Stream> below, std::unique_ptr<Session> session)
-        : link_(std::make_shared<Link>(std::move(below), std::move(session))) {}
+        : link_(std::make_shared<Link>(std::move(below), std::move(session))) {
+        if (link_->session().revocable()) watch_revocation();
+    }
     ~SecureStream() override { link_->below().close(); }
 
     Shard& shard() override { return link_->below().shard(); }
@@ -178,7 +183,17 @@ class SecureStream final : public Stream {
     int descriptor() const override { return link_->below().descriptor(); }
 
   private:
+    void watch_revocation() {
+        revocation_timer_ = shard().after(kCheckRevocationEvery, [this] {
+            const auto status = link_->session().check_revocation();
+            if (status.ok()) return watch_revocation();
+            spdlog::warn("connection from {} closed: {}", peer(), base::message(status));
+            close();
+        });
+    }
+
     std::shared_ptr<Link> link_;
+    std::unique_ptr<Timer> revocation_timer_;
 };
 
 class Handshake : public std::enable_shared_from_this<Handshake> {

@@ -38,7 +38,7 @@ std::shared_ptr<grpc::Channel> connect(const std::string& address, const Channel
     arguments.SetMaxSendMessageSize(-1);
     return grpc::CreateCustomChannel("dns:///" + address,
                                      options.security != nullptr
-                                         ? options.security->for_channels()
+                                         ? options.security->for_channel(address)
                                          : grpc::InsecureChannelCredentials(),
                                      arguments);
 }

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "io/shard.h"
 #include "io/transport/security.h"
+#include "security/identity/certificate.h"
 #include "security/identity/issuer.h"
 #include "security/identity/subject.h"
 
@@ -25,6 +26,14 @@ class Authority {
         const auto made = identity::issue(identity_, {name, hosts}, {from(since_days), 30});
         CHECK(made.ok()) << made.status();
         return {identity::to_pem(*made->key), identity::to_pem(made->chain), trusted()};
+    }
+    /// A list with the certificate of these keys on it.
+    std::shared_ptr<const identity::RevocationList> revoking(const Keys& keys) const {
+        const auto chain = identity::read_trusted({"keys", keys.certificates}, std::nullopt, 0);
+        const std::string crl =
+            identity::make_crl(identity_, {identity::serial_of(*chain->front())}, from(0));
+        return std::make_shared<const identity::RevocationList>(
+            *identity::RevocationList::parse({"crl", crl}, identity_.chain));
     }
     /// Of one whom that one signed, whose super users it knows, "User:CN=...".
     std::shared_ptr<Security> security(const std::string& name,

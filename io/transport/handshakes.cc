@@ -23,8 +23,8 @@ constexpr Meaning kMeanings[] = {
     {"http request", "the other side speaks no TLS"},
     {"did not return a certificate", "the other side shows no certificate"},
     {"certificate verify failed",
-     "the other side's certificate is not signed by an authority that is trusted here, or is not "
-     "valid now"},
+     "the other side's certificate is not signed by an authority that is trusted here, is not "
+     "valid now, or lacks the extended key usage clientAuth or serverAuth"},
     {"Hostname Verification Check failed",
      "the other side's certificate is not for the address that was dialled"},
     {"alert", "the other side refuses the certificate that it is shown"},

@@ -7,7 +7,7 @@ namespace transport {
 
 namespace {
 
-enum class For : uint8_t { nodes, clients };
+enum class For : uint8_t { nodes, super_users, clients };
 
 struct Rule {
     std::string_view method;
@@ -39,7 +39,7 @@ constexpr Rule kRules[] = {
     {"/moldau.broker.v1.Broker/WriteMarkers", For::nodes},
     {"/moldau.controller.v1.Controller/Call", For::nodes},
     {"/moldau.controller.v1.Controller/Join", For::nodes},
-    {"/moldau.controller.v1.Controller/Transfer", For::nodes},
+    {"/moldau.controller.v1.Controller/Transfer", For::super_users},
     {"/moldau.raft.v1.Raft/Exchange", For::nodes},
     {"/moldau.replication.v1.Replication/Follow", For::nodes},
 };
@@ -54,6 +54,11 @@ const Rule* rule_of(std::string_view method) {
 bool open_to_clients(std::string_view method) {
     const Rule* rule = rule_of(method);
     return rule != nullptr && rule->who == For::clients;
+}
+
+bool open_to_super_users(std::string_view method) {
+    const Rule* rule = rule_of(method);
+    return rule != nullptr && rule->who != For::nodes;
 }
 
 bool has_rule(std::string_view method) { return rule_of(method) != nullptr; }

@@ -3,31 +3,32 @@
 #include <grpc/grpc_security_constants.h>
 #include <grpcpp/security/auth_context.h>
 #include <grpcpp/security/credentials.h>
-#include <grpcpp/security/tls_certificate_provider.h>
-#include <grpcpp/security/tls_certificate_verifier.h>
-#include <grpcpp/security/tls_credentials_options.h>
 #include <grpcpp/server_context.h>
 
 #include <vector>
 
+#include "io/host.h"
+#include "io/shard.h"
+#include "io/transport/channel_credentials.h"
 #include "io/transport/rules.h"
 #include "security/identity/keys.h"
-#include "security/identity/subject.h"
 
 namespace transport {
 
 namespace {
 
-/// Of clients that come and go; what is beyond is read anew.
-constexpr size_t kMostPeers = 1024;
+/// Of clients that come and go; what is beyond is read again.
+constexpr size_t kMaxHolders = 1024;
 
-base::Result<identity::Certificate> first_in(const std::string& pem) {
-    ASSIGN_OR_RETURN(auto certificates,
-                     identity::read_trusted({"the certificate", pem}, std::nullopt, 0));
-    return std::move(certificates.front());
+base::Result<std::vector<identity::Certificate>> certificates_in(const std::string& pem) {
+    return identity::read_trusted({"the certificate", pem}, std::nullopt, 0);
 }
 
-base::Status refused(const std::string& why) { return absl::PermissionDeniedError(why); }
+std::string_view property_of(const grpc::AuthContext& context, const char* name) {
+    const auto values = context.FindPropertyValues(name);
+    if (values.empty()) return {};
+    return {values.front().data(), values.front().size()};
+}
 
 }  // namespace
 
@@ -38,19 +39,35 @@ base::Result<std::shared_ptr<Security>> Security::make(Settings settings, Keys k
     return made;
 }
 
-base::Status Security::renew(Keys keys) {
-    std::string subject;
-    if (!keys.key.empty()) {
-        ASSIGN_OR_RETURN(const auto own, first_in(keys.certificates));
-        subject = identity::subject_of(*own);
-    }
-    auto for_channels = credentials(keys);
+base::Result<std::shared_ptr<Security>> Security::with_keys(Keys keys) const {
+    std::shared_ptr<Security> made(new Security(settings_));
+    RETURN_IF_ERROR(made->renew(std::move(keys), state()->revoked));
+    return made;
+}
+
+std::shared_ptr<const Security::State> Security::state() const {
     const std::scoped_lock lock(mutex_);
-    keys_ = std::move(keys);
-    own_subject_ = std::move(subject);
-    for_channels_ = std::move(for_channels);
-    peers_.clear();
-    ++renewals_;
+    return state_;
+}
+
+base::Status Security::renew(Keys keys, std::shared_ptr<const identity::RevocationList> revoked) {
+    if (const auto now = state(); now->keys == keys && now->revoked == revoked) return base::ok();
+    std::shared_ptr<const X509> own;
+    if (!keys.key.empty()) {
+        ASSIGN_OR_RETURN(auto chain, certificates_in(keys.certificates));
+        own = std::move(chain.front());
+    }
+    std::shared_ptr<const identity::Trust> trust;
+    if (!keys.trusted.empty()) {
+        ASSIGN_OR_RETURN(const auto authorities, certificates_in(keys.trusted));
+        trust = std::make_shared<const identity::Trust>(authorities, revoked);
+    }
+    const std::scoped_lock lock(mutex_);
+    certificates_->set_trust(std::move(trust));
+    if (state_->keys != keys) ++renewals_;
+    state_ = std::make_shared<const State>(
+        State{std::move(keys), std::move(own), std::move(revoked), state_->members});
+    holders_.clear();
     return base::ok();
 }
 
@@ -59,61 +76,91 @@ uint64_t Security::renewals() const {
     return renewals_;
 }
 
-Keys Security::keys() const {
+Keys Security::keys() const { return state()->keys; }
+
+void Security::set_members(const std::map<base::BrokerId, std::string>& addresses) {
     const std::scoped_lock lock(mutex_);
-    return keys_;
+    auto next = std::make_shared<State>(*state_);
+    next->members.clear();
+    for (const auto& [id, address] : addresses) next->members.insert(address);
+    state_ = std::move(next);
+    holders_.clear();
 }
 
-base::Result<Peer> Security::peer(const std::string& certificate) const {
-    const std::scoped_lock lock(mutex_);
-    if (const auto known = peers_.find(certificate); known != peers_.end()) return known->second;
-    ASSIGN_OR_RETURN(const auto shown, first_in(certificate));
-    Peer peer{.known = true};
-    ASSIGN_OR_RETURN(peer.principal, settings_.principal_of(*shown));
-    peer.node = identity::subject_of(*shown) == own_subject_ ||
-                settings_.super_users.contains(peer.principal);
-    if (peers_.size() >= kMostPeers) peers_.clear();
-    peers_.emplace(certificate, peer);
-    return peer;
+std::set<std::string> Security::other_nodes() const {
+    std::set<std::string> out = state()->members;
+    out.insert(settings_.voters.begin(), settings_.voters.end());
+    out.erase(settings_.own_address);
+    return out;
 }
 
-base::Status Security::admit(const std::string& certificate, std::string_view method) const {
-    ASSIGN_OR_RETURN(const Peer who, peer(certificate));
-    if (who.node || open_to_clients(method)) return base::ok();
-    return refused(who.principal + " is no node of this cluster: add it to super.users of all " +
-                   "nodes if it shall be one");
+identity::NodeCriteria Security::criteria(const State& state) const {
+    identity::NodeCriteria out{.identities = settings_.node_identities,
+                               .super_users = settings_.super_users,
+                               .hosts = {},
+                               .check_names = settings_.check_names};
+    if (!settings_.own_address.empty()) out.hosts.insert(io::host_of(settings_.own_address));
+    for (const std::string& address : settings_.voters) out.hosts.insert(io::host_of(address));
+    for (const std::string& address : state.members) out.hosts.insert(io::host_of(address));
+    return out;
 }
 
-std::shared_ptr<grpc::ChannelCredentials> Security::credentials(const Keys& keys) const {
+base::Result<std::shared_ptr<const Security::Holder>> Security::holder_of(Shown shown) const {
+    const base::TimestampMs now = io::wall_clock();
+    std::unique_lock lock(mutex_);
+    const auto known = holders_.find(shown.own);
+    if (known != holders_.end() && now < known->second->verdict->expires_ms) return known->second;
+    const auto state = state_;
+    lock.unlock();
+
+    auto holder = std::make_shared<Holder>();
+    ASSIGN_OR_RETURN(holder->verdict,
+                     certificates_->verify(std::string(shown.own).append(shown.others), now));
+    const X509& certificate = *holder->verdict->chain.front();
+    ASSIGN_OR_RETURN(holder->principal, settings_.principal_of(certificate));
+    holder->is_node = holder->verdict->status;
+    if (!holder->verdict->status.ok()) return holder;
+    const auto of_nodes = criteria(*state);
+    holder->is_node = identity::check_node(certificate, holder->principal, *state->own, of_nodes);
+    holder->super_user = identity::is_super_user(holder->principal, of_nodes);
+
+    lock.lock();
+    if (holders_.size() >= kMaxHolders) holders_.clear();
+    if (state == state_) holders_.insert_or_assign(std::string(shown.own), holder);
+    return holder;
+}
+
+base::Status Security::admit(Shown shown, std::string_view method) const {
+    ASSIGN_OR_RETURN(const auto holder, holder_of(shown));
+    RETURN_IF_ERROR(holder->verdict->status);
+    if (open_to_clients(method) || (holder->super_user && open_to_super_users(method)))
+        return base::ok();
+    return holder->is_node;
+}
+
+base::Result<Peer> Security::identify(Shown shown, const std::string& address) const {
+    ASSIGN_OR_RETURN(const auto holder, holder_of(shown));
+    certificates_->add_incoming(address, holder->verdict);
+    return Peer{.principal = holder->principal, .known = true, .node = holder->is_node.ok()};
+}
+
+std::shared_ptr<grpc::ChannelCredentials> Security::for_channel(const std::string& address) const {
     if (!settings_.dials_tls) return grpc::InsecureChannelCredentials();
-    using namespace grpc::experimental;
-    TlsChannelCredentialsOptions options;
-    std::vector<IdentityKeyCertPair> own;
-    if (!keys.key.empty()) own.push_back({keys.key, keys.certificates});
-    if (!own.empty() || !keys.trusted.empty())
-        options.set_certificate_provider(
-            std::make_shared<StaticDataCertificateProvider>(keys.trusted, own));
-    if (!own.empty()) options.watch_identity_key_cert_pairs();
-    if (!keys.trusted.empty()) options.watch_root_certs();
-    if (!settings_.check_names) {
-        options.set_certificate_verifier(std::make_shared<NoOpCertificateVerifier>());
-        options.set_check_call_host(false);
+    return tls_channel_credentials(state()->keys, settings_.check_names, address, certificates_);
+}
+
+Peer peer_of(const grpc::ServerContextBase& context, const Security* security) {
+    std::string address = context.peer();
+    Peer out;
+    if (security != nullptr) {
+        const auto auth = context.auth_context();
+        const Security::Shown shown{property_of(*auth, GRPC_X509_PEM_CERT_PROPERTY_NAME),
+                                    property_of(*auth, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME)};
+        // With a certificate it was admitted, and so has a principal.
+        if (!shown.own.empty()) out = security->identify(shown, address).value_or(Peer());
     }
-    return TlsCredentials(options);
-}
-
-std::shared_ptr<grpc::ChannelCredentials> Security::for_channels() const {
-    const std::scoped_lock lock(mutex_);
-    return for_channels_;
-}
-
-Peer peer_of(const grpc::CallbackServerContext& context, const Security* security) {
-    if (security == nullptr) return {};
-    const auto shown = context.auth_context()->FindPropertyValues(GRPC_X509_PEM_CERT_PROPERTY_NAME);
-    // With a certificate it was admitted, or else the call would not be here.
-    const auto peer = shown.empty() ? base::Result<Peer>(refused("no certificate"))
-                                    : security->peer({shown.front().data(), shown.front().size()});
-    return peer.value_or(Peer());
+    out.address = std::move(address);
+    return out;
 }
 
 }  // namespace transport

@@ -4,11 +4,14 @@
 #include <grpcpp/server_context.h>
 #include <grpcpp/support/byte_buffer.h>
 
+#include <future>
+
 #include "io/run_on.h"
 #include "io/socket_fixture.h"
 #include "io/transport/caller.h"
 #include "io/transport/convert.h"
 #include "io/transport/fixture.h"
+#include "io/transport/key_trial.h"
 #include "io/transport/server.h"
 #include "proto/broker.grpc.pb.h"
 
@@ -20,6 +23,8 @@ using testing::HasSubstr;
 
 constexpr char kProduce[] = "/moldau.broker.v1.Broker/Produce";
 constexpr char kOfNodes[] = "/moldau.broker.v1.Broker/AddToTransaction";
+constexpr char kTransfer[] = "/moldau.controller.v1.Controller/Transfer";
+constexpr char kWatch[] = "/grpc.health.v1.Health/Watch";
 /// What one learns whom the server does not trust, whether TCP tells of an end or of a reset.
 constexpr char kNotTrusted[] = "does not trust the certificate that it is shown";
 
@@ -88,6 +93,26 @@ class SecurityTest : public testing::Test {
         });
     }
 
+    std::string address() const { return "localhost:" + std::to_string(server_->port()); }
+    /// Opens a stream that never ends by itself; gives its end.
+    std::future<base::Status> watch(Caller& caller) {
+        std::promise<base::Status> end;
+        auto ended = end.get_future();
+        io::wait_for([&](auto opened) {
+            io::run_on(shards_->at(0), [&] {
+                caller.stream(
+                    address(), -1, kWatch, to_grpc(std::string()), milliseconds(60'000),
+                    [opened = std::move(opened), first = true](grpc::ByteBuffer&) mutable {
+                        if (std::exchange(first, false)) opened();
+                    },
+                    [end = std::move(end)](const base::Status& status, grpc::ByteBuffer&) mutable {
+                        end.set_value(status);
+                    });
+            });
+        });
+        return ended;
+    }
+
     const Authority ours_;
     const std::unique_ptr<io::Shards> shards_ = io::Shards::start(1, 1);
     std::unique_ptr<Answering> service_;
@@ -98,6 +123,10 @@ TEST_F(SecurityTest, NodesAreToldFromClientsByTheirCertificates) {
     serve(ours_.security("node", {"User:CN=admin"}));
     EXPECT_EQ(ask(ours_.security("node"), kOfNodes), "User:CN=node");
     EXPECT_EQ(ask(ours_.security("admin"), kOfNodes), "User:CN=admin");
+    const auto without_hosts = Authority::secure(ours_.keys("admin", 0, {}));
+    EXPECT_THAT(ask(without_hosts, kOfNodes), HasSubstr("is not for the host of a node"));
+    EXPECT_THAT(ask(without_hosts, kTransfer), HasSubstr("UNIMPLEMENTED")) << "it is admitted";
+    EXPECT_THAT(ask(ours_.security("ann"), kTransfer), HasSubstr("PERMISSION_DENIED"));
     EXPECT_EQ(ask(ours_.security("ann"), kProduce), "User:CN=ann");
     EXPECT_THAT(ask(ours_.security("ann"), kOfNodes),
                 HasSubstr("PERMISSION_DENIED: User:CN=ann is no node of this cluster: add it to "
@@ -186,7 +215,7 @@ TEST_F(SecurityTest, RenewedKeysAreForNewConnections) {
 
     const Authority next("another authority");
     ASSERT_TRUE(node->renew(next.keys("node")).ok());
-    EXPECT_EQ(ask(old), "User:CN=ann") << "an open connection stays";
+    EXPECT_THAT(ask(old), HasSubstr("UNAUTHENTICATED: the certificate's authority CN=a cluster"));
     EXPECT_THAT(ask(client), HasSubstr("not signed by an authority"));
     EXPECT_EQ(ask(next.security("ann")), "User:CN=ann");
 
@@ -195,6 +224,58 @@ TEST_F(SecurityTest, RenewedKeysAreForNewConnections) {
 
     EXPECT_FALSE(node->renew({.key = "?", .certificates = "?", .trusted = "?"}).ok());
     EXPECT_EQ(ask(client), "User:CN=bob");
+}
+
+TEST_F(SecurityTest, AStreamEndsWithItsCallersCertificate) {
+    const auto node = ours_.security("node");
+    serve(node);
+    const Keys revoked = ours_.keys("ann"), expiring = ours_.keys("bob", 29);
+    Caller ann(shards_->at(0), {.security = Authority::secure(revoked)});
+    Caller bob(shards_->at(0), {.security = Authority::secure(expiring)});
+    Caller eve(shards_->at(0), {.security = ours_.security("eve")});
+    auto of_ann = watch(ann), of_bob = watch(bob), of_eve = watch(eve);
+
+    ASSERT_TRUE(node->renew(node->keys(), ours_.revoking(revoked)).ok());
+    EXPECT_THAT(ask(ann), HasSubstr("is revoked"));
+    node->certificates().close_invalid(io::wall_clock());
+    EXPECT_TRUE(absl::IsUnavailable(of_ann.get()));
+    EXPECT_THAT(ask(Authority::secure(revoked)), HasSubstr("is revoked"));
+    EXPECT_EQ(of_bob.wait_for(milliseconds(0)), std::future_status::timeout);
+
+    node->certificates().close_invalid(io::wall_clock() + 2 * int64_t{86'400'000});
+    EXPECT_TRUE(absl::IsUnavailable(of_bob.get()));
+    EXPECT_EQ(ask(eve), "User:CN=eve");
+    EXPECT_EQ(of_eve.wait_for(milliseconds(0)), std::future_status::timeout);
+
+    ASSERT_TRUE(node->renew(Authority("next").keys("node")).ok());
+    node->certificates().close_invalid(io::wall_clock());
+    EXPECT_TRUE(absl::IsUnavailable(of_eve.get()));
+}
+
+TEST_F(SecurityTest, AStreamEndsWithItsServersCertificate) {
+    const auto server = ours_.security("node"), client = ours_.security("node");
+    serve(server);
+    Caller caller(shards_->at(0), {.security = client});
+    auto ended = watch(caller);
+    ASSERT_TRUE(client->renew(client->keys(), ours_.revoking(server->keys())).ok());
+    client->certificates().close_invalid(io::wall_clock());
+    EXPECT_TRUE(absl::IsUnavailable(ended.get()));
+    EXPECT_THAT(ask(client), HasSubstr("is revoked"));
+}
+
+TEST_F(SecurityTest, NewKeysAreTriedOnTheOtherNodes) {
+    serve(ours_.security("node"));
+    const auto node = ours_.security("node");
+    node->set_members({{base::BrokerId{1}, address()}});
+    const auto trial = [&node](const Keys& keys) { return base::message(try_keys(node, keys)); };
+    EXPECT_EQ(trial(ours_.keys("node")), "");
+    EXPECT_THAT(trial(ours_.keys("renamed")), HasSubstr("User:CN=renamed is no node"));
+    Keys foreign = Authority("next").keys("node");
+    EXPECT_THAT(trial(foreign), HasSubstr("not signed by an authority that is trusted here"));
+    foreign.trusted += ours_.trusted();
+    EXPECT_THAT(trial(foreign), HasSubstr(address() + " does not trust the new certificate"));
+    stop();
+    EXPECT_EQ(trial(foreign), "") << "a node that is down has no say";
 }
 
 TEST_F(SecurityTest, AServerNeedsAKeyAndSomebodyToTrust) {

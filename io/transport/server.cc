@@ -4,6 +4,8 @@
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/server.h>
 #include <grpcpp/server_builder.h>
+#include <grpcpp/server_context.h>
+#include <grpcpp/support/server_interceptor.h>
 
 #include "io/transport/connection.h"
 #include "io/transport/handshakes.h"
@@ -41,6 +43,30 @@ void configure(grpc::ServerBuilder& builder, const Server::Options& options) {
     for (const auto& [name, value] : connection_arguments()) set(name, value);
 }
 
+/// Puts the connection of each stream on record, as a stream may outlive its certificate. It
+/// creates no interceptor, so that messages pay nothing for it.
+class StreamRecorder final : public grpc::experimental::ServerInterceptorFactoryInterface {
+  public:
+    explicit StreamRecorder(std::shared_ptr<const Security> security)
+        : security_(std::move(security)) {}
+
+    grpc::experimental::Interceptor* CreateServerInterceptor(
+        grpc::experimental::ServerRpcInfo* call) override {
+        if (call->type() != grpc::experimental::ServerRpcInfo::Type::UNARY)
+            peer_of(*call->server_context(), security_.get());
+        return nullptr;
+    }
+
+  private:
+    const std::shared_ptr<const Security> security_;
+};
+
+void record_streams(grpc::ServerBuilder& builder, std::shared_ptr<const Security> security) {
+    std::vector<std::unique_ptr<grpc::experimental::ServerInterceptorFactoryInterface>> factories;
+    factories.push_back(std::make_unique<StreamRecorder>(std::move(security)));
+    builder.experimental().SetInterceptorCreators(std::move(factories));
+}
+
 /// Has the server speak by these credentials on the sockets that it is given.
 MixedListener::Take given_to(grpc::ServerBuilder& builder,
                              const std::shared_ptr<grpc::ServerCredentials>& credentials) {
@@ -63,6 +89,7 @@ base::Result<std::unique_ptr<Server>> Server::start(const Options& options,
     const bool mixed = options.security != nullptr && options.security->mixed();
     grpc::ServerBuilder builder;
     configure(builder, options);
+    if (options.security != nullptr) record_streams(builder, options.security);
     int port = 0;
     MixedListener::Options both{.address = options.address, .patience = options.handshake_timeout};
     if (mixed) {
@@ -80,6 +107,8 @@ base::Result<std::unique_ptr<Server>> Server::start(const Options& options,
         ASSIGN_OR_RETURN(out->mixed_, MixedListener::start(std::move(both)));
     }
     out->port_ = mixed ? out->mixed_->port() : static_cast<uint16_t>(port);
+    if (options.security != nullptr)
+        options.security->certificates().set_listening_port(out->port_);
     return out;
 }
 

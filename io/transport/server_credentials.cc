@@ -43,18 +43,19 @@ std::string_view method_in(const grpc_metadata* metadata, size_t count) {
     return {};
 }
 
-std::string certificate_in(const grpc_auth_context* context) {
-    auto found =
-        grpc_auth_context_find_properties_by_name(context, GRPC_X509_PEM_CERT_PROPERTY_NAME);
+std::string_view property_in(const grpc_auth_context* context, const char* name) {
+    auto found = grpc_auth_context_find_properties_by_name(context, name);
     const auto* property = grpc_auth_property_iterator_next(&found);
-    return property == nullptr ? std::string()
-                               : std::string(property->value, property->value_length);
+    if (property == nullptr) return {};
+    return {property->value, property->value_length};
 }
 
 void admit(void* asked, grpc_auth_context* context, const grpc_metadata* metadata, size_t count,
            grpc_process_auth_metadata_done_cb done, void* call) {
-    const auto status = static_cast<Asked*>(asked)->security->admit(certificate_in(context),
-                                                                    method_in(metadata, count));
+    const auto status = static_cast<Asked*>(asked)->security->admit(
+        {property_in(context, GRPC_X509_PEM_CERT_PROPERTY_NAME),
+         property_in(context, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME)},
+        method_in(metadata, count));
     done(call, nullptr, 0, nullptr, 0, static_cast<grpc_status_code>(status.raw_code()),
          status.ok() ? nullptr : base::message(status).c_str());
 }

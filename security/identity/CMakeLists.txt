@@ -3,10 +3,12 @@ moldau_library(identity
         bearer.cc crypto.cc jaas.cc jks.cc key_formats.cc keys.cc pem.cc pkcs12.cc
     THEN group_claim.cc issuer.cc jwt.cc login.cc mechanism.cc plain.cc principal_rules.cc renewal.cc scram.cc
          scram_text.cc subject.cc
-    DEPS base OpenSSL::Crypto PkgConfig::pc_re2 nlohmann_json::nlohmann_json)
+         certificate.cc expiry.cc node_identity.cc principal_source.cc revocation.cc trust.cc
+    DEPS base absl::strings OpenSSL::Crypto PkgConfig::pc_re2 nlohmann_json::nlohmann_json)
 
 moldau_test(identity_test
     SOURCES
         crypto_test.cc issuer_test.cc jwt_test.cc key_fixture.cc keys_test.cc login_test.cc
         plain_test.cc principal_rules_test.cc renewal_test.cc scram_test.cc subject_test.cc
+        certificate_test.cc node_identity_test.cc revocation_test.cc
     DEPS identity)

@@ -98,12 +98,13 @@ base::Status read_entry(Fields& fields, const Opening& opening, Found& found) {
     fields.number<int64_t>();                 // when it was made
     if (!fields.truncated() && tag != kKey && tag != kTrusted)
         return base::invalid("is damaged: it has an entry of an unknown kind");
-    // Java trusts only what was put in to be trusted, not the authorities of a key beside it.
     if (tag == kTrusted) return read_certificate(fields, true, found);
     const std::string_view wrapped = fields.bytes(fields.number<uint32_t>());
     const auto certificates = fields.number<uint32_t>();
+    // Of a key in a trust store, Java trusts its own certificate, but not the authorities behind
+    // it.
     for (uint32_t i = 0; i < certificates && !fields.truncated(); ++i)
-        RETURN_IF_ERROR(read_certificate(fields, opening.keys, found));
+        RETURN_IF_ERROR(read_certificate(fields, opening.keys || i == 0, found));
     if (!opening.keys || fields.truncated()) return base::ok();
     PrivateKey key = opened(wrapped, opening.password_of_key());
     if (!key)

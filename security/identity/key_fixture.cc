@@ -11,6 +11,22 @@
 #include "base/check.h"
 
 namespace identity {
+namespace {
+
+void add_field(X509_NAME* name, const char* field, const std::string& value) {
+    if (value.empty()) return;
+    X509_NAME_add_entry_by_txt(name, field, MBSTRING_UTF8,
+                               reinterpret_cast<const unsigned char*>(value.c_str()), -1, -1, 0);
+}
+
+void add_unless_empty(X509* to, int kind, const std::string& value) {
+    if (value.empty()) return;
+    X509_EXTENSION* extension = X509V3_EXT_conf_nid(nullptr, nullptr, kind, value.c_str());
+    CHECK(X509_add_ext(to, extension, -1) == 1);
+    X509_EXTENSION_free(extension);
+}
+
+}  // namespace
 
 Pair make_pair(const Wanted& wanted) {
     static long serial = 0;
@@ -22,17 +38,12 @@ Pair make_pair(const Wanted& wanted) {
     X509_time_adj(X509_getm_notBefore(x), wanted.from, &now);
     X509_time_adj(X509_getm_notAfter(x), wanted.to, &now);
     X509_NAME* name = X509_get_subject_name(x);
-    X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_UTF8,
-                               reinterpret_cast<const unsigned char*>(wanted.common_name.c_str()),
-                               -1, -1, 0);
+    add_field(name, "O", wanted.organization);
+    add_field(name, "CN", wanted.common_name);
     const Pair& signer = wanted.signer != nullptr ? *wanted.signer : made;
     X509_set_issuer_name(x, X509_get_subject_name(signer.certificate.get()));
-    if (!wanted.alternative_names.empty()) {
-        X509_EXTENSION* names = X509V3_EXT_conf_nid(nullptr, nullptr, NID_subject_alt_name,
-                                                    wanted.alternative_names.c_str());
-        CHECK(X509_add_ext(x, names, -1) == 1);
-        X509_EXTENSION_free(names);
-    }
+    add_unless_empty(x, NID_subject_alt_name, wanted.alternative_names);
+    add_unless_empty(x, NID_ext_key_usage, wanted.extended_usage);
     X509_set_pubkey(x, made.key.get());
     CHECK(X509_sign(x, signer.key.get(), EVP_sha256()) > 0);
     return made;

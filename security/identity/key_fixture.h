@@ -20,7 +20,9 @@ struct Wanted {
     const Pair* signer = nullptr;  // none: itself
     int64_t from = -kDay;          // seconds from kTestNow
     int64_t to = kDay;
-    std::string alternative_names;  // "DNS:a,DNS:b"
+    std::string alternative_names = {};  // "DNS:a,DNS:b"
+    std::string organization = {};
+    std::string extended_usage = {};  // "serverAuth,clientAuth"; empty: not restricted
 };
 
 /// A key on P-256 and its certificate.

@@ -1,6 +1,7 @@
 #pragma once
 #include <openssl/types.h>
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -60,6 +61,11 @@ struct Found {
 base::Status read_pem(std::string_view text, const Opening&, Found&);
 base::Status read_pkcs12(std::string_view bytes, const Opening&, Found&);
 base::Status read_jks(std::string_view bytes, const Opening&, Found&);
+
+/// What `write` writes to a BIO.
+std::string written(const std::function<void(BIO*)>& write);
+/// "2026-12-23 04:26:40 UTC"
+std::string date_text(base::TimestampMs);
 
 /// Of DER; nothing if it is none.
 Certificate to_certificate(std::string_view der);

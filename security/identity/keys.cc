@@ -122,8 +122,9 @@ base::Result<Identity> assemble(Found found, base::TimestampMs now) {
     return status;
 }
 
-template <class Write>
-std::string written(Write write) {
+}  // namespace
+
+std::string written(const std::function<void(BIO*)>& write) {
     const Owned<BIO, BIO_free_all> to(BIO_new(BIO_s_mem()));
     write(to.get());
     char* text = nullptr;
@@ -131,7 +132,9 @@ std::string written(Write write) {
     return {text, static_cast<size_t>(size)};
 }
 
-}  // namespace
+std::string date_text(base::TimestampMs time) {
+    return date(Owned<ASN1_TIME, ASN1_TIME_free>(ASN1_TIME_set(nullptr, time / 1000)).get());
+}
 
 base::Result<Identity> read_identity(std::span<const KeyText> texts, const KeyPasswords& passwords,
                                      base::TimestampMs now) {

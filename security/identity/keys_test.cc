@@ -227,9 +227,8 @@ TEST(KeysTest, OnlyWhatWasPutInToBeTrustedIs) {
     EXPECT_THAT(refusal_to_trust(sample("trust.jks"), "wrong"),
                 HasSubstr("ssl.truststore.password is wrong"));
     EXPECT_THAT(refusal_to_trust(sample("trust.p12")), HasSubstr("needs a password"));
-    EXPECT_THAT(refusal_to_trust(sample("key.jks")), HasSubstr("no certificate to trust"));
-    EXPECT_THAT(refusal_to_trust(sample("key.p12"), kPassword),
-                HasSubstr("no certificate to trust"));
+    EXPECT_EQ(count(sample("key.jks"), {}), 1u) << "a key's own certificate, as in Java";
+    EXPECT_EQ(count(sample("key.p12"), kPassword), 1u);
 
     const Pair one = make_pair({"one"});
     const Pair two = make_pair({"two"});
@@ -263,7 +262,9 @@ TEST(KeysTest, StoresOfOpensslMarkNothingTrusted) {
     const auto identity = identity_of(with_key, {"", {}});
     ASSERT_TRUE(identity.ok()) << identity.status();
     EXPECT_EQ(identity->chain.size(), 2u);
-    EXPECT_THAT(refusal_to_trust(with_key, ""), HasSubstr("no certificate to trust"));
+    const auto trusted = read_trusted({"here", with_key}, "", kTestNow);
+    ASSERT_TRUE(trusted.ok()) << trusted.status();
+    EXPECT_EQ(to_pem(*trusted), to_pem(own.certificate)) << "not the authority behind it";
     EXPECT_EQ(refusal_to_trust(store(nullptr, nullptr), ""), "nothing");
     const std::string open = store(own.key.get(), own.certificate.get(), nullptr);
     EXPECT_EQ(refusal(open, {"", {}}), "nothing") << "no password is not quite an empty one";

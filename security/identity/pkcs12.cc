@@ -29,6 +29,7 @@ struct Given {
 struct Content {
     std::vector<PrivateKey> keys;
     std::vector<Certificate> trusted;  // marked so by Java
+    std::vector<Certificate> of_keys;  // a key's own, by its attribute localKeyId
     std::vector<Certificate> others;
     bool has_key = false;  // also one that was not asked for
     bool unopened = false;
@@ -43,6 +44,12 @@ bool marked_trusted(const PKCS12_SAFEBAG* bag) {
         if (std::strcmp(oid, "2.16.840.1.113894.746875.1.1") == 0) return true;
     }
     return false;
+}
+
+std::vector<Certificate>& list_for(const PKCS12_SAFEBAG* bag, Content& content) {
+    if (marked_trusted(bag)) return content.trusted;
+    return PKCS12_SAFEBAG_get0_attr(bag, NID_localKeyID) != nullptr ? content.of_keys
+                                                                    : content.others;
 }
 
 void read_key(const PKCS12_SAFEBAG* bag, const Opening& opening, Content& content) {
@@ -70,8 +77,7 @@ void read_bags(const STACK_OF(PKCS12_SAFEBAG) * bags, const Opening& opening, Co
                 break;
             case NID_certBag:
                 if (Certificate certificate(PKCS12_SAFEBAG_get1_cert(bag)); certificate)
-                    (marked_trusted(bag) ? content.trusted : content.others)
-                        .push_back(std::move(certificate));
+                    list_for(bag, content).push_back(std::move(certificate));
                 break;
             case NID_safeContentsBag:
                 read_bags(PKCS12_SAFEBAG_get0_safes(bag), opening, content);
@@ -135,12 +141,13 @@ base::Status read_pkcs12(std::string_view bytes, const Opening& opening, Found& 
             "has a private key that its password does not open: set "
             "ssl.key.password to the one that the key was given");
     found.keys = std::move(content.keys);
-    // Java trusts only what was put in to be trusted, not the authorities of a key beside it. Other
-    // programs don't mark it, so there it is what lies in a store without a key.
+    // Java trusts what was put in to be trusted and a key's own certificate, but not the
+    // authorities behind that. Other programs don't mark the former, so there it is what lies in a
+    // store without a key.
+    const bool all = opening.keys || (content.trusted.empty() && !content.has_key);
     found.certificates = std::move(content.trusted);
-    if (opening.keys || (found.certificates.empty() && !content.has_key))
-        std::move(content.others.begin(), content.others.end(),
-                  std::back_inserter(found.certificates));
+    std::ranges::move(content.of_keys, std::back_inserter(found.certificates));
+    if (all) std::ranges::move(content.others, std::back_inserter(found.certificates));
     return base::ok();
 }
 

@@ -117,7 +117,8 @@ def test_all_that_is_documented_is_told(three):
     assert len(documented) > 60
     told = set().union(*(m.names() for m in everywhere(three)))
     missing = [name for name, kind in documented
-               if (name + "_count" if kind == "histogram" else name) not in told]
+               if (name + "_count" if kind == "histogram" else name) not in told
+               and not name.startswith("moldau_certificate_")]  # these need TLS: test_certificates.py
     assert not missing
 
 

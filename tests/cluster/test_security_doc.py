@@ -91,12 +91,13 @@ def certify(folder, name, *arguments):
 
 
 @contextlib.contextmanager
-def node(folder, options):
+def node(folder, options, http_scheme=""):
     """One with the page's options and these, and its port for clients."""
     port = free_port()
     certify(folder, "node-0", "--host", "localhost")
     (folder / "users").write_text(f"admin={PASSWORD}\n", encoding="ascii")
-    lines = {"log.dirs": folder / "data", "http.listener": f"localhost:{http_port(port)}", **OPTIONS, **options}
+    lines = {"log.dirs": folder / "data", "http.listener": f"{http_scheme}localhost:{http_port(port)}",
+             **OPTIONS, **options}
     text = "".join(f"{key}={value}\n" for key, value in lines.items())
     for shown, here in ((9092, port), (19092, controller_port(port))):
         text = text.replace(f"://:{shown}", f"://localhost:{here}")

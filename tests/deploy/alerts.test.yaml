@@ -279,6 +279,48 @@ tests:
         eval_time: 12m
         exp_samples: [{labels: '{alertname="MoldauSlowDisk", instance="slow"}', value: 1}]
 
+  - name: certificates that end in weeks, in a day, and in a day by design
+    interval: 1m
+    input_series:
+      - series: moldau_certificate_expiry_seconds{job="m", instance="weeks", kind="own"}
+        values: 2000000-60x30
+      - series: moldau_certificate_renewal_due{job="m", instance="weeks", kind="own"}
+        values: 1x30
+      - series: moldau_certificate_expiry_seconds{job="m", instance="day", kind="own"}
+        values: 86400-60x30
+      - series: moldau_certificate_renewal_due{job="m", instance="day", kind="own"}
+        values: 1x30
+      - series: moldau_certificate_expiry_seconds{job="m", instance="authority", kind="trusted"}
+        values: 86400-60x30
+      - series: moldau_certificate_renewal_due{job="m", instance="authority", kind="trusted"}
+        values: 1x30
+      - series: moldau_certificate_expiry_seconds{job="m", instance="short-lived", kind="own"}
+        values: 86400-60x30
+      - series: moldau_certificate_renewal_due{job="m", instance="short-lived", kind="own"}
+        values: 0x30
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="MoldauCertificateExpires", instance="day"}', value: 1}]
+      - expr: count by (instance) (ALERTS{alertstate="firing", alertname="MoldauCertificateRenewalDue"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{instance="weeks"}', value: 1}
+          - {labels: '{instance="day"}', value: 1}
+          - {labels: '{instance="authority"}', value: 1}
+
+  - name: a renewal that stays rejected, and one that waited for the other nodes
+    interval: 1m
+    input_series:
+      - series: moldau_certificate_reload_rejected{job="m", instance="0"}
+        values: 1x30
+      - series: moldau_certificate_reload_rejected{job="m", instance="1"}
+        values: 1x3 0x27
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="MoldauCertificateReloadRejected", instance="0"}', value: 1}]
+
   - name: a log that can't be compacted, and one that was repaired
     interval: 1m
     input_series:

@@ -166,6 +166,8 @@ def test_every_metric_of_the_alerts_is_there(watched):
     text = " ".join(rule["expr"] for rule in ALERTS["groups"][0]["rules"])
     metrics = set(re.findall(r"\b(?:kafka|moldau)_\w+", text))
     assert len(metrics) > 10
+    # Those of certificates need TLS: tests/cluster/test_certificates.py checks them.
+    metrics = {metric for metric in metrics if not metric.startswith("moldau_certificate_")}
     assert not {metric for metric in metrics if not watched.values(metric)}
 
 

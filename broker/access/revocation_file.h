@@ -1,0 +1,39 @@
+#pragma once
+#include <memory>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "base/status.h"
+#include "io/tls/context.h"
+
+namespace broker {
+
+/// A listener's ssl.crl.location. It is reloaded apart from the keys, so that a revocation takes
+/// effect while a renewal is rejected.
+class RevocationFile {
+  public:
+    using Authorities = std::span<const identity::Certificate>;
+
+    RevocationFile(std::string listener, std::string path)
+        : listener_(std::move(listener)), path_(std::move(path)) {}
+
+    /// kInvalidArgument names the option and the file. Blocks; one call at a time.
+    base::Status load(Authorities);
+    /// The same if the file has changed. After an error, which is logged, the last list stays.
+    void reload_if_changed(Authorities);
+    /// That error; empty: the file is in use.
+    const std::string& rejected() const { return rejected_; }
+
+    /// Has a list once load() has succeeded. From any thread.
+    std::shared_ptr<const io::tls::Revocations> current() const { return current_; }
+
+  private:
+    const std::string listener_;
+    const std::string path_;
+    const std::shared_ptr<io::tls::Revocations> current_ = std::make_shared<io::tls::Revocations>();
+    std::string stamps_;
+    std::string rejected_;
+};
+
+}  // namespace broker

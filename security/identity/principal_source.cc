@@ -1,0 +1,34 @@
+#include "security/identity/principal_source.h"
+
+#include <vector>
+
+#include "security/identity/certificate.h"
+#include "security/identity/subject.h"
+
+namespace identity {
+namespace {
+
+/// Not one that could be mistaken for a subject or a SPIFFE id.
+std::optional<std::string> first_plain_name(const std::vector<std::string>& names) {
+    if (names.empty() || names.front().find_first_of("=:") != std::string::npos)
+        return std::nullopt;
+    return names.front();
+}
+
+std::optional<std::string> name_from(const X509& certificate, const std::string& source) {
+    if (source == "subject") return subject_of(certificate);
+    if (source == "spiffe") return spiffe_id_of(certificate);
+    const AlternativeNames names = alternative_names_of(certificate);
+    return first_plain_name(source == "dns" ? names.dns : names.emails);
+}
+
+}  // namespace
+
+std::optional<std::string> principal_name_of(const X509& certificate,
+                                             std::span<const std::string> sources) {
+    for (const std::string& source : sources)
+        if (auto name = name_from(certificate, source)) return name;
+    return std::nullopt;
+}
+
+}  // namespace identity
