@@ -1,4 +1,4 @@
-"""cluster.py FOLDER PROGRAMS MOLDAU COMMAND...: runs a command beside a Kubernetes cluster of three machines.
+"""cluster.py FOLDER MOLDAU COMMAND...: runs a command beside a Kubernetes cluster of three machines.
 
 run.sh starts it, in namespaces of its own: what it starts ends with them, and all that is left lies in
 FOLDER, which must not be there yet. KUBECONFIG is set for the command, which is in the machines' network and
@@ -25,13 +25,12 @@ MACHINES = range(3)
 PATIENCE_SECONDS = 120  # until they are known, and again until they are ready
 
 
-def make_images(folder, programs, moldau):
+def make_images(folder, moldau):
     config = folder / "containers.conf"
     config.write_text(CONFIG, encoding="ascii")
     pathlib.Path("/var/lib/containers").mkdir(parents=True, exist_ok=True)
     run("mount", "-t", "tmpfs", "tmpfs", "/var/lib/containers")
-    run(HERE / "images.sh", folder / "images", moldau, programs / "pause",
-        env={**os.environ, "CONTAINERS_CONF": str(config)})
+    run(HERE / "images.sh", folder / "images", moldau, env={**os.environ, "CONTAINERS_CONF": str(config)})
 
 
 def know_names(folder):
@@ -43,10 +42,10 @@ def know_names(folder):
     look_names_up_by(names)
 
 
-def start(folder, programs, moldau):
+def start(folder, moldau):
     run("mount", "-t", "tmpfs", "tmpfs", "/run")
     machines.connect()
-    make_images(folder, programs, moldau)
+    make_images(folder, moldau)
     servers = Servers(folder / "servers", map(machines.name_of, MACHINES))
     volumes.provide(servers, folder)
     know_names(folder)
@@ -67,10 +66,10 @@ def wait_for(servers, processes, folder):
 
 
 def main():
-    folder, programs, moldau, *command = sys.argv[1:]
+    folder, moldau, *command = sys.argv[1:]
     folder = pathlib.Path(folder)
     folder.mkdir(parents=True)
-    servers = start(folder, pathlib.Path(programs), moldau)
+    servers = start(folder, moldau)
     sys.exit(subprocess.run(command, env={**os.environ, "KUBECONFIG": str(servers.folder / "kubeconfig")},
                             check=False).returncode)
 

@@ -1,16 +1,24 @@
 #!/usr/bin/env bash
-# ./dev kubernetes [COMMAND...]: runs the tests, or a command, beside a Kubernetes cluster that is there as long
-# as they take. With --build-only it only builds what they take.
+# ./dev kubernetes [--program FILE] [COMMAND...]: runs the tests, or a command, beside a Kubernetes cluster that is
+# there as long as they take. With --build-only it only installs and builds what they need.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=tools/setup.sh
 source tools/setup.sh
-programs=$PWD/build/kubernetes/bin state=$PWD/build/kubernetes/state
-build_only=
-if [[ ${1:-} == --build-only ]]; then
-    build_only=yes
+programs=$PWD/build/kubernetes/programs state=$PWD/build/kubernetes/state
+build_only='' moldau=''
+while [[ ${1:-} == --* ]]; do
+    case $1 in
+        --build-only) build_only=yes ;;
+        --program)
+            [[ -f ${2:-} && -x $2 ]] || usage_error "--program needs the path of an executable moldau"
+            moldau=$(realpath "$2")
+            shift
+            ;;
+        *) usage_error "kubernetes has no option $1" ;;
+    esac
     shift
-fi
+done
 # What tests print is to be seen while they run, as some take minutes.
 (($#)) || set -- /usr/bin/python3 -B -m pytest -v -s -p no:cacheprovider tests/kubernetes
 
@@ -19,34 +27,30 @@ refuse() {
     exit 1
 }
 
+# The copy of the list is written last, so an interrupted installation is repeated.
+install_programs() {
+    local list=tests/kubernetes/programs.txt
+    if cmp -s "$list" "$programs/installed.txt"; then return; fi
+    command -v micromamba >/dev/null ||
+        refuse "installs Kubernetes from conda-forge, which needs micromamba (https://mamba.readthedocs.io) on PATH"
+    step "installing Kubernetes from conda-forge"
+    rm -rf "$programs"
+    micromamba create --yes --quiet --prefix "$programs" --override-channels --channel conda-forge --file "$list"
+    cp "$list" "$programs/installed.txt"
+}
+
 # shellcheck disable=SC2016  # it is for the reader's shell
 ((EUID == 0)) || refuse 'only root may make machines; with sudo: sudo env "PATH=$PATH" ./dev kubernetes'
-if ! [[ $(go env GOVERSION 2>/dev/null) =~ ^go1\.([0-9]+) ]] || ((BASH_REMATCH[1] < 25)); then
-    refuse "builds Kubernetes, which takes Go 1.25 or later (https://go.dev/doc/install) on PATH"
-fi
 exec {lock}>/run/lock/moldau-kubernetes
 flock --nonblock "$lock" || refuse "another one runs on this machine"
 
-setup test kubernetes
-./dev build release moldau
-step "building Kubernetes; the first time this takes half an hour"
-mkdir -p "$programs"
-(
-    cd tests/kubernetes/programs
-    # The last two save the compilers CPU time, and are no part of the key by which Go caches what was built.
-    export CGO_ENABLED=0 GOGC=off GOMEMLIMIT=4GiB
-    version=$(go list -m -f '{{.Version}}' k8s.io/kubernetes)
-    go build -trimpath -ldflags="-s -w -X k8s.io/component-base/version.gitVersion=$version" \
-        -o "$programs/kubernetes" .
-    go build -trimpath -ldflags='-s -w' -o "$programs/pause" ./pause
-)
-for name in etcd coredns kube-{apiserver,controller-manager,scheduler,proxy} kubelet; do
-    ln -sf kubernetes "$programs/$name"
-done
-for name in kubectl helm; do
-    tool=$(cd tests/deploy && /usr/bin/python3 -B -c "import manifests; print(manifests.tool('$name'))")
-    ln -sf "$tool" "$programs"
-done
+install_programs
+# The image takes the program's libraries from this machine, so a given program needs them too.
+setup build test kubernetes
+if [[ -z $moldau ]]; then
+    ./dev build release moldau
+    moldau=$PWD/build/release/moldau
+fi
 if [[ -n $build_only ]]; then
     step "built it"
     exit
@@ -57,6 +61,6 @@ trap "find /sys/fs/cgroup -depth -type d -path '*/moldau-kubernetes*' -exec rmdi
 rm -rf "$state"
 step "starting it"
 # Bash, as the first process, takes in who loses their parents.
-PATH=$programs:$PATH setpriv --pdeathsig KILL unshare --net --mount --pid --fork --mount-proc --kill-child \
-    bash -c '/usr/bin/python3 -B "$@"; exit $?' bash tests/kubernetes/cluster.py \
-    "$state" "$programs" "$PWD/build/release/moldau" "$@"
+MOLDAU=$moldau PATH=$programs/bin:$PATH setpriv --pdeathsig KILL \
+    unshare --net --mount --pid --fork --mount-proc --kill-child \
+    bash -c '/usr/bin/python3 -B "$@"; exit $?' bash tests/kubernetes/cluster.py "$state" "$moldau" "$@"

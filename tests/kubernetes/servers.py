@@ -8,15 +8,11 @@ from machines import PODS, SERVERS, run
 
 SERVICES = "10.96.0.0/16"
 
-# As kubeadm has it, but that nothing outside of the cluster has a name.
+# As kubeadm has it, but that nothing outside of the cluster has a name, so nothing is cached.
 NAMES = """.:53 {
     errors
     kubernetes cluster.local {
         kubeconfig {folder}/kubeconfig
-    }
-    cache 30 {
-        disable success cluster.local
-        disable denial cluster.local
     }
     loadbalance
 }
@@ -56,7 +52,8 @@ class Servers:
         self._serve("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--advertise-address={SERVERS}",
                     f"--cert-dir={folder}", f"--token-auth-file={folder / 'users.csv'}",
                     "--authorization-mode=Node,RBAC", "--kubelet-preferred-address-types=InternalIP",
-                    "--enable-admission-plugins=NodeRestriction",
+                    "--enable-admission-plugins=NodeRestriction,PodTopologyLabels",
+                    "--feature-gates=PodTopologyLabelsAdmission=true",  # for rack-zone; the default from 1.35 on
                     f"--service-cluster-ip-range={SERVICES}", "--service-account-issuer=https://moldau",
                     f"--service-account-key-file={accounts}", f"--service-account-signing-key-file={accounts}")
         self._wait_until_ready()
