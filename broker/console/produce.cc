@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
+#include "controller/names.h"
 #include "io/shard.h"
 #include "kafka/messages/produce.h"
 #include "kafka/records/builder.h"
@@ -17,6 +18,8 @@ namespace broker::console {
 namespace {
 
 using Text = std::optional<std::string>;
+
+constexpr base::PartitionIndex kNoSuchPartition = -1;
 
 struct Message {
     std::string topic;
@@ -90,29 +93,38 @@ base::PartitionIndex choose(const Message& message, const metadata::Topic& topic
 void produce(const Session& session, const std::string& body, Reply reply) {
     const auto message = message_in(body);
     if (!message.ok()) return reply(refusal(400, base::message(message.status())));
+    if (controller::refused_name(message->topic))
+        return reply(refusal(404, "there is no such topic"));
     const auto topic = session.image().topic(message->topic);
-    if (!topic) return reply(refusal(404, "there is no such topic"));
     const auto now = io::wall_clock();
-    const auto partition = choose(*message, *topic, now);
-    if (topic->partition(partition) == nullptr)
-        return reply(refusal(404, "the topic has no such partition"));
+    // A request for an unknown target is sent too, to a partition that no topic has: the broker
+    // checks the right to write first, and only a user who has it may learn what exists.
+    base::PartitionIndex partition = topic ? choose(*message, *topic, now) : kNoSuchPartition;
+    const char* missing = nullptr;
+    if (!topic || topic->partition(partition) == nullptr) {
+        missing = topic ? "the topic has no such partition" : "there is no such topic";
+        partition = kNoSuchPartition;
+    }
     const auto batch = batch_of(*message, now);
     kafka::ProduceRequest request;
     request.acks = -1;
     request.timeout_ms = 5000;
     request.topic_data.push_back(
-        {.name = topic->name,
+        {.name = message->topic,
          .topic_id = {},
          .partition_data = {{.index = partition, .records = kafka::Records(batch)}}});
     constexpr kafka::Version by_name = 12;
     session.ask<kafka::ProduceResponse>(
         request, by_name,
-        [partition,
+        [partition, missing,
          reply = std::move(reply)](const base::Result<kafka::ProduceResponse>& response) mutable {
             if (!response.ok()) return reply(refusal(503, base::message(response.status())));
             if (response->responses.empty() || response->responses[0].partition_responses.empty())
                 return reply(refusal(503, "the partition is missing in the answer"));
             const auto& done = response->responses[0].partition_responses[0];
+            if (missing != nullptr &&
+                done.error_code != kafka::ErrorCode::topic_authorization_failed)
+                return reply(refusal(404, missing));
             if (done.error_code != kafka::ErrorCode::none)
                 return reply(refusal(409, told(done.error_code, done.error_message)));
             reply(answer({{"partition", partition}, {"offset", done.base_offset}}));

@@ -163,5 +163,13 @@ def test_users_see_what_they_may(tmp_path):
             assert ask(refused)[0] == 403, refused
         status, why = ask("produce", "POST", json.dumps({"topic": "orders", "value": ""}))
         assert status == 409 and "authorization" in why.lower()
+        # Without the right to write, a topic or partition that exists looks like one that does not.
+        for target in ({"topic": "secrets"}, {"topic": "secrets", "partition": 7}, {"topic": "secreta"}):
+            answer = ask("produce", "POST", json.dumps({**target, "value": ""}))
+            assert answer == (status, why.replace("orders", target["topic"])), target
+        cluster("acl", "allow", "ann", "--operation", "write", "--topic", "*")
+        wait_until(lambda: ask("produce", "POST", '{"topic": "secrets"}')[0] == 200, "she may write")
+        assert ask("produce", "POST", '{"topic": "secreta"}')[0] == 404
+        assert ask("produce", "POST", '{"topic": "secrets", "partition": 7}')[0] == 404
     finally:
         cluster.close()
