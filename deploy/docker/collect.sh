@@ -34,9 +34,16 @@ mapfile -t libraries < <(sed -nE 's/^.*[[:space:]](\/[^ ]+) \(0x.*/\1/p' <<<"$ne
 libraries+=(/usr/lib/*/ossl-modules/legacy.so /usr/lib/locale/C.utf8/LC_CTYPE)
 cp --parents --dereference "${libraries[@]}" "$root"
 
+# The public certificate authorities, where libcurl and OpenSSL look for them. Not this machine's own bundle: what
+# was added to that locally must not be trusted wherever the image runs.
+mkdir -p "$root/etc/ssl/certs" "$root/usr/lib/ssl"
+awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$root/etc/ssl/certs/ca-certificates.crt"
+ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
+
 # dpkg knows some files by their names below /usr, though both are one place.
 mapfile -t packages < <({
     dpkg-query --search "${tools[@]}" "${libraries[@]}" "${libraries[@]/#//usr}" 2>/dev/null || true
+    echo ca-certificates
 } | cut -d: -f1 | sort -u)
 mkdir -p "$root/var/lib/dpkg/status.d"
 for package in "${packages[@]}"; do
