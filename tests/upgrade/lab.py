@@ -52,6 +52,7 @@ class Lab:
         self.cluster = Cluster(self.folder / "cluster", brokers=len(ALL), secure=options.secure)
         self.programs = dict.fromkeys(ALL, program)  # what each broker runs
         self.workload = None
+        self.workload_login = self.cluster.login
         self.transactions = False  # whether the load has some
 
     # The cluster
@@ -173,7 +174,7 @@ class Lab:
                    "--patience-seconds", PATIENCE_SECONDS,
                    # Else clients stay away for up to ten seconds after all brokers were gone.
                    "--set", "reconnect.backoff.max.ms=1000"]
-        options += [*self.cluster.login, *more]
+        options += [*self.workload_login, *more]
         if not self.options.ends:
             options.append("--no-ends")
         if self.options.churn:

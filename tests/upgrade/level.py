@@ -11,10 +11,9 @@ class Refused(Exception):
     """The controller does not take the level."""
 
 
-def features(port: int) -> dict[int, Answer]:
+def features(connection: Connection) -> dict[int, Answer]:
     """The tagged fields of ApiVersions, by number: 0 has what the node supports, 2 what is finalized."""
-    with Connection(port) as connection:
-        answer = connection.call(Body("ApiVersions", 3).string("upgrade", "1").tags())
+    answer = connection.call(Body("ApiVersions", 3).string("upgrade", "1").tags())
     answer.i16()
     answer.array(lambda a: (a.i16(), a.i16(), a.i16(), a.tags()))
     answer.i32()
@@ -25,23 +24,22 @@ def features(port: int) -> dict[int, Answer]:
     return out
 
 
-def levels(port: int) -> tuple[int, int]:
+def levels(connection: Connection) -> tuple[int, int]:
     """The level that the cluster is at, and the highest that this node can work with."""
     def read(answer: Any) -> tuple[str, int, int]:
         out = (answer.string(), answer.i16(), answer.i16())
         answer.tags()
         return out
-    told = features(port)
+    told = features(connection)
     highest = {name: most for name, _, most in told[0].array(read)}
     now = {name: most for name, most, _ in told[2].array(read)}
     return now[FEATURE], highest[FEATURE]
 
 
-def set_level(port: int, level: int) -> None:
+def set_level(connection: Connection, level: int) -> None:
     body = Body("UpdateFeatures", 1).i32(30_000).array(
         [FEATURE], lambda b, name: b.string(name).i16(level).i8(1).tags()).i8(0).tags()
-    with Connection(port) as connection:
-        answer = connection.call(body)
+    answer = connection.call(body)
     answer.i32()
     if answer.i16() != 0:
         raise Refused(answer.string())

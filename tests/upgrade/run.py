@@ -3,6 +3,7 @@
 
     run.py 74dc65d                  from a commit or tag, which is built first
     run.py --program FILE           from a program that is there
+    run.py 5539d943 --secure        with TLS, SCRAM users, ACLs and quotas, which the first release lacks
 
 Between two steps both versions serve side by side, lead each other's partitions and controllers, and
 are killed; one broker goes back to the older version and forward again; in the end the metadata level is
@@ -49,6 +50,7 @@ class Upgrade(session.Session):
         self.lab.wait_for_progress()
         self.windows.append((f"to the {self.name_of(program)} version", began, time.monotonic()))
         self.say(f"    all well {settled:.1f} s after it served")
+        self.check_access()
 
     def name_of(self, program: pathlib.Path) -> str:
         return "older" if program == self.options.program else "new"
@@ -73,12 +75,12 @@ class Upgrade(session.Session):
 
     def refuse_level(self) -> None:
         """While a broker of the older version is there, no level that it does not know."""
-        port = self.port_of_new()
-        now, highest = level.levels(port)
-        if highest == now:
-            return
         try:
-            level.set_level(port, highest)
+            with self.connect_to_new() as connection:
+                now, highest = level.levels(connection)
+                if highest == now:
+                    return
+                level.set_level(connection, highest)
         except level.Refused as why:
             self.say(f"metadata level {highest} is refused: {why}")
         else:
@@ -86,10 +88,10 @@ class Upgrade(session.Session):
 
     def raise_level(self) -> None:
         """To the highest that the new version knows; every broker then starts once more with what is written."""
-        port = self.port_of_new()
-        now, highest = level.levels(port)
-        if highest > now:
-            level.set_level(port, highest)
+        with self.connect_to_new() as connection:
+            now, highest = level.levels(connection)
+            if highest > now:
+                level.set_level(connection, highest)
         self.say(f"metadata level {now} becomes {highest}" if highest > now else
                  f"metadata level {now} is the highest")
         self.apply(faults.RollingRestart(self.lab, self.chance))
@@ -118,10 +120,10 @@ class Upgrade(session.Session):
                 self.lab.workload.close()
             self.lab.workload, self.lab.transactions = first, False
 
-    def port_of_new(self) -> int:
-        """Of a broker that runs the new version."""
+    def connect_to_new(self) -> level.Connection:
+        """To a broker that runs the new version."""
         broker = next(b for b in ALL if self.name_of(self.lab.programs[b]) == "new")
-        return int(self.lab.cluster.port + broker)
+        return self.lab.cluster.connect(broker)
 
     def act(self) -> None:
         older, new = self.options.program, pathlib.Path(BINARY)

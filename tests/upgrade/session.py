@@ -13,6 +13,7 @@ import traceback
 from typing import Any
 
 import faults
+from access import Access
 
 from lab import ALL, PATIENCE_SECONDS, Broken, Invalid, Lab
 
@@ -34,7 +35,7 @@ def parser(about: str) -> argparse.ArgumentParser:
                      help="neither transactions nor compacted topics")
     out.add_argument("--no-ends", dest="ends", action="store_false",
                      help="nobody asks for the ends of partitions")
-    out.add_argument("--secure", action="store_true", help="all log in, over TLS")
+    out.add_argument("--secure", action="store_true", help="with TLS, SCRAM users, ACLs, quotas and a deleted first user")
     out.add_argument("--retention-bytes", type=int, help="what a partition keeps; by default everything")
     out.add_argument("--set", action="append", default=[], help="key=value for every broker")
     out.add_argument("--keep", help="the folder for everything, kept whatever happens")
@@ -48,6 +49,7 @@ class Session:
         self.options = options
         self.began = time.monotonic()
         self.lab = Lab(folder, options, self.say, options.program)
+        self.access = Access(self.lab) if options.secure else None
         self.chance = random.Random(options.seed)
         self.windows: list[tuple[str, float, float]] = []  # what, from, until by the monotonic clock
 
@@ -78,10 +80,16 @@ class Session:
                  f"all well {settled}; {counts['acknowledged']} acknowledged, "
                  f"{counts['in_doubt']} in doubt")
 
+    def check_access(self) -> None:
+        if self.access:
+            self.access.check()
+            self.say("    users, ACLs and quotas are unchanged")
+
     def end(self) -> Verdict:
         """All comes to rest, and is looked at; the verdict."""
         self.say("healing, and reading everything")
         self.lab.settle()
+        self.check_access()
         drained = self.lab.workload.end(5 * PATIENCE_SECONDS)
         self.say("stopping the brokers, and hashing what they have")
         self.lab.settle()
@@ -129,6 +137,8 @@ class Session:
         """The exit code."""
         try:
             self.lab.start()
+            if self.access:
+                self.access.grant()
             self.lab.start_workload()
             self.say(f"seed {self.options.seed}: {len(ALL)} brokers under load")
             self.act()
