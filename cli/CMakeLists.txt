@@ -24,7 +24,8 @@ moldau_library(cli
         node/certificates.cc node/configuration.cc node/image_sources.cc node/image_tls.cc node/image_users.cc
         node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc
-        terminal/live_view.cc terminal/password.cc terminal/progress.cc terminal/record_text.cc terminal/signals.cc
+        terminal/live_view.cc terminal/password.cc terminal/progress.cc terminal/record_text.cc
+        terminal/secret_arguments.cc terminal/signals.cc
     APART partitions/reassign.cc terminal/exhaustion.cc terminal/live_picture.cc
     THEN cluster/audit.cc partitions/set_aside_records.cc
     DEPS cli_survey lab lab_report metadata replication absl::status absl::strings absl::time PkgConfig::rdkafka
@@ -62,6 +63,7 @@ moldau_test(cli_test
         node/own_node_test.cc node/service_manager_test.cc
         partitions/moves_test.cc
         terminal/live_picture_test.cc terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc
+        terminal/secret_arguments_test.cc
     THEN partitions/set_aside_records_test.cc
     DEPS cli cli_lab)
 # Against a broker in this process, or none. The thread sanitizer would have to compile all of the CLI for it, though
@@ -78,7 +80,7 @@ endif()
 set(apart commands/audit.cc commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
           commands/config_migrate.cc commands/group_view.cc commands/partition.cc
           commands/partition_set_aside.cc)
-add_executable(moldau main.cc terminal/command.cc
+add_executable(moldau main.cc node/exposure.cc terminal/command.cc
     commands/acl.cc commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc
     commands/cluster.cc commands/consume.cc
     commands/controller.cc commands/controller_transfer.cc commands/group.cc commands/lab.cc

@@ -8,6 +8,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/exhaustion.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/secret_arguments.h"
 
 namespace {
 
@@ -86,6 +87,7 @@ int main(int argc, char** argv) {
     } catch (const CLI::ParseError& error) {
         return usage_error(app, error);
     }
+    cli::hide_secret_arguments({argv, static_cast<size_t>(argc)});
 
     const base::Status status = chosen.run();
     if (!status.ok()) cli::print_error(base::message(status));

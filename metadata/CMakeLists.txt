@@ -2,7 +2,7 @@ moldau_library(metadata
     SOURCES
         config.cc config_notes.cc delta.cc delta_security.cc described_config.cc drained.cc environment.cc features.cc
         foreign_options.cc group_options.cc image.cc listener_key.cc listener_security.cc migration.cc options_doc.cc partition_state.cc
-        properties.cc records.cc restart.cc server_properties.cc slips.cc snapshot.cc templates.cc
+        properties.cc property_text.cc records.cc restart.cc server_properties.cc slips.cc snapshot.cc templates.cc
         topic_options.cc voters.cc
     THEN
         broker_options.cc coordinator_options.cc difference_rows.cc differences.cc

@@ -10,6 +10,7 @@
 #include "metadata/listener_key.h"
 #include "metadata/listeners.h"
 #include "metadata/option_rules.h"
+#include "metadata/property_text.h"
 #include "metadata/security_options.h"
 #include "metadata/slips.h"
 
@@ -162,20 +163,6 @@ bool lacks_controllers(const std::vector<Property>& properties) {
            (is("zookeeper.connect", set) || is("controller.quorum.bootstrap.servers", several));
 }
 
-/// As parse_properties() reads it back; `special` are the characters that would end a key.
-std::string escaped(std::string_view text, std::string_view special = "") {
-    std::string out;
-    for (const char c : text) {
-        const bool first_blank = out.empty() && (c == ' ' || c == '\t' || c == '\f');
-        if (c == '\n') out += "\\n";
-        else if (c == '\r') out += "\\r";
-        else if (c == '\\' || first_blank || special.find(c) != std::string_view::npos)
-            out.append({'\\', c});
-        else out += c;
-    }
-    return out;
-}
-
 std::string file_of(const std::vector<Row>& rows, const std::vector<std::string>& to_do,
                     bool with_secrets) {
     std::string out = "# From a Kafka broker's configuration, by `moldau config migrate`.\n";
@@ -188,8 +175,7 @@ std::string file_of(const std::vector<Row>& rows, const std::vector<std::string>
     for (const auto& [key, value, secret] : rows) {
         if (key.fate == Fate::ignored) continue;
         if (key.fate == Fate::refused) comment("REFUSED: " + key.why);
-        out += escaped(key.key, " \t\f=:#!") + "=" +
-               (secret && !with_secrets ? "(hidden)" : escaped(value)) + "\n";
+        out += property_line(key.key, secret && !with_secrets ? "(hidden)" : value);
     }
     return out;
 }

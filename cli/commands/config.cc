@@ -7,6 +7,7 @@
 #include "broker/settings.h"
 #include "cli/commands/options.h"
 #include "cli/node/configuration.h"
+#include "cli/node/exposure.h"
 #include "cli/node/logging.h"
 #include "cli/terminal/output.h"
 #include "io/host.h"
@@ -54,6 +55,24 @@ std::vector<ListenerRow> listeners_of(const metadata::ServerProperties& properti
     return out;
 }
 
+Json exposures_json(const std::vector<Exposure>& exposures) {
+    auto out = Json::array();
+    for (const auto& one : exposures)
+        out.push_back({{"kind", one.kind},
+                       {"subject", one.subject},
+                       {"risk", one.risk},
+                       {"remedy", one.remedy}});
+    return out;
+}
+
+void print_exposures(const std::vector<Exposure>& exposures) {
+    if (exposures.empty()) return;
+    std::printf("\nStill open:\n");
+    for (const auto& one : exposures)
+        std::printf("  %s: %s; %s\n", displayable(one.subject).c_str(),
+                    displayable(one.risk).c_str(), displayable(one.remedy).c_str());
+}
+
 /// Whether a node can be started so; nothing is touched.
 struct Check {
     Configuration configuration;
@@ -68,7 +87,8 @@ struct Check {
         log_to_stderr("warning");
         if (const auto status = broker::check_start(settings); !status.ok())
             return refuse({metadata::ConfigProblem{"", base::message(status)}});
-        accept(listeners_of(properties, settings), properties, settings.id);
+        accept(listeners_of(properties, settings), properties, settings.id,
+               find_exposures(settings));
         return base::ok();
     }
 
@@ -85,15 +105,19 @@ struct Check {
     }
 
     void accept(const std::vector<ListenerRow>& listeners,
-                const metadata::ServerProperties& properties, base::BrokerId id) const {
+                const metadata::ServerProperties& properties, base::BrokerId id,
+                const std::vector<Exposure>& exposures) const {
         if (common.format == Format::json) {
             auto open = Json::array(), ignored = Json::array();
             for (const auto& l : listeners)
                 open.push_back({{"name", l.name}, {"listens", l.listens}, {"told", l.told}});
             for (const auto& one : properties.ignored)
                 ignored.push_back({{"key", one.key}, {"from", one.from}, {"why", one.why}});
-            return print_json(
-                {{"ok", true}, {"node", id.value}, {"listeners", open}, {"ignored", ignored}});
+            return print_json({{"ok", true},
+                               {"node", id.value},
+                               {"listeners", open},
+                               {"ignored", ignored},
+                               {"open", exposures_json(exposures)}});
         }
         for (const auto& one : properties.ignored)
             std::printf("%s: %s is ignored: %s\n", one.from.c_str(), one.key.c_str(),
@@ -102,6 +126,7 @@ struct Check {
         Table table({"LISTENER", "LISTENS ON", "ADVERTISED AS"});
         for (const auto& l : listeners) table.add({l.name, l.listens, l.told});
         table.print();
+        print_exposures(exposures);
     }
 };
 
@@ -111,7 +136,8 @@ void add_config(CLI::App& app, Chosen& chosen) {
     CLI::App* config = app.add_subcommand("config", "The options of brokers and topics");
     config->require_subcommand(1);
     auto [command, check] = add_command<Check>(
-        *config, chosen, "check", "Validate a configuration, and show where a node would listen");
+        *config, chosen, "check",
+        "Validate a configuration, and show its listeners and what is still open");
     add_configuration_options(*command, check->configuration);
     add_format_option(*command, check->common);
     add_config_explain(*config, chosen);

@@ -12,6 +12,8 @@ void add_configuration_options(CLI::App& command, Configuration& to) {
                        "A server.properties file (default: environment variables alone)");
     each_once(command.add_option("--set", to.set,
                                  "KEY=VALUE over file and environment, any number of times"));
+    command.add_option("--set-from", to.set_from,
+                       "A properties file whose lines count as --set, after those: for secrets");
 }
 
 void add_pace_options(CLI::App& command, Pace& to) {

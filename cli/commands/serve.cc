@@ -1,4 +1,5 @@
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cctype>
@@ -107,6 +108,16 @@ void warn_of_open_replication(const broker::Settings& settings) {
         cluster.listener);
 }
 
+/// A node that restricts its clients must not leave records and SCRAM verifiers to every user of
+/// the machine. Before any thread starts, as the mask can only be read by changing it.
+void restrict_new_files(const broker::Settings& settings) {
+    const auto has_logins = [](const auto& listener) {
+        return metadata::by_sasl(listener.protocol);
+    };
+    if (settings.authorizer || std::ranges::any_of(settings.listeners, has_logins))
+        ::umask(::umask(0) | S_IRWXO);
+}
+
 base::Status Serve::run() const {
     ignore_closed_pipes();
     log_to_stderr(log_level);
@@ -116,6 +127,7 @@ base::Status Serve::run() const {
     for (const auto& ignored : properties.ignored)
         spdlog::info("{}: {} is ignored: {}", ignored.from, ignored.key, ignored.why);
     const broker::Settings settings = broker::settings_from(properties);
+    restrict_new_files(settings);
     raise_open_files(settings.max_connections);
     warn_of_single_endpoint(settings);
     warn_of_rack(settings);

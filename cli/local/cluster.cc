@@ -141,7 +141,8 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
         for (const std::string& one : options) set(one);
         how.environment = security.broker_environment();
     }
-    for (const std::string& one : member.settings.set) set(one);
+    ASSIGN_OR_RETURN(const std::string overrides, folder.write_overrides(member.settings.set));
+    how.arguments.insert(how.arguments.end(), {"--set-from", overrides});
     how.log_path = folder.log_path();
     how.dies_with_parent = dies_with_parent;
     how.environment.insert(how.environment.end(), member.environment.begin(),

@@ -18,7 +18,9 @@
 #include <utility>
 
 #include "base/file.h"
+#include "cli/node/configuration.h"
 #include "cli/terminal/files.h"
+#include "metadata/property_text.h"
 
 namespace cli::local {
 namespace {
@@ -64,7 +66,18 @@ base::Status BrokerFolder::prepare(bool alone) const {
     fs::create_directories(data_path(), error);
     if (error) return base::internal("can't make " + data_path() + ": " + error.message());
     if (fs::exists(properties_path())) return base::ok();
-    return write_file(properties_path(), properties_text(id_, data_path(), alone));
+    return write_file(properties_path(), properties_text(id_, data_path(), alone), secret_mode);
+}
+
+base::Result<std::string> BrokerFolder::write_overrides(const std::vector<std::string>& set) const {
+    std::string text;
+    for (const std::string& one : set) {
+        ASSIGN_OR_RETURN(const auto setting, parse_set_argument(one));
+        text += metadata::property_line(setting.first, setting.second);
+    }
+    const std::string path = path_ + "/set.properties";
+    RETURN_IF_ERROR(write_file(path, text, secret_mode));
+    return path;
 }
 
 base::Result<LaunchSettings> BrokerFolder::settings() const {
@@ -91,7 +104,7 @@ base::Status BrokerFolder::remember(const LaunchSettings& settings, const Proces
     const nlohmann::json json{{"port", settings.port},
                               {"controller_port", settings.controller_port},
                               {"set", settings.set}};
-    RETURN_IF_ERROR(write_file(path_ + "/launch.json", json.dump() + "\n"));
+    RETURN_IF_ERROR(write_file(path_ + "/launch.json", json.dump() + "\n", secret_mode));
     return write_file(path_ + "/broker.pid", process.text());
 }
 

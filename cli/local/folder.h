@@ -23,6 +23,7 @@ struct LaunchSettings {
 ///   broker.log         standard output and error
 ///   broker.pid         Process::text() of the process started last
 ///   launch.json        LaunchSettings of that process
+///   set.properties     its `set`, which may hold secrets and so is not among its arguments
 ///   node.pem           its key and certificate, if the cluster is secured
 class BrokerFolder {
   public:
@@ -37,6 +38,8 @@ class BrokerFolder {
 
     /// Makes the folder, and server.properties unless it is there; `alone`: as the only broker.
     base::Status prepare(bool alone) const;
+    /// Writes `set` for `serve --set-from`, readable by its owner alone; returns the path.
+    base::Result<std::string> write_overrides(const std::vector<std::string>& set) const;
     base::Result<LaunchSettings> settings() const;
     base::Status remember(const LaunchSettings& settings, const Process& process) const;
     /// The broker's process, if it is there.

@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "cli/node/configuration.h"
+
 namespace cli::local {
 namespace {
 
@@ -45,6 +47,19 @@ TEST_F(FolderTest, ServerPropertiesAreTheUsersOnceMade) {
     std::string line;
     std::getline(std::ifstream(folder.properties_path()), line);
     EXPECT_EQ(line, "node.id=7");
+}
+
+TEST_F(FolderTest, OverridesAreReadBackUnchanged) {
+    const BrokerFolder folder(path_, 0);
+    ASSERT_TRUE(folder.prepare(true).ok());
+    const std::string value = " a\\n\\u #=:\"\r\n\t b\\ ";
+    const auto path = folder.write_overrides({"a=1", "#b c:=" + value, "a="});
+    ASSERT_TRUE(path.ok());
+    const auto sources = Configuration{"", {"a=0"}, *path}.sources();
+    ASSERT_TRUE(sources.ok()) << sources.status();
+    using testing::Pair;
+    EXPECT_THAT(sources->set, testing::ElementsAre(Pair("a", "0"), Pair("a", "1"),
+                                                   Pair("#b c:", value), Pair("a", "")));
 }
 
 TEST_F(FolderTest, ALaunchIsRemembered) {

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "absl/strings/str_cat.h"
-#include "base/file.h"
+#include "base/text_file.h"
 #include "cli/client/secret.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
@@ -30,7 +30,7 @@ base::Result<std::string> Security::first_password() const {
             write_file(users_path(), absl::StrCat(first_user, "=", drawn, "\n"), secret_mode));
         return drawn;
     }
-    ASSIGN_OR_RETURN(const std::string text, base::read_file(users_path()));
+    ASSIGN_OR_RETURN(const std::string text, base::read_text_file(users_path()));
     ASSIGN_OR_RETURN(const auto users, metadata::parse_properties(text));
     for (const auto& user : users)
         if (user.key == first_user) return user.value;

@@ -52,7 +52,23 @@ base::Status read_values(metadata::Environment& environment) {
     return base::ok();
 }
 
+base::Status add_settings_from(const std::string& path, metadata::ConfigSources& sources) {
+    ASSIGN_OR_RETURN(const std::string text, base::read_text_file(path));
+    const auto properties = metadata::parse_properties(text);
+    if (!properties.ok()) return base::invalid(path + " " + base::message(properties.status()));
+    for (const auto& property : *properties) sources.set.emplace_back(property.key, property.value);
+    return base::ok();
+}
+
 }  // namespace
+
+base::Result<std::pair<std::string, std::string>> parse_set_argument(const std::string& argument) {
+    const size_t equals = argument.find('=');
+    if (equals == std::string::npos || equals == 0)
+        return base::invalid("--set " + argument.substr(0, argument.find_first_of("=: ")) +
+                             ": it must be KEY=VALUE");
+    return std::pair(argument.substr(0, equals), argument.substr(equals + 1));
+}
 
 base::Result<metadata::ConfigSources> Configuration::sources() const {
     metadata::ConfigSources out;
@@ -64,12 +80,10 @@ base::Result<metadata::ConfigSources> Configuration::sources() const {
     out.environment.insert_or_assign(metadata::kHostName, io::host_name());
     RETURN_IF_ERROR(read_values(out.environment));
     for (const std::string& one : set) {
-        const size_t equals = one.find('=');
-        if (equals == std::string::npos || equals == 0)
-            return base::invalid("--set " + one.substr(0, one.find_first_of("=: ")) +
-                                 ": it must be KEY=VALUE");
-        out.set.emplace_back(one.substr(0, equals), one.substr(equals + 1));
+        ASSIGN_OR_RETURN(auto setting, parse_set_argument(one));
+        out.set.push_back(std::move(setting));
     }
+    if (!set_from.empty()) RETURN_IF_ERROR(add_settings_from(set_from, out));
     ImageSources image(out, "");
     RETURN_IF_ERROR(apply_image_tls(image));
     RETURN_IF_ERROR(apply_image_users(image));

@@ -1,5 +1,6 @@
 #pragma once
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/status.h"
@@ -7,10 +8,14 @@
 
 namespace cli {
 
+/// The key and the value of `--set KEY=VALUE`. The error never contains the value.
+base::Result<std::pair<std::string, std::string>> parse_set_argument(const std::string& argument);
+
 /// How a node is configured: by a file, if one is named, the environment, and --set.
 struct Configuration {
     std::string file;              // --config; empty: by the environment alone
     std::vector<std::string> set;  // --set KEY=VALUE
+    std::string set_from{};        // --set-from: a properties file, over `set`; empty: none
 
     /// With all that the file and the environment name read. kNotFound: the file can't be.
     base::Result<metadata::ConfigSources> sources() const;

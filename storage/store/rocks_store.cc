@@ -210,6 +210,24 @@ class RocksStore : public Store {
     std::unique_ptr<rocksdb::DB> db_;
 };
 
+/// The metadata log holds SCRAM verifiers, and older releases left it world-readable. The group
+/// keeps its access: backups and Kubernetes' fsGroup rely on it. A failure only warns, as some file
+/// systems have no modes.
+void deny_other_users(const std::string& directory) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    fs::permissions(directory, fs::perms::others_all, fs::perm_options::remove, error);
+    if (error) {
+        spdlog::warn("{} may be readable by other users: chmod failed: {}", directory,
+                     error.message());
+        return;
+    }
+    std::error_code ignored;  // the directory's mode protects the files already
+    for (fs::directory_iterator entry(directory, error), end; !error && entry != end;
+         entry.increment(error))
+        fs::permissions(entry->path(), fs::perms::others_all, fs::perm_options::remove, ignored);
+}
+
 }  // namespace
 
 base::Result<std::unique_ptr<Store>> open_rocks_store(const std::string& directory,
@@ -217,6 +235,7 @@ base::Result<std::unique_ptr<Store>> open_rocks_store(const std::string& directo
     std::error_code error;
     std::filesystem::create_directories(directory, error);
     if (error) return base::precondition(directory + ": " + error.message());
+    deny_other_users(directory);
     auto store = std::make_unique<RocksStore>(directory, std::move(on_failure));
     RETURN_IF_ERROR(store->open());
     return store;

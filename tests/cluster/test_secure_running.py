@@ -32,6 +32,7 @@ class Machines:
         made = moldau("certificate", "make", "moldau-node", "--dir", folder, "--host", "localhost")
         assert made.code == 0, made
         (folder / "initial.users").write_text(f"admin={PASSWORD}\n", encoding="utf-8")
+        (folder / "initial.users").chmod(0o640)
         (folder / "client.properties").write_text(
             f"security.protocol=SASL_SSL\nssl.ca.location={folder}/ca.pem\nsasl.mechanism=SCRAM-SHA-256\n"
             f"sasl.username=admin\nsasl.password={PASSWORD}\n", encoding="utf-8")
@@ -47,6 +48,7 @@ class Machines:
         def here(value):
             return (value.replace("{host}:9092", f"localhost:{self.port + node}")
                     .replace("{host}:9093", f"localhost:{self.port + 3 + node}")
+                    .replace("://:9644", f"://localhost:{http_port(self.port + node)}")
                     .replace("/etc/moldau/", f"{self.folder}/"))
         voters = ",".join(f"{n}@localhost:{controller_port(self.port + n)}" for n in ALL)
         lines = {"node.id": node, "log.dirs": self.folder / f"data-{node}", "controller.quorum.voters": voters,
@@ -155,5 +157,7 @@ def test_an_open_cluster_is_closed_node_by_node(machines, tmp_path):
     assert not any(machines.speaks_plain_text(node) for node in ALL)
     assert machines.ask("cluster", "status", closed=True).err == ""
     for node in ALL:
+        checked = moldau("config", "check", "--config", tmp_path / f"{node}.properties", "-o", "json")
+        assert [one["kind"] for one in checked.json["open"]] == ["open-metrics"]
         with pytest.raises(ConnectionRefusedError):
             socket.create_connection(("localhost", machines.port + node))

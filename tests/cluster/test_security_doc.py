@@ -5,6 +5,8 @@ import re
 import shlex
 import ssl
 import subprocess
+import textwrap
+import urllib.request
 
 import pytest
 from calls import metadata
@@ -99,7 +101,7 @@ def node(folder, options, http_scheme=""):
     lines = {"log.dirs": folder / "data", "http.listener": f"{http_scheme}localhost:{http_port(port)}",
              **OPTIONS, **options}
     text = "".join(f"{key}={value}\n" for key, value in lines.items())
-    for shown, here in ((9092, port), (19092, controller_port(port))):
+    for shown, here in ((9092, port), (19092, controller_port(port)), (9644, http_port(port))):
         text = text.replace(f"://:{shown}", f"://localhost:{here}")
     (folder / "node.properties").write_text(text, encoding="ascii")
     told = folder / "log"
@@ -127,6 +129,12 @@ def test_the_options_close_a_node(tmp_path):
         ask = ["user", "list", "-b", f"localhost:{port}"]
         wait_until(lambda: "admin" in moldau(*ask, *admin, cwd=tmp_path).out, "the first user is there")
         assert moldau(*ask, cwd=tmp_path).code == ERROR
+        trust = ssl.create_default_context(cafile=tmp_path / "certs/ca.pem")
+        with urllib.request.urlopen(f"https://localhost:{http_port(port)}/livez", timeout=60, context=trust) as alive:
+            assert alive.status == 200
+    (tmp_path / "users").chmod(0o600)
+    checked = moldau("config", "check", "--config", "node.properties", cwd=tmp_path)
+    assert textwrap.indent(checked.out[checked.out.index("Still open:"):], "    ") in PAGE
 
 
 class Certificate:

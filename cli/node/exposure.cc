@@ -1,0 +1,125 @@
+#include "cli/node/exposure.h"
+
+#include <filesystem>
+#include <string_view>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "io/host.h"
+#include "metadata/config.h"
+#include "metadata/listener_options.h"
+
+namespace cli {
+namespace {
+
+using Exposures = std::vector<Exposure>;
+
+void check_authorizer(const broker::Settings& settings, Exposures& out) {
+    if (!settings.authorizer) {
+        out.push_back({"no-authorizer", "authorizer.class.name", "every client may do everything",
+                       "set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer"});
+        return;
+    }
+    if (settings.authorizer->super_users.contains("User:ANONYMOUS"))
+        out.push_back({"anonymous-super-user", "super.users",
+                       "clients that don't log in may do everything", "remove User:ANONYMOUS"});
+    if (settings.authorizer->allow_if_no_acl)
+        out.push_back({"allow-without-acl", "allow.everyone.if.no.acl.found",
+                       "every client may use resources that have no ACL", "set it to false"});
+}
+
+void check_issuer(const std::string& listener, const metadata::ListenerView& options,
+                  Exposures& out) {
+    if (metadata::text_of(options, "sasl.oauthbearer.jwks.endpoint.url").starts_with("http://"))
+        out.push_back({"issuer-without-tls", listener,
+                       "the keys that verify OAuth tokens can be replaced in transit",
+                       "use https:// or file: in sasl.oauthbearer.jwks.endpoint.url"});
+}
+
+void check_client_listener(const broker::ListenerSettings& listener,
+                           const metadata::Configs& configs, Exposures& out) {
+    const metadata::ListenerView options(configs, listener.name);
+    const std::string use_sasl_ssl = "map it to SASL_SSL in listener.security.protocol.map";
+    const bool tls = metadata::by_tls(listener.protocol);
+    if (!tls) out.push_back({"no-tls", listener.name, "traffic is not encrypted", use_sasl_ssl});
+    if (metadata::by_sasl(listener.protocol)) return check_issuer(listener.name, options, out);
+    if (tls && metadata::text_of(options, "ssl.client.auth") == "required") return;
+    out.push_back({"no-login", listener.name, "clients connect without logging in",
+                   tls ? absl::StrCat("set listener.name.", absl::AsciiStrToLower(listener.name),
+                                      ".ssl.client.auth=required")
+                       : use_sasl_ssl});
+}
+
+void check_controller_listener(const broker::Settings& settings, Exposures& out) {
+    const auto& cluster = settings.cluster;
+    if (cluster.listen.empty()) return;
+    const char* const risk = "any peer can act as a node, without TLS";
+    if (!metadata::by_tls(cluster.protocol)) {
+        out.push_back({"open-controller", cluster.listener, risk,
+                       "map it to SSL in listener.security.protocol.map"});
+        return;
+    }
+    if (metadata::takes_both(settings.static_configs))
+        out.push_back({"open-controller", cluster.listener, risk,
+                       "set controller.listener.ssl.migration.enable=false"});
+    if (metadata::ListenerView(settings.static_configs, cluster.listener)
+            .emptied("ssl.endpoint.identification.algorithm"))
+        out.push_back({"no-host-check", cluster.listener,
+                       "nodes don't check each other's host names",
+                       "set ssl.endpoint.identification.algorithm=https"});
+}
+
+void check_http_listener(const broker::Settings& settings, Exposures& out) {
+    if (!settings.http) return;
+    const auto& http = *settings.http;
+    const std::string name = broker::HttpSettings::kListener;
+    if (!metadata::by_tls(http.protocol))
+        out.push_back(
+            {"no-tls", name,
+             settings.authorizer ? "passwords and the console are not encrypted"
+                                 : "traffic is not encrypted",
+             absl::StrCat("set http.listener=https://", io::host_port(http.host, http.port))});
+    if (settings.authorizer) {
+        if (http.open_metrics)
+            out.push_back({"open-metrics", name,
+                           "/metrics shows the names of topics and groups without a log-in",
+                           "set http.metrics.open=false"});
+        return;
+    }
+    const auto empty = metadata::Image::empty();
+    const metadata::ConfigView view(*empty, settings.id, settings.static_configs);
+    out.push_back({"no-login", name,
+                   view.broker_bool("console.messages")
+                       ? "the console, its messages and /metrics need no log-in"
+                       : "the console and /metrics need no log-in",
+                   "set authorizer.class.name"});
+}
+
+void check_secret_files(const metadata::Configs& configs, Exposures& out) {
+    namespace fs = std::filesystem;
+    for (const auto& [key, path] : configs) {
+        if (!key.ends_with("ssl.keystore.location") && !key.ends_with("ssl.key.location") &&
+            key != "initial.users.file")
+            continue;
+        std::error_code error;
+        const fs::perms mode = fs::status(path, error).permissions();
+        if (!error && (mode & fs::perms::others_read) != fs::perms::none)
+            out.push_back({"readable-secret", key, absl::StrCat(path, " is world-readable"),
+                           "chmod o-r that file"});
+    }
+}
+
+}  // namespace
+
+std::vector<Exposure> find_exposures(const broker::Settings& settings) {
+    Exposures out;
+    check_authorizer(settings, out);
+    for (const auto& listener : settings.listeners)
+        check_client_listener(listener, settings.static_configs, out);
+    check_controller_listener(settings, out);
+    check_http_listener(settings, out);
+    check_secret_files(settings.static_configs, out);
+    return out;
+}
+
+}  // namespace cli
