@@ -9,6 +9,7 @@ x-node: &node
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:SASL_SSL,NETWORK:SASL_SSL,CONTROLLER:SSL
     KAFKA_SSL_KEYSTORE_LOCATION: /etc/moldau/tls/moldau-node.pem
     KAFKA_SSL_TRUSTSTORE_LOCATION: /etc/moldau/tls/ca.pem
+    KAFKA_HTTP_LISTENER: https://:9644
     KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-256,SCRAM-SHA-512
     KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
     KAFKA_SUPER_USERS: User:admin;User:CN=moldau-node

@@ -13,3 +13,12 @@ spec:
   endpoints:
     - port: http
       interval: 15s
+      # Each pod says whether it speaks TLS, so none is missed while an update changes that.
+      relabelings:
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_annotation_prometheus_io_scheme]
+          regex: (https)
+          targetLabel: __scheme__
+      # The component tls replaces this by the cluster's certificate authority.
+      tlsConfig:
+        insecureSkipVerify: true

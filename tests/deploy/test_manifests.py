@@ -133,6 +133,7 @@ SAME = {
     "zone": (["rackFromZone=true"], ["rack-zone"]),
     "monitoring": (["monitoring=true"], ["monitoring"]),
     "tls": (["tls.secret=moldau-tls", "tls.certManager=true"], ["tls", "cert-manager"]),
+    "tls-monitoring": (["tls.secret=moldau-tls", "monitoring=true"], ["monitoring", "tls"]),
     "tls-nodeport": (["tls.secret=moldau-tls", "external.type=NodePort"], ["tls", "external-nodeport"]),
     "tls-loadbalancer": (["tls.secret=moldau-tls", "external.type=LoadBalancer"], ["external-loadbalancer", "tls"]),
     "tls-open-nodes": (["tls.secret=moldau-tls", "tls.open=nodes"], ["tls", "tls-open-nodes"]),
@@ -277,6 +278,28 @@ def test_moldau_takes_the_configuration_of_a_secured_node(still_open, listeners,
     settings = {name: re.sub("^/etc/moldau/(tls|users)", str(tmp_path), value) for name, value in settings.items()}
     checked = moldau("config", "check", "-o", "json", env=settings)
     assert [one["name"] for one in checked.json["listeners"]] == [*listeners, "CONTROLLER"], checked
+
+
+def http_schemes(template):
+    """What the node speaks, what Prometheus does, and each probe."""
+    container, = template["spec"]["containers"]
+    listener = next((one["value"] for one in container["env"] if one["name"] == "MOLDAU_HTTP_LISTENER"), "")
+    return {"https" if listener.startswith("https://") else "http",
+            template["metadata"].get("annotations", {}).get("prometheus.io/scheme", "http"),
+            *(container[f"{probe}Probe"]["httpGet"].get("scheme", "HTTP").lower()
+              for probe in ("startup", "liveness", "readiness"))}
+
+
+def test_the_http_port_speaks_tls_where_clients_log_in(rendered):
+    for template in pods(objects(rendered)):
+        assert http_schemes(template) == {"https" if "SASL_SSL" in rendered else "http"}
+
+
+@pytest.mark.parametrize("listener, scheme", [(":9644", "http"), ("https://:9644", "https")])
+def test_probes_follow_an_http_listener_of_the_chart_s_values(listener, scheme):
+    for secret in ("", "moldau-tls"):
+        template, = pods(objects(helm(f"tls.secret={secret}", rf"config.http\.listener={listener}")))
+        assert http_schemes(template) == {scheme}
 
 
 def test_a_startup_probe_leaves_a_long_start_to_the_liveness_probe(rendered):

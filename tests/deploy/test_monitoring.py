@@ -1,15 +1,11 @@
 """Alerts by promtool, and every query of the dashboards by a Prometheus that scrapes a real cluster."""
 
 import json
-import math
 import pathlib
 import re
 import signal
 import subprocess
 import sys
-import urllib.error
-import urllib.parse
-import urllib.request
 
 import pytest
 import yaml
@@ -17,7 +13,8 @@ from manifests import DEPLOY, HERE, ROOT, output
 
 sys.path.insert(1, str(HERE.parent / "cluster"))
 
-from conftest import BINARY, Cluster, environment, free_port, wait_until  # noqa: E402
+from conftest import BINARY, Cluster, environment, wait_until  # noqa: E402
+from prometheus import Prometheus  # noqa: E402
 
 MONITORING = DEPLOY / "monitoring"
 ALERTS = yaml.safe_load((MONITORING / "alerts.yaml").read_text(encoding="utf-8"))
@@ -65,50 +62,14 @@ def filled_in(query):
     return query
 
 
-class Prometheus:
-    """Debian's, on a port of its own, with a scrape each second."""
-
-    def __init__(self, folder, targets):
-        self.port = free_port()
-        config = {"global": {"scrape_interval": "1s"},
-                  "rule_files": [str(MONITORING / "alerts.yaml")],
-                  "scrape_configs": [{"job_name": "moldau", "static_configs": [{"targets": targets}]}]}
-        (folder / "prometheus.yml").write_text(yaml.safe_dump(config), encoding="utf-8")
-        self.log = open(folder / "prometheus.log", "wb")
-        self.process = subprocess.Popen(
-            ["prometheus", f"--config.file={folder}/prometheus.yml", f"--storage.tsdb.path={folder}/data",
-             f"--web.listen-address=127.0.0.1:{self.port}"], stdout=self.log, stderr=self.log)
-
-    def ask(self, what, **parameters):
-        url = f"http://127.0.0.1:{self.port}/api/v1/{what}?{urllib.parse.urlencode(parameters)}"
-        try:
-            with urllib.request.urlopen(url, timeout=30) as answer:
-                return json.load(answer)["data"]
-        except urllib.error.HTTPError as error:
-            if error.code == 503:
-                return None  # it is still starting
-            raise AssertionError(f"{parameters}: {error.read().decode()}") from error
-        except OSError:
-            return None  # nor does it listen yet
-
-    def values(self, query):
-        """Those that are numbers."""
-        found = [float(one["value"][1]) for one in self.ask("query", query=query)["result"]]
-        return [value for value in found if not math.isnan(value)]
-
-    def close(self):
-        self.process.terminate()
-        self.process.wait()
-        self.log.close()
-
-
 @pytest.fixture(scope="module")
 def watched(tmp_path_factory):
     """Three brokers that have been through what the dashboards tell of, and a Prometheus that saw it."""
     folder = tmp_path_factory.mktemp("watched")
     cluster = Cluster(folder / "cluster", brokers=3)
     cluster.start()
-    prometheus = Prometheus(folder, [f"localhost:{cluster.port + 552 + broker}" for broker in range(3)])
+    targets = [f"localhost:{cluster.port + 552 + broker}" for broker in range(3)]
+    prometheus = Prometheus(folder, {"static_configs": [{"targets": targets}]})
     try:
         wait_until(lambda: len([one for one in (prometheus.ask("targets") or {}).get("activeTargets", [])
                                 if one["health"] == "up"]) == 3, "all three are scraped")

@@ -13,10 +13,13 @@ def bootstrap(port=9092):
     return ",".join(f"{name}.moldau-nodes:{port}" for name in PODS)
 
 
-def watcher(**headers):
+def watcher(tls=None, **headers):
+    """`tls`: an SSLContext, where the HTTP port speaks TLS."""
+    scheme = "https" if tls else "http"
+
     def ask(pod, path):
-        request = urllib.request.Request(f"http://{pod}.moldau-nodes:9644{path}", headers=headers)
-        with urllib.request.urlopen(request, timeout=2) as answer:
+        request = urllib.request.Request(f"{scheme}://{pod}.moldau-nodes:9644{path}", headers=headers)
+        with urllib.request.urlopen(request, timeout=2, context=tls) as answer:
             return json.load(answer)
 
     return Watcher(PODS, ask)

@@ -1,7 +1,10 @@
 """The component tls, set up as docs/runbooks/kubernetes.md tells."""
 
 import base64
+import http.client
+import json
 import ssl
+import urllib.request
 
 import pytest
 from clients import bootstrap, clients, watcher
@@ -19,6 +22,8 @@ from deployed import (
     roll_out,
     wait_until,
 )
+from manifests import objects
+from scrape import schemes_that_are_up, scraping
 
 pytest_plugins = "on_failure"
 
@@ -32,6 +37,12 @@ sasl.mechanism=SCRAM-SHA-256
 sasl.username={user}
 sasl.password={password}
 """
+# The component as it was up to 0.2.0.
+WITHOUT_HTTPS = {"template": {
+    "metadata": {"annotations": {"prometheus.io/scheme": None}},
+    "spec": {"containers": [{
+        "name": "moldau", "env": [{"name": "MOLDAU_HTTP_LISTENER", "$patch": "delete"}],
+        **{f"{probe}Probe": {"httpGet": {"scheme": "HTTP"}} for probe in ("startup", "liveness", "readiness")}}]}}}
 
 
 def put_secret(folder, name, **files):
@@ -56,6 +67,10 @@ def client_settings(folder, user, password):
     path = folder / f"{user}.properties"
     path.write_text(CLIENT.format(authority=folder / "keys/ca.pem", user=user, password=password), encoding="ascii")
     return path
+
+
+def trusting(folder):
+    return ssl.create_default_context(cafile=folder / "keys/ca.pem")
 
 
 @pytest.fixture(scope="module")
@@ -89,10 +104,22 @@ def test_the_service_leads_to_a_broker(secured):
     assert "moldau-0.moldau-nodes.moldau.svc" in moldau("broker", "list", "-b", f"moldau.moldau:{PORT}")
 
 
+@pytest.mark.parametrize("name", PODS)
+def test_the_http_port_speaks_only_tls_and_the_probes_pass(secured, name):
+    address = f"{name}.moldau-nodes:9644"
+    with urllib.request.urlopen(f"https://{address}/metrics", timeout=60, context=trusting(secured)) as answer:
+        assert b"moldau_broker_state" in answer.read()
+    with pytest.raises((ConnectionError, http.client.BadStatusLine)):
+        urllib.request.urlopen(f"http://{address}/metrics", timeout=60)
+    status, = pod(name)["status"]["containerStatuses"]
+    assert (status["started"], status["ready"], status["restartCount"]) == (True, True, 0)
+
+
 def test_a_restart_of_all_keeps_each_partition_at_min_isr(secured, tmp_path):
     login = client_settings(secured, "admin", PASSWORD)
     header = base64.b64encode(f"admin:{PASSWORD}".encode()).decode()
-    with clients(tmp_path, "--command-config", login, port=PORT), watcher(Authorization=f"Basic {header}") as seen:
+    with (clients(tmp_path, "--command-config", login, port=PORT),
+          watcher(trusting(secured), Authorization=f"Basic {header}") as seen):
         kubectl("rollout", "restart", "statefulset/moldau")
         roll_out()
     seen.check()
@@ -113,3 +140,24 @@ def test_a_renewed_certificate_is_taken_over_without_a_restart(secured):
     kubectl("annotate", "pod", "moldau-0", "renewed=yes")
     wait_until(lambda: shown() != before[0], "it shows the new one")
     assert running() == before[1]
+
+
+def test_prometheus_scrapes_every_pod_while_the_http_port_changes_to_tls(secured, tmp_path):
+    def apply(*changes):
+        patches = [{"target": {"kind": "StatefulSet"}, "patch": json.dumps(
+            {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "moldau"}, "spec": change})}
+            for change in changes]
+        deploy(overlay(tmp_path, resources=["base"], components=["components/tls"], patches=patches))
+
+    def wait_until_scraped(*schemes):
+        wait_until(lambda: schemes_that_are_up(prometheus) == list(schemes), f"pods are scraped by {schemes}")
+
+    monitored = overlay(tmp_path, resources=["base"], components=["components/monitoring", "components/tls"])
+    monitor = objects(output("kubectl", "kustomize", monitored))["ServiceMonitor", "moldau"]
+    with scraping(monitor, tmp_path) as prometheus:
+        apply(WITHOUT_HTTPS)
+        wait_until_scraped("http", "http", "http")
+        apply({"updateStrategy": {"rollingUpdate": {"partition": 2}}})
+        wait_until_scraped("http", "http", "https")
+        apply({"updateStrategy": {"rollingUpdate": {"partition": 0}}})
+        wait_until_scraped("https", "https", "https")

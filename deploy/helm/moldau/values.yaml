@@ -39,7 +39,7 @@ external:
   domain: kafka.example.com
 
 # Clients connect to port 9093 by TLS, log in, and may do what ACLs allow; nodes prove to each other who they are.
-# docs/runbooks/kubernetes.md tells what the secrets hold.
+# The HTTP port speaks TLS too. docs/runbooks/kubernetes.md tells what the secrets hold.
 tls:
   # With tls.crt, tls.key and ca.crt, such as moldau-tls. Empty: everything is open.
   secret: ""

@@ -73,6 +73,7 @@ KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: {{ include "moldau.protocols" . }}
 KAFKA_SSL_KEY_LOCATION: /etc/moldau/tls/tls.key
 KAFKA_SSL_CERTIFICATE_LOCATION: /etc/moldau/tls/tls.crt
 KAFKA_SSL_CA_LOCATION: /etc/moldau/tls/ca.crt
+KAFKA_LISTENER_NAME_HTTP_SSL_CLIENT_AUTH: none
 KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-256,SCRAM-SHA-512
 KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 KAFKA_SUPER_USERS: User:admin;User:CN=moldau-node{{ if .Values.tls.open }};User:ANONYMOUS{{ end }}

@@ -14,6 +14,21 @@ spec:
   endpoints:
     - port: http
       interval: 15s
+      # Each pod says whether it speaks TLS, so none is missed while an update changes that.
+      relabelings:
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_annotation_prometheus_io_scheme]
+          regex: (https)
+          targetLabel: __scheme__
+      tlsConfig:
+        {{- if .Values.tls.secret }}
+        # All pods share a certificate, which has this name.
+        serverName: {{ .Release.Name }}-0.{{ .Release.Name }}-nodes
+        ca:
+          secret: {name: {{ .Values.tls.secret }}, key: ca.crt}
+        {{- else }}
+        insecureSkipVerify: true
+        {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

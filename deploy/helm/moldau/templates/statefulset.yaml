@@ -13,6 +13,8 @@
 {{- $advertised = append $advertised "EXTERNAL://{pod}.$(DOMAIN):9094" }}
 {{- end }}
 {{- $advertised = append $advertised (printf "CONTROLLER://{pod}.%s:19092" $service) }}
+{{- $http := index .Values.config "http.listener" | default (ternary "https://:9644" "" (ne .Values.tls.secret "")) }}
+{{- $https := hasPrefix "https://" (toString $http) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -34,6 +36,10 @@ spec:
       annotations:
         # A change of the configuration rolls the pods.
         checksum/config: {{ include (print $.Template.BasePath "/config.yaml") . | sha256sum }}
+        {{- if $https }}
+        # On each pod, so that Prometheus scrapes old and new pods during an update.
+        prometheus.io/scheme: https
+        {{- end }}
     spec:
       {{- with .Values.pod }}
       {{- toYaml . | nindent 6 }}
@@ -115,6 +121,11 @@ spec:
               value: $(CLIENT_LISTENERS),{{ if .Values.external.type }}EXTERNAL://:9094,{{ end }}CONTROLLER://:19092
             - name: KAFKA_ADVERTISED_LISTENERS
               value: {{ join "," $advertised }}
+            {{- if $http }}
+            # Not only in the ConfigMap, which old pods read too: it must change together with the probes.
+            - name: MOLDAU_HTTP_LISTENER
+              value: {{ quote $http }}
+            {{- end }}
           ports:
             {{- range $clients }}
             - name: {{ .name }}
@@ -134,12 +145,18 @@ spec:
             httpGet:
               path: /startedz
               port: http
+              {{- if $https }}
+              scheme: HTTPS
+              {{- end }}
             periodSeconds: 2
             failureThreshold: 30
           livenessProbe:
             httpGet:
               path: /livez
               port: http
+              {{- if $https }}
+              scheme: HTTPS
+              {{- end }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -149,6 +166,9 @@ spec:
             httpGet:
               path: /readyz
               port: http
+              {{- if $https }}
+              scheme: HTTPS
+              {{- end }}
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:

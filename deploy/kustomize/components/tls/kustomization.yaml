@@ -17,6 +17,10 @@ patches:
         name: moldau
       spec:
         template:
+          metadata:
+            annotations:
+              # On each pod, so that Prometheus scrapes old and new pods during an update.
+              prometheus.io/scheme: https
           spec:
             containers:
               - name: moldau
@@ -27,6 +31,15 @@ patches:
                     value: SASL_SSL://:9093
                   - name: CLIENT_ADDRESSES
                     value: SASL_SSL://{pod}.moldau-nodes.$(NAMESPACE).svc:9093
+                  # Not in the ConfigMap: it must change together with the probes.
+                  - name: MOLDAU_HTTP_LISTENER
+                    value: https://:9644
+                startupProbe:
+                  httpGet: {scheme: HTTPS}
+                livenessProbe:
+                  httpGet: {scheme: HTTPS}
+                readinessProbe:
+                  httpGet: {scheme: HTTPS}
                 ports:
                   - containerPort: 9092
                     $patch: delete
@@ -76,3 +89,14 @@ patches:
         path: /spec/ingress/0/ports/0
         value:
           port: kafka-tls
+  # Applies if the component monitoring comes before this one. All pods share a certificate, which has this name.
+  - target:
+      kind: ServiceMonitor
+      name: moldau
+    patch: |-
+      - op: replace
+        path: /spec/endpoints/0/tlsConfig
+        value:
+          serverName: moldau-0.moldau-nodes
+          ca:
+            secret: {name: moldau-tls, key: ca.crt}

@@ -1,0 +1,52 @@
+"""A Prometheus for tests. tests/cluster must be on the path."""
+
+import json
+import math
+import pathlib
+import subprocess
+import urllib.error
+import urllib.parse
+import urllib.request
+from typing import Any
+
+import yaml
+from conftest import free_port
+from manifests import DEPLOY
+
+
+class Prometheus:
+    """Debian's, on a port of its own, with a scrape each second."""
+
+    def __init__(self, folder: pathlib.Path, job: dict[str, Any]) -> None:
+        """`job`: a scrape_config without its name."""
+        self.port = free_port()
+        config = {"global": {"scrape_interval": "1s"},
+                  "rule_files": [str(DEPLOY / "monitoring/alerts.yaml")],
+                  "scrape_configs": [{"job_name": "moldau", **job}]}
+        (folder / "prometheus.yml").write_text(yaml.safe_dump(config), encoding="utf-8")
+        self.log = (folder / "prometheus.log").open("wb")
+        self.process = subprocess.Popen(
+            ["prometheus", f"--config.file={folder}/prometheus.yml", f"--storage.tsdb.path={folder}/data",
+             f"--web.listen-address=127.0.0.1:{self.port}"], stdout=self.log, stderr=self.log)
+
+    def ask(self, what: str, **parameters: str) -> Any:
+        url = f"http://127.0.0.1:{self.port}/api/v1/{what}?{urllib.parse.urlencode(parameters)}"
+        try:
+            with urllib.request.urlopen(url, timeout=30) as answer:
+                return json.load(answer)["data"]
+        except urllib.error.HTTPError as error:
+            if error.code == 503:
+                return None  # it is still starting
+            raise AssertionError(f"{parameters}: {error.read().decode()}") from error
+        except OSError:
+            return None  # nor does it listen yet
+
+    def values(self, query: str) -> list[float]:
+        """Those that are numbers."""
+        found = [float(one["value"][1]) for one in self.ask("query", query=query)["result"]]
+        return [value for value in found if not math.isnan(value)]
+
+    def close(self) -> None:
+        self.process.terminate()
+        self.process.wait()
+        self.log.close()
