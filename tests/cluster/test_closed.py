@@ -46,7 +46,7 @@ def test_a_cluster_in_the_foreground_hides_its_secrets(cluster: Cluster) -> None
 
 
 def test_a_malformed_setting_is_refused_without_its_value(cluster: Cluster) -> None:
-    refused = cluster.local("start", "--detach", "--port", cluster.port, "--set", "ssl.key.password:hunter2", code=USAGE)
+    refused = cluster.local("start", "--detach", "--port", cluster.port, "--set=ssl.key.password:hunter2", code=USAGE)
     assert "KEY=VALUE" in refused.err and "hunter2" not in refused.err
 
 

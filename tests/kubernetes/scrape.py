@@ -17,7 +17,8 @@ def job_of(monitor: dict[str, Any], folder: pathlib.Path) -> dict[str, Any]:
     secret = tls["ca"]["secret"]
     template = '{{index .data "' + secret["key"] + '"}}'
     authority = folder / "authority.pem"
-    authority.write_bytes(base64.b64decode(kubectl("get", "secret", secret["name"], f"--output=go-template={template}")))
+    encoded = kubectl("get", "secret", secret["name"], f"--output=go-template={template}")
+    authority.write_bytes(base64.b64decode(encoded))
     selector = ",".join(f"{key}={value}" for key, value in monitor["spec"]["selector"]["matchLabels"].items())
     rules = [{"source_labels": ["__meta_kubernetes_endpoint_port_name"], "regex": endpoint["port"], "action": "keep"},
              *({"source_labels": rule["sourceLabels"], "regex": rule["regex"], "target_label": rule["targetLabel"],
