@@ -30,7 +30,8 @@ void check_authorizer(const broker::Settings& settings, Exposures& out) {
 
 void check_issuer(const std::string& listener, const metadata::ListenerView& options,
                   Exposures& out) {
-    if (metadata::text_of(options, "sasl.oauthbearer.jwks.endpoint.url").starts_with("http://"))
+    const auto url = options.of_mechanism("OAUTHBEARER").set("sasl.oauthbearer.jwks.endpoint.url");
+    if (url && url->starts_with("http://"))
         out.push_back({"issuer-without-tls", listener,
                        "the keys that verify OAuth tokens can be replaced in transit",
                        "use https:// or file: in sasl.oauthbearer.jwks.endpoint.url"});
