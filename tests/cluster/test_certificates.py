@@ -66,8 +66,9 @@ def test_a_client_with_the_nodes_empty_subject_is_its_spiffe_id(tmp_path: Path) 
         with Connection(port, login=Certificate(certs / "ca.pem", cart)) as connection:
             assert metadata(connection, "orders") == [NO_TOPIC]
             allowed = moldau("acl", "allow", "User:spiffe://example.org/cart", "--operation", "describe", "--topic",
-                             "orders", "-b", f"localhost:{port}", cwd=tmp_path,
-                             *settings(tmp_path, "security.protocol=SSL", f"ssl.keystore.location={admin}"))
+                             "orders", "-b", f"localhost:{port}",
+                             *settings(tmp_path, "security.protocol=SSL", f"ssl.keystore.location={admin}"),
+                             cwd=tmp_path)
             assert allowed.code == OK, allowed
             wait_until(lambda: metadata(connection, "orders") == [0], "the ACL applies")
 
