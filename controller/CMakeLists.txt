@@ -22,12 +22,12 @@ moldau_test(controller_test
 # Deciding on the quorum.
 moldau_library(controller
     SOURCES
-        access_events.cc any_request.cc events.cc service.cc service_core.cc service_decide.cc service_quorum.cc
-        voters.cc
+        access_events.cc any_request.cc authorization.cc denial.cc events.cc service.cc service_core.cc
+        service_decide.cc service_quorum.cc voters.cc
     DEPS base proto io kafka metadata store decisions quorum absl::random_random spdlog::spdlog)
 
 moldau_test(controller_service_test
-    SOURCES access_events_test.cc events_test.cc service_test.cc voters_test.cc
+    SOURCES access_events_test.cc denial_test.cc events_test.cc service_test.cc voters_test.cc
     DEPS controller
     THREADS)
 

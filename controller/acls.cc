@@ -1,6 +1,8 @@
+#include <algorithm>
 #include <set>
 
 #include "controller/security.h"
+#include "metadata/features.h"
 #include "metadata/records.h"
 #include "security/rights/acls.h"
 
@@ -46,13 +48,25 @@ FilterResult::DeleteAclsMatchingAcl told_of(const rights::Acl& acl) {
 
 }  // namespace
 
+std::optional<Error> newer_acl_refusal(const metadata::Image& image,
+                                       const kafka::CreateAclsRequest& request) {
+    const auto is_newer = [](const auto& creation) {
+        return rights::names_range_or_group(acl_to_create(creation));
+    };
+    if (metadata::audit_served(image) || std::ranges::none_of(request.creations, is_newer))
+        return std::nullopt;
+    return Error{ErrorCode::unsupported_version,
+                 "ACLs for address ranges and groups need metadata.version 8: once every node runs "
+                 "this version of Moldau, raise it with 'moldau cluster features upgrade'"};
+}
+
 Decision<kafka::CreateAclsResponse> create_acls(const State& state,
                                                 const kafka::CreateAclsRequest& request) {
     Decision<kafka::CreateAclsResponse> d;
     std::set<rights::Acl> added;
     for (const auto& creation : request.creations) {
         auto acl = acl_to_create(creation);
-        if (auto why = rights::why_invalid(acl); !why.empty()) {
+        if (auto why = rights::why_not_creatable(acl); !why.empty()) {
             d.response.results.push_back({ErrorCode::invalid_request, std::move(why)});
             continue;
         }
@@ -60,6 +74,7 @@ Decision<kafka::CreateAclsResponse> create_acls(const State& state,
         if (!state.image.acls()->contains(acl)) added.insert(std::move(acl));
     }
     auto refusal = level_refusal(state.image);
+    if (!refusal) refusal = newer_acl_refusal(state.image, request);
     if (!refusal && added.size() > kMostChanges) refusal = too_many_changes();
     if (refusal) {
         d.response.results.assign(request.creations.size(), {refusal->code, refusal->message});

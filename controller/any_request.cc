@@ -1,9 +1,16 @@
 #include "controller/any_request.h"
 
+#include <algorithm>
+#include <optional>
+#include <type_traits>
+
 #include "base/bytes.h"
+#include "controller/authorization.h"
 #include "controller/mutation_quotas.h"
+#include "controller/refusals.h"
 #include "controller/service_core.h"
 #include "controller/service_decide.h"
+#include "spdlog/spdlog.h"
 
 namespace controller {
 
@@ -25,6 +32,35 @@ auto decide_for(Service::Core& core, const Request& request, const Requester& cl
     else return decide(core, request);
 }
 
+/// The settings for a request from a broker of 0.2.0. That broker has checked everything by its own
+/// settings, which may differ from this node's, except for topic ids that it did not know.
+template <class Request>
+std::optional<rights::Authorizer::Settings> fallback_settings(
+    [[maybe_unused]] const Service::Core& core, [[maybe_unused]] const Request& request) {
+    if constexpr (std::is_same_v<Request, kafka::DeleteTopicsRequest>) {
+        if (std::ranges::any_of(request.topics, [](const auto& topic) { return !topic.name; }))
+            return core.authorizer_settings();
+    }
+    return std::nullopt;
+}
+
+/// Decides on as much of a request as the client has the right to.
+template <class Request, class Response = typename ResponseTo<Request>::type>
+Decided<Response> decide_authorized(Service::Core& core, RightsCheck& check, const Request& request,
+                                    const Requester& client, kafka::Version version) {
+    if constexpr (AuthorizedPerResource<Request>) {
+        Request allowed = request;
+        auto refusals = take_refused(check, allowed);
+        auto out = decide_for(core, allowed, client, version);
+        add_results(out.response, std::move(refusals));
+        return out;
+    } else {
+        if (const auto why = why_unauthorized(check, request))
+            return {{}, controller::refused(request, *why)};
+        return decide_for(core, request, client, version);
+    }
+}
+
 /// All that the kinds differ in.
 template <class Request>
 class RequestOfKind final : public KnownRequest<Request> {
@@ -40,7 +76,10 @@ class RequestOfKind final : public KnownRequest<Request> {
         return read.ok() && *read == this->request;
     }
     Verdict decide(Service::Core& core, const Requester& client, kafka::Version version) override {
-        auto decided = decide_for(core, this->request, client, version);
+        ControllerCheck check(core.state().image, client, fallback_settings(core, this->request));
+        auto decided = decide_authorized(core, check, this->request, client, version);
+        if (!check.first_denial().empty())
+            spdlog::info("authorization failed, {}", check.first_denial());
         this->response = std::move(decided.response);
         return Verdict(std::move(decided));
     }

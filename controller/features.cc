@@ -32,6 +32,10 @@ std::string needs_more_than(int16_t level, const State& state) {
     if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
         state.image.topic("__moldau_audit"))
         return "the cluster has an audit trail, which" + at + " neither writes nor protects";
+    if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
+        std::ranges::any_of(state.image.acls()->matching({}), rights::names_range_or_group))
+        return "there are ACLs for address ranges or groups, which nodes of" + at +
+               " would ignore: delete them";
     if (level < metadata::kLevelWithGroupConfigs && !state.image.all_group_configs().empty())
         return "there are configs of groups, which" + at + " can't record: delete them";
     if (level < metadata::kLevelWithTokens && !state.image.delegation_tokens().empty())

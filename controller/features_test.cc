@@ -163,6 +163,21 @@ TEST_F(Features, ConfigsOfGroupsKeepLevelSix) {
     EXPECT_EQ(update(5, 2), ErrorCode::none) << why;
 }
 
+TEST_F(Features, AclsForRangesAndGroupsKeepLevelEight) {
+    for (const auto& [principal, host] : {std::pair("Group:g", "*"), {"User:ann", "10.0.0.0/8"}}) {
+        const rights::Acl acl{{rights::ResourceType::topic, "t"},
+                              principal,
+                              host,
+                              rights::Operation::read,
+                              rights::Permission::deny};
+        EXPECT_EQ(update(8), ErrorCode::none);
+        cluster.replay({metadata::acl_record(acl)});
+        EXPECT_EQ(update(7, 2), ErrorCode::invalid_update_version);
+        cluster.replay({metadata::acl_record(acl, true)});
+        EXPECT_EQ(update(7, 2), ErrorCode::none) << why;
+    }
+}
+
 TEST_F(Features, AnOfflineReplicaKeepsLevelSeven) {
     EXPECT_EQ(update(7), ErrorCode::none);
     cluster.replay(

@@ -93,11 +93,14 @@ Decision<kafka::AlterUserScramCredentialsResponse> alter_scram_credentials(
     return d;
 }
 
+bool is_past_first_users(const metadata::Image& image) {
+    return image.had_users() || image.acls()->size() > 0;
+}
+
 Records first_users(const State& state, const std::map<std::string, std::string>& passwords,
                     const std::function<std::string()>& salt) {
     Records records;
-    if (!metadata::security_served(state.image) || !state.image.scram_users().empty())
-        return records;
+    if (!metadata::security_served(state.image) || is_past_first_users(state.image)) return records;
     for (const auto& [user, password] : passwords)
         for (const auto hash : {identity::Hash::sha256, identity::Hash::sha512})
             records.push_back(metadata::scram_record(

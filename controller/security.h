@@ -24,13 +24,17 @@ inline constexpr size_t kMostChanges = 10'000;
 Decision<kafka::AlterUserScramCredentialsResponse> alter_scram_credentials(
     const State&, const kafka::AlterUserScramCredentialsRequest&);
 
-/// Credentials for all mechanisms, of a cluster that has no user yet; otherwise nothing.
+/// Whether the cluster has had its first users. Snapshots of releases before 0.3.0 keep no trace of
+/// deleted users, but ACLs show that the cluster has had an administrator.
+bool is_past_first_users(const metadata::Image&);
+
+/// Credentials for all mechanisms, unless is_past_first_users().
 /// `passwords` are by name; `salt` gives a new one each time.
 Records first_users(const State&, const std::map<std::string, std::string>& passwords,
                     const std::function<std::string()>& salt);
 
 /// An ACL that is there already is created once more. 42: one that is invalid. 44: too many
-/// changes.
+/// changes. 35: see newer_acl_refusal().
 Decision<kafka::CreateAclsResponse> create_acls(const State&, const kafka::CreateAclsRequest&);
 
 /// Each filter is told all that it matches. 42: an invalid filter, or too many matches together.
@@ -43,6 +47,9 @@ Decision<kafka::AlterClientQuotasResponse> alter_client_quotas(
 
 /// Why the cluster can't have any of this yet; nothing if it can.
 std::optional<kafka::Error> level_refusal(const metadata::Image&);
+/// The same for these ACLs: address ranges and groups need metadata.version 8.
+std::optional<kafka::Error> newer_acl_refusal(const metadata::Image&,
+                                              const kafka::CreateAclsRequest&);
 /// The error for more than kMostChanges.
 kafka::Error too_many_changes();
 

@@ -132,6 +132,37 @@ TEST_F(ScramUsers, TheFirstOnesAreForAClusterWithoutAny) {
     EXPECT_TRUE(make().empty());
 }
 
+bool gets_first_users(const metadata::Image& image) {
+    const metadata::Configs none;
+    return !first_users({image, none, k0}, {{"ann", "secret"}}, [] { return "salt"; }).empty();
+}
+
+TEST_F(ScramUsers, TheFirstOnesDoNotReturnOnceDeleted) {
+    EXPECT_TRUE(gets_first_users(*through_a_snapshot(image())));
+    EXPECT_EQ(set(credential("ann")), ErrorCode::none);
+    EXPECT_EQ(alter({{{"ann", sha256}}, {}}), (Results{{"ann", ErrorCode::none}}));
+    EXPECT_FALSE(gets_first_users(image()));
+    EXPECT_FALSE(gets_first_users(*through_a_snapshot(*through_a_snapshot(image()))));
+}
+
+TEST_F(ScramUsers, AStoredSnapshotRemembersDeletedUsers) {
+    v1::Record stored;
+    ASSERT_TRUE(stored.ParseFromString("\x5a\x08\x0a\x04test\x10\x01"));
+    const auto loaded = metadata::image_of({stored}, {});
+    ASSERT_TRUE(loaded.ok()) << loaded.status();
+    EXPECT_TRUE(is_past_first_users(**loaded));
+}
+
+// As after a snapshot by 0.2.0, which leaves no trace of deleted users.
+TEST_F(ScramUsers, AClusterWithAclsGetsNoFirstOnes) {
+    cluster.replay({metadata::acl_record({{rights::ResourceType::topic, "t"},
+                                          "User:CN=app",
+                                          "*",
+                                          rights::Operation::read,
+                                          rights::Permission::allow})});
+    EXPECT_FALSE(gets_first_users(image()));
+}
+
 // ------------------------------------------------------------------------------------------- ACLs
 
 class AclChanges : public Security {
@@ -160,6 +191,21 @@ TEST_F(AclChanges, CreateEachOnce) {
     EXPECT_EQ(create({on("a"), on("a"), on("b")}), std::vector(3, ErrorCode::none));
     EXPECT_EQ(count(), 2u);
     EXPECT_TRUE(create_acls(cluster.state(), {{on("a")}}).records.empty()) << "it is there";
+}
+
+TEST_F(AclChanges, RangesAndGroupsNeedLevelEight) {
+    auto range = on("a"), group = on("a"), malformed = on("a");
+    range.host = "10.0.0.0/8";
+    group.principal = "Group:sales";
+    malformed.host = "10.0.0.0/33";
+    set_level(7);
+    EXPECT_EQ(create({range}), std::vector{ErrorCode::unsupported_version});
+    EXPECT_EQ(create({group}), std::vector{ErrorCode::unsupported_version});
+    EXPECT_EQ(count(), 0u);
+    set_level(8);
+    EXPECT_EQ(create({range, group, malformed}),
+              (std::vector{ErrorCode::none, ErrorCode::none, ErrorCode::invalid_request}));
+    EXPECT_EQ(count(), 2u);
 }
 
 TEST_F(AclChanges, RefuseInvalidOnesAlone) {

@@ -19,6 +19,7 @@
 #include "metadata/delta.h"
 #include "metadata/features.h"
 #include "metadata/image.h"
+#include "security/rights/authorizer.h"
 
 namespace controller {
 
@@ -64,8 +65,10 @@ class Service {
         /// Ids of the voters that the cluster is founded with: before the last of them votes,
         /// nothing is decided, as it would depend on the founder's disk alone.
         std::set<int32_t> founders;
-        /// Name → password of the users that a cluster without any gets.
+        /// Name → password of the cluster's first users.
         std::map<std::string, std::string> initial_users;
+        /// This node's. Only for requests of brokers that are too old to send their own.
+        std::optional<rights::Authorizer::Settings> authorizer;
         base::InstantMs session_ms = 3000;   // broker.session.timeout.ms
         std::chrono::milliseconds tick{50};  // of Raft
         int heartbeat_ticks = 6;

@@ -218,7 +218,11 @@ void Service::Core::make_first_users() {
     auto& users = options_.initial_users;
     if (users.empty()) return;
     // Passwords are not kept any longer than they are of use.
-    if (!published_->scram_users().empty()) return users.clear();
+    if (is_past_first_users(*published_)) {
+        if (published_->scram_users().empty())
+            spdlog::info("ignored initial.users.file: this cluster has ACLs, or has had users");
+        return users.clear();
+    }
     auto records = first_users(state(), users, [this] {
         std::string random;
         for (int i = 0; i < 3; ++i) random += fmt::format("{:016x}", options_.draw());

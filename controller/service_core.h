@@ -52,6 +52,9 @@ class Service::Core : public std::enable_shared_from_this<Core> {
         return options_.features_of ? options_.features_of(member) : std::nullopt;
     }
     std::chrono::milliseconds tick() const { return options_.tick; }
+    const std::optional<rights::Authorizer::Settings>& authorizer_settings() const {
+        return options_.authorizer;
+    }
     Sessions& sessions() { return sessions_; }
     /// Of partitions that the client creates and deletes, while active; null: it has none.
     rights::Mutations* mutation_quota(const Requester& client) {

@@ -38,6 +38,7 @@ class ServiceTest : public testing::Test {
         Service::Options options;
         options.static_configs = static_configs;
         options.initial_users = initial_users;
+        options.authorizer = authorizer;
         options.session_ms = session_ms;
         options.send = [](const raft::Message&) {};
         options.is_controller = [this](const raft::Member& member) {
@@ -132,6 +133,7 @@ class ServiceTest : public testing::Test {
     storage::MemoryStore store;
     metadata::Configs static_configs;
     std::map<std::string, std::string> initial_users;
+    std::optional<rights::Authorizer::Settings> authorizer;
     base::InstantMs session_ms = 3000;
     std::map<int32_t, bool> controllers;  // as nodes say themselves
     std::set<base::BrokerId> gone;
@@ -175,6 +177,77 @@ TEST_F(ServiceTest, HoldsAClientToItsQuota) {
     EXPECT_EQ(code("a", ann), ErrorCode::none);
     EXPECT_EQ(code("b", ann), ErrorCode::throttling_quota_exceeded);
     EXPECT_EQ(code("b", {}), ErrorCode::none) << "a broker for itself";
+}
+
+/// The topic "a" exists, and ann is connected to a broker with an authorizer.
+class ForwardedRights : public ServiceTest {
+  protected:
+    void start() {
+        ASSERT_TRUE(open().ok());
+        serve();
+        by_id.topics = {{std::nullopt, ask(create("a")).topics.at(0).topic_id}};
+    }
+    static kafka::CreateAclsRequest acl(std::string principal, rights::Operation operation,
+                                        rights::Permission permission = rights::Permission::allow) {
+        return {{{static_cast<int8_t>(rights::ResourceType::topic), "a",
+                  static_cast<int8_t>(rights::PatternType::literal), std::move(principal),
+                  "10.0.0.0/8", static_cast<int8_t>(operation), static_cast<int8_t>(permission)}}};
+    }
+    auto delete_as_ann(const kafka::DeleteTopicsRequest& request) {
+        return try_to(request, ann)->response.responses.at(0);
+    }
+
+    static constexpr auto denied = ErrorCode::topic_authorization_failed;
+    Requester ann{.principal = "User:ann",
+                  .host = "10.0.0.1",
+                  .groups = {"Group:sales"},
+                  .acl_check = AclCheck::deny_if_no_acl};
+    kafka::DeleteTopicsRequest by_id;
+    const kafka::DeleteTopicsRequest by_name{.topic_names = {"a"}};
+};
+
+TEST_F(ForwardedRights, AnIdIsCheckedUnderTheTopicsName) {
+    start();
+    EXPECT_EQ(delete_as_ann(by_id).name, std::nullopt);
+    ask(acl("User:ann", rights::Operation::describe));
+    EXPECT_EQ(delete_as_ann(by_id).error_code, denied);
+    EXPECT_EQ(delete_as_ann(by_id).name, "a");
+    EXPECT_TRUE(image()->topic("a"));
+    ask(acl("Group:sales", rights::Operation::remove));
+    EXPECT_EQ(delete_as_ann(by_id).error_code, ErrorCode::none);
+    EXPECT_FALSE(image()->topic("a"));
+}
+
+TEST_F(ForwardedRights, DeletingByNameNeedsDescribeToo) {
+    start();
+    ask(acl("User:ann", rights::Operation::all));
+    ask(acl("Group:sales", rights::Operation::describe, rights::Permission::deny));
+    EXPECT_EQ(delete_as_ann(by_name).error_code, denied);
+    EXPECT_TRUE(image()->topic("a"));
+}
+
+TEST_F(ForwardedRights, TheBrokersSettingsApply) {
+    authorizer.emplace().super_users = {"User:ann"};
+    start();
+    const auto grant = [&] {
+        return try_to(acl("User:ann", rights::Operation::all), ann)
+            ->response.results.at(0)
+            .error_code;
+    };
+    EXPECT_EQ(grant(), ErrorCode::cluster_authorization_failed);
+    EXPECT_EQ(image()->acls()->size(), 0u);
+    ann.acl_check = AclCheck::allow_if_no_acl;
+    EXPECT_EQ(grant(), ErrorCode::none);
+    ann.acl_check = AclCheck::none;
+    EXPECT_EQ(grant(), ErrorCode::none);
+}
+
+TEST_F(ForwardedRights, IdsFromAnOlderBrokerAreCheckedByTheControllersSettings) {
+    authorizer.emplace();
+    start();
+    ann.acl_check = AclCheck::unspecified;
+    EXPECT_EQ(delete_as_ann(by_id).error_code, denied);
+    EXPECT_EQ(delete_as_ann(by_name).error_code, ErrorCode::none) << "the broker has checked names";
 }
 
 TEST_F(ServiceTest, ManyAskersAtOnceShareWrites) {

@@ -2,6 +2,7 @@
 #include <array>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "kafka/api.h"
 #include "kafka/errors.h"
@@ -108,7 +109,7 @@ inline constexpr auto api_rights = [] {
         {ApiKey::create_topics, on_topic(create, create)},
         {ApiKey::create_topics, on_topic(describe_configs)},  // to be told how it was created
         {ApiKey::delete_topics, on_topic(remove, remove)},
-        {ApiKey::delete_topics, on_topic(describe)},  // to be told the name that an id has
+        {ApiKey::delete_topics, on_topic(describe, remove)},  // by name, or to learn the name
         {ApiKey::delete_records, on_topic(remove)},
         {ApiKey::init_producer_id, on_id(write)},
         {ApiKey::init_producer_id, on_id(two_phase_commit)},
@@ -183,6 +184,16 @@ consteval Right right(ApiKey api, rights::Operation operation, rights::ResourceT
             return found;
         }
     throw "api_rights has no such row";
+}
+
+/// The right to the configs of a resource, and the name to check it on. `type`: as requests about
+/// configs number it.
+template <ApiKey api, rights::Operation operation>
+std::pair<Right, std::string_view> config_right(int8_t type, std::string_view name) {
+    constexpr int8_t topic = 2, group = 32;
+    if (type == topic) return {right(api, operation, rights::ResourceType::topic), name};
+    if (type == group) return {right(api, operation, rights::ResourceType::group), name};
+    return {right(api, operation, rights::ResourceType::cluster), rights::kClusterName};
 }
 
 /// Whether the client has the right to the resource of that name. Of the cluster there is but one,

@@ -89,7 +89,7 @@ std::shared_ptr<Delta> Delta::between(ImagePtr from, const ImagePtr& to) {
     delta->other_ = !delta->removed_topics_.empty() || base.cluster_id_ != to->cluster_id_ ||
                     base.next_producer_id_ != to->next_producer_id_ ||
                     base.features_ != to->features_ || !same(base.acls_, to->acls_) ||
-                    !same(base.quotas_, to->quotas_);
+                    !same(base.quotas_, to->quotas_) || base.had_users_ != to->had_users_;
     for_each_difference(base.group_configs_, to->group_configs_,
                         [&](const std::string&, const auto& old, const auto& now) {
                             if (!same<Configs>(old, now)) delta->other_ = true;
@@ -392,6 +392,7 @@ base::Status Delta::set_feature(const v1::FeatureLevel& r) {
 base::Status Delta::set_cluster(const v1::Cluster& r) {
     if (!next_.cluster_id_.empty()) return misfit("a second cluster id");
     next_.cluster_id_ = r.cluster_id();
+    next_.had_users_ = next_.had_users_ || r.had_users();
     other_ = true;
     return base::ok();
 }

@@ -27,6 +27,7 @@ base::Status Delta::set_scram_credential(const v1::ScramCredential& r) {
     else user.credentials.erase(hash);
     if (user.credentials.empty()) next_.scram_users_.erase(r.user());
     else next_.scram_users_.put(r.user(), std::make_shared<const ScramUser>(std::move(user)));
+    next_.had_users_ = true;
     other_ = true;
     return base::ok();
 }

@@ -200,6 +200,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Deleting a user or a delegation token closes its connections",
      .why = "Access ends at once",
      .test = "tests/node/delegation_token_test.cc::OutlivesAStartButNotItsEnd"},
+    {.name = "acl-checks",
+     .what =
+         "The controller checks a request by the `super.users` of the client's broker, which has "
+         "checked it too. ACLs compare addresses by value, and `Group:` principals apply to the "
+         "groups of an OAUTHBEARER token",
+     .why = "Rights hold beside controllers of older releases, and need no plug-in",
+     .test = "controller/service_test.cc::TheBrokersSettingsApply"},
     {.name = "key-file-types",
      .what = "Key files are recognized by their content, whatever `ssl.keystore.type` says",
      .why = "PEM, PKCS #12 and JKS work without further options",

@@ -182,6 +182,8 @@ class Image {
     const PersistentMap<std::string, std::shared_ptr<const ScramUser>>& scram_users() const {
         return scram_users_;
     }
+    /// Whether there ever was one, deleted or not.
+    bool had_users() const { return had_users_; }
     /// Delegation tokens by id, some of which may have expired.
     const PersistentMap<std::string, std::shared_ptr<const DelegationToken>>& delegation_tokens()
         const {
@@ -220,6 +222,7 @@ class Image {
     int64_t next_producer_id_ = 0;
     std::map<std::string, int16_t> features_;
     size_t partition_count_ = 0;
+    bool had_users_ = false;
 };
 
 using ImagePtr = std::shared_ptr<const Image>;

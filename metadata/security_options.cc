@@ -133,9 +133,10 @@ std::vector<Option> sasl() {
         password("initial.users",
                  "Lines as in initial.users.file. For a user in both, the file takes precedence.")
             .own(),
-        string("initial.users.file", std::nullopt,
-               "File with lines of NAME=PASSWORD: the users that a new cluster begins with. They "
-               "log in by SCRAM. Without effect once it has users.")
+        string(
+            "initial.users.file", std::nullopt,
+            "File with lines of NAME=PASSWORD: the users that a new cluster begins with. They "
+            "log in by SCRAM. Without effect on a cluster that has ACLs, or has ever had a user.")
             .own(),
     };
 }

@@ -30,7 +30,12 @@ class Hash {
 }  // namespace
 
 void for_each_record(const Image& image, const std::function<void(const v1::Record&)>& record) {
-    if (!image.cluster_id().empty()) record(cluster_record(image.cluster_id()));
+    if (!image.cluster_id().empty()) {
+        auto cluster = cluster_record(image.cluster_id());
+        // Existing users say so themselves, and leave the record as older releases write it.
+        cluster.mutable_cluster()->set_had_users(image.had_users() && image.scram_users().empty());
+        record(cluster);
+    }
     for (const auto& [name, level] : image.features()) record(feature_record(name, level));
     for (const auto& [id, broker] : image.brokers()) record(broker_record(*broker));
     for (const auto& [id, configs] : image.all_broker_configs())

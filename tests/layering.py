@@ -65,6 +65,7 @@ PURE = [
     r"base/throttle",
     r"controller/(topics|brokers|partitions|elections\w*|placement|configs|producer_ids|features)",
     r"controller/(acls|access_events|client_quotas|mutation_quotas|requester|scram_users|security|tokens)",
+    r"controller/(authorization|denial|refusals)",
     r"controller/(liveness|log_election|log_reports|reassignments|names|decision|entry|events|controller)",
     r"controller/raft/\w+",
     r"controller/quorum/(roster|send_queue|wire)",

@@ -183,9 +183,9 @@ std::optional<std::string> Console::why_no_messages(const Visit& visit) const {
 
 bool Console::may(const Visit& visit, Operation operation, ResourceType type,
                   std::string_view name) const {
-    return !authorizer_ ||
-           authorizer_->decide({visit.who->principal, io::host_of(visit.request.peer)}, operation,
-                               type, name);
+    return !authorizer_ || authorizer_->decide({visit.who->principal,
+                                                io::host_of(visit.request.peer), visit.who->groups},
+                                               operation, type, name);
 }
 
 monitor::Sees Console::sees(const Visit& visit) const {

@@ -70,7 +70,7 @@ void request_auto_creation(const CallPtr& call, const std::set<std::string>& nam
     Request request;
     for (const auto& name : names) request.topics.push_back(creatable(*call, name));
     request.timeout_ms = 5'000;
-    const bool for_client = std::ranges::none_of(names, internal_topic);
+    const bool for_client = !std::ranges::all_of(names, internal_topic);
     handlers::ask_controller(
         call, std::move(request),
         [call, for_client,

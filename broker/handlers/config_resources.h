@@ -20,12 +20,8 @@ inline constexpr int8_t group = 32;
 template <kafka::ApiKey api, rights::Operation operation>
 std::optional<kafka::Error> why_configs_refused(const Call& call, int8_t type,
                                                 const std::string& name) {
-    using rights::ResourceType;
-    if (type == resource::topic)
-        return why_refused(call, kafka::right(api, operation, ResourceType::topic), name);
-    if (type == resource::group)
-        return why_refused(call, kafka::right(api, operation, ResourceType::group), name);
-    return why_refused(call, kafka::right(api, operation, ResourceType::cluster));
+    const auto [right, resource_name] = kafka::config_right<api, operation>(type, name);
+    return why_refused(call, right, resource_name);
 }
 
 }  // namespace broker::handlers

@@ -3,7 +3,6 @@
 #include "broker/handlers/controlled.h"
 
 #include "broker/audit/topic.h"
-#include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "broker/membership/controller_link.h"
 #include "broker/replicas/metadata_follower.h"
@@ -18,113 +17,6 @@ namespace {
 using kafka::ApiKey;
 using rights::Operation;
 using rights::ResourceType;
-
-auto& results(kafka::CreateTopicsResponse& response) { return response.topics; }
-auto& results(kafka::CreatePartitionsResponse& response) { return response.results; }
-auto& results(kafka::DeleteTopicsResponse& response) { return response.responses; }
-auto& results(kafka::AlterConfigsResponse& response) { return response.responses; }
-auto& results(kafka::IncrementalAlterConfigsResponse& response) { return response.responses; }
-
-template <class Response>
-void add_results(Response& to, Response part) {
-    std::ranges::move(results(part), std::back_inserter(results(to)));
-}
-
-/// Takes out of a request what `why(row)` has something against, and answers for it.
-template <class Request, class Row, class Why, class Response>
-void take_refused(Request& request, std::vector<Row> Request::*rows, Why why, Response& answer) {
-    std::erase_if(request.*rows, [&](const Row& row) {
-        const std::optional<kafka::Error> error = why(row);
-        if (!error) return false;
-        Request alone;
-        (alone.*rows).push_back(row);
-        add_results(answer, refused(alone, *error));
-        return true;
-    });
-}
-
-/// Why the client may not change the topic. How many partitions __consumer_offsets has decides
-/// where each group's positions lie, so nobody may make, grow or delete what is internal.
-std::optional<kafka::Error> why_unchangeable(const Call& call, const kafka::Right& right,
-                                             const std::string& topic) {
-    if (auto why = why_refused(call, right, topic)) return why;
-    if (!internal_topic(topic)) return std::nullopt;
-    return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
-                        "internal topics are managed by the cluster itself"};
-}
-
-// What is refused here, before anybody looks whether it exists.
-
-kafka::CreateTopicsResponse take_refused(const Call& call, kafka::CreateTopicsRequest& request) {
-    constexpr auto to_create =
-        kafka::right(ApiKey::create_topics, Operation::create, ResourceType::topic);
-    kafka::CreateTopicsResponse out;
-    take_refused(
-        request, &kafka::CreateTopicsRequest::topics,
-        [&](const auto& topic) { return why_unchangeable(call, to_create, topic.name); }, out);
-    return out;
-}
-
-kafka::CreatePartitionsResponse take_refused(const Call& call,
-                                             kafka::CreatePartitionsRequest& request) {
-    constexpr auto to_alter =
-        kafka::right(ApiKey::create_partitions, Operation::alter, ResourceType::topic);
-    kafka::CreatePartitionsResponse out;
-    take_refused(
-        request, &kafka::CreatePartitionsRequest::topics,
-        [&](const auto& topic) { return why_unchangeable(call, to_alter, topic.name); }, out);
-    return out;
-}
-
-/// Kafka shuffles the results, so that their order does not tell which topics exist. Here it does
-/// not depend on that.
-kafka::DeleteTopicsResponse take_refused(const Call& call, kafka::DeleteTopicsRequest& request) {
-    constexpr auto to_delete =
-        kafka::right(ApiKey::delete_topics, Operation::remove, ResourceType::topic);
-    constexpr auto to_see =
-        kafka::right(ApiKey::delete_topics, Operation::describe, ResourceType::topic);
-    const auto& image = *call.local.image;
-    kafka::DeleteTopicsResponse out;
-    const auto why = [&](const std::string& name) {
-        return why_unchangeable(call, to_delete, name);
-    };
-    take_refused(
-        request, &kafka::DeleteTopicsRequest::topics,
-        [&](const auto& asked) -> std::optional<kafka::Error> {
-            if (asked.name) return why(*asked.name);
-            const auto topic = image.topic(asked.topic_id);
-            return topic ? why(topic->name) : std::nullopt;
-        },
-        out);
-    for (auto& row : out.responses) {
-        const auto topic = row.name ? nullptr : image.topic(row.topic_id);
-        if (topic && may(call, to_see, topic->name)) row.name = topic->name;
-    }
-    take_refused(request, &kafka::DeleteTopicsRequest::topic_names, why, out);
-    return out;
-}
-
-template <ApiKey api, class Response, class Request>
-Response take_refused_resources(const Call& call, Request& request) {
-    Response out;
-    take_refused(
-        request, &Request::resources,
-        [&](const auto& resource) {
-            auto why = why_configs_refused<api, Operation::alter_configs>(
-                call, resource.resource_type, resource.resource_name);
-            return why ? why : audit::why_configs_fixed(resource);
-        },
-        out);
-    return out;
-}
-auto take_refused(const Call& call, kafka::AlterConfigsRequest& request) {
-    return take_refused_resources<ApiKey::alter_configs, kafka::AlterConfigsResponse>(call,
-                                                                                      request);
-}
-auto take_refused(const Call& call, kafka::IncrementalAlterConfigsRequest& request) {
-    return take_refused_resources<ApiKey::incremental_alter_configs,
-                                  kafka::IncrementalAlterConfigsResponse>(call, request);
-}
 
 /// Leaves out of an answer what the client may not be told.
 template <class Response>
@@ -148,22 +40,37 @@ void throttle(const Call& call, Response& response, Reply<Response>& reply) {
     if (response.throttle_time_ms == 0) return;
     call.local.counters.throttled(rights::Quota::controller_mutation_rate,
                                   response.throttle_time_ms);
-    if (std::ranges::any_of(results(response), [](const auto& row) {
+    if (std::ranges::any_of(controller::resource_results(response), [](const auto& row) {
             return row.error_code == kafka::ErrorCode::throttling_quota_exceeded;
         }))
         reply.let_go_on();
 }
 
+template <class Request>
+bool has_no_resources(const Request& request) {
+    if constexpr (requires { request.resources; }) return request.resources.empty();
+    else if constexpr (requires { request.topic_names; })
+        return request.topics.empty() && request.topic_names.empty();
+    else return request.topics.empty();
+}
+
 /// Each topic or resource by itself.
 template <class Request, class Response>
 void change(CallPtr call, Request request, Reply<Response> reply) {
-    auto refused = take_refused(*call, request);
+    BrokerCheck check(*call);
+    auto refused = controller::take_refused(check, request);
+    if constexpr (requires { request.resources; })
+        controller::take_refused_rows(
+            request, &Request::resources,
+            [](const auto& resource) { return audit::why_configs_fixed(resource); }, refused);
+    if (has_no_resources(request) && !controller::resource_results(refused).empty())
+        return reply(refused);
     ask_controller(
         call, std::move(request),
         [call, refused = std::move(refused), reply = std::move(reply)](Response response) mutable {
             throttle(*call, response, reply);
             leave_out_configs(*call, response);
-            add_results(response, std::move(refused));
+            controller::add_results(response, std::move(refused));
             reply(response);
         },
         call->version);
@@ -178,7 +85,62 @@ void pass_on(CallPtr call, const kafka::Right& right, Request request, Reply<Res
         [reply = std::move(reply)](Response response) mutable { reply(response); }, call->version);
 }
 
+std::chrono::milliseconds time_until(base::InstantMs deadline) {
+    return std::chrono::milliseconds(
+        std::max<base::InstantMs>(0, deadline - io::monotonic_clock()));
+}
+
+/// Whether the response depends on a topic that this broker may not have heard of yet.
+bool has_unresolved_topic(const Call& call, const kafka::DeleteTopicsRequest& request) {
+    const auto unresolved_name = [&](const std::string& name) {
+        constexpr auto to_see =
+            kafka::right(ApiKey::delete_topics, Operation::describe, ResourceType::topic);
+        return !call.local.image->topic(name) && may(call, to_see, name);
+    };
+    return std::ranges::any_of(request.topic_names, unresolved_name) ||
+           std::ranges::any_of(request.topics, [&](const auto& topic) {
+               return topic.name ? unresolved_name(*topic.name)
+                                 : !call.local.image->topic(topic.topic_id);
+           });
+}
+
+/// Calls `done` once the call's image has everything that was committed before now, or with why it
+/// does not.
+void when_metadata_is_current(const CallPtr& call, base::InstantMs deadline,
+                              base::Function<void(const kafka::Error&)> done) {
+    kafka::ListPartitionReassignmentsRequest probe;  // its response comes with the log's end
+    probe.topics.emplace();
+    auto wait = [call, deadline, done = std::move(done)](const kafka::Error& error,
+                                                         int64_t index) mutable {
+        if (error.code != kafka::ErrorCode::none) return done(error);
+        auto verify = [call, index, done = std::move(done)]() mutable {
+            if (call->local.image->position().index >= index) return done({});
+            done({kafka::ErrorCode::request_timed_out,
+                  "this broker has not caught up with the metadata log; try another one"});
+        };
+        call->services.metadata.when_at(index, call->local.shard, std::move(verify),
+                                        time_until(deadline));
+    };
+    call->services.controller.ask_any(controller::any_request(std::move(probe)),
+                                      time_until(deadline), call->local.shard, std::move(wait));
+}
+
 }  // namespace
+
+bool BrokerCheck::may(const kafka::Right& right, std::string_view name) const {
+    return broker::may(call_, right, name);
+}
+
+std::optional<kafka::Error> BrokerCheck::why_refused(const kafka::Right& right,
+                                                     std::string_view name) {
+    if (auto why = broker::why_refused(call_, right, name)) return why;
+    // The partition count of __consumer_offsets decides where each group's offsets are stored.
+    if (right.on != ResourceType::topic || right.operation == Operation::alter_configs ||
+        !internal_topic(name))
+        return std::nullopt;
+    return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
+                        "internal topics are managed by the cluster itself"};
+}
 
 void take_to_controller(const CallPtr& call, std::shared_ptr<controller::AnyRequest> request,
                         std::chrono::milliseconds patience,
@@ -186,15 +148,14 @@ void take_to_controller(const CallPtr& call, std::shared_ptr<controller::AnyRequ
                         std::optional<kafka::Version> version, bool for_client) {
     const auto deadline = io::monotonic_clock() + patience.count();
     controller::Requester client;
-    if (for_client) client = {call->who->principal, call->client_id, call->client_host};
+    if (for_client) client = requester_of(*call);
     call->services.controller.ask_any(
         std::move(request), patience, call->local.shard,
         [call, deadline, done = std::move(done)](const kafka::Error& error, int64_t index) mutable {
             if (error.code != kafka::ErrorCode::none) return done(error);
             call->services.metadata.when_at(
                 index, call->local.shard, [call, done = std::move(done)]() mutable { done({}); },
-                std::chrono::milliseconds(
-                    std::max<base::InstantMs>(0, deadline - io::monotonic_clock())));
+                time_until(deadline));
         },
         version, std::move(client));
 }
@@ -204,11 +165,27 @@ void take_to_controller(const CallPtr& call, std::shared_ptr<controller::AnyRequ
         change(std::move(call), std::move(request), std::move(reply));                             \
     }
 CHANGES(create_topics, CreateTopics)
-CHANGES(delete_topics, DeleteTopics)
 CHANGES(create_partitions, CreatePartitions)
 CHANGES(alter_configs, AlterConfigs)
 CHANGES(incremental_alter_configs, IncrementalAlterConfigs)
 #undef CHANGES
+
+void delete_topics(CallPtr call, kafka::DeleteTopicsRequest request,
+                   Reply<kafka::DeleteTopicsResponse> reply) {
+    if (!has_unresolved_topic(*call, request))
+        return change(std::move(call), std::move(request), std::move(reply));
+    // An id is never forwarded unchecked: an older controller would not check it either.
+    const auto deadline = io::monotonic_clock() + patience(request).count();
+    when_metadata_is_current(call, deadline,
+                             [call, deadline, request = std::move(request),
+                              reply = std::move(reply)](const kafka::Error& error) mutable {
+                                 if (error.code != kafka::ErrorCode::none)
+                                     return reply(refused(request, error));
+                                 request.timeout_ms = std::max(
+                                     1, static_cast<int32_t>(time_until(deadline).count()));
+                                 change(call, std::move(request), std::move(reply));
+                             });
+}
 
 #define PASSED_ON(handler, operation, Name)                                                        \
     void handler(CallPtr call, kafka::Name##Request request, Reply<kafka::Name##Response> reply) { \

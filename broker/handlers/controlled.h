@@ -6,11 +6,29 @@
 #include <utility>
 
 #include "base/function.h"
-#include "broker/handlers/refusals.h"
 #include "broker/requests/call.h"
 #include "controller/any_request.h"
+#include "controller/authorization.h"
+#include "controller/refusals.h"
 
 namespace broker::handlers {
+
+using controller::refused;
+using controller::set_error;
+
+/// This broker's check of a request before it is forwarded to the controller.
+class BrokerCheck final : public controller::RightsCheck {
+  public:
+    explicit BrokerCheck(const Call& call)
+        : RightsCheck(*call.local.image, call.who->principal), call_(call) {}
+
+    bool may(const kafka::Right&, std::string_view name) const override;
+    /// Also refuses to create, grow or delete an internal topic.
+    std::optional<kafka::Error> why_refused(const kafka::Right&, std::string_view name) override;
+
+  private:
+    const Call& call_;
+};
 
 /// How long the client waits, where it says so.
 template <class Request>
@@ -32,8 +50,8 @@ void take_to_controller(const CallPtr&, std::shared_ptr<controller::AnyRequest>,
 
 /// The same for one of a known kind: `done` gets the response, which has the error if there is one.
 /// `version`: of a request that is the client's own.
-/// `for_client`: it counts against the client's quota; if not, this broker needs it, whatever it
-/// was asked for.
+/// `for_client`: the controller checks the client's rights and quota; if not, this broker needs it,
+/// whatever it was asked for.
 template <class Request, class Done>
 void ask_controller(const CallPtr& call, Request request, Done done,
                     std::optional<kafka::Version> version = std::nullopt, bool for_client = true) {

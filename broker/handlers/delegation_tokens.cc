@@ -71,13 +71,12 @@ kafka::DescribeDelegationTokenResponse::DescribedDelegationToken described_token
 
 void create_delegation_token(CallPtr call, kafka::CreateDelegationTokenRequest request,
                              Reply<kafka::CreateDelegationTokenResponse> reply) {
-    constexpr auto for_another =
-        kafka::right(ApiKey::create_delegation_token, Operation::create_tokens, ResourceType::user);
-    const std::string name = request.owner_principal_name.value_or("");
-    const std::string owner = request.owner_principal_type.value_or("") + ":" + name;
-    if (may_have_tokens(*call) && !name.empty() && owner != call->who->principal)
-        if (const auto code = refusal(*call, for_another, owner); code != ErrorCode::none)
-            return reply(refused(request, {code, {}}));
+    // A log-in by token has no groups, and so would escape the ACLs that deny them something.
+    if (!may_have_tokens(*call) || !call->who->groups.empty())
+        return reply(refused(request, {ErrorCode::delegation_token_request_not_allowed, {}}));
+    BrokerCheck check(*call);
+    if (const auto why = controller::why_unauthorized(check, request))
+        return reply(refused(request, *why));
     change_token(call, std::move(request), std::move(reply));
 }
 

@@ -86,6 +86,11 @@ TEST_F(DelegationTokens, AreNotForStrangersNorForHoldersOfTokens) {
     EXPECT_EQ(answers(), (std::vector{asked, asked, asked, ErrorCode::none}));
 }
 
+TEST_F(DelegationTokens, CannotBeUsedToShedGroups) {
+    broker.client.groups = {"Group:interns"};
+    EXPECT_EQ(answers().front(), ErrorCode::delegation_token_request_not_allowed);
+}
+
 TEST_F(DelegationTokens, AreSeenByThoseTheyBelongToAndByWhoMay) {
     EXPECT_THAT(seen(all), ElementsAre("1", "2", "5")) << "as owner, renewer and requester";
     allow({{Operation::describe, ResourceType::delegation_token, "4"}});

@@ -3,8 +3,8 @@
 #include <map>
 
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refusals.h"
 #include "broker/requests/rights.h"
+#include "controller/refusals.h"
 #include "security/rights/quotas.h"
 
 namespace broker::handlers {
@@ -85,7 +85,7 @@ void describe_client_quotas(CallPtr call, kafka::DescribeClientQuotasRequest req
                             Reply<Response> reply) {
     Response response;
     const auto refuse = [&](const Error& error) {
-        set_error(response, error);
+        controller::set_error(response, error);
         response.entries.reset();
         reply(response);
     };

@@ -395,6 +395,47 @@ TEST_F(HandlerRights, TopicsByIdHaveNoNameForThoseWhoMayNotSeeThem) {
     EXPECT_EQ(refused.error_code, no_topic);
 }
 
+TEST_F(HandlerRights, DeletingByNameNeedsDescribeToo) {
+    broker.decide({metadata::acl_record({{ResourceType::topic, "*"},
+                                         "User:ann",
+                                         "*",
+                                         Operation::all,
+                                         rights::Permission::allow}),
+                   metadata::acl_record({{ResourceType::topic, "*"},
+                                         "User:ann",
+                                         "*",
+                                         Operation::describe,
+                                         rights::Permission::deny})});
+    const kafka::DeleteTopicsRequest request{.topic_names = {"orders"}};
+    EXPECT_EQ(broker.ask(delete_topics, request, 5).responses.at(0).error_code, no_topic);
+}
+
+TEST_F(HandlerRights, OneUsersLogInsAreEachCheckedByTheirOwnGroups) {
+    broker.decide({metadata::acl_record({{ResourceType::topic, "orders"},
+                                         "Group:sales",
+                                         "10.0.0.0/8",
+                                         Operation::describe,
+                                         rights::Permission::allow})});
+    kafka::MetadataRequest request;
+    request.topics->push_back({.topic_id = {}, .name = "orders"});
+    const auto code_with = [&](std::vector<std::string> groups) {
+        broker.client.groups = std::move(groups);
+        return broker.ask(metadata, request).topics.at(0).error_code;
+    };
+    EXPECT_EQ(code_with({}), no_topic);
+    EXPECT_EQ(code_with({"Group:sales"}), ErrorCode::none);
+    EXPECT_EQ(code_with({"Group:other"}), no_topic);
+    EXPECT_EQ(code_with({}), no_topic);
+}
+
+TEST_F(HandlerRights, AclsThatOlderNodesWouldIgnoreAreNotForwardedBelowLevelEight) {
+    allow({cluster(Operation::alter)}, "");
+    kafka::CreateAclsRequest request;
+    request.creations.emplace_back().host = "10.0.0.0/8";
+    EXPECT_EQ(broker.ask(create_acls, request).results.at(0).error_code,
+              ErrorCode::unsupported_version);
+}
+
 TEST_F(HandlerRights, WhoSaysToBeAFollowerNeedsARightToTheCluster) {
     kafka::FetchRequest request;
     request.replica_state.replica_id = 2;

@@ -4,6 +4,7 @@
 #include "broker/handlers/controlled.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
+#include "controller/security.h"
 #include "kafka/messages/describe_acls.h"
 #include "kafka/messages/describe_user_scram_credentials.h"
 #include "metadata/scram_user.h"
@@ -103,7 +104,10 @@ void create_acls(CallPtr call, kafka::CreateAclsRequest request,
                  Reply<kafka::CreateAclsResponse> reply) {
     constexpr auto right =
         kafka::right(ApiKey::create_acls, Operation::alter, ResourceType::cluster);
-    change(call, std::move(request), std::move(reply), acl_refusal(*call, right));
+    auto error = acl_refusal(*call, right);
+    // An older controller would store an ACL that older brokers then ignore.
+    if (!error) error = controller::newer_acl_refusal(*call->local.image, request);
+    change(call, std::move(request), std::move(reply), error);
 }
 
 void delete_acls(CallPtr call, kafka::DeleteAclsRequest request,

@@ -66,6 +66,7 @@ base::Status ClusterMember::open(storage::Store& store, const std::string& clust
     index_at_open_ = opened.stored.last;
 
     options.id = settings_.id;
+    options.authorizer = settings_.authorizer;
     options.static_configs = settings_.static_configs;
     for (const auto& voter : settings_.cluster.voters) options.founders.insert(voter.id.value);
     options.session_ms = settings_.cluster.session.count();

@@ -301,6 +301,7 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
     if (login_ && request.version_served && !login_->admits(key))
         return login_->who() ? close("its session has expired, and the client did not log in again")
                              : refuse(std::string(request.api->name) + " before a log-in by SASL");
+    if (relay_ && !relay_->relays_as(*who())) return close("its client's groups have changed");
     note_request(request);
     if (!relay_ && services_.settings.single_endpoint && visitor_.origin == Origin::client &&
         (!login_ || login_->who()))

@@ -47,9 +47,11 @@ void ask(const CallPtr& call) {
     kafka::ListPartitionReassignmentsRequest nothing;  // but the place of the answer in the log
     nothing.timeout_ms = 500;
     nothing.topics.emplace();
-    handlers::ask_controller(call, std::move(nothing), [call](const auto&) {
+    const auto answered = [call](const auto&) {
         if (call->local.newest_metadata.answered()) ask(call);
-    });
+    };
+    handlers::ask_controller(call, std::move(nothing), answered, std::nullopt,
+                             /*for_client=*/false);
 }
 
 }  // namespace

@@ -67,6 +67,7 @@ class Dialler::Call final : public ByteFlow,
         context_.AddMetadata(kListenerKey, client.listener);
         if (client.who->known) context_.AddMetadata(kPrincipalKey, client.who->principal);
         if (client.who->by_token) context_.AddMetadata(kTokenKey, "1");
+        for (const auto& group : client.who->groups) context_.AddMetadata(kGroupKey, group);
         if (client.family == metadata::ClientFamily::other)
             context_.AddMetadata(kOtherFamilyKey, "1");
         stub_.PrepareBidiStreamingCall(&context_, kMethod, {}, this);

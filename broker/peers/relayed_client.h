@@ -20,6 +20,7 @@ inline constexpr char kClientKey[] = "client-bin";
 inline constexpr char kListenerKey[] = "listener-bin";
 inline constexpr char kPrincipalKey[] = "principal-bin";  // where the client is known
 inline constexpr char kTokenKey[] = "by-token";           // there if it has logged in by one
+inline constexpr char kGroupKey[] = "group-bin";          // once for each of its groups
 /// Present for ClientFamily::other. Older nodes never send it, and their clients keep the
 /// differences that apply to librdkafka and Moldau's own clients alike.
 inline constexpr char kOtherFamilyKey[] = "other-family";

@@ -35,6 +35,10 @@ class Relay : public std::enable_shared_from_this<Relay> {
     /// The same for a request as it was received.
     void pass_on(base::BrokerId to, Frame request, std::shared_ptr<Answers>);
 
+    /// Whether the other brokers know the client as this. A new log-in may change its groups.
+    bool relays_as(const Who& who) const {
+        return &who == client_.who.get() || who.groups == client_.who->groups;
+    }
     ProduceRouting& produce_routing() { return produce_routing_; }
     void resume();
     /// That broker serves no more, though it may not have ended its connections.

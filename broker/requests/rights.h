@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "broker/requests/call.h"
+#include "controller/requester.h"
 #include "kafka/rights.h"
 
 /// Whether the client of a call has the right to a resource. Without an authorizer everybody has
@@ -19,6 +20,9 @@ kafka::ErrorCode refusal(const Call&, const kafka::Right&,
 /// The same with a text for people, in which the resource has no name; nothing: it has the right.
 std::optional<kafka::Error> why_refused(const Call&, const kafka::Right&,
                                         std::string_view name = rights::kClusterName);
+
+/// What the controller needs to check the client's rights again.
+controller::Requester requester_of(const Call&);
 
 /// All that the client may do to the resource, as fields of authorized operations have it; 0 if it
 /// may not even see it.

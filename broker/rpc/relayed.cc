@@ -43,6 +43,8 @@ class Relayed final : public ByteFlow,
         who.known = trusted && context_.client_metadata().contains(kPrincipalKey);
         if (who.known) who.principal = told(kPrincipalKey);
         who.by_token = who.known && context_.client_metadata().contains(kTokenKey);
+        for (const auto& [key, value] : context_.client_metadata())
+            if (who.known && key == kGroupKey) who.groups.emplace_back(value.data(), value.size());
         const bool other = context_.client_metadata().contains(kOtherFamilyKey);
         return {told(kClientKey), told(kListenerKey), std::make_shared<const Who>(std::move(who)),
                 other ? metadata::ClientFamily::other : metadata::ClientFamily::moldau};

@@ -7,6 +7,7 @@
 #include "cli/cluster/describe.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "controller/denial.h"
 #include "security/rights/authorizer.h"
 
 namespace cli {
@@ -22,9 +23,10 @@ using rights::ResourceType;
 
 std::string lower(std::string_view text) { return CLI::detail::to_lower(std::string(text)); }
 
-/// "ann" and "User:ann".
+/// "ann", "User:ann" or "Group:analysts".
 std::string principal_of(const std::string& name) {
-    return name.starts_with("User:") ? name : "User:" + name;
+    return name.starts_with("User:") || name.starts_with(rights::kGroupPrefix) ? name
+                                                                               : "User:" + name;
 }
 
 /// The resources that a command names, each by its type.
@@ -128,7 +130,7 @@ struct AclAdd {
                 "what on which resource?\nSay --operation, --producer or --consumer, and --topic, "
                 "--group, --transactional-id or --cluster.");
         for (const Acl& acl : acls)
-            if (const std::string why = rights::why_invalid(acl); !why.empty())
+            if (const std::string why = rights::why_not_creatable(acl); !why.empty())
                 return base::invalid(why);
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         RETURN_IF_ERROR(client.retry([&] { return create_acls(client, acls); }));
@@ -170,11 +172,11 @@ struct Selection {
     Resources resources;
 
     void add_options(CLI::App& command) {
-        command.add_option("PRINCIPAL", principal, "Only those of this user");
+        command.add_option("PRINCIPAL", principal, "Only those of this user or group");
         command.add_option("--operation", operation, "Only those on this operation")
             ->transform(with_underscores)
             ->check(is_operation());
-        command.add_option("--host", host, "Only those for this address");
+        command.add_option("--host", host, "Only those for this address or range");
         resources.add_options(command);
         resources.add_kind(command, {"any", "match", "literal", "prefixed"});
     }
@@ -243,12 +245,16 @@ struct AclExplain {
     std::string principal;
     std::string operation;
     std::string host = "127.0.0.1";
+    std::vector<std::string> member_of;
     Resources resources;
 
     base::Status run() const {
         const auto patterns = resources.patterns();
         if (patterns.size() != 1)
             return base::invalid("on which resource?\nName one: --topic orders, for instance.");
+        if (host.find('/') != std::string::npos)
+            return base::invalid("--host " + host +
+                                 " is a range\nGive the address of one client, such as 10.0.0.7.");
         const Pattern& on = patterns.front();
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const auto settings, client.retry([&] { return settings_of(client); }));
@@ -256,12 +262,24 @@ struct AclExplain {
         const rights::Authorizer authorizer(
             settings, std::make_shared<const rights::Acls>(rights::Acls{}.with(std::move(acls))));
         const std::string who = principal_of(principal);
-        const auto decision =
-            authorizer.decide({who, host}, *rights::operation(operation), on.type, on.name);
+        const auto memberships = groups();
+        const auto decision = authorizer.decide({who, host, memberships},
+                                                *rights::operation(operation), on.type, on.name);
         tell(who, on, decision);
         return decision.allowed
                    ? base::ok()
-                   : ending_with(Exit::unmet, base::precondition(who + " is refused" + advice(on)));
+                   : ending_with(Exit::unmet,
+                                 base::precondition(who + " is refused" + advice(who, on)));
+    }
+
+    std::vector<std::string> groups() const {
+        std::vector<std::string> out;
+        out.reserve(member_of.size());
+        for (const std::string& name : member_of)
+            out.push_back(name.starts_with(rights::kGroupPrefix)
+                              ? name
+                              : std::string(rights::kGroupPrefix) + name);
+        return out;
     }
 
     static base::Result<rights::Authorizer::Settings> settings_of(KafkaClient& client) {
@@ -294,6 +312,7 @@ struct AclExplain {
                         {"resource_type", type},
                         {"resource", on.name},
                         {"host", host},
+                        {"groups", groups()},
                         {"allowed", decision.allowed},
                         {"reason", rights::to_string(decision)},
                         {"acl", acl ? json_of(*acl) : Json(nullptr)}});
@@ -305,13 +324,12 @@ struct AclExplain {
     }
 
     /// The command that would grant it.
-    std::string advice(const Pattern& on) const {
-        std::string option =
-            on.type == ResourceType::user ? "user-principal" : lower(rights::name(on.type));
-        std::ranges::replace(option, '_', '-');
-        return "\nTo allow it: moldau acl allow " + principal + " --operation " + operation +
-               " --" + option + (on.type == ResourceType::cluster ? "" : " " + on.name) +
-               ". An ACL that denies goes before it: moldau acl remove.";
+    std::string advice(const std::string& who, const Pattern& on) const {
+        const auto command =
+            controller::allow_command(who, *rights::operation(operation), on.type, on.name);
+        if (!command) return {};
+        return "\nTo allow it: " + *command +
+               "\nAn ACL that denies takes precedence; see moldau acl remove.";
     }
 };
 
@@ -319,7 +337,9 @@ void add_change(CLI::App& acl, Chosen& chosen, const std::string& name, Permissi
                 const std::string& text) {
     auto [command, add] = add_command<AclAdd>(acl, chosen, name, text);
     add->permission = permission;
-    command->add_option("PRINCIPAL", add->principal, "A user: ann, User:CN=app; '*': everybody")
+    command
+        ->add_option("PRINCIPAL", add->principal,
+                     "A user: ann, User:CN=app; a group: Group:analysts; '*': everybody")
         ->required();
     each_once(
         command->add_option("--operation", add->operations, "read, write, describe, … or all"))
@@ -329,7 +349,8 @@ void add_change(CLI::App& acl, Chosen& chosen, const std::string& name, Permissi
     command->add_flag("--consumer", add->consumer, "What a consumer needs");
     add->resources.add_options(*command);
     add->resources.add_kind(*command, {"literal", "prefixed"});
-    each_once(command->add_option("--host", add->hosts, "Only from this IP address"));
+    each_once(command->add_option("--host", add->hosts,
+                                  "Only from this IP address, or range such as 10.0.0.0/8"));
     add_common_options(*command, add->common);
 }
 
@@ -354,13 +375,17 @@ void add_acl(CLI::App& app, Chosen& chosen) {
     auto [explain, explain_options] = add_command<AclExplain>(
         *acl, chosen, "explain",
         "Say whether a user may do something, and by which rule; exit code 3 if not");
-    explain->add_option("PRINCIPAL", explain_options->principal, "The user")->required();
+    explain->add_option("PRINCIPAL", explain_options->principal, "The user, or Group:NAME")
+        ->required();
     explain->add_option("OPERATION", explain_options->operation, "read, write, describe, …")
         ->required()
         ->transform(with_underscores)
         ->check(is_operation());
     explain->add_option("--host", explain_options->host, "The address that it comes from")
         ->capture_default_str();
+    each_once(explain->add_option("--member-of", explain_options->member_of,
+                                  "A group that the user's token names"))
+        ->allow_extra_args(false);
     explain_options->resources.add_options(*explain);
     add_common_options(*explain, explain_options->common);
 }

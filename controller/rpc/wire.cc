@@ -13,6 +13,9 @@ namespace {
 
 namespace v1 = moldau::controller::v1;
 
+/// Far above what a log-in accepts.
+constexpr size_t kMaxGroups = 10'000;
+
 template <class Message>
 base::Status parse(std::string_view bytes, Message& out) {
     if (bytes.size() > INT_MAX || !out.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -49,6 +52,8 @@ std::string encode(const Call& call) {
     out.set_principal(call.requester.principal);
     out.set_client_id(call.requester.client_id);
     out.set_client_host(call.requester.host);
+    for (const auto& group : call.requester.groups) out.add_groups(group);
+    out.set_acl_check(static_cast<v1::AclCheck>(call.requester.acl_check));
     return out.SerializeAsString();
 }
 
@@ -99,6 +104,11 @@ base::Result<Call> decode_call(std::string_view bytes) {
     // Whole, however long: a part of a user's name would be another's.
     out.requester = {std::move(*in.mutable_principal()), std::move(*in.mutable_client_id()),
                      std::move(*in.mutable_client_host())};
+    if (static_cast<size_t>(in.groups_size()) > kMaxGroups) return base::invalid("too many groups");
+    out.requester.groups.assign(in.groups().begin(), in.groups().end());
+    out.requester.acl_check = v1::AclCheck_IsValid(in.acl_check())
+                                  ? static_cast<AclCheck>(in.acl_check())
+                                  : AclCheck::deny_if_no_acl;
     return out;
 }
 

@@ -15,7 +15,11 @@ const Call kCall{.cluster_id = "abc",
                  .api_key = 62,
                  .api_version = 4,
                  .body = {"\0\xff", 2},
-                 .requester = {.principal = "User:ann", .client_id = "a\xff", .host = "10.0.0.1"}};
+                 .requester = {.principal = "User:ann",
+                               .client_id = "a\xff",
+                               .host = "10.0.0.1",
+                               .groups = {"Group:a", "Group:b"},
+                               .acl_check = AclCheck::allow_if_no_acl}};
 const JoinRequest kJoin{.self = {3, {1, 2}},
                         .address = "host:9093",
                         .cluster_id = "abc",

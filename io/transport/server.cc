@@ -19,8 +19,9 @@ namespace {
 
 // A peer opens one stream on a connection of its own, but its calls share one.
 constexpr int kMostStreamsOfConnection = 256;
-// What comes before the first message is read is no more than this.
-constexpr int kMostHeaderBytes = 8 << 10;
+// What comes before the first message is read is no more than this. A relay's headers have its
+// client's groups: up to 200 of them, with 12 KiB of names.
+constexpr int kMostHeaderBytes = 40 << 10;
 
 void configure(grpc::ServerBuilder& builder, const Server::Options& options) {
     const auto set = [&builder](const char* name, int64_t value) {

@@ -1,9 +1,9 @@
 moldau_library(rights
-    SOURCES acl.cc acls.cc authorizer.cc quotas.cc usage.cc
+    SOURCES acl.cc acls.cc address.cc authorizer.cc quotas.cc usage.cc
     DEPS base absl::strings)
 
 moldau_test(rights_test
-    SOURCES acl_test.cc acls_test.cc authorizer_test.cc quotas_test.cc usage_test.cc
+    SOURCES acl_test.cc acls_test.cc address_test.cc authorizer_test.cc quotas_test.cc usage_test.cc
     DEPS rights)
 
 add_executable(rights_bench rights_bench.cc)

@@ -4,6 +4,8 @@
 #include <array>
 #include <span>
 
+#include "security/rights/address.h"
+
 namespace rights {
 
 namespace {
@@ -89,6 +91,18 @@ std::string why_invalid(const Acl& acl) {
         return "Could not parse principal from `" + acl.principal +
                "` (no colon is present separating the principal type from the principal name)";
     return {};
+}
+
+std::string why_not_creatable(const Acl& acl) {
+    if (std::string why = why_invalid(acl); !why.empty()) return why;
+    if (acl.host.find('/') == std::string::npos || AddressRange::parse(acl.host)) return {};
+    return "Invalid CIDR notation '" + acl.host +
+           "': expected an IP address and a prefix length, such as 10.0.0.0/8 or 2001:db8::/32";
+}
+
+bool names_range_or_group(const Acl& acl) {
+    return acl.principal.starts_with(kGroupPrefix) ||
+           (acl.host.find('/') != std::string::npos && AddressRange::parse(acl.host));
 }
 
 std::string to_string(const Pattern& pattern) {

@@ -64,6 +64,7 @@ std::optional<Permission> permission(std::string_view);
 inline constexpr std::string_view kClusterName = "kafka-cluster";  // the one resource of its type
 inline constexpr std::string_view kWildcard = "*";                 // any resource, any host
 inline constexpr std::string_view kAnyone = "User:*";
+inline constexpr std::string_view kGroupPrefix = "Group:";  // of the principal of a group of users
 
 /// Names of resources: one, all ("*", literal), or those that begin so.
 struct Pattern {
@@ -80,8 +81,8 @@ struct Pattern {
 
 struct Acl {
     Pattern pattern;
-    std::string principal;  // "User:ann", or kAnyone
-    std::string host;       // the text of an IP address, or kWildcard
+    std::string principal;  // "User:ann", "Group:analysts", or kAnyone
+    std::string host;       // an IP address, a range in CIDR notation, or kWildcard
     Operation operation{};
     Permission permission{};
 
@@ -90,6 +91,11 @@ struct Acl {
 
 /// Why it can't be created, in Kafka's words (INVALID_REQUEST); empty: it can.
 std::string why_invalid(const Acl&);
+/// The same with a check of its address range, which ACLs that older releases stored need not pass.
+std::string why_not_creatable(const Acl&);
+
+/// Whether it is for an address range or a group. Releases before 0.3.0 ignore such an ACL.
+bool names_range_or_group(const Acl&);
 
 /// "ResourcePattern(resourceType=TOPIC, name=orders, patternType=LITERAL)", as kafka-acls lists it.
 std::string to_string(const Pattern&);

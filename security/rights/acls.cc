@@ -30,9 +30,11 @@ void change(std::vector<Acls::Entry>& entries, Acl&& acl, bool add) {
     const bool found =
         at != entries.end() && at->principal == acl.principal && at->host == acl.host;
     if (!found && !add) return;
+    const auto addresses = AddressRange::parse(acl.host);
     Acls::Entry& entry = found ? *at
                                : *entries.insert(at, {.principal = std::move(acl.principal),
-                                                      .host = std::move(acl.host)});
+                                                      .host = std::move(acl.host),
+                                                      .addresses = addresses});
     Operations& set = acl.permission == Permission::allow ? entry.allowed : entry.denied;
     if (add) set |= bit(acl.operation);
     else set &= static_cast<Operations>(~bit(acl.operation));
@@ -57,6 +59,12 @@ void each_acl(const Acls::Resource& resource, Use use) {
 const Acls::Entry* Acls::Resource::entry(std::string_view principal, std::string_view host) const {
     const auto at = place(entries, principal, host);
     return at != entries.end() && at->principal == principal && at->host == host ? &*at : nullptr;
+}
+
+std::span<const Acls::Entry> Acls::Resource::entries_of(std::string_view principal) const {
+    const auto found = std::ranges::equal_range(
+        entries, principal, {}, [](const Entry& e) { return std::string_view(e.principal); });
+    return {found.begin(), found.end()};
 }
 
 Acls Acls::with(std::vector<Acl> acls) const { return changed(std::move(acls), true); }

@@ -3,11 +3,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "security/rights/acl.h"
+#include "security/rights/address.h"
 
 namespace rights {
 
@@ -25,6 +28,7 @@ class Acls {
     struct Entry {
         std::string principal;
         std::string host;
+        std::optional<AddressRange> addresses;  // `host` parsed, if it is an address or a range
         Operations allowed = 0;
         Operations denied = 0;
 
@@ -36,6 +40,7 @@ class Acls {
 
         /// Null: there is none.
         const Entry* entry(std::string_view principal, std::string_view host) const;
+        std::span<const Entry> entries_of(std::string_view principal) const;
         bool operator==(const Resource&) const = default;
     };
 

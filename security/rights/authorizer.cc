@@ -1,11 +1,7 @@
 #include "security/rights/authorizer.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
-#include <array>
 #include <bit>
-#include <charconv>
 
 #include "absl/strings/ascii.h"
 
@@ -29,42 +25,36 @@ constexpr Deciding deciding(Operation operation) {
     return {.allowed = static_cast<Operations>(same | implying), .denied = same};
 }
 
-/// Who asks, by all the texts that an ACL may name it with.
+/// Finds the entries that apply to a client.
 class Asker {
   public:
-    explicit Asker(const Client& client) : client_(client), in_full_(write_in_full(client.host)) {}
-    Asker(const Asker&) = delete;
+    explicit Asker(const Client& client) : client_(client) {}
 
     /// Calls `use` with each entry that is for it.
     template <class Use>
     void each_entry(const Acls::Resource& resource, Use use) const {
-        for (const std::string_view principal : {client_.principal, kAnyone})
-            for (const std::string_view host : {client_.host, in_full_, kWildcard})
-                if (const auto* entry = host.empty() ? nullptr : resource.entry(principal, host))
-                    use(*entry);
+        const auto visit = [&](std::string_view principal) {
+            for (const Acls::Entry& entry : resource.entries_of(principal))
+                if (matches_host(entry)) use(entry);
+        };
+        visit(client_.principal);
+        for (const std::string& group : client_.groups) visit(group);
+        visit(kAnyone);
     }
 
   private:
-    /// An IPv6 address with all its zeros, "2001:db8:0:0:0:0:0:7": so Java writes it, and so it
-    /// stands in Kafka's ACLs. Empty for others.
-    std::string_view write_in_full(std::string_view host) {
-        std::array<char, INET6_ADDRSTRLEN> text{};
-        in6_addr address{};
-        if (host.find(':') == std::string_view::npos || host.size() >= text.size()) return {};
-        host.copy(text.data(), host.size());
-        if (inet_pton(AF_INET6, text.data(), &address) != 1) return {};
-        char* end = buffer_.data();
-        for (size_t i = 0; i < sizeof(address.s6_addr); i += 2) {
-            if (i > 0) *end++ = ':';
-            const int group = (address.s6_addr[i] << 8) | address.s6_addr[i + 1];
-            end = std::to_chars(end, buffer_.data() + buffer_.size(), group, 16).ptr;
-        }
-        return {buffer_.data(), static_cast<size_t>(end - buffer_.data())};
+    /// Addresses are compared by value: Java, and so an ACL from Kafka, spells out IPv6's zeros.
+    bool matches_host(const Acls::Entry& entry) const {
+        if (entry.host == kWildcard || entry.host == client_.host) return true;
+        if (!entry.addresses) return false;
+        // A link-local address ends in its interface: "fe80::1%eth0".
+        if (!address_)
+            address_ = AddressRange::parse(client_.host.substr(0, client_.host.find('%')));
+        return address_ && entry.addresses->contains(*address_);
     }
 
     const Client& client_;
-    std::array<char, INET6_ADDRSTRLEN> buffer_{};
-    std::string_view in_full_;
+    mutable std::optional<AddressRange> address_;  // parsed once an entry needs it
 };
 
 /// By an ACL of the entry, of which `found` are the operations that decide on `asked`.
@@ -103,8 +93,15 @@ std::string to_string(const Decision& decision) {
     return entry_string(acl) + " for " + to_string(acl.pattern);
 }
 
+bool Authorizer::is_super_user(const Client& client) const {
+    const auto listed = [this](std::string_view principal) {
+        return settings_.super_users.contains(principal);
+    };
+    return listed(client.principal) || std::ranges::any_of(client.groups, listed);
+}
+
 std::optional<Decision> Authorizer::decide_without_acls(const Client& client) const {
-    if (settings_.super_users.contains(client.principal))
+    if (is_super_user(client))
         return Decision{.allowed = true, .reason = Decision::Reason::super_user};
     if (!acls_) return Decision{.reason = Decision::Reason::not_loaded};
     return std::nullopt;

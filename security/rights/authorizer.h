@@ -2,6 +2,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,8 +14,9 @@ namespace rights {
 
 /// Who asks, and from where.
 struct Client {
-    std::string_view principal;  // "User:ann"
-    std::string_view host;       // the text of its IP address
+    std::string_view principal;           // "User:ann"
+    std::string_view host;                // the text of its IP address
+    std::span<const std::string> groups;  // "Group:analysts"
 };
 
 /// Whether somebody may do something, and what decided it.
@@ -56,6 +58,8 @@ class Authorizer {
     /// Other ACLs hold from now on.
     void use(std::shared_ptr<const Acls> acls) { acls_ = std::move(acls); }
 
+    /// By its own principal, or by that of one of its groups.
+    bool is_super_user(const Client&) const;
     Decision decide(const Client&, Operation, ResourceType, std::string_view name) const;
     /// All that the client may do, as fields of authorized operations tell it.
     Operations allowed(const Client&, ResourceType, std::string_view name) const;

@@ -124,6 +124,37 @@ TEST(Authorizer, FindsAddressesAsKafkaHasThem) {
     }
 }
 
+TEST(Authorizer, MatchesAddressRanges) {
+    const Authorizer authorizer =
+        with({{allow, Operation::read, "orders", literal, "User:ann", "10.0.0.0/8"},
+              {allow, Operation::read, "orders", literal, "User:ann", "fe80::/10"},
+              {deny, Operation::read, "orders", literal, "User:*", "10.9.0.0/16"},
+              {deny, Operation::read, "orders", literal, "User:*", "10.0.0.9"}});
+    for (const char* host : {"10.0.0.1", "::ffff:10.0.0.1", "fe80::1%eth0"})
+        EXPECT_TRUE(may(authorizer, Operation::read, "orders", {"User:ann", host})) << host;
+    for (const char* host : {"11.0.0.1", "10.9.0.1", "::ffff:10.9.0.1", "::ffff:10.0.0.9", ""})
+        EXPECT_FALSE(may(authorizer, Operation::read, "orders", {"User:ann", host})) << host;
+}
+
+TEST(Authorizer, AppliesTheAclsOfEveryGroup) {
+    const Authorizer authorizer = with({{allow, Operation::read, "orders", literal, "Group:sales"},
+                                        {allow, Operation::write, "orders"},
+                                        {deny, Operation::all, "*", literal, "Group:interns"}},
+                                       {.super_users = {"Group:ops"}});
+    const auto member_may = [&](Operation operation, const std::vector<std::string>& groups) {
+        const Client client{ann.principal, ann.host, groups};
+        EXPECT_EQ(authorizer.decide_on_any(client, operation, topic).allowed,
+                  may(authorizer, operation, "orders", client));
+        return may(authorizer, operation, "orders", client);
+    };
+    EXPECT_FALSE(member_may(Operation::read, {}));
+    EXPECT_TRUE(member_may(Operation::read, {"Group:other", "Group:sales"}));
+    EXPECT_FALSE(member_may(Operation::read, {"Group:sales", "Group:interns"}));
+    EXPECT_FALSE(member_may(Operation::write, {"Group:interns"})) << "over the user's own ALLOW";
+    EXPECT_TRUE(member_may(Operation::alter, {"Group:interns", "Group:ops"})) << "a super user";
+    EXPECT_FALSE(may(authorizer, Operation::read, "orders", {"User:Group:sales", ann.host}));
+}
+
 // KAFKA-14435: an ACL on one topic closed the others.
 TEST(Authorizer, WhatHasNoAclIsOpenIfThatIsSet) {
     const Authorizer::Settings open{.super_users = {}, .allow_if_no_acl = true};

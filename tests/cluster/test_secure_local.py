@@ -82,7 +82,7 @@ def test_it_is_explained_who_may_do_what(secured):
     inside(secured, "acl", "allow", "ann", "--operation", "read", "--topic", "orders")
     assert "may read" in inside(secured, "acl", "explain", "ann", "read", "--topic", "orders").out
     refused = inside(secured, "acl", "explain", "ann", "write", "--topic", "orders", code=UNAVAILABLE)
-    assert "moldau acl allow ann --operation write --topic orders" in refused.err
+    assert "moldau acl allow User:ann --operation write --topic=orders" in refused.err
     assert len(inside(secured, "acl", "remove", "ann", "-o", "json").json["removed"]) == 1
 
 

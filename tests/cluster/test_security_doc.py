@@ -73,6 +73,13 @@ def test_the_log_says_how_to_allow_what_was_refused(secured, tmp_path):
         wait_until(lambda: metadata(connection, "audited") == [0], "he may see it")
 
 
+def test_no_command_is_suggested_for_a_wildcard(secured, tmp_path):
+    with Connection(secured.port, login=login_of(secured, tmp_path, "eve")) as connection:
+        assert metadata(connection, "*") == [NO_TOPIC]
+    (line,) = (line for line in secured.log().splitlines() if "authorization failed, User:eve" in line)
+    assert "no command is suggested" in line and "acl allow" not in line
+
+
 def test_lists_have_only_what_a_user_may_see(secured, tmp_path):
     secured("topic", "create", "bills")
     secured("produce", "bills", stdin="one\n")

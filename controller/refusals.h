@@ -6,7 +6,7 @@
 #include "kafka/errors.h"
 
 /// The response to a request that was not decided: the error in every place that has one.
-namespace broker::handlers {
+namespace controller {
 
 template <class Row>
 void set_error(Row& row, const kafka::Error& error) {
@@ -115,11 +115,11 @@ inline kafka::ElectLeadersResponse refused(const kafka::ElectLeadersRequest& req
 
 /// Those whose error is of the request as a whole, with or without a text.
 template <class Request>
-typename controller::ResponseTo<Request>::type refused(const Request&, const kafka::Error& error) {
-    typename controller::ResponseTo<Request>::type out;
+typename ResponseTo<Request>::type refused(const Request&, const kafka::Error& error) {
+    typename ResponseTo<Request>::type out;
     out.error_code = error.code;
     if constexpr (requires { out.error_message; }) out.error_message = error.message;
     return out;
 }
 
-}  // namespace broker::handlers
+}  // namespace controller
