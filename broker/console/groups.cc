@@ -164,6 +164,8 @@ void tell_group(const Session& session, const Query& query, Reply reply) {
             if (group.error_code == kafka::ErrorCode::group_id_not_found ||
                 (group.error_code == kafka::ErrorCode::none && group.group_state == "Dead"))
                 return reply(refusal(404, "there is no such group"));
+            if (group.error_code == kafka::ErrorCode::group_authorization_failed)
+                return reply(refusal(403, told(group.error_code, group.error_message)));
             if (group.error_code != kafka::ErrorCode::none)
                 return reply(refusal(503, told(group.error_code, group.error_message)));
             for (const auto& member : group.members)

@@ -96,6 +96,8 @@ base::Result<MessagesFound> read_messages(const kafka::FetchResponse& response,
     if (response.responses.empty() || response.responses[0].partitions.empty())
         return base::internal("the partition is missing in the answer");
     const auto& partition = response.responses[0].partitions[0];
+    if (partition.error_code == kafka::ErrorCode::topic_authorization_failed)
+        return absl::PermissionDeniedError(told(partition.error_code));
     if (partition.error_code != kafka::ErrorCode::none)
         return base::unavailable(told(partition.error_code));
     base::View bytes = partition.records ? partition.records->bytes() : base::View();
@@ -189,7 +191,10 @@ class Scan : public std::enable_shared_from_this<Scan> {
                 return read_messages(response, wanted, end, std::move(found));
             },
             [self = shared_from_this(), before](base::Result<MessagesFound> found) {
-                if (!found.ok()) return self->reply_(refusal(503, base::message(found.status())));
+                if (!found.ok())
+                    return self->reply_(
+                        refusal(absl::IsPermissionDenied(found.status()) ? 403 : 503,
+                                base::message(found.status())));
                 self->found_ = *std::move(found);
                 // Whatever there was, it can't be read on from here.
                 if (self->found_.next == before) self->found_.next = self->end_;
