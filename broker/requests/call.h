@@ -112,8 +112,7 @@ class Reply {
         const auto to = std::exchange(to_, nullptr);
         if (taker_ != nullptr) return taker_->take(response, std::move(files));
         if constexpr (requires { response.throttle_time_ms; }) {
-            const int32_t ms = to->throttle_ms(response.throttle_time_ms);
-            if (ms > 0 && pauses_) to->pause(std::chrono::milliseconds(ms));
+            const int32_t ms = throttle(*to, response.throttle_time_ms);
             if (ms != response.throttle_time_ms) {
                 Response throttled = response;
                 throttled.throttle_time_ms = ms;
@@ -127,8 +126,7 @@ class Reply {
     void build(const Call& call, size_t rows, base::Function<Response()> build) {
         constexpr size_t max_rows_on_shard = 2'000;
         if (taker_ != nullptr || rows <= max_rows_on_shard) return (*this)(build());
-        const int32_t ms = to_->throttle_ms(0);
-        if (ms > 0 && pauses_) to_->pause(std::chrono::milliseconds(ms));
+        const int32_t ms = throttle(*to_, 0);
         call.services.shards.block([self = std::move(*this), build = std::move(build), ms,
                                     &home = call.local.shard]() mutable {
             Response response = build();
@@ -147,13 +145,18 @@ class Reply {
     /// `throttle_time_ms`: what a response would say.
     void none(int32_t throttle_time_ms = 0) {
         const auto to = std::exchange(to_, nullptr);
-        const int32_t ms = to->throttle_ms(throttle_time_ms);
-        if (ms > 0) to->pause(std::chrono::milliseconds(ms));
+        throttle(*to, throttle_time_ms);
         to->no_answer();
     }
     void close(const std::string& why) { std::exchange(to_, nullptr)->close(why); }
 
   private:
+    /// Pauses the connection for what its quotas demand, at least `min_ms`, and returns that.
+    int32_t throttle(Answers& to, int32_t min_ms) const {
+        const int32_t ms = to.throttle_ms(min_ms);
+        if (ms > 0 && pauses_) to.pause(std::chrono::milliseconds(ms));
+        return ms;
+    }
     kafka::Encoded encoded(const Response& response) const {
         return kafka::encode_response(correlation_id_, response, version_);
     }
