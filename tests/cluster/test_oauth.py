@@ -5,8 +5,8 @@ import time
 
 import confluent_kafka
 import pytest
-from calls import metadata
-from conftest import OK, PATIENCE_SECONDS, USAGE, Cluster, moldau, wait_until
+from calls import create_on, create_topics, end_offset, metadata
+from conftest import OK, PATIENCE_SECONDS, USAGE, Cluster, free_port, moldau, wait_until
 from issuer import Issuer, KeyServer
 from login import RefusedError, TokenLogin
 from wire import Connection
@@ -22,8 +22,8 @@ def issuer(tmp_path_factory):
 
 
 @contextlib.contextmanager
-def started(folder, options, code=OK):
-    cluster = Cluster(folder / "cluster", secure=True)
+def started(folder, options, code=OK, brokers=1):
+    cluster = Cluster(folder / "cluster", brokers=brokers, secure=True)
     options = {"sasl.enabled.mechanisms": "SCRAM-SHA-256,OAUTHBEARER",
                "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms": 200, **options}
     try:
@@ -122,6 +122,25 @@ def test_a_re_authentication_replaces_the_groups(with_groups, issuer):
         login.token = member_of(issuer, "staff")
         login.authenticate(connection)
         assert metadata(connection, "orders") == [NO_TOPIC]
+
+
+def test_groups_reach_other_brokers_and_the_controller(issuer, tmp_path):
+    others = [f"{number:059}" for number in range(198)]  # nearly the largest claim that is accepted
+    with KeyServer(issuer) as server, started(tmp_path, {
+            URL: server.url, "sasl.oauthbearer.groups.claim.name": "realm_access.roles",
+            "single.endpoint": f"localhost:{free_port(2)}"}, brokers=2) as cluster:  # that of broker 0
+        def connect(broker, *roles):
+            login = TokenLogin(cluster.folder / "ca.pem", member_of(issuer, *others, *roles))
+            return Connection(cluster.port + broker, login=login)
+
+        with cluster.connect() as admin:
+            create_on(admin, "orders", [1])
+        cluster("acl", "allow", "Group:writers", "--operation", "all", "--topic", "*")
+        with connect(0, "writers") as relayed:
+            wait_until(lambda: end_offset(relayed, "orders") == (0, 0), "the leader knows the groups")
+        for broker in (0, 1):  # one of them is not the controller
+            with connect(broker, "writers") as connection:
+                assert create_topics(connection, f"new-{broker}") == [0]
 
 
 def test_a_token_with_too_many_groups_is_refused(with_groups, issuer):
