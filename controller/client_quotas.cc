@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <limits>
 #include <set>
 
 #include "controller/security.h"
@@ -64,6 +65,10 @@ std::optional<Error> value_refusal(Quota quota, const Entry::OpData& op) {
         quota != Quota::request_percentage && quota != Quota::controller_mutation_rate;
     if (whole && op.value != std::floor(op.value))
         return invalid("Configuration " + op.key + " must be a whole number");
+    const bool is_int = quota == Quota::connection_creation_rate;
+    if (whole && op.value > (is_int ? std::numeric_limits<int32_t>::max() : 0x1p63))
+        return invalid("Proposed value for " + op.key + " is too large for " +
+                       (is_int ? "an INT." : "a LONG."));
     return std::nullopt;
 }
 

@@ -316,6 +316,7 @@ TEST_F(QuotaChanges, RefuseAnEntityWhole) {
     const auto invalid = ErrorCode::invalid_request;
     const auto infinite = std::numeric_limits<double>::infinity();
     for (const Op& bad : {Op{"consumer_byte_rate", 0, false}, Op{"consumer_byte_rate", 1.5, false},
+                          Op{"consumer_byte_rate", 1e30, false},
                           Op{"request_percentage", infinite, false}, Op{"unknown", 1, false}, rate})
         EXPECT_EQ(alter(ann, {rate, bad}), invalid) << bad.key << " " << bad.value;
     for (const Entity& bad : {Entity{}, Entity{{"user", ""}}, Entity{{"group", "a"}},
