@@ -65,11 +65,12 @@ bool AuditFilter::in_period(const AuditRecord& record) const {
 }
 
 bool AuditFilter::matches(const AuditRecord& record) const {
+    const auto address = rights::AddressRange::parse(record.address);
     return in_period(record) &&
            (user.empty() || record.principal == user || record.principal == "User:" + user) &&
            (resource.empty() || record.resource == resource ||
             record.resource_type + ":" + record.resource == resource) &&
-           (address.empty() || record.address == address) &&
+           (!addresses || (address && addresses->contains(*address))) &&
            (operation.empty() ||
             absl::AsciiStrToLower(record.operation) == absl::AsciiStrToLower(operation)) &&
            (outcomes.empty() || std::ranges::find(outcomes, record.outcome) != outcomes.end());

@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "base/time.h"
+#include "security/rights/address.h"
 
 /// Records of the audit trail as `moldau audit` reads, filters and prints them. Pure.
 namespace cli {
@@ -29,7 +30,7 @@ std::optional<AuditRecord> parse_audit_record(std::string_view json);
 struct AuditFilter {
     std::string user;      // "ann" or "User:ann"
     std::string resource;  // "orders" or "topic:orders"
-    std::string address;
+    std::optional<rights::AddressRange> addresses;
     std::string operation;
     std::vector<std::string> outcomes;
     std::optional<base::TimestampMs> since, until;

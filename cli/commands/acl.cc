@@ -3,11 +3,14 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
 #include "cli/cluster/acls.h"
 #include "cli/cluster/describe.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "controller/denial.h"
+#include "security/rights/address.h"
 #include "security/rights/authorizer.h"
 
 namespace cli {
@@ -27,6 +30,16 @@ std::string lower(std::string_view text) { return CLI::detail::to_lower(std::str
 std::string principal_of(const std::string& name) {
     return name.starts_with("User:") || name.starts_with(rights::kGroupPrefix) ? name
                                                                                : "User:" + name;
+}
+
+/// An ACL for such a name is valid, but hardly what was meant.
+void warn_of_unlikely_principal(const std::string& name) {
+    if (name == "Group:*")
+        std::fputs("warning: Group:* is a group named *; '*' stands for everybody\n", stderr);
+    for (const char* type : {"User:", "Group:"})
+        if (absl::StartsWithIgnoreCase(name, type) && !name.starts_with(type))
+            std::fprintf(stderr, "warning: %s is taken as the name of a user; did you mean %s?\n",
+                         name.c_str(), (type + name.substr(name.find(':') + 1)).c_str());
 }
 
 /// The resources that a command names, each by its type.
@@ -132,6 +145,7 @@ struct AclAdd {
         for (const Acl& acl : acls)
             if (const std::string why = rights::why_not_creatable(acl); !why.empty())
                 return base::invalid(why);
+        warn_of_unlikely_principal(principal);
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         RETURN_IF_ERROR(client.retry([&] { return create_acls(client, acls); }));
         print(common.format, "added", acls);
@@ -266,10 +280,9 @@ struct AclExplain {
         const auto decision = authorizer.decide({who, host, memberships},
                                                 *rights::operation(operation), on.type, on.name);
         tell(who, on, decision);
-        return decision.allowed
-                   ? base::ok()
-                   : ending_with(Exit::unmet,
-                                 base::precondition(who + " is refused" + advice(who, on)));
+        if (decision.allowed) return base::ok();
+        return ending_with(Exit::unmet,
+                           base::precondition(who + " is refused" + advice(who, on, decision)));
     }
 
     std::vector<std::string> groups() const {
@@ -321,15 +334,25 @@ struct AclExplain {
         std::printf("%s may%s %s %s %s: %s\n", who.c_str(), decision.allowed ? "" : " not",
                     what.c_str(), type.c_str(), on.name.c_str(),
                     rights::to_string(decision).c_str());
+        std::fflush(stdout);
+        std::fprintf(stderr, "%s\n", assumptions().c_str());
     }
 
-    /// The command that would grant it.
-    std::string advice(const std::string& who, const Pattern& on) const {
+    std::string assumptions() const {
+        return "for a client from " + host +
+               (rights::AddressRange::parse(host) ? "" : ", which is no IP address") +
+               " (--host), in " +
+               (member_of.empty() ? "no group" : absl::StrJoin(groups(), " and ")) +
+               " (--member-of)";
+    }
+
+    /// What would grant it.
+    std::string advice(const std::string& who, const Pattern& on,
+                       const rights::Decision& decision) const {
+        if (decision.acl()) return "\nAn ACL that denies takes precedence; see moldau acl remove.";
         const auto command =
             controller::allow_command(who, *rights::operation(operation), on.type, on.name);
-        if (!command) return {};
-        return "\nTo allow it: " + *command +
-               "\nAn ACL that denies takes precedence; see moldau acl remove.";
+        return command ? "\nTo allow it: " + *command : "";
     }
 };
 

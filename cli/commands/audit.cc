@@ -21,7 +21,7 @@ namespace {
 struct Audit {
     Common common;
     AuditFilter filter;
-    std::string since, until;
+    std::string since, until, address;
     bool follow = false;
 
     base::Status run();
@@ -138,6 +138,10 @@ base::Status Audit::run() {
     if (!until.empty()) {
         ASSIGN_OR_RETURN(filter.until, parse_audit_time(until, now));
     }
+    filter.addresses = rights::AddressRange::parse(address);
+    if (!address.empty() && !filter.addresses)
+        return base::invalid("--address " + address +
+                             " is no IP address\nGive one such as 10.0.0.7, or 10.0.0.0/8.");
     const std::string name(broker::audit_topic);
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     const auto topic = client.topic(name);
@@ -171,7 +175,7 @@ void add_audit(CLI::App& app, Chosen& chosen) {
     command->add_option("--user", filter.user, "Only this principal's events: ann or User:ann");
     command->add_option("--resource", filter.resource,
                         "Only events of this resource: orders or topic:orders");
-    command->add_option("--address", filter.address, "Only events from this IP address");
+    command->add_option("--address", audit->address, "Only events from this IP address or range");
     command->add_option("--operation", filter.operation,
                         "Only this operation, such as DeleteTopics or Login");
     each_once(

@@ -68,6 +68,9 @@ def test_the_history_of_a_topic(secured: Cluster) -> None:
     assert set(fields(history, "principal", "address", "outcome")) == {("User:admin", "127.0.0.1", "succeeded")}
     assert "topic:orders" in secured("audit", "--operation", "deletetopics", "--user", "admin", "--since", "1h").out
     assert secured("audit", "-o", "json", "--until", "2001-01-01").out == ""
+    assert "topic:orders" in secured("audit", "--address", "127.0.0.0/8").out
+    assert secured("audit", "-o", "json", "--address", "10.0.0.0/8").out == ""
+    assert "is no IP address" in secured("audit", "--address", "localhost", code=USAGE).err
     assert "is not a time" in secured("audit", "--since", "yesterday", code=USAGE).err
     (deleted,) = (line for line in secured.log().splitlines() if "[orders] topic deleted" in line)
     assert deleted.endswith("requested by User:admin from 127.0.0.1")

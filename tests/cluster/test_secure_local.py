@@ -86,6 +86,14 @@ def test_it_is_explained_who_may_do_what(secured):
     assert len(inside(secured, "acl", "remove", "ann", "-o", "json").json["removed"]) == 1
 
 
+def test_an_explanation_names_what_it_assumes_and_a_remedy_that_works(secured):
+    assert "did you mean Group:ops?" in inside(secured, "acl", "deny", "group:ops", "--operation", "read", "--topic", "t").err
+    refused = inside(secured, "acl", "explain", "group:ops", "read", "--topic", "t", "--member-of", "a", code=UNAVAILABLE)
+    assert "from 127.0.0.1 (--host), in Group:a (--member-of)" in refused.err
+    assert "moldau acl remove" in refused.err and "moldau acl allow" not in refused.err
+    inside(secured, "acl", "remove", "group:ops")
+
+
 def test_a_token_stands_for_its_owner_until_it_is_deleted(secured, tmp_path):
     token = inside(secured, "token", "create", "--renewer", "ann", "-o", "json").json
     assert (token["owner"], token["renewers"]) == ("User:admin", ["User:ann"])
