@@ -13,7 +13,7 @@ constexpr kafka::Right kToSeeDeletedTopic = kafka::right(
 
 template <rights::Operation operation, class Request>
 auto take_refused_topics(RightsCheck& check, Request& request) {
-    const kafka::Right right =
+    constexpr kafka::Right right =
         kafka::right(Request::api.key, operation, rights::ResourceType::topic);
     typename ResponseTo<Request>::type out;
     take_refused_rows(
