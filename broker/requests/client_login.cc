@@ -113,6 +113,8 @@ ClientLogin::Outcome ClientLogin::conclude(base::Result<identity::Login::Answer>
     ++local_.counters.logins.succeeded;
     auto event = audit::login_succeeded({who_->principal, address_, listener_}, mechanism_);
     if (who_->by_token) event.details.emplace_back("delegation_token", proven.token);
+    for (size_t i = 0; i < who_->groups.size(); ++i)
+        event.details.emplace_back("group." + std::to_string(i), who_->groups[i]);
     record_audit_event(local_, std::move(event));
     return *std::move(answer);
 }

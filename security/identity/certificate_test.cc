@@ -16,6 +16,14 @@ std::string principal_from(const char* names, const std::vector<std::string>& so
         .value_or("none");
 }
 
+TEST(PrincipalSourceTest, AnEmptySubjectIsNoFallback) {
+    const Pair nameless = make_pair({.common_name = "", .alternative_names = "DNS:a.example"});
+    using Sources = std::vector<std::string>;
+    EXPECT_EQ(principal_name_of(*nameless.certificate, Sources{"spiffe", "subject"}), std::nullopt);
+    EXPECT_EQ(principal_name_of(*nameless.certificate, Sources{"subject", "dns"}), "a.example");
+    EXPECT_EQ(principal_name_of(*nameless.certificate, Sources{"subject"}), "");
+}
+
 TEST(PrincipalSourceTest, IsTheFirstThatTheCertificateHas) {
     const char* all = "email:ann@example.org,DNS:a.example,DNS:b.example,URI:spiffe://example/a";
     EXPECT_EQ(principal_from(all, {"subject", "spiffe"}), "CN=broker");

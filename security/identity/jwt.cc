@@ -268,7 +268,9 @@ base::Result<Token> check_claims(const Json& claims, const TokenRules& rules,
                                  base::TimestampMs now) {
     const auto expires = time_of(claims, "exp");
     if (!expires || !time_of(claims, "iat"))
-        return base::invalid("the token does not say when it was issued and when it expires");
+        return base::invalid(
+            "the token does not say when it was issued (iat) and when it expires (exp), in "
+            "seconds");
     if (*expires + rules.clock_skew_ms <= now) return base::invalid("the token has expired");
     if (claims.contains("nbf") &&
         time_of(claims, "nbf").value_or(now + rules.clock_skew_ms + 1) > now + rules.clock_skew_ms)

@@ -26,8 +26,11 @@ std::optional<std::string> name_from(const X509& certificate, const std::string&
 
 std::optional<std::string> principal_name_of(const X509& certificate,
                                              std::span<const std::string> sources) {
-    for (const std::string& source : sources)
-        if (auto name = name_from(certificate, source)) return name;
+    for (const std::string& source : sources) {
+        auto name = name_from(certificate, source);
+        // Kafka accepts an empty subject. As a fallback it would escape the ACLs of a real name.
+        if (name && (!name->empty() || sources.size() == 1)) return name;
+    }
     return std::nullopt;
 }
 

@@ -124,6 +124,14 @@ def test_a_re_authentication_replaces_the_groups(with_groups, issuer):
         assert metadata(connection, "orders") == [NO_TOPIC]
 
 
+def test_the_audit_trail_has_the_groups_of_a_log_in(with_groups, issuer):
+    def details():
+        return [record["details"] for record in with_groups("audit", "-o", "json", "--user", "gina").json_lines]
+
+    assert logs_in(with_groups, issuer.token(sub="gina", realm_access={"roles": ["writers"]}))
+    assert wait_until(details, "the log-in is recorded") == [{"mechanism": "OAUTHBEARER", "group.0": "Group:writers"}]
+
+
 def test_groups_reach_other_brokers_and_the_controller(issuer, tmp_path):
     others = [f"{number:059}" for number in range(198)]  # nearly the largest claim that is accepted
     with KeyServer(issuer) as server, started(tmp_path, {
