@@ -11,10 +11,8 @@ constexpr kafka::Right kToDeleteTopic = kafka::right(
 constexpr kafka::Right kToSeeDeletedTopic = kafka::right(
     kafka::ApiKey::delete_topics, rights::Operation::describe, rights::ResourceType::topic);
 
-template <rights::Operation operation, class Request>
-auto take_refused_topics(RightsCheck& check, Request& request) {
-    constexpr kafka::Right right =
-        kafka::right(Request::api.key, operation, rights::ResourceType::topic);
+template <class Request>
+auto take_refused_topics(RightsCheck& check, const kafka::Right& right, Request& request) {
     typename ResponseTo<Request>::type out;
     take_refused_rows(
         request, &Request::topics,
@@ -79,12 +77,16 @@ std::optional<kafka::Error> ControllerCheck::why_refused(const kafka::Right& rig
 }
 
 kafka::CreateTopicsResponse take_refused(RightsCheck& check, kafka::CreateTopicsRequest& request) {
-    return take_refused_topics<rights::Operation::create>(check, request);
+    constexpr auto to_create = kafka::right(kafka::ApiKey::create_topics, rights::Operation::create,
+                                            rights::ResourceType::topic);
+    return take_refused_topics(check, to_create, request);
 }
 
 kafka::CreatePartitionsResponse take_refused(RightsCheck& check,
                                              kafka::CreatePartitionsRequest& request) {
-    return take_refused_topics<rights::Operation::alter>(check, request);
+    constexpr auto to_alter = kafka::right(kafka::ApiKey::create_partitions,
+                                           rights::Operation::alter, rights::ResourceType::topic);
+    return take_refused_topics(check, to_alter, request);
 }
 
 /// Kafka shuffles the results, so that their order does not reveal which topics exist. Here the
