@@ -34,8 +34,6 @@ std::string principal_of(const std::string& name) {
 
 /// An ACL for such a name is valid, but hardly what was meant.
 void warn_of_unlikely_principal(const std::string& name) {
-    if (name == "Group:*")
-        std::fputs("warning: Group:* is a group named *; '*' stands for everybody\n", stderr);
     for (const char* type : {"User:", "Group:"})
         if (absl::StartsWithIgnoreCase(name, type) && !name.starts_with(type))
             std::fprintf(stderr, "warning: %s is taken as the name of a user; did you mean %s?\n",

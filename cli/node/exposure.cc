@@ -80,6 +80,9 @@ void check_http_listener(const broker::Settings& settings, Exposures& out) {
              settings.authorizer ? "passwords and the console are not encrypted"
                                  : "traffic is not encrypted",
              absl::StrCat("set http.listener=https://", io::host_port(http.host, http.port))});
+    else if (metadata::text_of(metadata::ListenerView(settings.static_configs, name),
+                               "ssl.client.auth") == "required")
+        return;
     if (settings.authorizer) {
         if (http.open_metrics)
             out.push_back({"open-metrics", name,

@@ -32,6 +32,7 @@ TEST(PrincipalSourceTest, IsTheFirstThatTheCertificateHas) {
     EXPECT_EQ(principal_from(all, {"email"}), "ann@example.org");
     EXPECT_EQ(principal_from("DNS:a.example", {"spiffe", "subject"}), "CN=broker");
     EXPECT_EQ(principal_from("IP:10.0.0.1", {"spiffe", "dns", "email"}), "none");
+    EXPECT_EQ(principal_from("URI:urn:a,URI:spiffe://example/a", {"spiffe", "subject"}), "none");
 }
 
 TEST(PrincipalSourceTest, AmbiguousNamesAreNone) {

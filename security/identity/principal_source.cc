@@ -1,5 +1,6 @@
 #include "security/identity/principal_source.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "security/identity/certificate.h"
@@ -22,6 +23,11 @@ std::optional<std::string> name_from(const X509& certificate, const std::string&
     return first_plain_name(source == "dns" ? names.dns : names.emails);
 }
 
+bool claims_spiffe_id(const X509& certificate) {
+    return std::ranges::any_of(alternative_names_of(certificate).uris,
+                               [](const std::string& uri) { return uri.starts_with("spiffe://"); });
+}
+
 }  // namespace
 
 std::optional<std::string> principal_name_of(const X509& certificate,
@@ -30,6 +36,8 @@ std::optional<std::string> principal_name_of(const X509& certificate,
         auto name = name_from(certificate, source);
         // Kafka accepts an empty subject. As a fallback it would escape the ACLs of a real name.
         if (name && (!name->empty() || sources.size() == 1)) return name;
+        // So would another name of a certificate whose SPIFFE id is not valid.
+        if (source == "spiffe" && claims_spiffe_id(certificate)) break;
     }
     return std::nullopt;
 }

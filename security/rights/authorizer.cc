@@ -39,6 +39,7 @@ class Asker {
         };
         visit(client_.principal);
         for (const std::string& group : client_.groups) visit(group);
+        if (!client_.groups.empty()) visit("Group:*");
         visit(kAnyone);
     }
 

@@ -155,6 +155,14 @@ TEST(Authorizer, AppliesTheAclsOfEveryGroup) {
     EXPECT_FALSE(may(authorizer, Operation::read, "orders", {"User:Group:sales", ann.host}));
 }
 
+TEST(Authorizer, TheWildcardGroupIsEveryClientWithAGroup) {
+    const Authorizer authorizer = with({{allow, Operation::write, "orders"},
+                                        {deny, Operation::write, "orders", literal, "Group:*"}});
+    const std::vector<std::string> groups{"Group:ops"};
+    EXPECT_FALSE(may(authorizer, Operation::write, "orders", {ann.principal, ann.host, groups}));
+    EXPECT_TRUE(may(authorizer, Operation::write, "orders", ann));
+}
+
 // KAFKA-14435: an ACL on one topic closed the others.
 TEST(Authorizer, WhatHasNoAclIsOpenIfThatIsSet) {
     const Authorizer::Settings open{.super_users = {}, .allow_if_no_acl = true};

@@ -92,6 +92,7 @@ def protocols(clients: str, controller: str = "SSL") -> dict[str, str]:
     ({"http.listener": ""}, []),
     ({"http.listener": ":9644"}, ["no-tls HTTP"]),
     ({"http.metrics.open": "true"}, ["open-metrics HTTP"]),
+    ({"http.metrics.open": "true", "listener.name.http.ssl.client.auth": "required"}, []),
     ({"authorizer.class.name": ""}, ["no-authorizer authorizer.class.name", "no-login HTTP"]),
     ({"super.users": "User:CN=node;User:ANONYMOUS"}, ["anonymous-super-user super.users"]),
     ({"allow.everyone.if.no.acl.found": "true"}, ["allow-without-acl allow.everyone.if.no.acl.found"]),
