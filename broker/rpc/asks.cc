@@ -14,8 +14,8 @@ namespace broker::rpc {
 namespace {
 
 namespace v1 = moldau::broker::v1;
-using Produce = v1::ProduceRequest;
 using std::chrono::milliseconds;
+using v1::ProduceRequest;
 
 // A name may have 249 bytes; what is longer is no topic's.
 constexpr size_t kMostNameBytes = 1024;
@@ -105,12 +105,15 @@ base::Result<FetchAsk> read(base::View message, Request& in) {
 }  // namespace
 
 base::Result<ProduceAsk> read_produce(base::MutableView message) {
-    constexpr int topic = Produce::kTopicFieldNumber, topic_id = Produce::kTopicIdFieldNumber,
-                  partition = Produce::kPartitionFieldNumber, acks = Produce::kAcksFieldNumber,
-                  timeout = Produce::kTimeoutMsFieldNumber, batch = Produce::kBatchFieldNumber,
-                  records = Produce::kRecordsFieldNumber,
-                  forwarded = Produce::kForwardedFieldNumber,
-                  transactional_id = Produce::kTransactionalIdFieldNumber;
+    constexpr int topic = ProduceRequest::kTopicFieldNumber,
+                  topic_id = ProduceRequest::kTopicIdFieldNumber,
+                  partition = ProduceRequest::kPartitionFieldNumber,
+                  acks = ProduceRequest::kAcksFieldNumber,
+                  timeout = ProduceRequest::kTimeoutMsFieldNumber,
+                  batch = ProduceRequest::kBatchFieldNumber,
+                  records = ProduceRequest::kRecordsFieldNumber,
+                  forwarded = ProduceRequest::kForwardedFieldNumber,
+                  transactional_id = ProduceRequest::kTransactionalIdFieldNumber;
     if (message.size() > static_cast<size_t>(std::numeric_limits<int32_t>::max()))
         return unreadable();
     ProduceAsk out;
@@ -174,9 +177,10 @@ base::Result<ProduceAsks> read_produces(base::MutableView message) {
     bool other_fields = false;
     Fields fields(message);
     while (fields.next()) {
-        if (fields.tag() != bytes_tag(Produce::kBundleFieldNumber)) {
+        if (fields.tag() != bytes_tag(ProduceRequest::kBundleFieldNumber)) {
             // Unknown ones are passed over, as everywhere.
-            other_fields = other_fields || fields.tag() < varint_tag(Produce::kBundleFieldNumber);
+            other_fields =
+                other_fields || fields.tag() < varint_tag(ProduceRequest::kBundleFieldNumber);
             continue;
         }
         if (out.all.size() == ProduceAsks::most)
@@ -198,7 +202,7 @@ base::Result<ProduceAsks> read_produces(base::MutableView message) {
 
 bool RecordsIn::next() {
     while (ok_ && fields_.next())
-        if (fields_.tag() == bytes_tag(Produce::kRecordsFieldNumber))
+        if (fields_.tag() == bytes_tag(ProduceRequest::kRecordsFieldNumber))
             return ok_ = read(fields_.bytes());
     return false;
 }
@@ -323,18 +327,20 @@ base::Bytes encode(const FetchAsk& ask) {
 
 base::Bytes encode_head(const ProduceAsk& ask) {
     base::Bytes out;
-    put_field(out, Produce::kTopicIdFieldNumber, bytes_of(ask.topic.id));
-    put_field(out, Produce::kPartitionFieldNumber,
+    put_field(out, ProduceRequest::kTopicIdFieldNumber, bytes_of(ask.topic.id));
+    put_field(out, ProduceRequest::kPartitionFieldNumber,
               static_cast<uint64_t>(int64_t{ask.partition.value_or(-1)}));
-    put_field(out, Produce::kAcksFieldNumber,
+    put_field(out, ProduceRequest::kAcksFieldNumber,
               ask.acks == -1  ? v1::ACKS_ALL
               : ask.acks == 1 ? v1::ACKS_LEADER
                               : v1::ACKS_NONE);
-    put_field(out, Produce::kTimeoutMsFieldNumber, static_cast<uint64_t>(ask.timeout.count()));
-    put_field(out, Produce::kForwardedFieldNumber, 1);
+    put_field(out, ProduceRequest::kTimeoutMsFieldNumber,
+              static_cast<uint64_t>(ask.timeout.count()));
+    put_field(out, ProduceRequest::kForwardedFieldNumber, 1);
     if (!ask.transactional_id.empty())
-        put_field(out, Produce::kTransactionalIdFieldNumber, base::as_bytes(ask.transactional_id));
-    put_bytes_head(out, Produce::kBatchFieldNumber, ask.batch.size());
+        put_field(out, ProduceRequest::kTransactionalIdFieldNumber,
+                  base::as_bytes(ask.transactional_id));
+    put_bytes_head(out, ProduceRequest::kBatchFieldNumber, ask.batch.size());
     return out;
 }
 
