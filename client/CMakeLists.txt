@@ -2,7 +2,7 @@
 
 # What it has in common with the broker, once more: a shared library may lie anywhere in memory.
 set(common
-    base/check.cc base/crc32c.cc base/file.cc base/pieces.cc base/varint.cc
+    base/check.cc base/crc32c.cc base/file.cc base/pieces.cc base/text_file.cc base/unicode.cc base/varint.cc
     io/transport/connection.cc
     kafka/errors.cc
     kafka/records/batch.cc kafka/records/codec_gzip.cc kafka/records/codec_lz4.cc kafka/records/codec_snappy.cc
@@ -43,6 +43,10 @@ set_target_properties(moldau_client PROPERTIES
 target_include_directories(moldau_client INTERFACE include)
 target_link_libraries(moldau_client PRIVATE ${libraries})
 target_link_options(moldau_client PRIVATE LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
+# A file that is missing above fails here, not in a user's program. A sanitizer's runtime is linked only there.
+if(NOT MOLDAU_SANITIZE)
+    target_link_options(moldau_client PRIVATE LINKER:--no-undefined)
+endif()
 
 # With brokers in this process, which check sequences by the broker's own rules.
 moldau_test(client_test
