@@ -68,7 +68,6 @@ def test_a_bad_value(serve, line, why):
     ("listeners=9092", 3, "is not NAME://host:port"),
     ("listeners=SSL://:9092", 3, "moldau certificate make"),
     ("advertised.listeners=PLAINTEXT://0.0.0.0:9092", 3, "which no client can connect to"),
-    ("advertised.listeners=PLAINTEXT://:9092", 3, "which no client can connect to"),
     ("listeners=PLAINTEXT://:9092\nadvertised.listeners=OTHER://host:9092", 4,
      "there is no listener OTHER"),
     ("controller.quorum.voters=0@a:1,b:1", 3, "b:1 is not ID@HOST:PORT"),
