@@ -92,7 +92,7 @@ TEST_F(SecureStreamTest, WhoSpeaksWithoutTlsIsRefused) {
 TEST_F(SecureStreamTest, WhoSaysNothingIsDropped) {
     listen_securely(20ms);
     Client client(listener_->port());
-    EXPECT_THAT(why_.get_future().get(), HasSubstr("has not finished the handshake in time"));
+    EXPECT_THAT(why_.get_future().get(), HasSubstr("the peer sent nothing"));
     EXPECT_EQ(client.receive(1), "");
 }
 
