@@ -87,8 +87,10 @@ def test_it_is_explained_who_may_do_what(secured):
 
 
 def test_an_explanation_names_what_it_assumes_and_a_remedy_that_works(secured):
-    assert "did you mean Group:ops?" in inside(secured, "acl", "deny", "group:ops", "--operation", "read", "--topic", "t").err
-    refused = inside(secured, "acl", "explain", "group:ops", "read", "--topic", "t", "--member-of", "a", code=UNAVAILABLE)
+    denied = inside(secured, "acl", "deny", "group:ops", "--operation", "read", "--topic", "t")
+    assert "did you mean Group:ops?" in denied.err
+    refused = inside(secured, "acl", "explain", "group:ops", "read", "--topic", "t", "--member-of", "a",
+                     code=UNAVAILABLE)
     assert "from 127.0.0.1 (--host), in Group:a (--member-of)" in refused.err
     assert "moldau acl remove" in refused.err and "moldau acl allow" not in refused.err
     inside(secured, "acl", "remove", "group:ops")
