@@ -8,14 +8,16 @@ INTERNAL = ("__consumer_offsets", "__transaction_state")
 PATIENCE = 60
 
 
-def commit(consumer, offset):
-    """Whether its coordinator took it: a new one may not have heard yet that it is."""
-    try:
-        return consumer.commit(offsets=[TopicPartition("orders", 0, offset)], asynchronous=False)
-    except KafkaException as error:
-        if error.args[0].code() != KafkaError.NOT_COORDINATOR:
-            raise
-        return False
+def at_coordinator(request):
+    """Its result. A new coordinator may not know yet that it is one, which librdkafka leaves to the application."""
+    def answered():
+        try:
+            return request()
+        except KafkaException as error:
+            if error.args[0].code() != KafkaError.NOT_COORDINATOR:
+                raise
+            return None
+    return wait_until(answered, "the group has its coordinator")
 
 
 def committed(cluster, broker, group, offset=None):
@@ -23,8 +25,8 @@ def committed(cluster, broker, group, offset=None):
     consumer = Consumer({"bootstrap.servers": cluster.address(broker), "group.id": group})
     try:
         if offset is not None:
-            wait_until(lambda: commit(consumer, offset), "the group has its coordinator")
-        position, = consumer.committed([TopicPartition("orders", 0)], timeout=PATIENCE)
+            at_coordinator(lambda: consumer.commit(offsets=[TopicPartition("orders", 0, offset)], asynchronous=False))
+        position, = at_coordinator(lambda: consumer.committed([TopicPartition("orders", 0)], timeout=PATIENCE))
         return position.offset
     finally:
         consumer.close()
