@@ -57,6 +57,7 @@ moldau_library(broker
         console/cluster.cc console/configs.cc console/console.cc console/controllers.cc console/groups.cc
         console/messages.cc console/offsets.cc console/produce.cc console/safety.cc
         console/timeline.cc
+        console/body.cc
         audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
         network/audited.cc requests/auditing.cc rpc/audit_writer.cc
     APART

@@ -65,9 +65,15 @@ struct Console::Route {
         cluster,  // to describe it
         topic,    // to describe the one in the query, if there is one
     };
+    enum Kind : uint8_t {
+        reads,
+        reads_records,
+        writes,  // by POST, which the server passes on only with console.write
+    };
     std::string_view path;  // below /console/api/
     Needs needs;
     void (*answer)(Console&, const Visit&, Reply);
+    Kind kind = reads;
 };
 
 const std::vector<Console::Route>& Console::routes() {
@@ -86,7 +92,8 @@ const std::vector<Console::Route>& Console::routes() {
         {"offsets", Route::topic,
          [](Self, One v, Reply r) { tell_offsets(v.session, v.query(), std::move(r)); }},
         {"messages", Route::topic,
-         [](Self, One v, Reply r) { tell_messages(v.session, v.query(), std::move(r)); }},
+         [](Self, One v, Reply r) { tell_messages(v.session, v.query(), std::move(r)); },
+         Route::reads_records},
         {"groups", Route::nothing,
          [](Self, One v, Reply r) { tell_groups(v.session, v.query(), std::move(r)); }},
         {"group", Route::nothing,
@@ -96,7 +103,8 @@ const std::vector<Console::Route>& Console::routes() {
         {"controllers", Route::nothing,
          [](Self, One v, Reply r) { tell_controllers(v.session, std::move(r)); }},
         {"produce", Route::nothing,
-         [](Self, One v, Reply r) { produce(v.session, *v.request.posted, std::move(r)); }},
+         [](Self, One v, Reply r) { produce(v.session, *v.request.posted, std::move(r)); },
+         Route::writes},
     };
     return all;
 }
@@ -161,8 +169,8 @@ void Console::answer(const http::Request& request, std::shared_ptr<const Who> wh
 }
 
 void Console::give(const Visit& visit, const Route& route, Reply reply) {
-    if ((route.path == "produce") != visit.request.posted.has_value())
-        return reply(refusal(405, "it is written to by POST, and all else is read by GET"));
+    if ((route.kind == Route::writes) != visit.request.posted.has_value())
+        return reply(refusal(405, route.kind == Route::writes ? "use POST" : "use GET"));
     const auto& principal = visit.who->principal;
     if (route.needs == Route::cluster &&
         !may(visit, Operation::describe, ResourceType::cluster, rights::kClusterName))
@@ -170,7 +178,7 @@ void Console::give(const Visit& visit, const Route& route, Reply reply) {
     const auto topic = visit.query().find("topic");
     if (route.needs == Route::topic && topic != visit.query().end() && !sees(visit)(topic->second))
         return reply(refusal(403, principal + " may not describe such a topic"));
-    if (route.path == "messages" || route.path == "produce")
+    if (route.kind != Route::reads)
         if (const auto why = why_no_messages(visit)) return reply(refusal(403, *why));
     route.answer(*this, visit, std::move(reply));
 }

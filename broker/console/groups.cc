@@ -26,11 +26,6 @@ using kafka::OffsetFetchResponse;
 /// More than that are counted, not shown.
 constexpr size_t most_rows = 2000;
 
-std::string text_in(const Query& query, const char* name) {
-    const auto found = query.find(name);
-    return found == query.end() ? "" : found->second;
-}
-
 http::Response page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const Query& query,
                        size_t limit) {
     const auto after = text_in(query, "after"), part = text_in(query, "find");

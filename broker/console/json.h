@@ -1,8 +1,11 @@
 #pragma once
+#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
 
+#include "absl/strings/ascii.h"
 #include "io/http/server.h"
 
 namespace broker::console {
@@ -10,6 +13,18 @@ namespace broker::console {
 using Json = nlohmann::ordered_json;
 /// What stands behind the ? of an address.
 using Query = std::map<std::string, std::string>;
+
+/// Empty if the query has no such parameter.
+inline std::string text_in(const Query& query, const char* name) {
+    const auto found = query.find(name);
+    return found == query.end() ? "" : found->second;
+}
+
+/// Only ASCII letters are folded.
+inline bool contains_ignoring_case(std::string_view text, std::string_view part) {
+    const auto lower = [](char c) { return absl::ascii_tolower(static_cast<unsigned char>(c)); };
+    return part.empty() || !std::ranges::search(text, part, {}, lower, lower).empty();
+}
 
 /// What users have written may be no UTF-8, and is shown with replacement characters.
 inline http::Response answer(const Json& json, int status = 200) {

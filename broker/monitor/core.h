@@ -15,8 +15,8 @@
 
 namespace broker {
 
-/// The one path that takes a POST, if console.write allows it.
-inline constexpr char kConsoleWrites[] = "/console/api/produce";
+/// The paths that take a POST, if console.write allows it.
+inline constexpr char kConsoleWrites[] = "/console/api/";
 
 /// What a monitor knows, and what it answers. On its thread.
 class Monitor::Core {

@@ -131,8 +131,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     bool takes_body() const {
         const auto& request = parser_->get();
         const auto path = request.target();
-        return request.method() == beast::verb::post && !parser_->chunked() &&
-               std::string_view(path.data(), path.size()) == all_->options.posts_to;
+        const auto& prefix = all_->options.posts_to;
+        return request.method() == beast::verb::post && !parser_->chunked() && !prefix.empty() &&
+               std::string_view(path.data(), path.size()).starts_with(prefix);
     }
 
     void begin(bool stays) {

@@ -41,8 +41,8 @@ struct Request {
     std::optional<std::string> posted;  // the body of a POST
 };
 
-/// Answers GET and HEAD over HTTP/1.1, or HTTPS, for probes and whoever watches, and POST to one
-/// path: little at a time. What is anything else is refused: 400, 405, 413, 431.
+/// Answers GET and HEAD over HTTP/1.1, or HTTPS, for probes and whoever watches, and POST below
+/// one path: little at a time. What is anything else is refused: 400, 405, 413, 431.
 class Server {
   public:
     struct Options {
@@ -50,7 +50,8 @@ class Server {
         /// been idle for longest, or a busy one if it has more than the newcomer's address.
         size_t most_connections = 64;
         uint32_t most_header_bytes = 8 << 10;
-        /// Where a POST may go, with a body of so many bytes; empty: nowhere.
+        /// The prefix of the paths that take a POST, with a body of so many bytes; empty: none
+        /// does.
         std::string posts_to = {};
         uint32_t most_body_bytes = 1 << 20;
         /// From an answer, or the connection's begin, until the next request is there.

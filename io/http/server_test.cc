@@ -105,8 +105,8 @@ TEST_F(HttpServerTest, RefusesWhatIsNoGet) {
                 HasSubstr(" 431 "));
 }
 
-TEST_F(HttpServerTest, TakesPostsAtOnePath) {
-    start({.posts_to = "/put", .most_body_bytes = 10});
+TEST_F(HttpServerTest, TakesPostsBelowOnePath) {
+    start({.posts_to = "/pu", .most_body_bytes = 10});
     const std::string head =
         "POST /put HTTP/1.1\r\nHost: a:1\r\nOrigin: http://a:1\r\nX-Requested-With: me\r\n";
     auto client = this->client();
