@@ -44,7 +44,7 @@ moldau_library(cli_lab
         lab/account.cc lab/bulk.cc lab/conductor.cc lab/controllers.cc lab/damage.cc lab/drawn.cc lab/drawn_compound.cc
         lab/errand.cc lab/folder.cc lab/foreign_cluster.cc lab/healing.cc lab/judge.cc
         lab/large_requests.cc lab/leaders.cc lab/local_cluster.cc lab/local_damage.cc lab/local_outage.cc
-        lab/meaning.cc lab/packets.cc
+        lab/machine_monitor.cc lab/meaning.cc lab/packets.cc
         lab/platform.cc lab/reassignment.cc lab/recorder.cc lab/replicas.cc lab/risks.cc lab/runner.cc lab/setup.cc
         lab/silence.cc lab/target.cc lab/traces.cc lab/wall_clock.cc lab/watch.cc lab/whom.cc
     DEPS cli_load lab_report)
@@ -55,7 +55,7 @@ moldau_test(cli_test
         cluster/features_test.cc cluster/health_test.cc cluster/offsets_test.cc cluster/quorum_test.cc
         cluster/restart_test.cc cluster/transactions_test.cc
         lab/account_test.cc lab/damage_test.cc lab/drawn_test.cc lab/errand_test.cc
-        lab/judge_test.cc lab/leaders_test.cc
+        lab/judge_test.cc lab/leaders_test.cc lab/machine_monitor_test.cc
         lab/platform_test.cc lab/reassignment_test.cc lab/risks_test.cc lab/setup_test.cc lab/silence_test.cc
         load/tally_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc

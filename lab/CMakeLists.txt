@@ -11,8 +11,8 @@ moldau_embed(lab_texts lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
     scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab)
 moldau_library(lab_report
-    SOURCES report/compare.cc report/figures.cc report/html.cc report/json.cc report/junit.cc report/page.cc report/scale.cc
-            report/sections.cc report/timeline.cc report/verdict.cc report/write.cc
+    SOURCES report/compare.cc report/figures.cc report/html.cc report/json.cc report/junit.cc report/outages.cc
+            report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc report/write.cc
             scenario/judge.cc scenario/parse.cc scenario/ready.cc scenario/words.cc ${lab_texts}
     DEPS base identity io kafka metadata nlohmann_json::nlohmann_json)
 
@@ -27,7 +27,7 @@ moldau_test(lab_test
     DEPS lab lab_sim)
 
 moldau_test(lab_report_test
-    SOURCES report/report_test.cc scenario/scenario_test.cc
+    SOURCES report/outages_test.cc report/report_test.cc scenario/scenario_test.cc
     DEPS lab_report)
 
 moldau_test(checker_sim

@@ -13,6 +13,7 @@
 #include "cli/lab/runner.h"
 #include "cli/terminal/output.h"
 #include "lab/report/json.h"
+#include "lab/report/summary.h"
 #include "lab/report/verdict.h"
 #include "lab/report/write.h"
 
@@ -21,17 +22,21 @@ namespace {
 
 namespace fs = std::filesystem;
 
+std::string ready_names() {
+    std::string out;
+    for (const lab::ReadyScenario& ready : lab::ready_scenarios())
+        out += (out.empty() ? "" : ", ") + std::string(ready.name);
+    return out;
+}
+
 /// A file, or the name of a ready one.
 base::Result<lab::Scenario> read_scenario(const std::string& name) {
     for (const lab::ReadyScenario& ready : lab::ready_scenarios())
         if (ready.name == name) return lab::parse_scenario(name, ready.text);
     const auto text = base::read_text_file(name);
-    if (!text.ok()) {
-        std::string names;
-        for (const lab::ReadyScenario& ready : lab::ready_scenarios())
-            names += (names.empty() ? "" : ", ") + std::string(ready.name);
-        return base::invalid(base::message(text.status()) + "\nReady scenarios: " + names + ".");
-    }
+    if (!text.ok())
+        return base::invalid(base::message(text.status()) + "\nReady scenarios: " + ready_names() +
+                             ".");
     auto scenario = lab::parse_scenario(fs::path(name).stem().string(), *text);
     if (!scenario.ok()) return base::invalid(name + ", " + base::message(scenario.status()));
     return scenario;
@@ -148,6 +153,11 @@ struct LabRun {
             std::fputs(lab::run_json(run).c_str(), stdout);
         } else {
             std::printf("%s\n", lab::headline(run).c_str());
+            for (const lab::RiskySetting& one : run.risky_settings)
+                std::printf("  cause   %s: %s\n", one.setting.c_str(), one.explanation.c_str());
+            for (const lab::Cause cause : {lab::Cause::unknown, lab::Cause::machine})
+                if (const std::string note = lab::outages_text(run, cause); !note.empty())
+                    std::printf("  note    %s\n", note.c_str());
             std::error_code error;
             if (written.ok())
                 std::printf(
@@ -181,9 +191,10 @@ struct LabRun {
 void add_lab_run(CLI::App& lab, Chosen& chosen) {
     auto [command, run] = add_command<LabRun>(
         lab, chosen, "run", "Start brokers, load them, break them, and report what clients saw");
-    auto* scenario =
-        command->add_option("--scenario", run->scenario, "A file, or the name of a ready one")
-            ->capture_default_str();
+    auto* scenario = command
+                         ->add_option("scenario,--scenario", run->scenario,
+                                      "A file, or a ready scenario: " + ready_names())
+                         ->capture_default_str();
     auto* faults = command
                        ->add_option("--faults", run->faults,
                                     "Instead of a scenario: kill, pause, cut, slow-disk and "

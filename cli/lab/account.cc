@@ -1,7 +1,9 @@
 #include "cli/lab/account.h"
 
 #include <algorithm>
-#include <set>
+
+#include "lab/report/outages.h"
+#include "lab/report/summary.h"
 
 namespace cli::trial {
 namespace {
@@ -21,6 +23,7 @@ class Account {
         }
         for (const Recorder::Slice& one : notes_.slices)
             run_.latencies.push_back(row(one.from, one.until, one.latencies, one.failed));
+        lab::attribute_outages(run_);
         for (const lab::Step& one : run_.steps)
             if (one.kind == lab::Step::Kind::fault) run_.faults.push_back(around(one));
         write_anomalies();
@@ -28,6 +31,7 @@ class Account {
         run_.whole = between(0, run_.seconds);
         run_.lost = static_cast<int64_t>(report_.findings.count(lab::Anomaly::lost));
         if (run_.lost == 0 && report_.findings.count(lab::Anomaly::undrained) > 0) run_.lost = -1;
+        if (run_.lost > 0) run_.risky_settings = lab::risky_settings(run_);
     }
 
   private:
@@ -95,41 +99,18 @@ class Account {
             if (other.from < fault.from) begin = std::max(begin, other.healed);
             if (other.from >= healed) end = std::min(end, other.from);
         }
-        const double recovered = in_sync_from(healed);
+        const double recovered = lab::recovered_at(run_, fault);
         lab::Around out{.fault = fault.text,
                         .before = between(begin, fault.from),
                         .during = between(fault.from, healed),
                         .after = between(healed, end)};
-        out.longest_outage_seconds = longest_outage(fault.from, std::max(healed, recovered));
+        const lab::Interval interval = lab::fault_interval(run_, fault);
+        for (const lab::PartitionRun& one : run_.partitions)
+            out.longest_outage_seconds =
+                std::max(out.longest_outage_seconds, lab::longest_outage_within(one, interval));
+        if (fault.back >= 0) out.start_seconds = fault.back - healed;
         if (recovered >= 0) out.recovered_seconds = recovered - healed;
         return out;
-    }
-
-    double longest_outage(double from, double until) const {
-        double out = 0;
-        for (const lab::PartitionRun& p : run_.partitions)
-            for (const lab::Outage& one : p.outages)
-                if (one.from < until && one.from + one.seconds > from)
-                    out = std::max(out, one.seconds);
-        return out;
-    }
-
-    /// The first moment from then on at which all replicas are in sync; -1: there is none.
-    double in_sync_from(double from) const {
-        std::set<double> moments{from};
-        for (const lab::PartitionRun& p : run_.partitions)
-            for (const lab::Leadership& one : p.leaderships)
-                if (one.at > from) moments.insert(one.at);
-        for (const double moment : moments)
-            if (std::ranges::all_of(run_.partitions, [&](const lab::PartitionRun& p) {
-                    const lab::Leadership* last = nullptr;
-                    for (const lab::Leadership& one : p.leaderships)
-                        if (one.at <= moment) last = &one;
-                    return last != nullptr && last->leader >= 0 &&
-                           last->isr.size() == p.replicas.size();
-                }))
-                return moment;
-        return -1;
     }
 
     void write_anomalies() {

@@ -20,7 +20,7 @@ struct Notes {
 };
 
 /// Fills in partitions, latencies, what each fault did and anomalies, from the notes and from what
-/// the check of the histories found. `run` has its steps and its length already.
+/// the check of the histories found. `run` has its steps, length, set-up and machine already.
 void account(const lab::Report& report, const Notes& notes, lab::Run& run);
 
 }  // namespace cli::trial

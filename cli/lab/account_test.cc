@@ -50,6 +50,14 @@ TEST_F(AccountTest, TellsWhatAFaultDid) {
     EXPECT_DOUBLE_EQ(fault.recovered_seconds, 5);
 }
 
+TEST_F(AccountTest, RecoveryIncludesTheStartThoughTheMetadataWasStale) {
+    notes_.leaders[0].resize(1);
+    run_.steps[1].back = 27;
+    account(report_, notes_, run_);
+    EXPECT_DOUBLE_EQ(run_.faults.at(0).recovered_seconds, 7);
+    EXPECT_DOUBLE_EQ(run_.faults.at(0).start_seconds, 7);
+}
+
 TEST_F(AccountTest, ALeaderOfBeforeTheLoadLeadsFromItsBeginning) {
     account(report_, notes_, run_);
     ASSERT_EQ(run_.partitions.size(), 1);

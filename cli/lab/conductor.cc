@@ -257,9 +257,10 @@ base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
         // Until it is back, so that a signal does not leave it stopped.
         open_.push_back({{Deed::stop, {one}}, steps_.size() - 1, {}});
         RETURN_IF_ERROR(target_.carry_out({Deed::stop, {one}}));
+        const double began = recorder_.now();
         RETURN_IF_ERROR(target_.carry_out({Deed::start, {one}}));
         open_.pop_back();
-        steps_.back().healed = recorder_.now();
+        record_start(steps_.back(), began);
         screen_.note("restarted " + detail);
         RETURN_IF_ERROR(wait_in_sync(recovery_patience_seconds));
     }

@@ -29,9 +29,10 @@ class Conductor {
     base::Status run(double least_seconds, bool ends_on_time);
     /// Whether all that the scenario does is possible there, as Target::can() has it.
     static base::Status can_all(const lab::Scenario&, const Target&);
-    /// Whether the brokers and zones are there that the scenario names. kFailedPrecondition: one is
-    /// not, and which there are.
-    static base::Status finds_all(const lab::Scenario&, const std::vector<Watch::Broker>&);
+    /// Whether the brokers, zones and partitions are there that the scenario names.
+    /// kFailedPrecondition: one is not, and which there are.
+    static base::Status finds_all(const lab::Scenario&, const std::vector<Watch::Broker>&,
+                                  KafkaClient&);
     const std::vector<lab::Step>& steps() const { return steps_; }
     /// The line that failed first; empty: none did.
     const std::string& failed() const { return failed_; }
@@ -80,6 +81,8 @@ class Conductor {
     bool are_down(const std::vector<int32_t>& brokers) const;
     /// For these brokers, the open faults are over that `remedy` takes back; lost data stays lost.
     void mark_over(Deed remedy, const std::vector<int32_t>& brokers);
+    /// The fault's brokers serve again, after a start that `began` then: recovery includes it.
+    void record_start(lab::Step& fault, double began);
     base::Status start(const lab::Who&);
     std::optional<double> returned(const Open&);
     /// Takes back what the faults did; heal() sees first that they had an effect. What fails stays
@@ -91,6 +94,7 @@ class Conductor {
     base::Result<std::vector<int32_t>> find(const lab::Who&);
     base::Result<int32_t> leader(const std::string& partition) const;
     base::Result<int32_t> controller() const;
+    base::Result<KafkaClient> connect() const;
     std::vector<int32_t> all() const;
     /// "broker 2, which led 3 partitions"
     std::string described(const std::vector<int32_t>& brokers) const;

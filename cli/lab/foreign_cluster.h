@@ -35,6 +35,7 @@ class ForeignCluster : public Target {
     base::Status carry_out(const Act&) override;
     void hurry() override { in_a_hurry_ = true; }
     bool is_sure(Deed) const override;
+    bool is_manual(Deed deed) const override { return command_for(deed).value_or("").empty(); }
     bool is_foreign() const override { return true; }
     base::Result<bool> is_settled(bool in_sync) override;
     std::string unsettled() const override { return unsettled_; }

@@ -116,13 +116,25 @@ void Conductor::mark_over(Deed remedy, const std::vector<int32_t>& brokers) {
     }
 }
 
+void Conductor::record_start(lab::Step& fault, double began) {
+    fault.back = recorder_.now();
+    fault.healed = target_.is_manual(Deed::start) ? fault.back : began;
+}
+
 /// Does not wait until they serve: they may need others for that, which are still down.
 base::Status Conductor::start(const lab::Who& who) {
     ASSIGN_OR_RETURN(const std::vector<int32_t> brokers, find(who));
     steps_.back().brokers = brokers;
     RETURN_IF_ERROR(see_effects());
+    const double began = recorder_.now();
     RETURN_IF_ERROR(target_.carry_out({Deed::launch, brokers}));
     mark_over(Deed::start, brokers);
+    for (const Open& open : open_)
+        if (lab::Step& fault = steps_[open.step];
+            fault.healed < 0 && std::ranges::all_of(open.act.brokers, [&](int32_t one) {
+                return std::ranges::count(open.over, one) > 0;
+            }))
+            fault.healed = began;
     last_start_ = steps_.size() - 1;
     screen_.note("started broker " + joined(brokers));
     return base::ok();
@@ -189,12 +201,19 @@ base::Status Conductor::undo() {
     // A broker whose disk fails ends by itself.
     add_missing(starting, target_.ended());
     add_missing(told, target_.ended());
+    const double began = recorder_.now();
     if (!starting.empty() && !carry_out({Deed::start, starting}))
         open_.insert(open_.end(), ended.begin(), ended.end());
-    for (const Open& open : ended) steps_[open.step].healed = open.back.value_or(recorder_.now());
+    for (const Open& open : ended) {
+        lab::Step& step = steps_[open.step];
+        if (open.back) step.healed = step.back = *open.back;
+        else if (step.healed < 0) record_start(step, began);
+    }
     for (Open& open : open_) open.done = false;  // its effect may be gone
-    if (status.ok())
-        screen_.note(told.empty() ? "healed" : "started broker " + joined(told) + " again");
+    if (!status.ok()) return status;
+    const std::string done = told.empty() ? "" : "started broker " + joined(told) + " again";
+    screen_.note(done.empty() ? "healed" : done);
+    if (!steps_.empty() && steps_.back().kind == lab::Step::Kind::heal) steps_.back().detail = done;
     return status;
 }
 

@@ -12,8 +12,6 @@ namespace {
 
 constexpr std::chrono::milliseconds between_looks{100};
 constexpr double slice_seconds = 0.25;
-/// Shorter waits are those of any network and disk.
-constexpr double always_usual_seconds = 0.25;
 
 double seconds_of(int64_t ns) { return static_cast<double>(ns) / 1e9; }
 
@@ -73,12 +71,14 @@ void Recorder::expect_fault() {
     if (std::exchange(knows_usual_, true)) return;
     const double usual_ms = std::max(load_.take_pauses().quantile_ms(0.5), 0.0);  // -1: none
     least_still_seconds_ =
-        std::max(lab::least_notable_seconds(usual_ms / 1000), always_usual_seconds);
+        std::max(lab::least_notable_seconds(usual_ms / 1000), lab::always_usual_seconds);
 }
 
 void Recorder::go_on() {
     while (!end_) {
+        const double due = now() + std::chrono::duration<double>(between_looks).count();
         std::this_thread::sleep_for(between_looks);
+        monitor_.on_wake_up(due, now());
         if (now() >= (slices_.empty() ? 0 : slices_.back().until) + slice_seconds) {
             take_slice();
             write_history();
@@ -90,6 +90,7 @@ void Recorder::go_on() {
 
 void Recorder::take_slice() {
     Slice next{.from = slices_.empty() ? 0 : slices_.back().until, .until = now()};
+    if (const auto times = read_cpu_times()) monitor_.on_cpu_times(next.until, *times);
     next.latencies = load_.take_latencies();
     uint64_t failed = 0;
     for (const load::Tally& one : load_.seen().tallies) failed += one.refused() + one.in_doubt();

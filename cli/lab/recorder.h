@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "cli/lab/machine_monitor.h"
 #include "cli/lab/screen.h"
 #include "cli/lab/watch.h"
 #include "cli/load/load.h"
@@ -44,6 +45,8 @@ class Recorder {
     base::Status history();
     /// Ends it, and gives all slices.
     const std::vector<Slice>& finish();
+    /// Only after finish().
+    const lab::Machine& machine() const { return monitor_.machine(); }
 
   private:
     void go_on();
@@ -58,6 +61,7 @@ class Recorder {
     const int32_t min_isr_;
     const int64_t began_ns_;
     std::vector<Slice> slices_;
+    MachineMonitor monitor_;
     uint64_t failed_before_ = 0;
     std::vector<double> longest_still_;  // by partition
     bool knows_usual_ = false;

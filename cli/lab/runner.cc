@@ -10,6 +10,7 @@
 #include <random>
 #include <thread>
 
+#include "cli/cluster/describe.h"
 #include "cli/cluster/topics.h"
 #include "cli/lab/account.h"
 #include "cli/lab/conductor.h"
@@ -108,7 +109,7 @@ class Run {
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
         brokers_ = metadata.brokers;
         std::ranges::sort(brokers_, {}, &Watch::Broker::node_id);
-        RETURN_IF_ERROR(Conductor::finds_all(scenario_, brokers_));
+        RETURN_IF_ERROR(Conductor::finds_all(scenario_, brokers_, client));
         if (settings_.against) tell_what_comes();
         run_.scenario = scenario_.name;
         run_.text = scenario_.text;
@@ -120,6 +121,7 @@ class Run {
                 {one.node_id, one.host + ":" + std::to_string(one.port), one.rack.value_or("")});
         made_topic_ = true;  // perhaps also if no answer comes
         for (const NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
+        run_.setup = setup_of(client);
         ASSIGN_OR_RETURN(const Access access, read_access(target_->clients().command_config));
         watch_ = std::make_unique<Watch>(access, brokers_, topic_,
                                          static_cast<size_t>(scenario_.partitions));
@@ -173,6 +175,22 @@ class Run {
         return client.retry([&] { return look_for_new_topic(client, wanted.name); });
     }
 
+    lab::Setup setup_of(KafkaClient& client) const {
+        lab::Setup out{.acks = load_options().acks,
+                       .rate = load_options().rate,
+                       .client = settings_.native ? "Moldau's C++ client" : "librdkafka"};
+        const std::vector<std::string> names{"unclean.leader.election.enable", "write.caching"};
+        const auto configs = client.retry([&]() -> base::Result<std::vector<Config>> {
+            ASSIGN_OR_RETURN(Connection* const connection, client.any());
+            return describe_configs(*connection, ConfigOf::topic, {topic_}, names,
+                                    client.deadline());
+        });
+        // Without them a report just names fewer settings.
+        for (const Config& one : configs.value_or(std::vector<Config>{}))
+            out.topic_configs[one.name] = one.value;
+        return out;
+    }
+
     base::Status wait_for_replicas() {
         const auto until =
             std::chrono::steady_clock::now() + std::chrono::duration<double>(patience_seconds);
@@ -223,6 +241,7 @@ class Run {
         if (!cut_short_) stuck_ = load_->seen().stuck;
         notes_ = {topic_, recorder.began_ns(), scenario_.min_isr, recorder.finish(),
                   watch_->changes()};
+        run_.machine = recorder.machine();
         return base::ok();
     }
 

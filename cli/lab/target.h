@@ -64,6 +64,8 @@ class Target {
     /// Whether a deed surely had its effect, though it may be that nobody saw it: what ended is
     /// replaced at once.
     virtual bool is_sure(Deed) const { return false; }
+    /// Whether a person has to do it, who may take any time to begin.
+    virtual bool is_manual(Deed) const { return false; }
     /// Whether it is somebody else's: it goes on after the lab, and what was ended may be started
     /// again before it is healed.
     virtual bool is_foreign() const { return false; }

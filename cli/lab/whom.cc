@@ -1,11 +1,13 @@
 // Whom Conductor does a fault to.
 #include <algorithm>
-#include <charconv>
 #include <chrono>
+#include <utility>
 
+#include "absl/strings/numbers.h"
 #include "cli/client/kafka_client.h"
 #include "cli/lab/conductor.h"
 #include "cli/lab/controllers.h"
+#include "cli/lab/setup.h"
 #include "cli/terminal/output.h"
 
 namespace cli::trial {
@@ -44,14 +46,65 @@ base::Result<std::vector<int32_t>> brokers_named(const lab::Who& who,
                               joined(all));
 }
 
+/// What scenarios call the load's topic, whatever its name on the cluster.
+constexpr const char* load_topic_alias = "lab";
+
+struct NamedPartition {
+    std::string topic;
+    size_t index = 0;
+};
+
+/// "orders-0"
+base::Result<NamedPartition> named_partition(const std::string& name) {
+    const size_t dash = name.rfind('-');
+    NamedPartition out{name.substr(0, dash)};
+    if (dash == std::string::npos || !absl::SimpleAtoi(name.substr(dash + 1), &out.index))
+        return base::precondition(name + " is not a partition: write TOPIC-NUMBER, as in lab-0");
+    return out;
+}
+
+base::Status check_index(const NamedPartition& wanted, size_t count) {
+    if (wanted.index < count) return base::ok();
+    return base::precondition("there is no partition " + wanted.topic + "-" +
+                              std::to_string(wanted.index) + ", but " + wanted.topic + "-0 to " +
+                              wanted.topic + "-" + std::to_string(count - 1));
+}
+
+/// Of a topic that the lab does not watch; -1: it has none.
+base::Result<int32_t> fetch_leader(KafkaClient& client, const NamedPartition& wanted) {
+    ASSIGN_OR_RETURN(const auto metadata,
+                     client.retry([&] { return client.metadata(std::vector{wanted.topic}); }));
+    if (metadata.topics.empty() || metadata.topics[0].partitions.empty())
+        return base::precondition("there is no topic '" + wanted.topic +
+                                  "' that the lab may see; its own is called lab, as in lab-0");
+    const auto& partitions = metadata.topics[0].partitions;
+    RETURN_IF_ERROR(check_index(wanted, partitions.size()));
+    for (const auto& one : partitions)
+        if (std::cmp_equal(one.partition_index, wanted.index)) return one.leader_id;
+    return -1;
+}
+
+base::Status find_partition(const lab::Scenario& scenario, const std::string& name,
+                            KafkaClient& client) {
+    ASSIGN_OR_RETURN(const NamedPartition wanted, named_partition(name));
+    // The load's topics are created later.
+    for (const NewTopic& own : topics_for(scenario, load_topic_alias, false))
+        if (own.name == wanted.topic)
+            return check_index(wanted, static_cast<size_t>(own.partitions));
+    return fetch_leader(client, wanted).status();
+}
+
 }  // namespace
 
 base::Status Conductor::finds_all(const lab::Scenario& scenario,
-                                  const std::vector<Watch::Broker>& brokers) {
+                                  const std::vector<Watch::Broker>& brokers, KafkaClient& client) {
     for (const lab::Instruction& one : scenario.instructions)
-        for (const lab::Who& who : {one.who, one.other})
+        for (const lab::Who& who : {one.who, one.other}) {
             if (who.kind == lab::Who::Kind::broker || who.kind == lab::Who::Kind::zone)
                 RETURN_IF_ERROR(brokers_named(who, brokers).status());
+            if (who.kind == lab::Who::Kind::leader && !who.name.empty())
+                RETURN_IF_ERROR(find_partition(scenario, who.name, client));
+        }
     return base::ok();
 }
 
@@ -95,22 +148,27 @@ base::Result<int32_t> Conductor::leader(const std::string& partition) const {
         if (most == led.end() || most->second == 0) return base::precondition("no broker leads");
         return most->first;
     }
-    const size_t dash = partition.rfind('-');
-    const std::string digits = dash == std::string::npos ? "" : partition.substr(dash + 1);
-    size_t number = told.size();
-    std::from_chars(digits.data(), digits.data() + digits.size(), number);
-    if (number >= told.size())
-        return base::precondition("there is no partition " + partition + ", but lab-0 to lab-" +
-                                  std::to_string(told.size() - 1));
-    if (told[number].leader < 0) return base::precondition(partition + " has no leader");
-    return told[number].leader;
+    ASSIGN_OR_RETURN(const NamedPartition wanted, named_partition(partition));
+    int32_t found = -1;
+    if (wanted.topic == load_topic_alias) {
+        found = told[wanted.index].leader;  // finds_all() has checked the index
+    } else {
+        const Interruption interruption([this] { return signals_.wait({}).has_value(); });
+        ASSIGN_OR_RETURN(KafkaClient client, connect());
+        ASSIGN_OR_RETURN(found, fetch_leader(client, wanted));
+    }
+    if (found < 0) return base::precondition(partition + " has no leader");
+    return found;
+}
+
+base::Result<KafkaClient> Conductor::connect() const {
+    constexpr std::chrono::seconds timeout{30};
+    return KafkaClient::connect(target_.clients(), std::chrono::steady_clock::now() + timeout);
 }
 
 base::Result<int32_t> Conductor::controller() const {
     const Interruption interruption([this] { return signals_.wait({}).has_value(); });
-    constexpr std::chrono::seconds patience{30};
-    const Deadline deadline = std::chrono::steady_clock::now() + patience;
-    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(target_.clients(), deadline));
+    ASSIGN_OR_RETURN(KafkaClient client, connect());
     ASSIGN_OR_RETURN(const int32_t found, client.retry([&] { return active_controller(client); }));
     if (std::ranges::find(brokers_, found, &Watch::Broker::node_id) == brokers_.end())
         return base::precondition("the active controller is node " + std::to_string(found) +

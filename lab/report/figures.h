@@ -18,6 +18,8 @@ std::string listed_text(const std::vector<int32_t>& ids);
 
 /// A time without acknowledgements that is as long stands out anywhere.
 inline constexpr double always_notable_seconds = 1;
+/// Shorter waits are those of any network and disk.
+inline constexpr double always_usual_seconds = 0.25;
 /// From how long on one stands out, by the median of those before the first fault: on a busy
 /// machine partitions pause all the time, and what a fault does would be lost among that.
 double least_notable_seconds(double usual_seconds);

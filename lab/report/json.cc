@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "lab/report/outages.h"
+
 namespace lab {
 
 // Fields that are not there keep their defaults: a report of an older release has fewer.
@@ -13,26 +15,36 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Verdict, {{Verdict::invalid, "invalid"},
                                        {Verdict::kept, "kept"},
                                        {Verdict::broken, "broken"},
                                        {Verdict::missed, "missed"}})
+NLOHMANN_JSON_SERIALIZE_ENUM(Cause, {{Cause::unknown, "unknown"},
+                                     {Cause::fault, "fault"},
+                                     {Cause::leader_change, "leader_change"},
+                                     {Cause::machine, "machine"},
+                                     {Cause::jitter, "jitter"}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Step, kind, text, detail, brokers, from, until,
-                                                healed)
+                                                healed, back)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Leadership, at, leader, epoch, isr)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Outage, from, seconds)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Outage, from, seconds, cause)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PartitionRun, name, sent, acknowledged, refused,
                                                 in_doubt, read, min_isr, replicas, leaderships,
                                                 outages)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Latencies, from, until, acknowledged, failed,
                                                 p50_ms, p99_ms, max_ms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Around, fault, before, during, after,
-                                                longest_outage_seconds, recovered_seconds)
+                                                longest_outage_seconds, recovered_seconds,
+                                                start_seconds)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Broken, anomaly, meaning, partition, offset, record,
                                                 at, detail)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Expected, text, measured, met)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(BrokerRun, id, address, rack)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Interval, from, until)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Machine, cores, cpu_busy, saturated, frozen)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Setup, acks, rate, client, topic_configs)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RiskySetting, setting, explanation)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Run, scenario, text, command, cluster, began, seed,
                                                 seconds, verdict, why, brokers, steps, partitions,
                                                 latencies, slice_seconds, whole, faults,
                                                 expectations, anomalies, anomaly_count, lost,
-                                                committed)
+                                                committed, setup, machine, risky_settings)
 
 std::string run_json(const Run& run) {
     return nlohmann::json(run).dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
@@ -43,7 +55,9 @@ base::Result<Run> read_run(std::string_view json) {
     if (!parsed.is_object() || !parsed.contains("verdict") || !parsed.contains("partitions"))
         return base::invalid("this is no report.json of `moldau lab run`");
     try {
-        return parsed.get<Run>();
+        Run run = parsed.get<Run>();
+        if (!parsed.contains("machine")) attribute_outages(run);
+        return run;
     } catch (const nlohmann::json::exception& error) {
         return base::invalid(std::string("the report is damaged: ") + error.what());
     }

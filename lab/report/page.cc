@@ -28,6 +28,7 @@ std::string page(std::string_view title, const Html& body) {
 
 std::string run_page(const Run& run) {
     Html body = verdict_section(run);
+    body += summary_section(run);
     body += timeline_section(run);
     body += anomalies_section(run);
     body += expectations_section(run);

@@ -10,6 +10,7 @@
 #include "lab/report/html.h"
 #include "lab/report/json.h"
 #include "lab/report/junit.h"
+#include "lab/report/outages.h"
 #include "lab/report/page.h"
 #include "lab/report/scale.h"
 #include "lab/report/verdict.h"
@@ -159,9 +160,11 @@ TEST(Page, ShowsWhatThereIs) {
 TEST(Page, ShowsAnOutageAmongPauses) {
     lab::Run run = a_run();
     run.partitions[0].outages = {{1, 0.1}, {2, 0.1}, {3, 0.1}, {10, 0.42}};
+    attribute_outages(run);
     const std::string page = run_page(run);
-    EXPECT_THAT(page, HasSubstr("for 0.10 s, from 1.00 s on</title><rect class=\"pause\""));
-    EXPECT_THAT(page, HasSubstr("for 0.42 s, from 10.0 s on</title><rect class=\"outage\""));
+    EXPECT_THAT(page,
+                HasSubstr("1.00 s on: no longer than is usual here</title><rect class=\"pause\""));
+    EXPECT_THAT(page, HasSubstr("10.0 s on: caused by a fault</title><rect class=\"outage\""));
 }
 
 TEST(Page, OfManyPartitionsDrawsTheWorst) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,8 @@ struct Step {
     std::string detail;            // what that came to: "broker 2, which led 3 partitions"
     std::vector<int32_t> brokers;  // that it was done to
     double from = 0, until = -1;
-    double healed = -1;  // of a fault: when its cause was gone
+    double healed = -1;  // of a fault: when its cause was gone, or its brokers were started
+    double back = -1;    // of a fault that ended brokers: when they served again
 };
 
 /// Who leads a partition and who is in sync, from a moment on, as its brokers told clients.
@@ -29,9 +31,19 @@ struct Leadership {
     std::vector<int32_t> isr;
 };
 
+/// Of an outage, as attribute_outages() infers it.
+enum class Cause : uint8_t {
+    unknown,
+    fault,          // of the scenario
+    leader_change,  // without a fault, as to the preferred replica
+    machine,        // that of the lab was overloaded
+    jitter,         // no longer than is usual in this run
+};
+
 /// A time without any acknowledgement, though something was sent.
 struct Outage {
     double from = 0, seconds = 0;
+    Cause cause = Cause::unknown;
 };
 
 struct PartitionRun {
@@ -54,8 +66,9 @@ struct Latencies {
 struct Around {
     std::string fault;  // Step::text
     Latencies before, during, after;
-    double longest_outage_seconds = 0;  // of any partition, during it
+    double longest_outage_seconds = 0;  // of any partition, during it; pauses aside
     double recovered_seconds = -1;      // from the heal until all replicas were in sync
+    double start_seconds = -1;          // of that, until its brokers served; 0: others started them
 };
 
 /// A broken promise, with the record concerned.
@@ -78,6 +91,32 @@ struct Expected {
 struct BrokerRun {
     int32_t id = 0;
     std::string address, rack;
+};
+
+struct Interval {
+    double from = 0, until = 0;
+};
+
+/// The machine that the lab, its clients and any local brokers ran on.
+struct Machine {
+    uint32_t cores = 0;
+    double cpu_busy = -1;               // the mean of the run, from 0 to 1
+    std::vector<Interval> saturated{};  // all cores were busy
+    std::vector<Interval> frozen{};     // the lab itself did not get to run
+};
+
+/// Of the producers and their topic.
+struct Setup {
+    std::string acks;   // "all" or "1"; empty in reports of older releases
+    uint64_t rate = 0;  // records a second
+    std::string client;
+    std::map<std::string, std::string> topic_configs{};  // those that risky_settings() reads
+};
+
+/// A setting under which acknowledged records may be lost.
+struct RiskySetting {
+    std::string setting;  // "acks=1"
+    std::string explanation;
 };
 
 enum class Verdict : uint8_t {
@@ -110,6 +149,9 @@ struct Run {
     uint64_t anomaly_count = 0;     // all
     int64_t lost = 0;  // of them: acknowledged, and not there in the end; -1: not all was read
     uint64_t committed = 0;  // transactions
+    Setup setup;
+    Machine machine;
+    std::vector<RiskySetting> risky_settings;  // only if records were lost
 };
 
 }  // namespace lab

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "lab/report/figures.h"
+#include "lab/report/outages.h"
+#include "lab/report/summary.h"
 #include "lab/report/timeline.h"
 #include "lab/report/verdict.h"
 
@@ -29,9 +31,10 @@ Html lost_figure(const Run& run) {
 Html outage_figure(const Run& run) {
     const LongestOutage longest = longest_outage(run);
     if (longest.partition == nullptr) return figure("Longest outage", "none", "of any partition");
-    return figure(
-        "Longest outage", time_text(longest.outage.seconds),
-        longest.partition->name + ", " + time_text(longest.outage.from) + " after the start");
+    return figure(is_outage(longest.outage.cause) ? "Longest outage" : "Longest pause",
+                  time_text(longest.outage.seconds),
+                  longest.partition->name + ", after " + time_text(longest.outage.from) + ": " +
+                      std::string(cause_text(longest.outage.cause)));
 }
 
 Html recovery_figure(const Run& run) {
@@ -42,7 +45,17 @@ Html recovery_figure(const Run& run) {
         longest = std::max(longest, fault.recovered_seconds);
     }
     if (run.faults.empty()) return {};
-    return figure("In sync again", time_text(longest), "after the fault was healed");
+    return figure("In sync again", time_text(longest), "after the heal");
+}
+
+Html loss_causes(const Run& run) {
+    if (run.lost <= 0 || run.setup.acks.empty()) return {};
+    Html out;
+    for (const RiskySetting& one : run.risky_settings)
+        out += html("<p><code>{}</code>: {}</p>\n", one.setting, one.explanation);
+    if (run.risky_settings.empty())
+        out = html("<p>None of the settings that the lab checks explains this.</p>\n");
+    return out;
 }
 
 /// "2026-12-21 05:50 UTC", of "2026-12-21T05:50:00Z"
@@ -77,7 +90,8 @@ Html legend(const Run& run) {
                     broker.id);
     return html(
         "<ul class=\"legend\">\n{}"
-        "<li><i class=\"outage\"></i>stands still</li>\n"
+        "<li><i class=\"outage\"></i>outage</li>\n"
+        "<li><i class=\"pause\"></i>pause, not from a fault</li>\n"
         "<li><i class=\"fewer\"></i>fewer in sync</li>\n"
         "<li><i class=\"under\"></i>under min ISR</li>\n"
         "<li><i class=\"p99\"></i>latency p99</li>\n<li><i class=\"p50\"></i>p50</li>\n"
@@ -94,29 +108,27 @@ Html latencies_row(std::string_view name, const Latencies& one) {
 }
 
 Html fault_card(size_t number, const Around& one) {
-    const std::string recovered =
-        one.recovered_seconds < 0
-            ? "Not all replicas came back in sync."
-            : "All replicas in sync " + time_text(one.recovered_seconds) + " after it was healed.";
     const std::string outage =
         one.longest_outage_seconds > 0
             ? "Longest outage: " + time_text(one.longest_outage_seconds) + "."
-            : "No partition stood still.";
+            : "It caused no outage.";
     return html(
         "<article class=\"panel\">\n<h3>{} {}</h3>\n<p>{} {}</p>\n"
         "<div class=\"scroll\"><table>\n<thead><tr><td></td><th>p50</th><th>p99</th>"
         "<th>longest</th><th>acknowledged</th><th>failed</th></tr></thead>\n"
         "<tbody>\n{}{}{}</tbody>\n</table></div>\n</article>\n",
-        mark(number), one.fault, outage, recovered, latencies_row("before", one.before),
+        mark(number), one.fault, outage, recovery_text(one), latencies_row("before", one.before),
         latencies_row("during", one.during), latencies_row("after", one.after));
 }
 
 Html partition_row_of_table(const PartitionRun& one) {
+    const auto outages =
+        static_cast<size_t>(std::ranges::count_if(one.outages, is_outage, &Outage::cause));
     return html(
         "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td><td>{}</td><td>{}</td>"
-        "<td>{}</td><td>{}</td><td>{}</td></tr>\n",
+        "<td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n",
         one.name, count_text(one.sent), count_text(one.acknowledged), count_text(one.refused),
-        count_text(one.in_doubt), count_text(one.read), one.outages.size(),
+        count_text(one.in_doubt), count_text(one.read), outages, one.outages.size() - outages,
         one.outages.empty() ? "none" : time_text(longest_outage_seconds(one)));
 }
 
@@ -149,9 +161,16 @@ Html verdict_section(const Run& run) {
         "<header>\n<p class=\"brand\">Moldau <span>failover lab</span></p>\n"
         "<p class=\"muted\">{}, {}</p>\n</header>\n"
         "<section class=\"verdict panel {}\">\n<span class=\"badge {}\">{}</span>\n"
-        "<h1>{}</h1>\n<dl class=\"figures\">\n{}</dl>\n</section>\n",
+        "<h1>{}</h1>\n{}<dl class=\"figures\">\n{}</dl>\n</section>\n",
         run.scenario, moment(run.began), look, look, verdict_text(run.verdict), headline(run),
-        figures);
+        loss_causes(run), figures);
+}
+
+Html summary_section(const Run& run) {
+    Html out;
+    for (const std::string& one : summary(run)) out += html("<p>{}</p>\n", one);
+    if (out.markup.empty()) return out;
+    return html("<section class=\"summary\">\n<h2>In short</h2>\n{}</section>\n", out);
 }
 
 Html timeline_section(const Run& run, std::string_view heading) {
@@ -201,11 +220,15 @@ Html partitions_section(const Run& run) {
     const Html table = html(
         "<div class=\"scroll panel\"><table class=\"counts\">\n<thead><tr><th>Partition</th>"
         "<th>Sent</th><th>Acknowledged</th><th>Refused</th><th>In doubt</th><th>Read</th>"
-        "<th>Outages</th><th>Longest</th></tr></thead>\n<tbody>\n{}</tbody>\n</table></div>\n",
+        "<th>Outages</th><th>Pauses</th><th>Longest</th></tr></thead>\n<tbody>\n{}</tbody>\n</"
+        "table></div>\n",
         rows);
     return html(
         "<section>\n<h2>Records of each partition</h2>\n{}<p class=\"muted\">In doubt: sent, and "
-        "never answered. Such a record may be there or not.</p>\n</section>\n",
+        "never answered. Such a record may be there or not. Outage: no acknowledgement for 50 ms "
+        "or "
+        "more, because of a fault or for no known cause. Pause: the same, for another known "
+        "cause.</p>\n</section>\n",
         folded(run.partitions.size(), "partitions", table));
 }
 

@@ -8,6 +8,8 @@ namespace lab {
 
 /// What came of it in a sentence, and the figures that matter most.
 Html verdict_section(const Run&);
+/// The set-up, the faults and their effects, in words.
+Html summary_section(const Run&);
 /// What was done, and what it did to each partition.
 Html timeline_section(const Run&, std::string_view heading = "What happened");
 /// Each broken promise with its records.

@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "lab/report/figures.h"
+#include "lab/report/outages.h"
 #include "lab/report/scale.h"
 #include "lab/report/verdict.h"
 
@@ -87,19 +88,7 @@ Html led(const Run& run, const PartitionRun& partition, const Leadership& one, d
         in_sync, colour, leader, isr_class(partition, one.isr.size()));
 }
 
-/// Of the outages before the first fault.
-double usual_seconds(const Run& run) {
-    const auto fault = std::ranges::find(run.steps, Step::Kind::fault, &Step::kind);
-    const double until = fault == run.steps.end() ? run.seconds : fault->from;
-    std::vector<double> usual;
-    for (const PartitionRun& partition : run.partitions)
-        for (const Outage& outage : partition.outages)
-            if (outage.from + outage.seconds < until) usual.push_back(outage.seconds);
-    return percentile(std::move(usual), 0.5);
-}
-
-Html partition_row(const Run& run, const PartitionRun& partition, double notable_seconds,
-                   const Scale& scale) {
+Html partition_row(const Run& run, const PartitionRun& partition, const Scale& scale) {
     Html out;
     const std::vector<Leadership>& all = partition.leaderships;
     for (size_t i = 0; i < all.size(); ++i)
@@ -107,11 +96,11 @@ Html partition_row(const Run& run, const PartitionRun& partition, double notable
                    i == 0 || all[i - 1].leader != all[i].leader, scale);
     for (const Outage& outage : partition.outages)
         out += html(
-            "<g><title>{} stood still for {}, from {} on</title>"
+            "<g><title>{} stood still for {}, from {} on: {}</title>"
             "<rect class=\"{}\" x=\"{}\" width=\"{}\" y=\"2\" height=\"20\"/></g>",
             partition.name, time_text(outage.seconds), time_text(outage.from),
-            outage.seconds < notable_seconds ? "pause" : "outage", scale.at(outage.from),
-            scale.width(outage.from, outage.from + outage.seconds));
+            cause_text(outage.cause), is_outage(outage.cause) ? "outage" : "pause",
+            scale.at(outage.from), scale.width(outage.from, outage.from + outage.seconds));
     return html("<svg class=\"partition\" aria-hidden=\"true\">{}</svg>\n", out);
 }
 
@@ -276,9 +265,7 @@ Html timeline(const Run& run) {
     const Decades decades(run.latencies);
     const auto rows = rows_of(run);
     Html track = backdrop(run, scale) + events_row(run, scale);
-    const double notable_seconds = least_notable_seconds(usual_seconds(run));
-    for (const PartitionRun* partition : rows)
-        track += partition_row(run, *partition, notable_seconds, scale);
+    for (const PartitionRun* partition : rows) track += partition_row(run, *partition, scale);
     track += rate_row(run, scale);
     track += latency_row(run, scale, decades);
     track += axis(scale);

@@ -13,11 +13,18 @@ std::string outages_clause(const Run& run) {
     return "no partition stood still for longer than " + time_text(longest.outage.seconds);
 }
 
+std::string settings_clause(const Run& run) {
+    std::string out;
+    for (const RiskySetting& one : run.risky_settings)
+        out += (out.empty() ? ", which " : " and ") + one.setting;
+    return out.empty() ? out : out + (run.risky_settings.size() == 1 ? " allows" : " allow");
+}
+
 std::string losses(const Run& run) {
     if (run.lost > 0)
         return count_text(static_cast<uint64_t>(run.lost)) + " of " +
                counted_text(acknowledged(run), "acknowledged record") +
-               (run.lost == 1 ? " was lost." : " were lost.");
+               (run.lost == 1 ? " was lost" : " were lost") + settings_clause(run) + ".";
     if (run.anomaly_count == 0) return "A promise was broken: " + run.why + ".";
     std::string out = "A promise was broken: " + count_text(run.anomaly_count) +
                       (run.anomaly_count == 1 ? " anomaly" : " anomalies");

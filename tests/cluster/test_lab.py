@@ -79,6 +79,9 @@ def test_acks_1_loses_records_with_the_power(lab):
     answer, report = lab("acks 1\nload 2s\nlose power of all\nheal\nload 1s\n")
     assert answer.code == BROKEN, answer
     assert "lost" in {one["anomaly"] for one in report["anomalies"]}
+    assert [one["setting"] for one in report["risky_settings"]] == ["acks=1"]
+    assert "lost, which acks=1 allows" in answer.out and "Use acks=all" in answer.out
+    assert report["setup"]["topic_configs"]["write.caching"] == "false"
 
 
 def test_a_broker_that_crashes_by_itself_is_found(lab, tmp_path):

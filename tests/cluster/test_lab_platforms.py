@@ -52,16 +52,18 @@ class Platform:
     def run(self, on, scenario):
         (self.folder / "test.lab").write_text(scenario, encoding="ascii")
         return moldau("lab", "run", "--on", on, "--against", self.cluster.address(), "--rate", 300,
-                      "--scenario", self.folder / "test.lab", "--report", self.folder / "report",
+                      self.folder / "test.lab", "--report", self.folder / "report",
                       env={"PATH": f"{self.folder}:{os.environ['PATH']}"})
 
     def calls(self):
         return (self.folder / "calls").read_text(encoding="ascii").splitlines()
 
+    def report(self):
+        return json.loads((self.folder / "report/report.json").read_text(encoding="utf-8"))
+
     def struck(self):
         """Whom each fault was done to, by the report."""
-        steps = json.loads((self.folder / "report/report.json").read_text(encoding="utf-8"))["steps"]
-        return [step["brokers"][0] for step in steps if step["kind"] == "fault"]
+        return [step["brokers"][0] for step in self.report()["steps"] if step["kind"] == "fault"]
 
 
 @pytest.fixture
@@ -125,9 +127,29 @@ def test_a_broker_that_its_supervisor_starts_again_was_killed_all_the_same(runni
                                   "load 1s\nkill the leader\nload 1s\nwait until in sync\nheal\n")
     assert answer.code == OK, answer
     assert "was started again by somebody else" in answer.err
-    steps = json.loads((docker.folder / "report/report.json").read_text(encoding="utf-8"))["steps"]
+    steps = docker.report()["steps"]
     (killed,), (heal,) = ([step for step in steps if step["kind"] == kind] for kind in ("fault", "heal"))
     assert killed["healed"] < heal["from"], "recovery counts from when it was back"
+
+
+def test_the_leader_of_another_topic_is_killed_and_its_start_counts_as_recovery(running, docker):
+    assert moldau("topic", "create", "orders", "--partitions", 3, "-b", running.address()).code == OK
+    described = moldau("topic", "describe", "orders", "-b", running.address(), "-o", "json")
+    leader = described.json[0]["partitions"][2]["leader"]
+    answer = docker.run("docker", f"with start: sleep 1; {BINARY} local start {{broker}} --dir {running.folder}\n"
+                                  "partitions 1\nload 1s\nkill the leader of orders-2\nheal\nwait until in sync\n")
+    assert answer.code == OK, answer
+    assert docker.struck() == [leader]
+    (fault,) = docker.report()["faults"]
+    assert fault["recovered_seconds"] >= fault["start_seconds"] >= 1
+
+
+@pytest.mark.parametrize("partition, why", [("nothing-0", "there is no topic 'nothing'"), ("lab-6", "lab-0 to lab-5"),
+                                            ("orders", "write TOPIC-NUMBER")])
+def test_an_unknown_partition_is_refused_before_any_fault(docker, partition, why):
+    answer = docker.run("docker", f"kill broker 0\nheal\nkill the leader of {partition}\n")
+    assert answer.code == USAGE and why in answer.err, answer
+    assert not [call for call in docker.calls() if call.startswith("kill")]
 
 
 def test_a_broker_that_nobody_saw_go_is_named(running, docker):

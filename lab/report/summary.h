@@ -1,0 +1,22 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "lab/report/run.h"
+
+namespace lab {
+
+/// The run in a few sentences, for a reader who has seen neither it nor the lab: the set-up, what
+/// each fault did, and the outages of other causes.
+std::vector<std::string> summary(const Run&);
+
+/// A sentence on all outages of that cause; empty: there are none.
+std::string outages_text(const Run&, Cause);
+
+/// "All replicas were in sync 7.40 s after the heal began; the start took 7.23 s of that."
+std::string recovery_text(const Around&);
+
+/// The settings under which acknowledged records may be lost, each with its remedy.
+std::vector<RiskySetting> risky_settings(const Run&);
+
+}  // namespace lab
