@@ -181,6 +181,14 @@ spec:
             summary: "Listener {{ $labels.listener }} of {{ $labels.instance }} rejects its new keys or its new revocation list"
             runbook_url: docs/runbooks/alerts.md#moldaucertificatereloadrejected
 
+        - alert: MoldauAuditEventsDropped
+          expr: increase(moldau_audit_events_total{result="dropped"}[10m]) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: "The audit trail lacks {{ $labels.category }} of {{ $labels.instance }}"
+            runbook_url: docs/runbooks/alerts.md#moldauauditeventsdropped
+
         - alert: MoldauSlowDisk
           expr: |-
             histogram_quantile(0.99,

@@ -334,6 +334,19 @@ tests:
         eval_time: 35m
         exp_samples: [{labels: '{alertname="MoldauUncleanablePartitions", instance="0"}', value: 1}]
 
+  - name: audit events that are dropped, and ones that are only folded
+    interval: 1m
+    input_series:
+      - series: moldau_audit_events_total{job="m", instance="0", category="logins", result="dropped"}
+        values: 0x5 70x30
+      - series: moldau_audit_events_total{job="m", instance="1", category="logins", result="folded"}
+        values: 0+100x35
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{alertname="MoldauAuditEventsDropped", instance="0"}', value: 1}]
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 30m}
+
   - name: a move that ends nowhere, and one that goes on
     interval: 1m
     input_series:
