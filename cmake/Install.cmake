@@ -3,13 +3,15 @@
 install(TARGETS moldau RUNTIME DESTINATION bin)
 # Found beside the program by `moldau lab run`, which spoils disks and clocks with them.
 install(TARGETS moldau_disk_shim moldau_clock_shim LIBRARY DESTINATION lib/moldau)
-# The client library, for find_package(moldau).
+# The client library, for find_package(moldau) and pkg-config.
 install(TARGETS moldau_client LIBRARY DESTINATION lib)
 install(DIRECTORY client/include/moldau DESTINATION include)
 include(CMakePackageConfigHelpers)
 write_basic_package_version_file(moldau-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES deploy/client/moldau-config.cmake ${CMAKE_CURRENT_BINARY_DIR}/moldau-config-version.cmake
         DESTINATION lib/cmake/moldau)
+configure_file(deploy/client/moldau.pc.in moldau.pc @ONLY)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/moldau.pc DESTINATION lib/pkgconfig)
 install(FILES deploy/systemd/moldau@.service DESTINATION lib/systemd/system)
 install(FILES deploy/systemd/moldau.conf DESTINATION lib/sysusers.d)
 install(FILES deploy/systemd/node.properties DESTINATION share/doc/moldau/examples)

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "kafka/errors.h"
 #include "moldau/client.h"
 
 namespace cli::load {
@@ -83,8 +82,7 @@ class NativeConsumer {
             for (const moldau::Record& record : records) take(partition, record);
         } catch (const moldau::Error& why) {
             shared_.tell("process " + std::to_string(process_) + ": " + why.what());
-            if (why.code() == static_cast<int>(kafka::ErrorCode::offset_out_of_range) &&
-                shared_.options.removal)
+            if (why.code() == moldau::Error::offset_out_of_range && shared_.options.removal)
                 begin_again();
         }
     }

@@ -20,6 +20,9 @@ constexpr Absence kUnreachable{60'000, 600'000};
 /// Sooner than that an address which has answered before is worth more than one that never has.
 constexpr base::InstantMs kShortAbsence = 1000;
 
+/// The best first. A bootstrap address may lead to a broker that is out of service.
+enum class Rank : uint8_t { in_service, bootstrap, back_soon, untried, failing, isolated };
+
 bool has_port(std::string_view address) {
     const auto colon = address.rfind(':');
     if (colon == 0 || colon == address.npos) return false;
@@ -51,6 +54,12 @@ std::optional<std::string> Addresses::fault() const {
     return "'" + *bad + "' is not HOST:PORT, such as localhost:19092 or [::1]:19092";
 }
 
+std::set<std::string> Addresses::all() const {
+    std::set<std::string> out(given_.begin(), given_.end());
+    for (const auto& [id, address] : brokers_) out.insert(address);
+    return out;
+}
+
 const Addresses::Failures& Addresses::failures_of(const std::string& address) const {
     static const Failures none;
     const auto found = failures_.find(address);
@@ -59,7 +68,8 @@ const Addresses::Failures& Addresses::failures_of(const std::string& address) co
 
 const std::string* Addresses::own_of(int32_t broker, base::InstantMs now) const {
     const auto known = brokers_.find(broker);
-    const bool usable = known != brokers_.end() && failures_of(known->second).until <= now;
+    const bool usable = known != brokers_.end() && failures_of(known->second).until <= now &&
+                        !isolated_.contains(known->second);
     return usable ? &known->second : nullptr;
 }
 
@@ -72,16 +82,18 @@ const std::string& Addresses::of(int32_t broker, base::InstantMs now) {
     if (const auto* own = own_of(broker, now)) return *own;
     struct Candidate {
         const std::string* address;
-        std::pair<int, base::InstantMs> rank;  // the lowest is taken
+        std::pair<Rank, base::InstantMs> rank;  // the lowest is taken
     };
     std::vector<Candidate> all;
     const auto add = [&](const std::string& address, bool given) {
         const auto& failures = failures_of(address);
-        const bool known = given || reached_.contains(address);
-        if (failures.until <= now) all.push_back({&address, {known ? 0 : 2, 0}});
-        else if (reached_.contains(address) && failures.until - now <= kShortAbsence)
-            all.push_back({&address, {1, failures.last}});
-        else all.push_back({&address, {3, failures.last}});
+        const bool reached = reached_.contains(address);
+        std::pair rank{Rank::failing, failures.last};
+        if (isolated_.contains(address)) rank.first = Rank::isolated;
+        else if (failures.until <= now)
+            rank = {given ? Rank::bootstrap : (reached ? Rank::in_service : Rank::untried), 0};
+        else if (reached && failures.until - now <= kShortAbsence) rank.first = Rank::back_soon;
+        all.push_back({&address, rank});
     };
     for (const auto& address : given_) add(address, true);
     for (const auto& [id, address] : brokers_) add(address, false);

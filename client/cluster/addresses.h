@@ -21,6 +21,13 @@ class Addresses {
     /// What is wrong with those that were given.
     std::optional<std::string> fault() const;
 
+    /// Those that were given, and those of the brokers in service.
+    std::set<std::string> all() const;
+    /// Whether the cluster is known to have no other broker than the one that was given.
+    bool single() const { return given_.size() == 1 && brokers_.size() == 1; }
+    /// These are used only if there is no other address: see Liveness.
+    void avoid(const std::set<std::string>& isolated) { isolated_ = isolated; }
+
     /// Where to send what is for that broker; -1: for any.
     const std::string& of(int32_t broker, base::InstantMs now);
     /// Whether the way to that broker by `address` is a detour, as it can be reached itself.
@@ -46,6 +53,7 @@ class Addresses {
     std::map<int32_t, std::string> brokers_;
     std::map<std::string, Failures> failures_;
     std::set<std::string> reached_;  // those that have ever answered
+    std::set<std::string> isolated_;
     size_t turn_ = 0;
 };
 

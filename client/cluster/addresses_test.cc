@@ -95,6 +95,27 @@ TEST(AddressesTest, ADetourIsOneOnlyWhileTheBrokerCanBeReached) {
     EXPECT_FALSE(addresses.detour(7, "a:1", 1));
 }
 
+TEST(AddressesTest, AnIsolatedBrokerIsUsedOnlyIfThereIsNoOther) {
+    Addresses addresses("seven:1");
+    addresses.answered("seven:1");
+    addresses.avoid({"seven:1"});
+    EXPECT_EQ(addresses.of(-1, 0), "seven:1");
+    addresses.learn({{7, "seven:1"}, {8, "eight:1"}});
+    EXPECT_EQ(addresses.of(7, 0), "eight:1");
+    EXPECT_FALSE(addresses.detour(7, "eight:1", 0));
+    addresses.avoid({});
+    EXPECT_EQ(addresses.of(7, 0), "seven:1");
+}
+
+TEST(AddressesTest, ABrokerInServiceIsPreferredToTheBootstrapAddress) {
+    Addresses addresses("bootstrap:1");
+    addresses.answered("bootstrap:1");
+    addresses.learn({{8, "eight:1"}});
+    EXPECT_EQ(addresses.of(-1, 0), "bootstrap:1") << "until it has answered";
+    addresses.answered("eight:1");
+    EXPECT_EQ(addresses.of(-1, 0), "eight:1");
+}
+
 TEST(AddressesTest, WhatIsNoAddressIsTold) {
     for (const char* given : {"", " , "})
         EXPECT_NE(Addresses(given).fault().value_or("").find("empty"), std::string::npos) << given;

@@ -47,6 +47,8 @@ Asking::Asking(std::shared_ptr<Links> links, std::shared_ptr<Bell> bell, Questio
       read_(std::move(read)),
       began_(monotonic_ms()),
       until_(until),
+      watch_at_(began_ + Liveness::overdue_ms),
+      watchdog_(links_, [bell = bell_] { bell->ring(); }),
       pause_(kFirstRetry) {}
 
 Asking::~Asking() {
@@ -71,7 +73,18 @@ void Asking::ask(base::InstantMs now) {
     asked_at_ = now;
 }
 
+/// An overdue request leaves an isolated broker, which would hold it until its timeout.
+void Asking::watch(base::InstantMs now) {
+    if (now - began_ < Liveness::overdue_ms) return;
+    watch_at_ = watchdog_.probe(Liveness::urgent_interval_ms, now);
+    watchdog_.refresh();
+    if (reply_ != nullptr && now - asked_at_ >= Liveness::overdue_ms &&
+        watchdog_.is_isolated(call_->address()))
+        call_->cancel();
+}
+
 bool Asking::answered(base::InstantMs now) {
+    watch(now);
     if (reply_ == nullptr) {
         if (now >= next_at_) ask(now);
         return false;
@@ -102,7 +115,7 @@ void Asking::ask_again(const kafka::Error& why, base::InstantMs now) {
 }
 
 base::InstantMs Asking::look_at(base::InstantMs now) const {
-    return reply_ == nullptr ? next_at_ : now + kLongestWait;
+    return std::min(watch_at_, reply_ == nullptr ? next_at_ : now + kLongestWait);
 }
 
 void Asking::wait() {

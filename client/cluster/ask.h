@@ -12,6 +12,7 @@
 #include "client/cluster/bell.h"
 #include "client/cluster/clock.h"
 #include "client/cluster/links.h"
+#include "client/cluster/watchdog.h"
 #include "kafka/errors.h"
 
 namespace client {
@@ -49,6 +50,7 @@ class Asking {
   private:
     class Reply;
     void ask(base::InstantMs now);
+    void watch(base::InstantMs now);
     void ask_again(const kafka::Error& why, base::InstantMs now);
 
     const std::shared_ptr<Links> links_;
@@ -61,6 +63,8 @@ class Asking {
     std::shared_ptr<Call> call_;
     base::InstantMs asked_at_ = 0;
     base::InstantMs next_at_ = 0;
+    base::InstantMs watch_at_;
+    Watchdog watchdog_;
     std::chrono::milliseconds pause_;
     std::optional<kafka::Error> last_;  // why there was no answer
     bool lingers_ = false;

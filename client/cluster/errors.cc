@@ -13,7 +13,7 @@ std::string_view advice(kafka::ErrorCode code) {
             return "seek() to moldau::oldest for what is still there";
         case ErrorCode::message_too_large:
         case ErrorCode::record_list_too_large:
-            return "raise the topic's max.message.bytes, or lower ProducerOptions::batch_bytes";
+            return "raise the topic's max.message.bytes, or send smaller records";
         case ErrorCode::not_enough_replicas:
         case ErrorCode::not_enough_replicas_after_append:
             return "start the brokers that are missing: fewer replicas than min.insync.replicas "
@@ -48,3 +48,11 @@ moldau::Error error(const std::string& what, const kafka::Error& why, std::strin
 }
 
 }  // namespace client
+
+namespace moldau {
+
+std::string_view Error::name() const { return kafka::name(static_cast<kafka::ErrorCode>(code_)); }
+
+bool Error::retriable() const { return kafka::retriable(static_cast<kafka::ErrorCode>(code_)); }
+
+}  // namespace moldau

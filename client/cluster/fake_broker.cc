@@ -25,12 +25,15 @@ const grpc::Status kBroken(grpc::StatusCode::UNAVAILABLE, "the connection broke"
 
 class FakeBroker final : public v1::Broker::Service {
   public:
-    explicit FakeBroker(FakeState& state) : state_(state) {}
+    FakeBroker(FakeState& state, int id) : state_(state), id_(id) {}
 
-    grpc::Status Metadata(grpc::ServerContext*, const v1::MetadataRequest* request,
+    grpc::Status Metadata(grpc::ServerContext* context, const v1::MetadataRequest* request,
                           v1::MetadataReply* reply) override {
-        const std::scoped_lock lock(state_.mutex);
+        std::unique_lock lock(state_.mutex);
+        if (state_.frozen && hangs(lock, *context)) return kBroken;
+        const bool stale = state_.isolated == id_;
         for (size_t i = 0; i < state_.addresses.size(); ++i) {
+            if (!stale && static_cast<int>(i) == state_.isolated) continue;
             auto& row = *reply->add_brokers();
             row.set_id(static_cast<int32_t>(i));
             row.set_address(state_.addresses[i]);
@@ -49,7 +52,8 @@ class FakeBroker final : public v1::Broker::Service {
             for (size_t i = 0; i < topic->second.partitions.size(); ++i) {
                 auto& partition = *row.add_partitions();
                 partition.set_index(static_cast<int32_t>(i));
-                partition.mutable_leader()->set_id(topic->second.partitions[i]->leader);
+                partition.mutable_leader()->set_id(stale ? id_
+                                                         : topic->second.partitions[i]->leader);
             }
         }
         return grpc::Status::OK;
@@ -77,6 +81,7 @@ class FakeBroker final : public v1::Broker::Service {
         state_.asked_bytes = request->max_bytes();
         auto next = std::max<int64_t>(0, request->offset());
         do {
+            if (hangs(lock, *context)) break;
             v1::FetchReply reply;
             const auto* partition = state_.find(request->topic_id(), request->partition());
             if (partition == nullptr) {
@@ -108,7 +113,8 @@ class FakeBroker final : public v1::Broker::Service {
         const std::scoped_lock lock(state_.mutex);
         const auto& topic = state_.topics[request->topic()];
         const auto& partition = *topic.partitions.at(static_cast<size_t>(request->partition()));
-        reply->set_offset(request->timestamp_ms() == -1 ? partition.end() : 0);
+        const auto time = request->timestamp_ms();
+        reply->set_offset(time == -1 ? partition.end() : partition.offset_at(time));
         return grpc::Status::OK;
     }
 
@@ -129,9 +135,11 @@ class FakeBroker final : public v1::Broker::Service {
         return grpc::Status::OK;
     }
 
-    grpc::Status EndTransaction(grpc::ServerContext*, const v1::EndTransactionRequest* request,
+    grpc::Status EndTransaction(grpc::ServerContext* context,
+                                const v1::EndTransactionRequest* request,
                                 v1::EndTransactionReply* reply) override {
-        const std::scoped_lock lock(state_.mutex);
+        std::unique_lock lock(state_.mutex);
+        if (hangs(lock, *context)) return kBroken;
         auto& producer = state_.transactional[request->transactional_id()];
         if (request->producer_epoch() == producer.epoch)
             state_.end_transaction(producer, request->commit());
@@ -146,9 +154,10 @@ class FakeBroker final : public v1::Broker::Service {
         return grpc::Status::OK;
     }
 
-    grpc::Status OffsetCommit(grpc::ServerContext*, const v1::OffsetCommitRequest* request,
+    grpc::Status OffsetCommit(grpc::ServerContext* context, const v1::OffsetCommitRequest* request,
                               v1::OffsetCommitReply* reply) override {
         std::unique_lock lock(state_.mutex);
+        if (hangs(lock, *context)) return kBroken;
         if (std::exchange(state_.commit_delayed, false)) {
             state_.late_commit = *request;
             lock.unlock();
@@ -183,6 +192,7 @@ class FakeBroker final : public v1::Broker::Service {
         std::unique_lock lock(state_.mutex);
         const int cuts = state_.cuts;
         const int generation = state_.groups.divide(request->group_id());
+        ++state_.joins;
         v1::JoinGroupReply reply;
         reply.set_member_id("member");
         reply.set_generation_id(generation);
@@ -197,7 +207,7 @@ class FakeBroker final : public v1::Broker::Service {
             }
         }
         stream->Write(reply);
-        while (wait(lock, *context, cuts)) {
+        while (wait(lock, *context, cuts) && !hangs(lock, *context)) {
             const bool newest = state_.groups.generation(request->group_id()) == generation;
             if (newest || reply.revoked()) continue;
             reply.set_revoked(true);
@@ -238,11 +248,20 @@ class FakeBroker final : public v1::Broker::Service {
         return !context.IsCancelled() && state_.cuts == cuts_before;
     }
 
+    /// If this broker is isolated, waits until the client has given up.
+    bool hangs(std::unique_lock<std::mutex>& lock, const grpc::ServerContext& context) {
+        if (state_.isolated != id_) return false;
+        while (!context.IsCancelled()) state_.changed.wait_for(lock, std::chrono::milliseconds(10));
+        if (std::chrono::system_clock::now() >= context.deadline()) ++state_.timed_out;
+        return true;
+    }
+
     /// False: the connection breaks instead.
     bool produce(const grpc::ServerContext& context, const v1::ProduceRequest& request,
                  v1::ProduceReply& reply) {
         std::unique_lock lock(state_.mutex);
         const int cuts = state_.cuts;
+        if (hangs(lock, context)) return false;
         FakePartition* partition = nullptr;
         while (true) {
             partition = state_.find(request.topic_id(), request.partition());
@@ -267,12 +286,13 @@ class FakeBroker final : public v1::Broker::Service {
     }
 
     FakeState& state_;
+    const int id_;
 };
 
 }  // namespace
 
-std::unique_ptr<grpc::Service> fake_broker(FakeState& state) {
-    return std::make_unique<FakeBroker>(state);
+std::unique_ptr<grpc::Service> fake_broker(FakeState& state, int id) {
+    return std::make_unique<FakeBroker>(state, id);
 }
 
 }  // namespace client

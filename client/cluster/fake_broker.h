@@ -1,6 +1,7 @@
 #pragma once
 #include <algorithm>
 #include <condition_variable>
+#include <limits>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -55,6 +56,12 @@ struct FakeState {
     moldau::broker::v1::OffsetCommitRequest late_commit;
     bool old = false;  // of a release without LeaveGroup
     int cuts = 0;
+    int isolated = -1;  // a broker
+    bool frozen = false;
+    int timed_out = 0;
+    int joins = 0;
+    size_t max_batch_bytes = std::numeric_limits<size_t>::max();
+    int too_large = 0;
 
     void make(const std::string& name, int partitions) {
         auto& topic = topics[name];
@@ -101,6 +108,10 @@ struct FakeState {
 
     ErrorCode append(FakePartition& partition, const moldau::broker::v1::ProduceRequest& request,
                      int64_t& offset) {
+        if (request.batch().size() > max_batch_bytes) {
+            ++too_large;
+            return ErrorCode::message_too_large;
+        }
         const auto epoch = FakePartition::epoch_of(request.batch());
         const auto producer = transactional.find(request.transactional_id());
         const bool fenced = producer != transactional.end() && producer->second.epoch != epoch;
@@ -111,6 +122,6 @@ struct FakeState {
 };
 
 /// One broker's answers. `state` outlives it.
-std::unique_ptr<grpc::Service> fake_broker(FakeState& state);
+std::unique_ptr<grpc::Service> fake_broker(FakeState& state, int id);
 
 }  // namespace client

@@ -16,7 +16,7 @@ struct FakeCluster::State : FakeState {
 
 FakeCluster::FakeCluster(int brokers) : state_(std::make_unique<State>()) {
     for (int i = 0; i < brokers; ++i) {
-        auto& service = *state_->services.emplace_back(fake_broker(*state_));
+        auto& service = *state_->services.emplace_back(fake_broker(*state_, i));
         int port = 0;
         grpc::ServerBuilder builder;
         builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(), &port);
@@ -34,6 +34,10 @@ std::string FakeCluster::addresses() const {
     std::string out;
     for (const auto& address : state_->addresses) out += (out.empty() ? "" : ",") + address;
     return out;
+}
+
+std::string FakeCluster::address(int broker) const {
+    return state_->addresses.at(static_cast<size_t>(broker));
 }
 
 void FakeCluster::create(const std::string& topic, int partitions) {
@@ -142,6 +146,36 @@ void FakeCluster::cut() {
     const std::scoped_lock lock(state_->mutex);
     ++state_->cuts;
     state_->changed.notify_all();
+}
+
+void FakeCluster::isolate(int broker, Isolation how) {
+    const std::scoped_lock lock(state_->mutex);
+    state_->isolated = broker;
+    state_->frozen = how == Isolation::frozen;
+    const auto successor = (broker + 1) % static_cast<int>(state_->addresses.size());
+    for (auto& [name, topic] : state_->topics)
+        for (auto& partition : topic.partitions)
+            if (partition->leader == broker) partition->leader = successor;
+}
+
+int FakeCluster::timed_out() const {
+    const std::scoped_lock lock(state_->mutex);
+    return state_->timed_out;
+}
+
+int FakeCluster::joins() const {
+    const std::scoped_lock lock(state_->mutex);
+    return state_->joins;
+}
+
+void FakeCluster::limit_batches(size_t max_bytes) {
+    const std::scoped_lock lock(state_->mutex);
+    state_->max_batch_bytes = max_bytes;
+}
+
+int FakeCluster::too_large() const {
+    const std::scoped_lock lock(state_->mutex);
+    return state_->too_large;
 }
 
 }  // namespace client

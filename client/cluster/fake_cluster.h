@@ -18,6 +18,7 @@ class FakeCluster {
 
     /// Of all brokers, as a Cluster takes them.
     std::string addresses() const;
+    std::string address(int broker) const;
 
     /// Topics that producers ask for are made with one partition.
     void create(const std::string& topic, int partitions = 1);
@@ -62,6 +63,18 @@ class FakeCluster {
     void age();
     /// Breaks the connections of consumers.
     void cut();
+    /// The broker keeps its connections but serves no request, and the others omit it and lead its
+    /// partitions. One that is cut off still answers Metadata, with itself as every leader.
+    enum class Isolation : uint8_t { cut_off, frozen };
+    void isolate(int broker, Isolation);
+    /// How many requests an isolated broker has held until their deadline.
+    int timed_out() const;
+    /// How often members have joined a group.
+    int joins() const;
+    /// As max.message.bytes, for all topics.
+    void limit_batches(size_t max_bytes);
+    /// How many batches were above that limit.
+    int too_large() const;
 
   private:
     struct State;

@@ -62,6 +62,14 @@ const FakePartition::Batch* FakePartition::next(int64_t from) const {
     return nullptr;
 }
 
+int64_t FakePartition::offset_at(int64_t time_ms) const {
+    if (time_ms < 0) return 0;
+    for (const auto& batch : log_)
+        if (kafka::BatchView(base::as_bytes(batch.bytes)).max_timestamp() >= time_ms)
+            return batch.first;
+    return -1;
+}
+
 std::vector<std::string> FakePartition::values() const {
     std::vector<std::string> out;
     for (int64_t from = 0; const auto* stored = next(from); from = stored->next) {

@@ -27,6 +27,8 @@ class FakePartition {
     /// The next batch for a reader of committed records; null: there is none yet.
     const Batch* next(int64_t from) const;
     std::vector<std::string> values() const;
+    /// Of the first batch with a record that is as new; -1: there is none.
+    int64_t offset_at(int64_t time_ms) const;
 
     int leader = 0;  // -1: none
 

@@ -17,6 +17,8 @@
 #include "client/cluster/clock.h"
 #include "client/cluster/fork.h"
 #include "client/cluster/freed_memory.h"
+#include "client/wire/messages.h"
+#include "client/wire/methods.h"
 #include "io/transport/connection.h"
 
 namespace client {
@@ -27,6 +29,7 @@ namespace {
 constexpr long kMostUsers = 128;
 // A reply holds one batch at least, whatever its size.
 constexpr int kMostMessageBytes = 128 << 20;
+constexpr std::chrono::seconds kProbeTimeout{10};
 
 std::shared_ptr<grpc::Channel> connect(
     const std::string& address, const std::shared_ptr<grpc::ChannelCredentials>& credentials) {
@@ -59,11 +62,34 @@ class Asked final : public Call {
         context.TryCancel();
     }
 
+    const std::string& address() const override { return to; }
+
+    std::string to;
     std::atomic<bool> cancelled{false};
     grpc::ClientContext context;
     grpc::ByteBuffer request;
     grpc::ByteBuffer reply;
 };
+
+/// `done` also learns whether the call was cancelled, which says nothing about the broker.
+std::shared_ptr<Call> start_call(
+    const Link& link, const char* method, const base::Bytes& request,
+    std::chrono::milliseconds timeout,
+    std::function<void(base::Result<base::Bytes>, bool cancelled)> done) {
+    const auto asked = std::make_shared<Asked>();
+    asked->to = link.address;
+    asked->context.set_deadline(std::chrono::system_clock::now() + timeout);
+    asked->request = buffer_of(request);
+    auto answered = [asked, done = std::move(done)](const grpc::Status& how) {
+        const auto status = status_of(how);
+        if (status.ok()) done(received(asked->reply).whole(), asked->cancelled);
+        else done(status, asked->cancelled);
+    };
+    grpc::GenericStub(link.channel)
+        .UnaryCall(&asked->context, method, {}, &asked->request, &asked->reply,
+                   std::move(answered));
+    return asked;
+}
 
 /// gRPC ends its threads with the last channel, and frees memory twice if that goes in one of them:
 /// a call that has just ended may be the last to hold it. So one, which leads nowhere, stays.
@@ -83,17 +109,30 @@ void keep_threads() {
     static_cast<void>(kept);
 }
 
+void prepare_grpc() {
+    note_use_of_grpc();
+    keep_threads();
+    keep_freed_memory();
+}
+
 }  // namespace
 
 Links::Links(Addresses addresses, std::shared_ptr<grpc::ChannelCredentials> credentials)
     : credentials_(std::move(credentials)), addresses_(std::move(addresses)) {}
 
 Link Links::to(int32_t broker) {
-    note_use_of_grpc();
-    keep_threads();
-    keep_freed_memory();
+    prepare_grpc();
     const std::scoped_lock lock(mutex_);
-    const std::string address = addresses_.of(broker, monotonic_ms());
+    const auto now = monotonic_ms();
+    return link_to(addresses(now).of(broker, now));
+}
+
+Addresses& Links::addresses(base::InstantMs now) {
+    addresses_.avoid(liveness_.isolated(now));
+    return addresses_;
+}
+
+Link Links::link_to(const std::string& address) {
     auto& channel = channels_[address];
     if (channel == nullptr || channel.use_count() > kMostUsers)
         channel = connect(address, credentials_);
@@ -102,12 +141,14 @@ Link Links::to(int32_t broker) {
 
 bool Links::detour(int32_t broker, const std::string& address) {
     const std::scoped_lock lock(mutex_);
-    return addresses_.detour(broker, address, monotonic_ms());
+    const auto now = monotonic_ms();
+    return addresses(now).detour(broker, address, now);
 }
 
 void Links::learn(const std::map<int32_t, std::string>& brokers) {
     const std::scoped_lock lock(mutex_);
     addresses_.learn(brokers);
+    liveness_.identify(brokers);
 }
 
 void Links::ended(const std::string& address, const base::Status& status) {
@@ -129,21 +170,53 @@ bool Links::reached() {
 std::shared_ptr<Call> Links::ask(const char* method, const base::Bytes& request,
                                  std::chrono::milliseconds within, Done done) {
     const auto link = to(-1);
-    const auto asked = std::make_shared<Asked>();
-    asked->context.set_deadline(std::chrono::system_clock::now() + within);
-    asked->request = buffer_of(request);
-    auto answered = [self = shared_from_this(), asked, address = link.address,
-                     done = std::move(done)](const grpc::Status& how) {
-        const auto status = status_of(how);
-        // That it was given up says nothing of the broker.
-        if (!asked->cancelled) self->ended(address, status);
-        if (status.ok()) done(received(asked->reply).whole());
-        else done(status);
-    };
-    grpc::GenericStub(link.channel)
-        .UnaryCall(&asked->context, method, {}, &asked->request, &asked->reply,
-                   std::move(answered));
-    return asked;
+    return start_call(link, method, request, within,
+                      [self = shared_from_this(), address = link.address, done = std::move(done)](
+                          base::Result<base::Bytes> response, bool cancelled) {
+                          if (!cancelled) self->ended(address, response.status());
+                          done(std::move(response));
+                      });
+}
+
+Links::NextProbe Links::next_probe(base::InstantMs interval_ms, base::InstantMs now) {
+    const std::scoped_lock lock(mutex_);
+    if (addresses_.single()) return {.next_at = now + Liveness::overdue_ms};
+    if (const auto due_at = liveness_.due_at(interval_ms); now < due_at) return {.next_at = due_at};
+    return {.address = liveness_.start_probe(addresses_.all(), now), .next_at = now + interval_ms};
+}
+
+std::shared_ptr<Call> Links::probe(const std::string& address, std::function<void(bool)> done) {
+    prepare_grpc();
+    std::unique_lock lock(mutex_);
+    const auto link = link_to(address);
+    lock.unlock();
+    // A request without topics is answered with the brokers alone.
+    return start_call(link, method::metadata, {}, kProbeTimeout,
+                      [self = shared_from_this(), address, done = std::move(done)](
+                          const base::Result<base::Bytes>& response, bool cancelled) {
+                          {
+                              const std::scoped_lock held(self->mutex_);
+                              if (cancelled) self->liveness_.cancelled(address);
+                              else self->probed(address, response, monotonic_ms());
+                          }
+                          done(!self->isolated().empty());
+                      });
+}
+
+/// A failed probe does not count against the address: its back-off would grow while the broker is
+/// down, and delay requests once it is back.
+void Links::probed(const std::string& address, const base::Result<base::Bytes>& response,
+                   base::InstantMs now) {
+    const auto metadata =
+        response.ok() ? read_metadata(*response) : base::Result<Metadata>(response.status());
+    if (!metadata.ok()) return liveness_.failed(address, now);
+    addresses_.answered(address);
+    if (liveness_.answered(address, metadata->brokers, now)) addresses_.learn(metadata->brokers);
+}
+
+std::set<std::string> Links::isolated() {
+    const std::scoped_lock lock(mutex_);
+    return liveness_.isolated(monotonic_ms());
 }
 
 bool worth_another_try(const base::Status& status) {

@@ -4,12 +4,15 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "base/bytes.h"
 #include "base/status.h"
 #include "client/cluster/addresses.h"
+#include "client/cluster/liveness.h"
 #include "kafka/errors.h"
 
 namespace grpc {
@@ -31,6 +34,7 @@ class Call {
     virtual ~Call() = default;
     /// Has it answered soon, with an error.
     virtual void cancel() = 0;
+    virtual const std::string& address() const = 0;
 };
 
 /// The connections to a cluster, which are opened when they are used. From any thread.
@@ -57,10 +61,27 @@ class Links : public std::enable_shared_from_this<Links> {
     std::shared_ptr<Call> ask(const char* method, const base::Bytes& request,
                               std::chrono::milliseconds within, Done done);
 
+    // For Watchdog.
+    struct NextProbe {
+        std::optional<std::string> address;  // to be given to probe() now
+        base::InstantMs next_at = 0;
+    };
+    NextProbe next_probe(base::InstantMs interval_ms, base::InstantMs now);
+    /// `done` is called once, on a thread of gRPC's, with whether any address is isolated.
+    std::shared_ptr<Call> probe(const std::string& address, std::function<void(bool)> done);
+    std::set<std::string> isolated();
+
   private:
+    // Under the mutex.
+    Link link_to(const std::string& address);
+    Addresses& addresses(base::InstantMs now);
+    void probed(const std::string& address, const base::Result<base::Bytes>& response,
+                base::InstantMs now);
+
     const std::shared_ptr<grpc::ChannelCredentials> credentials_;
     std::mutex mutex_;
     Addresses addresses_;
+    Liveness liveness_;
     std::map<std::string, std::shared_ptr<grpc::Channel>> channels_;
 };
 

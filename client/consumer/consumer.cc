@@ -32,8 +32,8 @@ int32_t Records::partition() const { return cursor_ ? cursor_->partition() : -1;
 
 void Records::next() { current_ = cursor_->next(); }
 
-Consumer::Consumer(const Cluster& cluster, ConsumerOptions options)
-    : reader_(std::make_unique<client::Reader>(cluster.links(), std::move(options))) {}
+Consumer::Consumer(const Cluster& cluster, const ConsumerOptions& options)
+    : reader_(std::make_unique<client::Reader>(cluster.links(), options)) {}
 
 Consumer::~Consumer() {
     // gRPC would never tell that its calls have ended.

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "client/cluster/fake_cluster.h"
+#include "client/consumer/released_abi.h"
 #include "moldau/error.h"
 #include "moldau/producer.h"
 
@@ -294,13 +295,80 @@ TEST_F(ConsumerTest, WhatMakesNoSenseIsRefusedAtOnce) {
     EXPECT_TRUE(consumer.poll(milliseconds(0)).empty());
 }
 
-TEST_F(ConsumerTest, WhoHasSubscribedAndSeeksTooEarlyIsToldToPoll) {
-    fake.create("orders");
+TEST_F(ConsumerTest, ASeekAfterSubscribeTakesEffectOnceThePartitionIsAssigned) {
+    send({"a", "b", "c"});
     moldau::Consumer consumer(cluster, {.group = "readers"});
     consumer.subscribe({"orders"});
-    EXPECT_THAT([&] { consumer.seek("orders", 0, 0); },
+    consumer.seek("orders", 0, 1);
+    consumer.seek("orders", 0, 2);
+    consumer.seek("orders", 7, 0);  // another member's, for all it knows
+    EXPECT_THAT(read(consumer, 1), ElementsAre("c"));
+    EXPECT_THAT([&] { consumer.seek("orders", 7, 0); },
                 ThrowsMessage<moldau::Error>(HasSubstr("To do: go on with poll()")));
-    consumer.seek("orders", std::chrono::system_clock::now());  // in none of its partitions
+    EXPECT_TRUE(consumer.commit());
+    fake.rebalance("readers");
+    while (fake.joins() < 2) consumer.poll(milliseconds(10));
+    send({"d"});
+    EXPECT_THAT(read(consumer, 1), ElementsAre("d")) << "the seek is not repeated";
+}
+
+TEST_F(ConsumerTest, ASeekToATimeAfterSubscribeTakesEffectToo) {
+    moldau::Producer producer(cluster);
+    producer.deliver("orders", {.value = "old", .timestamp_ms = 1000}).get();
+    producer.deliver("orders", {.value = "new", .timestamp_ms = 3000}).get();
+    moldau::Consumer consumer(cluster, {.group = "readers"});
+    consumer.subscribe({"orders"});
+    consumer.seek("orders", std::chrono::system_clock::time_point(milliseconds(2000)));
+    EXPECT_THAT(read(consumer, 1), ElementsAre("new"));
+}
+
+TEST_F(ConsumerTest, WaitsForATopicThatIsCreatedLater) {
+    moldau::Consumer whole(cluster, {.wait_for_topics = true}),
+        one(cluster, {.wait_for_topics = true});
+    moldau::Consumer member(cluster, {.group = "readers", .start = moldau::newest});
+    whole.assign("orders");
+    one.assign("orders", 0, moldau::newest);
+    member.subscribe({"orders"});
+    for (auto* each : {&whole, &one, &member}) EXPECT_TRUE(each->poll(milliseconds(10)).empty());
+    send({"a"});
+    for (auto* each : {&whole, &one, &member}) EXPECT_THAT(read(*each, 1), ElementsAre("a"));
+}
+
+TEST_F(ConsumerTest, ANewGroupMayStartAtTheEndThatSubscribeFound) {
+    const moldau::ConsumerOptions options{.group = "readers", .start = moldau::newest};
+    send({"a"});
+    {
+        moldau::Consumer consumer(cluster, options), alone(cluster, {.start = moldau::newest});
+        consumer.subscribe({"orders"});
+        alone.assign("orders");
+        send({"b"});
+        for (auto* each : {&consumer, &alone}) EXPECT_THAT(read(*each, 1), ElementsAre("b"));
+        EXPECT_TRUE(consumer.commit());
+    }
+    send({"c"});
+    moldau::Consumer next(cluster, options);
+    next.subscribe({"orders"});
+    EXPECT_THAT(read(next, 1), ElementsAre("c")) << "the group has an offset now";
+    EXPECT_THROW(moldau::Consumer(cluster, {.start = 5}), moldau::Error);
+}
+
+TEST_F(ConsumerTest, ACommitStoresTheEndAtWhichItStarted) {
+    send({"a"});
+    moldau::Consumer consumer(cluster, {.group = "readers", .start = moldau::newest});
+    consumer.assign("orders");
+    EXPECT_TRUE(consumer.commit());
+    EXPECT_EQ(fake.committed("readers", "orders"), 1);
+}
+
+TEST_F(ConsumerTest, ProgramsLinkedAgainstTheReleasedConstructorKeepTheirOptions) {
+    send({"a"});
+    alignas(moldau::Consumer) std::byte memory[sizeof(moldau::Consumer)];
+    released::construct(memory, cluster, {.group = "readers", .fetch_bytes = 1234});
+    auto* const consumer = std::launder(reinterpret_cast<moldau::Consumer*>(memory));
+    consumer->subscribe({"orders"});
+    EXPECT_THAT(read(*consumer, 1), ElementsAre("a"));
+    EXPECT_EQ(fake.asked_bytes(), 1234);
+    std::destroy_at(consumer);
 }
 
 }  // namespace

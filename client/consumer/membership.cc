@@ -16,11 +16,17 @@ namespace {
 constexpr base::InstantMs kFirstAnswerPatience = 30'000;
 /// Whoever closes a consumer waits for it.
 constexpr std::chrono::seconds kLeavePatience{3};
+/// A broker that shuts down in order is omitted by the others too, and ends the call by itself. To
+/// cancel the call before that would make it leave the group.
+constexpr base::InstantMs kIsolationGraceMs = 2000;
+/// How long a member reads on while it reconnects. Its session may expire after that.
+constexpr base::InstantMs kResumeTimeoutMs = 5000;
 
 }  // namespace
 
-Membership::Membership(std::shared_ptr<Links> links, ReplyStreams& streams, std::string group)
-    : links_(std::move(links)), streams_(streams), group_(std::move(group)) {}
+Membership::Membership(std::shared_ptr<Links> links, ReplyStreams& streams,
+                       const Watchdog& watchdog, std::string group)
+    : links_(std::move(links)), streams_(streams), watchdog_(watchdog), group_(std::move(group)) {}
 
 void Membership::subscribe(std::vector<std::string> topics) {
     leave();
@@ -46,18 +52,47 @@ void Membership::leave() {
 
 void Membership::pause(base::InstantMs until) {
     streams_.close(stream_);
-    partitions_.clear();
+    drop_assignment();
     join_at_ = until;
+}
+
+void Membership::drop_assignment() {
+    partitions_.clear();
+    assigned_ = false;
+    resume_by_.reset();
+}
+
+/// Joins again through another broker, and keeps its assignment for a moment.
+Membership::News Membership::reconnect(base::InstantMs at, base::InstantMs now) {
+    streams_.close(stream_);
+    join_at_ = at;
+    if (assigned_ && !resume_by_) resume_by_ = now + kResumeTimeoutMs;
+    return News::none;
+}
+
+/// Whether its broker is isolated, so that the member's heartbeats don't reach the coordinator.
+bool Membership::must_move(base::InstantMs now) {
+    if (!watchdog_.is_isolated(address_)) isolated_since_.reset();
+    else if (!isolated_since_) isolated_since_ = now;
+    return isolated_since_ && now - *isolated_since_ >= kIsolationGraceMs;
 }
 
 Membership::News Membership::follow(base::InstantMs now) {
     if (refusal_) throw *std::exchange(refusal_, std::nullopt);
     if (!subscribed()) return News::none;
+    const auto news = receive(now);
+    if (news != News::none || !resume_by_ || now < *resume_by_) return news;
+    drop_assignment();
+    return News::lost;
+}
+
+Membership::News Membership::receive(base::InstantMs now) {
     if (stream_ == nullptr) {
         if (now < join_at_) return News::none;
         if (since_ == 0) since_ = now;
         const auto link = links_->to(-1);
         address_ = link.address;
+        isolated_since_.reset();
         stream_ = streams_.open(link, method::join_group, join_request(group_, topics_, member_));
     }
     if (const auto message = stream_->take()) {
@@ -66,7 +101,7 @@ Membership::News Membership::follow(base::InstantMs now) {
         return take({.error = error_of(reply.status())}, now);
     }
     if (const auto how = stream_->ended()) return failed(*how, now);
-    return News::none;
+    return must_move(now) ? reconnect(now + length_of_pause(0), now) : News::none;
 }
 
 Membership::News Membership::take(const JoinReply& reply, base::InstantMs now) {
@@ -76,6 +111,10 @@ Membership::News Membership::take(const JoinReply& reply, base::InstantMs now) {
         pause(now + length_of_pause(failures_++));
         return News::lost;
     }
+    // Every generation has its own assignment, and this member has missed none.
+    const bool resumed = resume_by_ && reply.member.id == member_.id &&
+                         reply.member.generation >= member_.generation &&
+                         reply.member.generation <= member_.generation + 1;
     member_ = reply.member;
     failures_ = 0;
     if (reply.revoked) {
@@ -83,18 +122,20 @@ Membership::News Membership::take(const JoinReply& reply, base::InstantMs now) {
         return News::lost;
     }
     partitions_ = reply.partitions;
-    return News::assigned;
+    assigned_ = true;
+    resume_by_.reset();
+    return resumed ? News::resumed : News::assigned;
 }
 
 Membership::News Membership::failed(const base::Status& how, base::InstantMs now) {
     links_->ended(address_, how);
-    pause(now + length_of_pause(failures_++));
+    const auto retry_at = now + length_of_pause(failures_++);
     const auto why = error_of(how);
     const bool unreachable = !links_->reached() && now - since_ > kFirstAnswerPatience;
-    if (!kafka::retriable(why.code) || unreachable) {
-        refusal_ = error("group " + group_, why);
-        since_ = now;
-    }
+    if (kafka::retriable(why.code) && !unreachable) return reconnect(retry_at, now);
+    pause(retry_at);
+    refusal_ = error("group " + group_, why);
+    since_ = now;
     return News::lost;
 }
 

@@ -26,6 +26,10 @@ bool passes_by_itself(kafka::ErrorCode code, int failures) {
 
 /// With a size that poll() gets on with.
 moldau::ConsumerOptions in_bounds(moldau::ConsumerOptions options) {
+    if (options.start != moldau::oldest && options.start != moldau::newest)
+        throw error("ConsumerOptions::start",
+                    {kafka::ErrorCode::invalid_config, "it is " + std::to_string(options.start)},
+                    "set it to moldau::oldest or moldau::newest, and use seek() for an offset");
     options.fetch_bytes = std::clamp<size_t>(options.fetch_bytes, 1, kMostFetchBytes);
     return options;
 }
@@ -35,16 +39,17 @@ moldau::ConsumerOptions in_bounds(moldau::ConsumerOptions options) {
 Reader::Reader(std::shared_ptr<Links> links, moldau::ConsumerOptions options)
     : links_(std::move(links)),
       options_(in_bounds(std::move(options))),
+      watchdog_(links_, [bell = bell_] { bell->ring(); }),
       streams_(bell_),
       topics_(links_, bell_),
-      membership_(links_, streams_, options_.group) {}
+      membership_(links_, streams_, watchdog_, options_.group) {}
 
 Reader::~Reader() {
     for (auto& source : sources_) close(source);
 }
 
 moldau::Records Reader::poll(std::chrono::milliseconds within) {
-    if (sources_.empty() && !membership_.subscribed())
+    if (sources_.empty() && whole_.empty() && !membership_.subscribed())
         throw error("poll()", {kafka::ErrorCode::invalid_request,
                                "nothing is read; call subscribe() or assign() first"});
     const auto until = monotonic_after(within);
@@ -52,8 +57,11 @@ moldau::Records Reader::poll(std::chrono::milliseconds within) {
         const auto rings = bell_->rings();
         const auto now = monotonic_ms();
         wake_at_ = until;
+        wake_by(watchdog_.probe(Liveness::routine_interval_ms, now));
+        watchdog_.refresh();
         follow_group(now);
         follow_topics(now);
+        apply_deferred();
         locate(now);
         for (size_t i = 0; i < sources_.size(); ++i) {
             turn_ = (turn_ + 1) % sources_.size();
@@ -131,6 +139,10 @@ bool Reader::receive(Source& source, base::InstantMs now) {
         if (const auto how = source.stream->ended()) {
             links_->ended(source.address, *how);
             refused(source, error_of(*how), now);
+        } else if (watchdog_.is_isolated(source.address)) {
+            // Its stream stays open and silent. Any other broker forwards to the new leader.
+            source.leader = -1;
+            pause(source, now);
         }
         return false;
     }

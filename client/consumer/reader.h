@@ -3,12 +3,14 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/ids.h"
 #include "client/cluster/positions.h"
+#include "client/cluster/watchdog.h"
 #include "client/consumer/fetched.h"
 #include "client/consumer/membership.h"
 #include "client/consumer/reply_stream.h"
@@ -66,17 +68,43 @@ class Reader final : public Positions {
         }
     };
 
-    // What is read, and from where; in reader_positions.cc.
+    /// A seek() that waits for partitions.
+    struct Seek {
+        std::string topic;
+        std::optional<int32_t> partition = {};  // nothing: all, and `target` is a time in ms
+        int64_t target = 0;
+    };
+    /// Of a topic's partitions, for ConsumerOptions::start.
+    struct Ends {
+        base::Uuid topic_id;
+        std::map<int32_t, base::Offset> offsets = {};
+    };
+
+    // Where reading starts; in reader_start.cc.
+    void note_ends(const std::string& topic, const std::vector<GroupOffset>& committed);
+    base::Offset start_of(const Source&) const;
+    void place(Source&, base::Offset committed) const;
+    bool awaits_partitions(std::string_view topic) const;
+    void defer(Seek);
+    void apply_deferred();
+    base::Offset end_or_oldest(std::string_view topic, int32_t partition);
+    void move(Source&, base::Offset to);
+    void move_to_time(std::string_view topic, int64_t time_ms);
+
+    // What is read, and what the group stores; in reader_positions.cc.
+    static void check_offset(std::string_view topic, int32_t partition, base::Offset);
     void need_group(const std::string& task) const;
     moldau::Error not_assigned(const std::string& what) const;
     Source* find(std::string_view topic, int32_t partition);
     size_t index_of(std::string_view topic, int32_t partition) const;
     void add(Source source);
     void drop_all();
+    void drop_unassigned();
     void follow_group(base::InstantMs now);
     void follow_topics(base::InstantMs now);
     void locate(base::InstantMs now);
-    static void place(Source&, base::Offset committed);
+    const Topics::Topic* topic_to_assign(const std::string& name);
+    std::vector<GroupOffset> committed_in(const std::string& topic, size_t partitions);
     Question question_of(const std::vector<GroupOffset>& partitions) const;
     base::Offset offset_at(std::string_view topic, int32_t partition, int64_t time_ms);
     void renew_positions();
@@ -98,11 +126,14 @@ class Reader final : public Positions {
     const std::shared_ptr<Links> links_;
     const moldau::ConsumerOptions options_;
     const std::shared_ptr<Bell> bell_ = std::make_shared<Bell>();
+    Watchdog watchdog_;
     ReplyStreams streams_;
     Topics topics_;
     Membership membership_;
     std::map<std::string, size_t> whole_;  // topics that are read as a whole: partitions so far
     std::vector<Source> sources_;
+    std::vector<Seek> deferred_;  // in the order of the calls
+    std::map<std::string, Ends> ends_;
     size_t turn_ = 0;  // whose records come first
     Committed located_;
     std::unique_ptr<Asking> locating_;  // for located_; null: nothing is asked

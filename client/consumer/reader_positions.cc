@@ -1,5 +1,6 @@
 // Which partitions a consumer reads, from where on, and what its group keeps of that.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "client/cluster/errors.h"
@@ -23,14 +24,6 @@ std::string label_of(std::string_view topic, int32_t partition) {
     return std::string(topic) + "-" + std::to_string(partition);
 }
 
-void refuse_below_oldest(std::string_view topic, int32_t partition, base::Offset offset) {
-    if (offset < moldau::oldest)
-        throw error("partition " + label_of(topic, partition),
-                    {kafka::ErrorCode::invalid_request,
-                     "there is no offset " + std::to_string(offset) +
-                         "; below 0 there are only moldau::oldest and moldau::newest"});
-}
-
 /// The group divides its partitions among others now.
 bool is_no_member(int code) {
     using kafka::ErrorCode;
@@ -41,6 +34,14 @@ bool is_no_member(int code) {
 }
 
 }  // namespace
+
+void Reader::check_offset(std::string_view topic, int32_t partition, base::Offset offset) {
+    if (offset < moldau::oldest)
+        throw error("partition " + label_of(topic, partition),
+                    {kafka::ErrorCode::invalid_request,
+                     "there is no offset " + std::to_string(offset) +
+                         "; below 0 there are only moldau::oldest and moldau::newest"});
+}
 
 void Reader::need_group(const std::string& task) const {
     if (options_.group.empty())
@@ -89,12 +90,32 @@ void Reader::drop_all() {
     topics_.forget();
 }
 
+/// The others keep their positions.
+void Reader::drop_unassigned() {
+    std::set<std::pair<std::string_view, int32_t>> assigned;
+    for (const auto& row : membership_.partitions()) assigned.emplace(row.topic, row.partition);
+    const auto is_gone = [&](const Source& source) {
+        return !assigned.contains({source.topic, source.partition});
+    };
+    for (auto& source : sources_) {
+        if (!is_gone(source)) continue;
+        lost_ = lost_ || source.returned;
+        close(source);
+    }
+    std::erase_if(sources_, is_gone);
+}
+
 void Reader::subscribe(std::vector<std::string> topics) {
     need_group("subscribe()");
-    if (!membership_.subscribed() && !sources_.empty())
+    if (!membership_.subscribed() && !(sources_.empty() && whole_.empty()))
         throw error("subscribe()", {kafka::ErrorCode::invalid_request,
                                     "the consumer has partitions by assign(); use another one"});
+    if (options_.start == moldau::newest)
+        for (const auto& name : topics)
+            if (const auto* topic = ends_.contains(name) ? nullptr : topics_.get_if_exists(name))
+                note_ends(name, committed_in(name, topic->leaders.size()));
     drop_all();
+    deferred_.clear();
     membership_.subscribe(std::move(topics));
 }
 
@@ -105,26 +126,49 @@ void Reader::follow_group(base::InstantMs now) {
     }
     for (auto news = membership_.follow(now); news != Membership::News::none;
          news = membership_.follow(now)) {
-        drop_all();
-        if (news != Membership::News::assigned) continue;
+        news == Membership::News::resumed ? drop_unassigned() : drop_all();
         for (const auto& row : membership_.partitions())
-            add({.topic = row.topic, .partition = row.partition, .located = false});
+            if (find(row.topic, row.partition) == nullptr)
+                add({.topic = row.topic, .partition = row.partition, .located = false});
     }
     if (membership_.subscribed() && membership_.join_at() > now) wake_by(membership_.join_at());
 }
 
-void Reader::assign(std::string_view topic) {
+/// Null: it does not exist yet, and the consumer waits for it.
+const Topics::Topic* Reader::topic_to_assign(const std::string& name) {
     if (membership_.subscribed())
         throw error("assign()", {kafka::ErrorCode::invalid_request,
                                  "the consumer has subscribed; use another one"});
-    const std::string name(topic);
-    const auto count = topics_.get(name).leaders.size();
+    if (options_.wait_for_topics) return topics_.get_if_exists(name);
+    try {
+        return &topics_.get(name);
+    } catch (const moldau::Error& e) {
+        if (e.code() != moldau::Error::unknown_topic_or_partition) throw;
+        throw error("topic " + name, {kafka::ErrorCode::unknown_topic_or_partition, {}},
+                    "create the topic, or set ConsumerOptions::wait_for_topics");
+    }
+}
+
+/// A row for each partition; offset -1 where the group has none, or there is no group.
+std::vector<GroupOffset> Reader::committed_in(const std::string& topic, size_t partitions) {
     std::vector<GroupOffset> rows;
-    for (size_t i = 0; i < count; ++i)
-        rows.push_back({.topic = name, .partition = static_cast<int32_t>(i)});
-    if (!options_.group.empty())
-        rows = ask(links_, question_of(rows), read_committed, monotonic_after(kQuestionPatience))
-                   .offsets;
+    for (size_t i = 0; i < partitions; ++i)
+        rows.push_back({.topic = topic, .partition = static_cast<int32_t>(i)});
+    if (options_.group.empty()) return rows;
+    return ask(links_, question_of(rows), read_committed, monotonic_after(kQuestionPatience))
+        .offsets;
+}
+
+void Reader::assign(std::string_view topic) {
+    const std::string name(topic);
+    const auto* found = topic_to_assign(name);
+    if (found == nullptr) {
+        whole_.try_emplace(name, 0);
+        return;
+    }
+    const auto count = found->leaders.size();
+    const auto rows = committed_in(name, count);
+    note_ends(name, rows);
     for (const auto& row : rows) {
         Source source{.topic = name, .partition = row.partition};
         place(source, row.offset);
@@ -135,31 +179,34 @@ void Reader::assign(std::string_view topic) {
 }
 
 void Reader::assign(std::string_view topic, int32_t partition, base::Offset from) {
-    if (membership_.subscribed())
-        throw error("assign()", {kafka::ErrorCode::invalid_request,
-                                 "the consumer has subscribed; use another one"});
-    refuse_below_oldest(topic, partition, from);
+    check_offset(topic, partition, from);
     const std::string name(topic);
-    const auto count = static_cast<int32_t>(topics_.get(name).leaders.size());
-    if (partition < 0 || partition >= count)
+    const auto* found = topic_to_assign(name);
+    const auto count = found == nullptr ? 0 : std::ssize(found->leaders);
+    if (partition < 0 || (found != nullptr && partition >= count))
         throw error("partition " + label_of(topic, partition),
                     {kafka::ErrorCode::unknown_topic_or_partition,
                      "the topic has " + std::to_string(count) + " partitions"},
                     kOtherPartition);
     // The newest of this moment: when a connection is lost, another one is to go on there.
-    if (from == moldau::newest) from = offset_at(topic, partition, from);
+    if (from == moldau::newest)
+        from = found == nullptr ? moldau::oldest : offset_at(topic, partition, from);
     add({.topic = name, .partition = partition, .position = from, .moved = from >= 0});
 }
 
 /// Takes over what is known of topics: adds partitions that they have got, and drops those that
 /// were a former topic's of that name.
 void Reader::follow_topics(base::InstantMs now) {
-    for (const auto& [name, count] : whole_)
-        if (now - topics_.find(name)->asked_at > kTopicAge) topics_.look(name);
+    for (const auto& [name, count] : whole_) {
+        const auto* topic = topics_.find(name);
+        if (topic == nullptr || now - topic->asked_at > kTopicAge) topics_.look(name);
+    }
     // The group takes away the partitions of a topic that is deleted.
-    wake_by(topics_.follow(now, membership_.subscribed()));
+    wake_by(topics_.follow(now, membership_.subscribed() || options_.wait_for_topics));
     for (auto& [name, count] : whole_) {
-        const auto has = topics_.find(name)->leaders.size();
+        const auto* topic = topics_.find(name);
+        if (topic == nullptr) continue;
+        const auto has = topic->leaders.size();
         for (; count < has; ++count)
             add({.topic = name,
                  .partition = static_cast<int32_t>(count),
@@ -206,13 +253,6 @@ void Reader::locate(base::InstantMs now) {
     wake_by(now);  // for partitions whose topic was not known yet
 }
 
-/// -1: the group has no place there.
-void Reader::place(Source& source, base::Offset committed) {
-    if (committed >= 0) source.begun_at = committed;
-    source.position = source.begun_at;
-    source.located = true;
-}
-
 /// `time_ms`: or moldau::oldest or newest, for the ends. -1: all records are older.
 base::Offset Reader::offset_at(std::string_view topic, int32_t partition, int64_t time_ms) {
     return ask(links_,
@@ -225,30 +265,6 @@ base::Offset Reader::offset_at(std::string_view topic, int32_t partition, int64_
 
 base::Offset Reader::position(std::string_view topic, int32_t partition) const {
     return sources_[index_of(topic, partition)].position;
-}
-
-void Reader::seek(std::string_view topic, int32_t partition, base::Offset to) {
-    auto& source = sources_[index_of(topic, partition)];
-    refuse_below_oldest(topic, partition, to);
-    if (to == moldau::newest) to = offset_at(topic, partition, to);
-    close(source);
-    source.position = source.begun_at = to;
-    source.located = source.moved = true;
-    source.open_at = 0;
-}
-
-void Reader::seek(std::string_view topic, int64_t time_ms) {
-    // Of those who share a topic, some may have none of it.
-    if (!membership_.subscribed() &&
-        std::ranges::none_of(sources_, [&](const Source& one) { return one.topic == topic; }))
-        throw not_assigned("topic " + std::string(topic));
-    for (const auto& source : sources_) {
-        if (source.topic != topic) continue;
-        // In this order, so that a record which comes in between is not passed over.
-        const auto end = offset_at(topic, source.partition, moldau::newest);
-        const auto found = offset_at(topic, source.partition, std::max<int64_t>(0, time_ms));
-        seek(topic, source.partition, found < 0 ? end : found);
-    }
 }
 
 /// A group without members forgets positions that were not committed for long, though their
@@ -322,8 +338,8 @@ bool Reader::keep(const std::vector<GroupOffset>& offsets) {
     if (!why) return true;
     if (membership_.subscribed() && is_no_member(why->code())) return false;
     // The group is about to take away what its topic lacks since it was made again.
-    constexpr int missing = static_cast<int>(kafka::ErrorCode::unknown_topic_or_partition);
-    if (membership_.subscribed() && why->code() == missing) return true;
+    if (membership_.subscribed() && why->code() == moldau::Error::unknown_topic_or_partition)
+        return true;
     throw moldau::Error(*why);
 }
 
@@ -332,6 +348,7 @@ bool Reader::commit() {
     if (in_transaction_)
         throw error("commit()", {kafka::ErrorCode::invalid_txn_state,
                                  "the transaction commits what this consumer has read"});
+    apply_deferred();
     const auto offsets = moved();
     if (!offsets.empty() && !keep(offsets)) {
         lost_ = false;

@@ -25,8 +25,6 @@ class RecordCursor {
     int32_t partition() const { return partition_; }
 
   private:
-    void show(const kafka::Record&);
-
     const std::string topic_;
     const int32_t partition_;
     const base::Offset from_;

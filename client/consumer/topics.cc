@@ -12,6 +12,8 @@ namespace client {
 namespace {
 
 constexpr std::chrono::seconds kTopicPatience{30};
+/// How long a topic that was just created may be unknown to another broker, as a rule.
+constexpr std::chrono::milliseconds kMetadataLag{200};
 
 Question question_of(const std::string& name) {
     return {.task = "topic " + name,
@@ -38,6 +40,18 @@ const Topics::Topic& Topics::learn(const std::string& name, const Metadata& foun
 const Topics::Topic& Topics::get(const std::string& name) {
     return learn(name, client::ask(links_, question_of(name), read_metadata,
                                    monotonic_after(kTopicPatience)));
+}
+
+const Topics::Topic* Topics::get_if_exists(const std::string& name) {
+    auto question = question_of(name);
+    question.new_topic_patience = kMetadataLag;
+    try {
+        return &learn(name, client::ask(links_, std::move(question), read_metadata,
+                                        monotonic_after(kTopicPatience)));
+    } catch (const moldau::Error& e) {
+        if (e.code() != moldau::Error::unknown_topic_or_partition) throw;
+        return nullptr;
+    }
 }
 
 const Topics::Topic* Topics::find(const std::string& name) const {
@@ -78,8 +92,7 @@ base::InstantMs Topics::follow(base::InstantMs now, bool may_lack) {
             }
         } catch (const moldau::Error& e) {
             looking_.erase(looking);
-            constexpr auto missing = kafka::ErrorCode::unknown_topic_or_partition;
-            if (!may_lack || e.code() != static_cast<int>(missing)) throw;
+            if (!may_lack || e.code() != moldau::Error::unknown_topic_or_partition) throw;
         }
     }
     return again;

@@ -24,6 +24,8 @@ class Topics {
 
     /// Asks for it, and waits. Throws if there is none.
     const Topic& get(const std::string& name);
+    /// The same, but null if there is none.
+    const Topic* get_if_exists(const std::string& name);
     /// Null: it is not known. Then, and if what is known is no longer true, look() asks for it.
     const Topic* find(const std::string& name) const;
     void look(const std::string& name);

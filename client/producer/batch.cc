@@ -1,10 +1,42 @@
 #include "client/producer/batch.h"
 
+#include <algorithm>
+
+#include "base/check.h"
 #include "base/crc32c.h"
 #include "base/endian.h"
+#include "client/cluster/record_view.h"
 #include "kafka/records/compression.h"
 
 namespace client {
+
+std::vector<BatchPtr> split(Batch& batch, size_t max_bytes) {
+    const int32_t max_count = (batch.records.count() + 1) / 2;
+    const auto header = header_of(batch, {});
+    kafka::RecordReader reader(kafka::BatchView(header), batch.records.bytes());
+    auto reports = std::exchange(batch.reports, {});
+    auto report = reports.begin();
+    std::vector<BatchPtr> out;
+    std::vector<moldau::Header> headers;
+    while (reader.next()) {
+        const auto record = view_of(reader.record(), headers);
+        const moldau::Message message{
+            .key = record.key, .value = record.value, .headers = record.headers};
+        if (out.empty() || out.back()->records.count() == max_count ||
+            !out.back()->records.add(message, record.timestamp_ms)) {
+            const size_t capacity = std::max(max_bytes, RecordBuffer::most_bytes(message));
+            auto& piece = *out.emplace_back(std::make_shared<Batch>(capacity));
+            piece.cut = batch.cut;
+            piece.begun = batch.begun;
+            CHECK(piece.records.add(message, record.timestamp_ms)) << "no room for a record";
+        }
+        if (report != reports.end() && report->first == reader.index())
+            out.back()->reports.emplace_back(out.back()->records.count() - 1,
+                                             std::move(report++->second));
+    }
+    CHECK(reader.ok()) << "the producer's own batch: " << reader.error();
+    return out;
+}
 
 void pack(Batch& batch, kafka::Codec codec) {
     if (codec == kafka::Codec::none) return;

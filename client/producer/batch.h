@@ -50,6 +50,9 @@ struct Numbers {
     bool operator==(const Numbers&) const = default;
 };
 
+/// Lays the records out in two or more batches of `max_bytes` at most, in order; a larger record
+/// is alone in its batch. The reports move along. The batch has two records at least.
+std::vector<BatchPtr> split(Batch&, size_t max_bytes);
 /// Compresses the records. Once, before the batch leaves first.
 void pack(Batch&, kafka::Codec);
 /// All that comes before payload(). Apart from it, as a batch may leave again with other numbers

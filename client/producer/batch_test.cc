@@ -22,6 +22,56 @@ base::Bytes whole(const Batch& batch, const Numbers& numbers) {
     return out;
 }
 
+TEST(BatchTest, ASplitKeepsRecordsAndReports) {
+    Batch batch(1000);
+    const std::string large(300, 'x');
+    ASSERT_TRUE(batch.records.add({.key = "k", .headers = {{"a", "1"}, {"b"}}}, 1000));
+    ASSERT_TRUE(batch.records.add({.value = ""}, 990));
+    ASSERT_TRUE(batch.records.add({.value = large}, 5000));
+    ASSERT_TRUE(batch.records.add({.value = large}, 5001));
+    batch.reports.emplace_back(1, [](const moldau::Delivery&) {});
+    batch.reports.emplace_back(3, [](const moldau::Delivery&) {});
+    pack(batch, kafka::Codec::lz4);
+
+    const auto pieces = split(batch, 100);
+    ASSERT_EQ(pieces.size(), 3u);
+    const auto first = pieces[0]->records.bytes();
+    EXPECT_EQ(base::as_text(first), base::as_text(batch.records.bytes().first(first.size())));
+    EXPECT_EQ(pieces[0]->records.count(), 2);
+    EXPECT_EQ(pieces[0]->records.base_timestamp(), 1000);
+    EXPECT_EQ(pieces[2]->records.base_timestamp(), 5001);
+    EXPECT_EQ(pieces[0]->reports.at(0).first, 1);
+    EXPECT_TRUE(pieces[1]->reports.empty());
+    EXPECT_EQ(pieces[2]->reports.at(0).first, 0);
+}
+
+/// "key=value;" for each; "key;" for a null value.
+std::string headers_of(const moldau::Message& message) {
+    std::string out;
+    for (const auto& [key, value] : message.headers)
+        out += std::string(key) + (value ? "=" + std::string(*value) : "") + ";";
+    return out;
+}
+
+TEST(MessageTest, HeadersMayStandInBraces) {
+    const std::string id = "7";
+    EXPECT_EQ(headers_of({.headers = {{"a", "1"}}}), "a=1;");
+    EXPECT_EQ(headers_of({.headers = {{"a", "1"}, {"id", id}}}), "a=1;id=7;");
+    EXPECT_EQ(headers_of({.headers = {{"a"}, {.key = "b", .value = "2"}}}), "a;b=2;");
+    EXPECT_EQ(headers_of({.headers = {}}), "");
+}
+
+TEST(MessageTest, HeadersMayBeWhateverASpanAccepts) {
+    const std::vector<moldau::Header> all{{"a", "1"}, {"b", "2"}};
+    EXPECT_EQ(headers_of({.headers = all}), "a=1;b=2;");
+    EXPECT_EQ(headers_of({.headers = std::span<const moldau::Header>(all)}), "a=1;b=2;");
+    EXPECT_EQ(headers_of({.headers = {all.data(), 1}}), "a=1;");
+    EXPECT_EQ(headers_of({.headers = {all.begin(), all.end()}}), "a=1;b=2;");
+    EXPECT_EQ(headers_of({.headers = {{all[0], all[1]}}}), "a=1;b=2;");
+    EXPECT_EQ(headers_of({.headers = {{{"a", "1"}}}}), "a=1;");
+    EXPECT_EQ(headers_of({.headers = {{{"a", "1"}, {"b", "2"}}}}), "a=1;b=2;");
+}
+
 TEST(BatchTest, ABatchIsWhatBrokersRead) {
     Batch batch(1000);
     const moldau::Header headers[] = {{"a", "1"sv}, {"b", std::nullopt}};

@@ -22,6 +22,11 @@ bool out_of_sequence(kafka::ErrorCode code) {
            code == kafka::ErrorCode::unknown_producer_id;
 }
 
+bool is_too_large(kafka::ErrorCode code) {
+    return code == kafka::ErrorCode::message_too_large ||
+           code == kafka::ErrorCode::record_list_too_large;
+}
+
 }  // namespace
 
 std::optional<Lane::Departure> Lane::next(const Identity& newest, base::InstantMs now) {
@@ -77,19 +82,37 @@ Lane::Outcome Lane::answered(const Batch& batch, kafka::ErrorCode code, base::In
         if (first && in_flight_ == 0) alone_ = false;
     } else {
         alone_ = true;
-        outcome = refused(code, first && in_flight_ == 0, now);
+        outcome = refused(*entry, code, first && in_flight_ == 0, now);
     }
-    if (given_up || outcome != Outcome::again) entries_.erase(entry);
+    const bool stays = outcome == Outcome::again || outcome == Outcome::too_large;
+    if (given_up || !stays) entries_.erase(entry);
     return given_up ? Outcome::forgotten : outcome;
 }
 
+void Lane::replace(const Batch& batch, const std::vector<BatchPtr>& pieces) {
+    auto entry =
+        std::ranges::find_if(entries_, [&](const Entry& one) { return one.batch.get() == &batch; });
+    CHECK(entry != entries_.end() && !entry->in_flight) << "a split of a batch that does not wait";
+    Entry next{.sequence = entry->sequence,
+               .piece_in_doubt = entry->in_doubt || entry->piece_in_doubt};
+    entry = entries_.erase(entry);
+    for (const auto& piece : pieces) {
+        next.batch = piece;
+        entry = entries_.insert(entry, next) + 1;
+        next.sequence = kafka::sequence_plus(next.sequence, piece->records.count());
+    }
+}
+
 /// `alone`: no other batch was before it or on its way, which could be the reason.
-Lane::Outcome Lane::refused(kafka::ErrorCode code, bool alone, base::InstantMs now) {
+Lane::Outcome Lane::refused(Entry& entry, kafka::ErrorCode code, bool alone, base::InstantMs now) {
+    if (is_too_large(code) && entry.batch->records.count() > 1) return Outcome::too_large;
     if (out_of_sequence(code)) {
-        if (alone && transactional_) return Outcome::failed;
+        // The whole batch may be in the log: a new epoch would append this piece a second time.
+        if (alone && (transactional_ || entry.piece_in_doubt)) return Outcome::failed;
         if (alone) epoch_over_ = true;
         return pause(now);
     }
+    entry.in_doubt = true;
     // Whether it was appended before is not known, but those behind it need not fail as well.
     if (code == kafka::ErrorCode::invalid_producer_epoch) id_over_ = true;
     return kafka::retriable(code) ? pause(now) : Outcome::failed;

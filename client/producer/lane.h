@@ -34,8 +34,8 @@ class Lane {
         BatchPtr batch;
         Numbers numbers;
     };
-    /// Forgotten: it was given up before.
-    enum class Outcome : uint8_t { delivered, again, failed, forgotten };
+    /// Forgotten: it was given up before. Too large: it stays until replace() is called for it.
+    enum class Outcome : uint8_t { delivered, again, failed, forgotten, too_large };
 
     explicit Lane(bool transactional = false)
         : transactional_(transactional), alone_(!transactional) {}
@@ -52,8 +52,10 @@ class Lane {
     /// given last.
     std::optional<Departure> next(const Identity& newest, base::InstantMs now);
     /// A batch under way was answered, or its connection was lost (network_exception). It is
-    /// forgotten unless the outcome is `again`.
+    /// forgotten unless the outcome is `again` or `too_large`.
     Outcome answered(const Batch&, kafka::ErrorCode, base::InstantMs now);
+    /// The pieces of a batch that was too large take its place and its sequence numbers.
+    void replace(const Batch&, const std::vector<BatchPtr>& pieces);
     /// Those that have begun at `begun_by` or before, and were not given up yet. If they are under
     /// way, they may still arrive.
     std::vector<BatchPtr> give_up(base::InstantMs begun_by);
@@ -68,6 +70,11 @@ class Lane {
     bool failing() const { return failures_ > 0; }
     /// Until when nothing leaves after a failure.
     base::InstantMs pause_until() const { return pause_until_; }
+    /// The cause of the failures is known to be gone.
+    void reset_backoff() {
+        failures_ = std::min(failures_, 1);
+        pause_until_ = 0;
+    }
 
   private:
     struct Entry {
@@ -75,11 +82,14 @@ class Lane {
         int32_t sequence = -1;  // none yet
         bool in_flight = false;
         bool given_up = false;
+        bool in_doubt = false;  // an attempt may have been appended
+        /// It was split from a batch in doubt, which the leader can't recognize in its pieces.
+        bool piece_in_doubt = false;
     };
 
     size_t most_now() const { return alone_ ? 1 : most_in_flight; }
     bool numbered(const Identity& newest);
-    Outcome refused(kafka::ErrorCode, bool alone, base::InstantMs now);
+    Outcome refused(Entry&, kafka::ErrorCode, bool alone, base::InstantMs now);
     Outcome pause(base::InstantMs now);
 
     const bool transactional_;

@@ -42,6 +42,12 @@ class LaneTest : public testing::Test {
         under_way.pop_front();
         return lane.answered(*batch, code, now);
     }
+    /// Rejects the first batch under way as too large, and splits it.
+    void reject_as_too_large() {
+        const auto batch = under_way.front();
+        ASSERT_EQ(answer(ErrorCode::message_too_large), Outcome::too_large);
+        lane.replace(*batch, split(*batch, 100));
+    }
     /// Until the pause after a failure is over.
     void rest() { now = lane.pause_until(); }
 
@@ -121,7 +127,7 @@ TEST_F(LaneTest, BehindABatchThatIsGivenUpTheNextEpochBegins) {
     leaving();
     answer(ErrorCode::none);
     ASSERT_EQ(leaving(), (Sequences{2, 4, 6}));
-    EXPECT_EQ(answer(ErrorCode::message_too_large), Outcome::failed);
+    EXPECT_EQ(answer(ErrorCode::invalid_record), Outcome::failed);
     EXPECT_EQ(answer(ErrorCode::out_of_order_sequence_number), Outcome::again);
     EXPECT_EQ(answer(ErrorCode::out_of_order_sequence_number), Outcome::again);
     rest();
@@ -262,8 +268,40 @@ TEST_F(TransactionalLaneTest, TheNextTransactionWaitsForWhatTheLastHasOnItsWay) 
 TEST_F(TransactionalLaneTest, AGapEndsTheTransaction) {
     add(2);
     leaving();
-    EXPECT_EQ(answer(ErrorCode::message_too_large), Outcome::failed);
+    EXPECT_EQ(answer(ErrorCode::invalid_record), Outcome::failed);
     EXPECT_EQ(answer(ErrorCode::out_of_order_sequence_number), Outcome::failed);
+}
+
+TEST_F(LaneTest, ThePiecesOfASplitBatchKeepItsPlaceAndSequences) {
+    add(3);
+    leaving();
+    answer(ErrorCode::none);
+    ASSERT_EQ(leaving(), (Sequences{2, 4}));
+    reject_as_too_large();
+    EXPECT_EQ(leaving(), Sequences{}) << "while a later batch is in flight";
+    EXPECT_EQ(answer(ErrorCode::out_of_order_sequence_number), Outcome::again);
+    rest();
+    EXPECT_EQ(leaving(), Sequences{2});
+    EXPECT_EQ(answer(ErrorCode::none), Outcome::delivered);
+    EXPECT_EQ(leaving(), (Sequences{3, 4}));
+    EXPECT_EQ(epoch, 0);
+    EXPECT_EQ(answer(ErrorCode::message_too_large), Outcome::failed) << "a single record";
+}
+
+/// The limit was lowered between an append whose response was lost and its retry.
+TEST_F(LaneTest, PiecesOfABatchThatMayBeInTheLogAreNotSentWithANewEpoch) {
+    add(2);
+    leaving();
+    answer(ErrorCode::network_exception);
+    rest();
+    leaving();
+    reject_as_too_large();
+    for (const int32_t piece : {0, 1}) {
+        EXPECT_EQ(leaving(), Sequences{piece});
+        EXPECT_EQ(answer(ErrorCode::out_of_order_sequence_number), Outcome::failed);
+    }
+    EXPECT_EQ(leaving(), Sequences{2});
+    EXPECT_EQ(epoch, 0);
 }
 
 TEST_F(LaneTest, PausesGrowUntilABatchArrives) {

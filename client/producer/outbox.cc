@@ -208,9 +208,10 @@ Partition& Outbox::choose(Topic& topic, const moldau::Message& message, Lock& lo
 }
 
 /// Of a new batch. One for each partition leaves half of the buffer to those under way.
-size_t Outbox::batch_bytes() const {
+size_t Outbox::batch_bytes(const Topic& topic) const {
     const size_t share = options_.buffer_bytes / 2 / partitions_;
-    return std::min({options_.batch_bytes, std::max(share, kLeastBatchBytes), kMostRecordBytes});
+    return std::min({options_.batch_bytes, std::max(share, kLeastBatchBytes), kMostRecordBytes,
+                     topic.max_batch_bytes});
 }
 
 /// Whether the loop has to look at it. It looks again at a batch that may not leave yet by itself.
@@ -227,8 +228,8 @@ bool Outbox::add(Partition& to, const moldau::Message& message, moldau::Report& 
     if (begins) {
         if (to.open != nullptr) close();
         before = 0;
-        to.open =
-            std::make_shared<Batch>(std::max(batch_bytes(), RecordBuffer::most_bytes(message)));
+        to.open = std::make_shared<Batch>(
+            std::max(batch_bytes(to.topic), RecordBuffer::most_bytes(message)));
         to.open->cut = cut_;
         to.open->begun = monotonic_ms();
         ++unfinished_[cut_];
@@ -320,6 +321,19 @@ bool Outbox::due(const Partition& partition, base::InstantMs now, base::InstantM
     if (age >= linger || buffered_ >= options_.buffer_bytes) return true;
     wake_at = std::min(wake_at, batch.begun + linger);
     return false;
+}
+
+std::vector<BatchPtr> Outbox::split(Topic& topic, Batch& batch) {
+    Lock lock(mutex_);
+    const size_t max_bytes = std::min(topic.max_batch_bytes, batch.records.size() / 2);
+    topic.max_batch_bytes = max_bytes;
+    lock.unlock();
+    auto pieces = client::split(batch, max_bytes);
+    lock.lock();
+    unfinished_[batch.cut] += pieces.size() - 1;
+    for (const auto& piece : pieces) buffered_ += piece->records.size();
+    buffered_ -= batch.records.size();
+    return pieces;
 }
 
 void Outbox::finish(const Partition& partition, Batch& batch, base::Offset base_offset,

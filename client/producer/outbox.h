@@ -56,6 +56,8 @@ class Outbox {
     std::vector<Partition*> collect(base::InstantMs now, base::InstantMs& wake_at);
     /// Tells the reports what has become of a batch. `base_offset` -1: it is not known.
     void finish(const Partition&, Batch&, base::Offset base_offset, const moldau::Error* why);
+    /// Splits a batch that was rejected as too large; the topic's later batches are smaller.
+    std::vector<BatchPtr> split(Topic&, Batch&);
     void learn(Topic&, const Metadata&);
 
   private:
@@ -78,7 +80,7 @@ class Outbox {
     void refuse_if_closed(std::string_view topic) const;
     bool add(Partition&, const moldau::Message&, moldau::Report&);
     bool due(const Partition&, base::InstantMs now, base::InstantMs& wake_at) const;
-    size_t batch_bytes() const;
+    size_t batch_bytes(const Topic&) const;
 
     const std::shared_ptr<Links> links_;
     const moldau::ProducerOptions options_;

@@ -55,6 +55,39 @@ TEST_F(ProducerTest, RecordsArriveOnceAndInTheirOrderThoughAnswersAreLost) {
     EXPECT_EQ(fake.values("orders"), sent);
 }
 
+TEST_F(ProducerTest, BatchesAboveTheTopicsLimitAreSplit) {
+    fake.limit_batches(2000);
+    moldau::Producer producer(cluster, {.linger = std::chrono::minutes(1)});
+    Values sent;
+    std::vector<int64_t> offsets;
+    const auto send_and_flush = [&] {
+        for (int i = 0; i < 1000; ++i) {
+            sent.push_back(std::to_string(sent.size()) + std::string(20, '.'));
+            producer.send("orders", {.value = sent.back()}, [&](const moldau::Delivery& delivery) {
+                offsets.push_back(delivery.offset);
+            });
+        }
+        producer.flush();
+    };
+    fake.lose_answers(3);
+    send_and_flush();
+    const int rejected = fake.too_large();
+    send_and_flush();
+    EXPECT_EQ(fake.too_large(), rejected) << "later batches are small enough";
+    EXPECT_EQ(fake.values("orders"), sent);
+    for (int64_t i = 0; i < std::ssize(sent); ++i) ASSERT_EQ(offsets.at(static_cast<size_t>(i)), i);
+}
+
+TEST_F(ProducerTest, ARecordAboveTheTopicsLimitFailsAlone) {
+    fake.limit_batches(2000);
+    moldau::Producer producer(cluster, {.linger = std::chrono::minutes(1)});
+    for (const auto& value : Values{"a", std::string(3000, 'x'), "b"})
+        producer.send("orders", {.value = value});
+    EXPECT_THAT(error_of_call([&] { producer.flush(); }),
+                AllOf(HasSubstr("1 records have not"), HasSubstr("max.message.bytes")));
+    EXPECT_THAT(fake.values("orders"), ElementsAre("a", "b"));
+}
+
 /// Rounds of a record for each of many partitions; each must get all of its own, once and in order.
 void send_to_many(FakeCluster& fake, const moldau::Cluster& cluster) {
     constexpr int partitions = 1200;

@@ -54,6 +54,7 @@ Sender::Sender(std::shared_ptr<Links> links, const moldau::ProducerOptions& opti
                        ? nullptr
                        : std::make_unique<Coordinator>(links_, options_)),
       outbox_(links_, options_),
+      watchdog_(std::in_place, links_, [this] { loop_->wake(); }),
       loop_(std::make_shared<Loop>([this] { return round(); })) {}
 
 Sender::~Sender() {
@@ -67,6 +68,7 @@ Sender::~Sender() {
 /// Cancels what is out, though nobody waits for it: gRPC is not to call when this is gone.
 void Sender::close() {
     closing_ = true;
+    watchdog_.reset();
     for (const auto& [to, stream] : streams_) stream->call->cancel();
     for (const auto& [number, question] : questions_) question->cancel();
     tell_if_closed();
@@ -172,6 +174,7 @@ base::InstantMs Sender::round() {
     next_round_at_ = now + static_cast<base::InstantMs>(working_.size() / kPartitionsAMs);
     if (working_.empty()) return now + kIdleRest;
     if (coordinator_ != nullptr) identity_ = outbox_.producer();
+    watch_brokers(now);
     if (identity_.id < 0) ask_identity(now);
     for (auto* partition : working_) {
         expire(*partition, now);
@@ -231,6 +234,29 @@ void Sender::watch_streams(base::InstantMs now) {
         if (!stream->sent.empty() &&
             now - std::max(stream->sent.front().at, stream->heard_at) > kReplyPatience)
             stream->call->cancel();
+}
+
+/// While batches are overdue, looks for isolated brokers, and sends elsewhere what these hold.
+void Sender::watch_brokers(base::InstantMs now) {
+    if (!watchdog_) return;
+    auto oldest = now;
+    for (const auto* partition : working_)
+        oldest = std::min(oldest, partition->lane.oldest().value_or(now));
+    const auto overdue_at = oldest + Liveness::overdue_ms;
+    wake_at_ =
+        std::min(wake_at_, now < overdue_at ? overdue_at
+                                            : watchdog_->probe(Liveness::urgent_interval_ms, now));
+    if (watchdog_->refresh())
+        for (auto* partition : working_) partition->lane.reset_backoff();
+    for (const auto& [number, question] : questions_)
+        if (watchdog_->is_isolated(question->address())) question->cancel();
+    for (const auto& [to, stream] : streams_) {
+        if (stream->sent.empty() || !watchdog_->is_isolated(to.first)) continue;
+        // Not only when the call has ended: that waits for a write, which a frozen broker blocks.
+        stream->broken = true;
+        stream->call->cancel();
+        retry_all(*stream, {ErrorCode::network_exception, to.first + " is out of service"});
+    }
 }
 
 void Sender::ask(const char* method, const base::Bytes& request,
@@ -321,17 +347,21 @@ void Sender::replied(Stream& stream, base::View reply) {
     }
 }
 
-/// The first that was not answered may be why; the others are sent again anyway.
 void Sender::ended(Stream& stream, const base::Status& status) {
     if (!closing_) links_->ended(stream.to.first, status);
     const auto gone = streams_.extract(stream.to);
-    auto why = status.ok() ? kafka::Error{ErrorCode::network_exception, "the broker has stopped"}
-                           : error_of(status);
-    for (const auto& sent : gone.mapped()->sent) {
+    retry_all(*gone.mapped(),
+              status.ok() ? kafka::Error{ErrorCode::network_exception, "the broker has stopped"}
+                          : error_of(status));
+    tell_if_closed();
+}
+
+/// The first that was not answered may be why; the others are sent again anyway.
+void Sender::retry_all(Stream& stream, kafka::Error why) {
+    for (const auto& sent : std::exchange(stream.sent, {})) {
         settle(sent, why, -1);
         why.code = ErrorCode::network_exception;
     }
-    tell_if_closed();
 }
 
 void Sender::settle(const Stream::Sent& sent, const kafka::Error& why, base::Offset base_offset) {
@@ -347,6 +377,8 @@ void Sender::settle(const Stream::Sent& sent, const kafka::Error& why, base::Off
             const auto refused = error("records for " + label(partition), why);
             return outbox_.finish(partition, *sent.batch, -1, &refused);
         }
+        case Lane::Outcome::too_large:
+            return partition.lane.replace(*sent.batch, outbox_.split(partition.topic, *sent.batch));
         case Lane::Outcome::forgotten:
             return;
     }

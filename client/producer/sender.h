@@ -7,6 +7,7 @@
 #include <future>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "client/cluster/links.h"
 #include "client/cluster/loop.h"
 #include "client/cluster/positions.h"
+#include "client/cluster/watchdog.h"
 #include "client/producer/coordinator.h"
 #include "client/producer/outbox.h"
 #include "client/producer/produce_stream.h"
@@ -35,7 +37,7 @@ struct Stream {
     std::shared_ptr<ProduceStream> call;
     std::deque<Sent> sent;
     base::InstantMs heard_at = 0;
-    bool broken = false;  // its replies make no sense
+    bool broken = false;  // its replies are ignored
 };
 
 /// A producer's work: takes batches out of the outbox, and sees that they arrive. What has no other
@@ -67,6 +69,8 @@ class Sender {
     void expire(Partition&, base::InstantMs now);
     void depart(Partition&, base::InstantMs now);
     void watch_streams(base::InstantMs now);
+    void watch_brokers(base::InstantMs now);
+    void retry_all(Stream&, kafka::Error why);
     void ask(const char* method, const base::Bytes& request,
              std::function<void(const base::Result<base::Bytes>&)> answered);
     void ask_identity(base::InstantMs now);
@@ -96,6 +100,7 @@ class Sender {
     base::InstantMs next_round_at_ = 0;  // not before
     bool closing_ = false;
     std::promise<void> closed_;
+    std::optional<Watchdog> watchdog_;  // nothing: it is closing
 
     const std::shared_ptr<Loop> loop_;  // the last, as it uses all others
 };

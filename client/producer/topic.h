@@ -1,6 +1,7 @@
 #pragma once
 #include <atomic>
 #include <cstdint>
+#include <limits>
 #include <memory>
 #include <string>
 #include <vector>
@@ -48,6 +49,8 @@ struct Topic {
     size_t count = 0;        // of those that it has; others were of a former topic
     size_t turn = 0;         // of the partition that gets records without a key
     bool turn_over = false;  // it has filled a batch
+    /// Half of the smallest batch that was rejected as too large.
+    size_t max_batch_bytes = std::numeric_limits<size_t>::max();
 
     // On the sender's loop:
     bool asking = false;  // who leads it

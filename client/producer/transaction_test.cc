@@ -73,6 +73,19 @@ TEST_F(TransactionTest, ATimeoutThatIsTooLongIsNotCutToOneThatIsNot) {
               static_cast<int>(ErrorCode::invalid_transaction_timeout));
 }
 
+TEST_F(TransactionTest, ABatchThatIsSplitDoesNotFailIt) {
+    fake.limit_batches(500);
+    moldau::Producer lingering(
+        cluster,
+        {.linger = std::chrono::minutes(1), .batch_bytes = 2000, .transactional_id = "other"});
+    moldau::Transaction transaction(lingering);
+    std::vector<std::string> sent;
+    for (int i = 0; i < 500; ++i)
+        lingering.send("invoices", {.value = sent.emplace_back(std::to_string(i))});
+    transaction.commit();
+    EXPECT_EQ(fake.values("invoices"), sent);
+}
+
 TEST_F(TransactionTest, ARecordThatFailsFailsThemAll) {
     {
         moldau::Transaction transaction(producer);

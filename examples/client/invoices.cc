@@ -21,7 +21,8 @@ int main(int, char** argv) {
             transaction.commit();
         } catch (const moldau::Error& error) {
             std::cerr << error.what() << '\n';
-            if (error.code() == 90) return 1;  // another one has begun with this name
+            if (error.code() == moldau::Error::producer_fenced)
+                return 1;  // its name was taken over
         }
     }
 }

@@ -95,6 +95,49 @@ def test_each_order_has_one_invoice_though_brokers_and_programs_die(three, built
     assert sorted(invoices(0)) == sorted(f"invoice for {order}" for order in orders)
 
 
+@pytest.mark.parametrize("fault", ["cut", "pause"])
+def test_a_program_leaves_its_bootstrap_broker_when_that_is_isolated(three, built, fault):
+    """The broker leads a partition of each topic and serves the group's member. It does not return."""
+    three.start()
+    three("topic", "create", "orders", "--partitions", 3, "-r", 3)
+    orders = [f"order {i}" for i in range(60)]
+
+    def invoices():
+        return three.run("consume", "invoices", "-e", to=1).out.splitlines()
+
+    def order(part):
+        for partition in range(3):
+            three("produce", "orders", "--partition", partition, to=1,
+                  stdin="".join(f"{one}\n" for one in part[partition::3]))
+
+    with subprocess.Popen([built / "invoices", f"localhost:{controller_port(three.port)}", "billing-1"]) as program:
+        try:
+            order(orders[:30])
+            wait_until(lambda: len(invoices()) >= 30, "the first orders have an invoice")
+            if fault == "pause":
+                three.local("pause", 0)
+            else:
+                for other in others(0):
+                    three.local("cut", 0, other)
+            wait_until(lambda: all(row["leader"] in others(0) for topic in ("orders", "invoices") for row in
+                                   three("topic", "describe", topic, "-o", "json", to=1).json[0]["partitions"]),
+                       "other brokers lead")
+            order(orders[30:])
+            wait_until(lambda: len(invoices()) >= 60, "all orders have an invoice")
+        finally:
+            program.kill()
+    assert sorted(invoices()) == sorted(f"invoice for {one}" for one in orders)
+
+
+def test_pkg_config_has_the_flags_to_build_a_program(built, tmp_path):
+    libraries = built.parent / "usr/lib"
+    environment = {**os.environ, "PKG_CONFIG_PATH": f"{libraries}/pkgconfig", "LD_LIBRARY_PATH": str(libraries)}
+    script = f"c++ -std=c++20 '{ROOT}/examples/client/million.cc' $(pkg-config --cflags --libs moldau) && ./a.out ,"
+    done = subprocess.run(["sh", "-c", script], capture_output=True, text=True, cwd=tmp_path, env=environment,
+                          check=False)
+    assert "give HOST:PORT of a broker" in done.stderr, done
+
+
 def test_one_address_is_enough(cluster, built):
     cluster.start()
     done = subprocess.run([built / "million", grpc_addresses(cluster, [0])], capture_output=True, text=True,

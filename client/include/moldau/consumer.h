@@ -83,6 +83,13 @@ struct ConsumerOptions {
     size_t fetch_bytes = 1 << 20;
     /// Read ahead of all partitions together: with many, each has less.
     size_t buffer_bytes = 64 << 20;
+    /// Where to start in a partition without a committed offset: oldest, or newest, which is its
+    /// end at the time of subscribe() or assign(topic). These then wait for the cluster. Topics and
+    /// partitions that are created later are read from their beginning.
+    int64_t start = oldest;
+    /// Whether assign() accepts a topic that does not exist, as subscribe() always does: poll()
+    /// reads it once it is created.
+    bool wait_for_topics = false;
 };
 
 /// Reads records of the partitions that it is assigned, each in its order.
@@ -90,7 +97,7 @@ struct ConsumerOptions {
 /// To be used by one thread at a time. It has none of its own: gRPC's read ahead.
 class Consumer {
   public:
-    explicit Consumer(const Cluster&, ConsumerOptions = {});
+    explicit Consumer(const Cluster&, const ConsumerOptions& = {});
     /// Leaves its group, and waits for three seconds at most until that knows.
     ~Consumer();
     Consumer(const Consumer&) = delete;
@@ -104,9 +111,10 @@ class Consumer {
     void subscribe(const std::vector<std::string>& topics);
 
     /// Adds all partitions of a topic, those too that it gets later: from where the group has
-    /// committed, or else the oldest record on. Throws if there is no such topic.
+    /// committed, or else from ConsumerOptions::start. Throws if there is no such topic, unless
+    /// wait_for_topics is set.
     void assign(std::string_view topic);
-    /// Adds one partition, from `offset` on, oldest or newest. Throws if there is none.
+    /// Adds one partition, from `offset` on, oldest or newest. Throws likewise.
     void assign(std::string_view topic, int32_t partition, int64_t offset);
 
     /// Records of one partition as soon as there are some; none (`empty()`) after `within`. Throws
@@ -116,7 +124,8 @@ class Consumer {
 
     /// The offset after those that poll() has returned; before the first of them it may be oldest.
     int64_t position(std::string_view topic, int32_t partition) const;
-    /// Goes on from `offset`, oldest or newest.
+    /// Goes on from `offset`, oldest or newest. While the consumer waits for the group to assign
+    /// partitions, as after subscribe(), both seeks take effect in those that it is assigned next.
     void seek(std::string_view topic, int32_t partition, int64_t offset);
     /// Goes on, in all partitions of the topic that are assigned, from the first record that is as
     /// new as `time`; where there is none, from the next to come.

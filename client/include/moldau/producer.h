@@ -44,8 +44,8 @@ struct ProducerOptions {
     Partitioner partitioner = nullptr;
     /// How long a batch that could leave waits for more records; half of delivery_timeout at most.
     std::chrono::milliseconds linger{0};
-    /// Of records at most; less where the batches of all partitions would fill the buffer. Topics
-    /// take a little more, unless their max.message.bytes says otherwise.
+    /// Of records at most; less where the batches of all partitions would fill the buffer. A batch
+    /// above its topic's max.message.bytes is split, and later ones are made smaller.
     size_t batch_bytes = 1'000'000;
     /// Records that have not arrived. While they are more, send() waits.
     size_t buffer_bytes = 64 << 20;

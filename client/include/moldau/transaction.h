@@ -35,9 +35,9 @@ namespace moldau {
 /// If it is aborted, the consumer returns the same records once more.
 class Transaction {
   public:
-    /// Begins one. A producer has one at a time, and sends only while it has one. Throws Error,
-    /// with code 90, if another producer has begun with the same transactional_id: then this one
-    /// can do nothing more.
+    /// Begins one. A producer has one at a time, and sends only while it has one. Throws
+    /// Error::producer_fenced if another producer has begun with the same transactional_id: then
+    /// this one can do nothing more.
     explicit Transaction(Producer&);
     /// `Consumer` has a group, and does not commit() by itself. What it has returned since the last
     /// commit belongs to the transaction.
