@@ -107,9 +107,11 @@ COMPACTION = "## Compaction"  # of bench/compaction.py
 SCALE = "## Many producers, groups and transactional ids"  # of bench/scale.py
 SECURITY = "## Security"  # of bench/security.py
 CLIENT = "## The C++ client"  # of bench/client.py
+CLIENT_FAILOVER = "## Clients at a lost leader"  # of bench/client_failover.py
 STREAMS = "## Streams between brokers"  # written by hand
 # Of docs/benchmarks.md, in their order; the first has no name.
-PARTS = (CONTROLLERS, REPLICATION, MANY_PARTITIONS, TRANSACTIONS, COMPACTION, SCALE, SECURITY, CLIENT, STREAMS)
+PARTS = (CONTROLLERS, REPLICATION, MANY_PARTITIONS, TRANSACTIONS, COMPACTION, SCALE, SECURITY, CLIENT,
+         CLIENT_FAILOVER, STREAMS)
 
 
 def _parts(text):

@@ -1,0 +1,122 @@
+#!/usr/bin/env python3
+"""Runs the failover lab with each client through a cut and a freeze of a leader, and compares their longest outages.
+
+    bench/client_failover.py [--quick] [--rounds N] [--client NAME]... [--program FILE] [--docs] [--note TEXT]
+
+The table goes to standard output, the figures to BUILD/bench/client_failover.json, and each run's report to
+BUILD/bench/client_failover. Exit code 1 if a run failed, or a client's median outage is longer than librdkafka's.
+"""
+
+import argparse
+import json
+import pathlib
+import statistics
+import subprocess
+import sys
+from collections.abc import Iterator
+from typing import Any
+
+import arguments
+from failover import MOST_SECONDS, figures
+from failover_report import lost, seconds
+from report import CLIENT_FAILOVER, tell_failures
+from run import machine
+
+from controller import progress, write_docs, write_json
+
+REFERENCE = "librdkafka"
+CLIENTS = {REFERENCE: "librdkafka", "native": "Moldau's C++ client"}  # by the value of `lab run --client`
+FAULTS = {"cut": "cut the leader from all", "freeze": "pause the leader"}
+FAULT_SECONDS, QUICK_FAULT_SECONDS = 30, 10
+# The controller fences a broker between two of its heartbeats, so the same client varies by one interval.
+TOLERANCE_SECONDS = 0.5
+
+Result = dict[str, Any]
+
+
+def run_lab(program: pathlib.Path, client: str, scenario: pathlib.Path, report: pathlib.Path) -> Result:
+    """The figures of one run, which must have kept all promises."""
+    (report / "report.json").unlink(missing_ok=True)
+    done = subprocess.run([program, "lab", "run", "--client", client, "--scenario", scenario, "--report", report],
+                          capture_output=True, text=True, check=False, timeout=MOST_SECONDS)
+    if not (report / "report.json").exists():
+        raise RuntimeError(done.stderr.strip())
+    found = figures(json.loads((report / "report.json").read_text(encoding="utf-8")))
+    if found["verdict"] != "kept":
+        raise RuntimeError(f"{found['why']}; see {report}")
+    return found
+
+
+def measure(options: argparse.Namespace, result: Result) -> None:
+    folder = options.build / "bench" / "client_failover"
+    folder.mkdir(parents=True, exist_ok=True)
+    clients = list(dict.fromkeys([REFERENCE, *(options.client or CLIENTS)]))
+    for number in range(1, options.rounds + 1):
+        for fault, line in FAULTS.items():
+            scenario = folder / f"{fault}.lab"
+            scenario.write_text(f"load 5s\n{line}\nload {result['fault_seconds']}s\nheal\n"
+                                "wait until in sync, at most 60s\nload 3s\n", encoding="utf-8")
+            for client in clients:
+                name = f"{fault}-{client}-{number}"
+                progress(name)
+                try:
+                    found = run_lab(options.program or options.build / "moldau", client, scenario, folder / name)
+                    result["runs"].setdefault(client, {}).setdefault(fault, []).append(found)
+                except (OSError, RuntimeError, subprocess.SubprocessError) as error:
+                    result["failed"][name] = str(error)
+                write_json(folder.with_suffix(".json"), result)
+
+
+def slower(result: Result) -> Iterator[str]:
+    """Which clients stand still for longer than librdkafka."""
+    def median(client: str, fault: str) -> float:
+        return float(statistics.median(run["outage_s"] for run in result["runs"][client][fault]))
+
+    for client, faults in result["runs"].items():
+        for fault in faults.keys() & result["runs"].get(REFERENCE, {}).keys():
+            if median(client, fault) > median(REFERENCE, fault) + TOLERANCE_SECONDS:
+                yield f"{CLIENTS[client]} is slower than librdkafka after a {fault}"
+
+
+def table(result: Result) -> Iterator[str]:
+    yield f"| Client | {' | '.join(f'longest outage, {fault}' for fault in FAULTS)} | lost |"
+    yield "|---" * (len(FAULTS) + 2) + "|"
+    for client, faults in result["runs"].items():
+        outages = " | ".join(seconds(faults.get(fault, []), "outage_s") for fault in FAULTS)
+        yield f"| {CLIENTS[client]} | {outages} | {lost([run for runs in faults.values() for run in runs])} |"
+
+
+def section(result: Result) -> str:
+    about = result["machine"]
+    return "\n".join([
+        CLIENT_FAILOVER, "",
+        f"The [lab](lab.md) cuts off or freezes the one of three brokers that leads most partitions, for "
+        f"{result['fault_seconds']} seconds. An outage is the longest time without an acknowledgement in a partition: "
+        f"the median of {result['rounds']} runs, with the lowest and highest. Raw figures: "
+        "[bench/results/client_failover.json](../bench/results/client_failover.json).", "",
+        f"- Machine: {about['cores']} cores ({about['cpu']}), {about['memory_gb']} GB.",
+        *(f"- {note}" for note in result["notes"]), "", "    ./dev bench client_failover", "", *table(result)])
+
+
+def main() -> int:
+    parser = arguments.of_all(__doc__)
+    parser.add_argument("--rounds", type=int, help="default: 3, or 1 with --quick")
+    parser.add_argument("--client", action="append", choices=list(CLIENTS), help="only this one beside librdkafka")
+    parser.add_argument("--program", type=pathlib.Path, help="default: BUILD/moldau")
+    options = arguments.read(parser)
+    result: Result = {"machine": machine(), "rounds": options.rounds, "notes": options.note, "runs": {}, "failed": {},
+                      "fault_seconds": QUICK_FAULT_SECONDS if options.quick else FAULT_SECONDS}
+    try:
+        measure(options, result)
+    finally:
+        print("\n".join(table(result)))
+    if options.docs:
+        write_docs("client_failover", CLIENT_FAILOVER, section(result), result)
+    missed = sorted(slower(result))
+    for line in missed:
+        print(line)
+    return tell_failures(result["failed"]) or int(bool(missed))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

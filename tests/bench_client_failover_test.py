@@ -1,0 +1,25 @@
+"""bench/client_failover.py compares each client with librdkafka."""
+
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
+
+from client_failover import section, slower
+
+
+def runs(*outages):
+    return [{"outage_s": outage, "lost": 0} for outage in outages]
+
+
+RESULT = {"machine": {"cores": 2, "cpu": "some", "memory_gb": 8}, "rounds": 3, "notes": [], "fault_seconds": 30,
+          "runs": {"librdkafka": {"cut": runs(3, 4, 5), "freeze": runs(3, 3, 3)},
+                   "native": {"cut": runs(3, 3, 30), "freeze": runs(3, 5, 5)}}}
+
+
+def test_medians_are_compared():
+    assert list(slower(RESULT)) == ["Moldau's C++ client is slower than librdkafka after a freeze"]
+
+
+def test_each_client_has_a_row():
+    assert section(RESULT).endswith("| Moldau's C++ client | 3.00 s (3.00–30.0) | 5.00 s (3.00–5.00) | 0 |")
