@@ -13,6 +13,13 @@ moldau_test(cli_survey_test
     DEPS cli_survey
     THREADS)
 
+# Help, suggestions and completion; profiles.
+moldau_embed(help_texts cli::help help/examples.txt help/moldau.bash help/moldau.fish help/moldau.zsh)
+moldau_library(cli_shell
+    SOURCES client/profile.cc help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
+    APART ${help_texts}
+    DEPS cli_survey absl::strings)
+
 # The libraries hold all that unit tests link; the commands, which take long to compile, are the program's.
 moldau_library(cli
     SOURCES
@@ -28,7 +35,7 @@ moldau_library(cli
         terminal/secret_arguments.cc terminal/signals.cc
     APART partitions/reassign.cc terminal/exhaustion.cc terminal/live_picture.cc
     THEN cluster/audit.cc partitions/set_aside_records.cc
-    DEPS cli_survey lab lab_report metadata replication absl::status absl::strings absl::time PkgConfig::rdkafka
+    DEPS cli_shell cli_survey lab lab_report metadata replication absl::status absl::strings absl::time PkgConfig::rdkafka
         spdlog::spdlog)
 
 # The clients of the failover lab.
@@ -88,7 +95,8 @@ add_executable(moldau main.cc node/exposure.cc terminal/command.cc
     commands/local.cc commands/local_links.cc commands/local_status.cc commands/metrics.cc commands/options.cc
     commands/partition_moves.cc commands/produce.cc commands/quota.cc commands/serve.cc
     commands/steady.cc commands/token.cc commands/topic.cc commands/topic_view.cc commands/transaction.cc
-    commands/user.cc commands/wait.cc ${apart})
+    commands/user.cc commands/wait.cc
+    commands/completion.cc commands/profile.cc commands/usage.cc ${apart})
 moldau_use_headers(moldau moldau_headers)
 moldau_together(moldau THEN ${apart})
 add_dependencies(moldau moldau_disk_shim moldau_clock_shim)

@@ -1,10 +1,11 @@
 #include <cstdio>
 #include <cstdlib>
-#include <string>
+#include <string_view>
 
 #include "absl/synchronization/mutex.h"
 #include "cli/commands/lab.h"
 #include "cli/commands/metrics.h"
+#include "cli/commands/shell.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/exhaustion.h"
 #include "cli/terminal/output.h"
@@ -12,54 +13,7 @@
 
 namespace {
 
-/// The command that was named last.
-const CLI::App& innermost(const CLI::App& app) {
-    for (const CLI::App* command : app.get_subcommands()) return innermost(*command);
-    return app;
-}
-
-int usage_error(const CLI::App& app, const CLI::ParseError& error) {
-    // Help and version come as "errors" with code 0.
-    if (error.get_exit_code() == 0) return app.exit(error);
-    const CLI::App& command = innermost(app);
-    // CLI11 would only say that some command is missing, or nothing of which commands there are.
-    if (dynamic_cast<const CLI::RequiredError*>(&error) != nullptr &&
-        command.get_require_subcommand_min() > 0) {
-        const auto unknown = command.remaining();
-        if (!unknown.empty())
-            cli::print_error((unknown.front().starts_with('-') ? "there is no option '"
-                                                               : "there is no command '") +
-                             unknown.front() + "'");
-        const CLI::App* parent = command.get_parent();
-        const std::string before = parent == nullptr ? "" : parent->get_name();
-        std::fputs(command.help(before).c_str(), stderr);
-    } else {
-        // "moldau topic create", under whatever name this program was started.
-        std::string name = command.get_name();
-        for (const CLI::App* above = command.get_parent(); above != nullptr;
-             above = above->get_parent())
-            name.insert(0, above->get_name() + " ");
-        cli::print_error(std::string(error.what()) + "\nTo see how: " + name + " --help");
-    }
-    return static_cast<int>(cli::Exit::usage);
-}
-
-}  // namespace
-
-int main(int argc, char** argv) {
-    cli::exit_when_exhausted();
-    // Debian's absl is built with its lock-order checks on: slow, and they would abort the process.
-    absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
-    // gRPC's own resolver asks DNS for IPv6 addresses even of names that /etc/hosts has: without
-    // DNS that takes longer than any call, and no node would reach another.
-    ::setenv("GRPC_DNS_RESOLVER", "native", 0);
-    // The system's waits five seconds for a name server that is dead before it asks the next one.
-    ::setenv("RES_OPTIONS", "timeout:1", 0);
-
-    CLI::App app{"Moldau: an event-streaming broker that Kafka clients use unchanged.", "moldau"};
-    app.set_version_flag("--version", "moldau " MOLDAU_VERSION);
-    app.require_subcommand(1);
-    cli::Chosen chosen;
+void add_commands(CLI::App& app, cli::Chosen& chosen) {
     cli::add_serve(app, chosen);
     cli::add_local(app, chosen);
     cli::add_topic(app, chosen);
@@ -82,14 +36,45 @@ int main(int argc, char** argv) {
     cli::add_config(app, chosen);
     cli::add_metrics(app, chosen);
     cli::add_lab(app, chosen);
-    try {
-        app.parse(argc, argv);
-    } catch (const CLI::ParseError& error) {
-        return usage_error(app, error);
+    cli::add_profile(app, chosen);
+    cli::add_completion(app, chosen);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    cli::exit_when_exhausted();
+    // Debian's absl is built with its lock-order checks on: slow, and they would abort the process.
+    absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
+    // gRPC's own resolver asks DNS for IPv6 addresses even of names that /etc/hosts has: without
+    // DNS that takes longer than any call, and no node would reach another.
+    ::setenv("GRPC_DNS_RESOLVER", "native", 0);
+    // The system's waits five seconds for a name server that is dead before it asks the next one.
+    ::setenv("RES_OPTIONS", "timeout:1", 0);
+
+    CLI::App app{"Moldau: an event-streaming broker that Kafka clients use unchanged.", "moldau"};
+    app.set_version_flag("--version", "moldau " MOLDAU_VERSION);
+    app.require_subcommand(1);
+    cli::Chosen chosen;
+    add_commands(app, chosen);
+    // For the completion scripts.
+    const std::string_view first = argc > 1 ? argv[1] : "";
+    if (first == "__complete") {
+        cli::print_completions(app, {argv + 2, argv + argc});
+        return static_cast<int>(cli::Exit::ok);
     }
+    // For tests of examples and docs: the rest is parsed, and not run.
+    const int skipped = first == "__parse" ? 1 : 0;
+    try {
+        app.parse(argc - skipped, argv + skipped);
+    } catch (const CLI::ParseError& error) {
+        return cli::report_parse_error(app, error);
+    }
+    if (skipped > 0) return static_cast<int>(cli::Exit::ok);
     cli::hide_secret_arguments({argv, static_cast<size_t>(argc)});
 
-    const base::Status status = chosen.run();
+    base::Status status = cli::apply_profile(app);
+    if (status.ok()) status = chosen.run();
     if (!status.ok()) cli::print_error(base::message(status));
     if (std::fflush(stdout) != 0) {
         cli::print_error("the output could not be written");

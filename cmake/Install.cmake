@@ -15,6 +15,10 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/moldau.pc DESTINATION lib/pkgconfig)
 install(FILES deploy/systemd/moldau@.service DESTINATION lib/systemd/system)
 install(FILES deploy/systemd/moldau.conf DESTINATION lib/sysusers.d)
 install(FILES deploy/systemd/node.properties DESTINATION share/doc/moldau/examples)
+# Where Debian's shells look for completions.
+install(FILES cli/help/moldau.bash DESTINATION share/bash-completion/completions RENAME moldau)
+install(FILES cli/help/moldau.zsh DESTINATION share/zsh/vendor-completions RENAME _moldau)
+install(FILES cli/help/moldau.fish DESTINATION share/fish/vendor_completions.d)
 
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON)  # the tests need not be built for it
 set(CPACK_GENERATOR DEB)

@@ -46,7 +46,7 @@ ROOMS = {
         ("producer", "consumer"),
     ],
     "cli": [
-        ("terminal",),
+        ("help", "terminal"),
         ("client",),
         ("cluster", "node"),
         ("partitions", "local"),

@@ -20,7 +20,7 @@ mapfile -t sources < <(checked '*.h' '*.cc')
 note "clang-format on ${#sources[@]} files"
 clang-format --dry-run -Werror "${sources[@]}" || failed=1
 
-mapfile -t scripts < <(present '*.sh')
+mapfile -t scripts < <(present '*.sh' '*.bash')
 note "shellcheck on dev, .ci/run and ${#scripts[@]} scripts"
 shellcheck --shell=bash --external-sources dev .ci/run "${scripts[@]}" || failed=1
 

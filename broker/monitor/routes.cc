@@ -105,11 +105,11 @@ void Monitor::Core::answer_admitted(const Target& target, Reply reply) {
 }
 
 void Monitor::Core::index(const Target&, Reply reply) {
-    std::string out;
+    std::string out =
+        std::string(kConsole) + "  the web console: brokers, topics, messages and groups\n";
     for (const auto& route : routes()) out += route.path + "  " + route.help + "\n";
     out += std::string(kBrokers) + "ID" + std::string(kCanRestart) +
-           "  200 if that broker can be taken down, or 409 with what blocks it\n" +
-           std::string(kConsole) + "  for browsers\n";
+           "  200 if that broker can be taken down, or 409 with what blocks it\n";
     reply({200, out});
 }
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/text_file.h"
+#include "cli/client/properties.h"
 #include "cli/terminal/files.h"
 #include "io/tls/options.h"
 #include "metadata/server_properties.h"
@@ -137,15 +138,19 @@ base::Result<Access> access_by(const ClientOptions& options, base::TimestampMs n
     return Reader(options, now).read();
 }
 
+base::Result<ClientProperties> read_client_properties(const std::string& file) {
+    ASSIGN_OR_RETURN(const std::string text, read_again(file));
+    auto properties = metadata::parse_properties(text);
+    if (!properties.ok()) return base::invalid(file + ": " + base::message(properties.status()));
+    ClientProperties out;
+    for (const auto& [key, value, line] : *properties) out[key] = base::trimmed(value);
+    return out;
+}
+
 base::Result<Access> read_access(const std::string& file) {
-    std::map<std::string, std::string, std::less<>> set;
+    ClientProperties set;
     if (!file.empty()) {
-        ASSIGN_OR_RETURN(const std::string text, read_again(file));
-        auto properties = metadata::parse_properties(text);
-        if (!properties.ok())
-            return base::invalid(file + ": " + base::message(properties.status()));
-        // Kafka's clients trim every value.
-        for (const auto& [key, value, line] : *properties) set[key] = base::trimmed(value);
+        ASSIGN_OR_RETURN(set, read_client_properties(file));
     }
     for (const auto& [option, variable] : access_variables) {
         const char* value = std::getenv(variable);

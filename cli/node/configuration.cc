@@ -26,6 +26,7 @@ metadata::Environment environment_variables() {
     // theirs here.
     out.erase("MOLDAU_BROKERS");
     out.erase("MOLDAU_COMMAND_CONFIG");
+    out.erase("MOLDAU_PROFILE");
     for (const auto& [option, variable] : access_variables)
         if (metadata::broker_options().find(option) == nullptr) out.erase(variable);
     return out;

@@ -14,6 +14,10 @@ void add_bootstrap_option(CLI::App& command, Common& to) {
         .add_option("--command-config", to.command_config,
                     "Properties of a client: security.protocol, ssl.*, sasl.*")
         ->envname("MOLDAU_COMMAND_CONFIG");
+    // apply_profile() sets the two above from it.
+    command.add_option("--profile")
+        ->description("A cluster saved by 'moldau profile create', or none")
+        ->envname("MOLDAU_PROFILE");
 }
 
 void add_format_option(CLI::App& command, Common& to) {

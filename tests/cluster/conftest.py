@@ -68,6 +68,7 @@ class Answer:
 def environment():
     out = {k: v for k, v in os.environ.items() if not k.startswith(("MOLDAU_", "KAFKA_"))}
     out["NO_COLOR"] = "1"
+    out["XDG_CONFIG_HOME"] = "/nonexistent"  # no test may reach the cluster of a developer's profile
     return out
 
 

@@ -203,7 +203,8 @@ def test_an_installation_has_a_service_that_systemd_takes(tmp_path):
     assert installed - client == {
         "bin/moldau", "lib/moldau/libmoldau_clock_shim.so", "lib/moldau/libmoldau_disk_shim.so",
         "lib/systemd/system/moldau@.service", "lib/sysusers.d/moldau.conf",
-        "share/doc/moldau/examples/node.properties"}
+        "share/doc/moldau/examples/node.properties", "share/bash-completion/completions/moldau",
+        "share/zsh/vendor-completions/_moldau", "share/fish/vendor_completions.d/moldau.fish"}
     example = tmp_path / "share/doc/moldau/examples/node.properties"
     # The hosts that it is for have a number at the end of their names.
     example.write_text(example.read_text().replace("{ordinal}", "1"))

@@ -94,6 +94,7 @@ def test_whether_a_broker_can_be_taken_down(three):
 def test_what_else_is_asked(running):
     status, text = get(running, "/")
     assert status == 200 and "/livez" in text and "/metrics" in text
+    assert text.startswith("/console  the web console")
     assert get(running, "/nothing")[0] == 404
     connection = http.client.HTTPConnection("127.0.0.1", http_port(running.port), timeout=60)
     for method, expected in (("HEAD", 200), ("GET", 200), ("POST", 405)):

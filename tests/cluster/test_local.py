@@ -8,6 +8,7 @@ import subprocess
 
 from conftest import (BINARY, ERROR, OK, PATIENCE_SECONDS, TIMEOUT, USAGE, Cluster, environment,
                       moldau, wait_until)
+from ports import http_port
 
 
 def alive(pid):
@@ -23,6 +24,7 @@ def test_a_new_users_first_minutes(cluster):
     assert started.out.startswith("ready\n")
     assert f"localhost:{cluster.port}" in started.out
     assert str(cluster.folder) in started.out
+    assert f"console    http://localhost:{http_port(cluster.port)}/console/\n" in started.out
     row = cluster.broker()
     assert row["state"] == "running" and row["pid"] > 0
     assert row["address"] == f"localhost:{cluster.port}"

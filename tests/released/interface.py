@@ -31,40 +31,39 @@ def commands() -> List:
     out: List = {}
 
     def visit(path: list[str]) -> None:
-        text = moldau(*path, "--help").out
-        below = re.findall(r"^  (\S+)", text.partition("\nSubcommands:\n")[2], re.MULTILINE)
-        for name in below:
+        sections = dict(re.findall(r"^([A-Z][a-z ]+):\n((?:.+\n)+)", moldau(*path, "--help").out, re.MULTILINE))
+        for name in re.findall(r"^  (\S+)", sections.get("Commands", ""), re.MULTILINE):
             visit([*path, name])
         name = " ".join(path) or "moldau"
         out[name] = []
-        # What an argument is for follows after two spaces, or on the next line.
-        for line in re.findall(r"^  (\S.*?)(?:  .*)?$", text.partition("\nSubcommands:\n")[0], re.MULTILINE):
-            if line == "-h,--help":
-                continue
-            names, items = argument(line)
-            out.update({f"{name} {one}": items for one in names})
+        rows = "".join(sections.get(title, "") for title in ("Arguments", "Options", "Connection options"))
+        # What an argument is for follows after two spaces, and on lines that are indented further.
+        for row in re.sub(r"\n {7,}", "  ", rows).splitlines():
+            names, items = argument(*row.strip().partition("  ")[::2])
+            out.update({f"{name} {one}": items for one in names if one not in ("-h", "--help")})
 
     visit([])
     return out
 
 
-def argument(line: str) -> tuple[list[str], list[str]]:
+def argument(syntax: str, about: str) -> tuple[list[str], list[str]]:
     """The names of an argument, and what is accepted there."""
-    names, _, rest = line.partition(" ")
-    items = [] if "REQUIRED" in rest else [OPTIONAL]
-    if choices := re.search(r"\{(.+?)\}", rest):
-        items += choices[1].split(",")
-    elif limits := re.search(r"INT in \[(-?\d+) - (-?\d+)\]", rest):
+    words = syntax.replace(",", "").replace("...", "").split()
+    names = [word for word in words if word.startswith("-")] or words[:1]
+    items = [] if "[required]" in about else [OPTIONAL]
+    if choices := re.search(r"\[one of: (.+?)\]", about):
+        items += choices[1].split(", ")
+    elif limits := re.search(r"\[(-?\d+) to (-?\d+)\]", about):
         items.append(f"{limits[1]}..{limits[2]}")
-    elif least := re.search(r"from (-?\d+)", rest):
-        items.append(f"{least[1]}..{2 ** 31 - 1}")
-    elif re.match(r"(TEXT|FLOAT|UINT|INT)\b", rest):
+    elif least := re.search(r"\[at least (-?\d+)\]", about):
+        items.append(f"{least[1]}..{LARGEST['long']}")
+    elif not words[-1].startswith("-"):
         items.append(ANY)
-    if default := re.search(r"=(\S+)", rest):
+    if default := re.search(r"\[default: (\S+)\]", about):
         items.append(f"default={default[1]}")
-    if variable := re.search(r"\(Env:(\w+)\)", rest):
+    if variable := re.search(r"\[env: (\w+)\]", about):
         items.append(f"environment={variable[1]}")
-    return names.split(","), items
+    return names, items
 
 
 LARGEST = {"short": 2 ** 15 - 1, "int": 2 ** 31 - 1, "long": 2 ** 63 - 1}

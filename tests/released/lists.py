@@ -26,6 +26,7 @@ def read(path: pathlib.Path) -> List:
     for line in path.read_text(encoding="utf-8").splitlines():
         if line and not line.startswith("#"):
             subject, _, items = f"{line} ".partition(": ")
+            subject = subject.removesuffix("{false}")  # how the help of old releases wrote a negating flag
             out[subject] = items.strip().split(", ") if items.strip() else []
     return out
 

@@ -1,0 +1,15 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <string>
+
+#include "base/status.h"
+
+namespace cli {
+
+using ClientProperties = std::map<std::string, std::string, std::less<>>;
+
+/// A file as for --command-config. Values are trimmed, as by Kafka's clients.
+base::Result<ClientProperties> read_client_properties(const std::string& file);
+
+}  // namespace cli

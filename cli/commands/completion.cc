@@ -1,0 +1,145 @@
+#include "cli/help/completion.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+
+#include "absl/strings/numbers.h"
+#include "cli/client/kafka_client.h"
+#include "cli/client/profile.h"
+#include "cli/commands/shell.h"
+#include "cli/terminal/output.h"
+#include "kafka/messages/list_groups.h"
+#include "lab/scenario/scenario.h"
+#include "metadata/broker_options.h"
+#include "metadata/topic_options.h"
+
+namespace cli {
+namespace {
+
+using Words = std::vector<std::string>;
+
+struct PrintCompletionScript {
+    std::string shell;
+
+    base::Status run() const {
+        const std::string_view script = help::completion_script(shell);
+        std::fwrite(script.data(), 1, script.size(), stdout);
+        return base::ok();
+    }
+};
+
+std::optional<std::string> given_value(const help::Completion& line, const std::string& option) {
+    const auto found = line.given.find(option);
+    return found == line.given.end() ? std::nullopt : std::optional(found->second);
+}
+
+/// To the cluster that the command on the line would use.
+base::Result<KafkaClient> connect_for_completion(const help::Completion& line) {
+    if (line.command->option("--profile") == nullptr) return base::not_found("it uses no cluster");
+    ASSIGN_OR_RETURN(
+        const ClusterTarget target,
+        choose_target({given_value(line, "--bootstrap"), given_value(line, "--command-config"),
+                       given_value(line, "--profile"),
+                       line.command->path.starts_with("moldau lab ")}));
+    Common common;
+    if (!target.bootstrap.empty()) common.bootstrap = target.bootstrap;
+    common.command_config = target.command_config;
+    unsigned seconds = 0;
+    if (!absl::SimpleAtoi(given_value(line, "--timeout").value_or(""), &seconds)) seconds = 1;
+    seconds = std::clamp(seconds, 1U, 600U);
+    common.timeout_seconds = seconds;
+    // The shell is frozen meanwhile, and neither DNS nor the reading of a file has a deadline.
+    std::signal(SIGALRM, [](int) { _exit(0); });
+    alarm(seconds + 1);
+    return KafkaClient::connect(common);
+}
+
+base::Result<Words> topic_names(const help::Completion& line) {
+    ASSIGN_OR_RETURN(KafkaClient client, connect_for_completion(line));
+    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+    Words out;
+    for (const auto& topic : metadata.topics)
+        if (topic.name && (!topic.is_internal || line.typed.starts_with('_')))
+            out.push_back(*topic.name);
+    return out;
+}
+
+/// Of the brokers that respond.
+base::Result<Words> group_names(const help::Completion& line) {
+    ASSIGN_OR_RETURN(KafkaClient client, connect_for_completion(line));
+    ASSIGN_OR_RETURN(const auto metadata, client.metadata(Words{}));
+    Words out;
+    for (const auto& broker : metadata.brokers) {
+        const auto connection = client.broker(broker.node_id);
+        if (!connection.ok()) continue;
+        const auto response =
+            (*connection)
+                ->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{}, client.deadline());
+        if (!response.ok()) continue;
+        for (const auto& group : response->groups) out.push_back(group.group_id);
+    }
+    return out;
+}
+
+/// Of a topic's or a node's configuration.
+Words config_keys(const help::Completion& line) {
+    const bool of_topic = line.command->path.starts_with("moldau topic ");
+    const bool of_node =
+        line.command->option("--set-from") != nullptr || line.command->path == "moldau local start";
+    Words out;
+    if (!of_topic && !of_node) return out;
+    for (const auto& option :
+         (of_topic ? metadata::topic_options() : metadata::broker_options()).all())
+        out.push_back(option.name + (line.value == "KEY" ? "" : "="));
+    return out;
+}
+
+Words values_for(const help::Completion& line) {
+    const std::string& value = line.value;
+    Words out;
+    if (value == "TOPIC" && line.command->name != "create") out = topic_names(line).value_or(out);
+    if (value == "GROUP") out = group_names(line).value_or(out);
+    if (value == "PROFILE") out = Profiles().names();
+    if (value == "POSITION") out = {"beginning", "end"};
+    if (value == "KEY" || value == "KEY=VALUE") out = config_keys(line);
+    if (value == "SCENARIO")
+        for (const auto& scenario : lab::ready_scenarios()) out.emplace_back(scenario.name);
+    std::ranges::sort(out);
+    return out;
+}
+
+/// What the shell completes by itself if there is no candidate.
+const char* fallback_for(const std::string& value) {
+    if (value == "DIR" || value == "DIRECTORY") return "directories";
+    for (const char* file : {"FILE", "PATH", "HISTORY", "SCENARIO", "A", "B"})
+        if (value == file) return "files";
+    return "words";
+}
+
+}  // namespace
+
+void add_completion(CLI::App& app, Chosen& chosen) {
+    auto [command, print] = add_command<PrintCompletionScript>(
+        app, chosen, "completion", "Print the script with which a shell completes these commands");
+    command->add_option("SHELL", print->shell, "The shell")
+        ->required()
+        ->check(CLI::IsMember({"bash", "zsh", "fish"}));
+}
+
+void print_completions(const CLI::App& app, const std::vector<std::string>& words) {
+    const help::Command root = describe_command(app);
+    help::Completion line = help::complete(root, words);
+    for (std::string& value : values_for(line)) line.candidates.push_back({std::move(value), ""});
+    std::printf("%s\n", fallback_for(line.value));
+    for (const auto& [text, description] : line.candidates)
+        // Any client can name a group, and a control character would steer the terminal.
+        if (!text.empty() && text.starts_with(line.typed) && displayable(text) == text &&
+            text.find_first_of("\t\n") == std::string::npos)
+            std::printf("%s%s\t%s\n", line.option.c_str(), text.c_str(),
+                        description.substr(0, description.find('\n')).c_str());
+}
+
+}  // namespace cli

@@ -1,0 +1,88 @@
+#include "cli/help/suggestions.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "base/options.h"
+
+namespace cli::help {
+namespace {
+
+/// What Kafka's tools, rpk and kubectl call the same thing.
+constexpr auto kSynonyms = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"ls", "list"},
+    {"rm", "delete"},
+    {"rm", "remove"},
+    {"remove", "delete"},
+    {"delete", "remove"},
+    {"add", "create"},
+    {"show", "describe"},
+    {"get", "describe"},
+    {"describe", "show"},
+    {"describe", "status"},
+    {"health", "status"},
+    {"context", "profile"},
+    {"reset-offsets", "seek"},
+    {"brokers", "bootstrap"},
+    {"broker-list", "bootstrap"},
+    {"max-messages", "count"},
+    {"num", "count"},
+    {"offset", "from"},
+    {"replicas", "replication-factor"},
+});
+
+/// The best of `names`: a synonym, a typo, or a name of which `word` has less or more.
+std::string most_similar(const std::string& typed, const std::vector<std::string>& names) {
+    const std::string word = absl::AsciiStrToLower(typed);
+    for (const auto& [foreign, own] : kSynonyms)
+        if (foreign == word && std::find(names.begin(), names.end(), own) != names.end())
+            return std::string(own);
+    size_t best = std::max<size_t>(word.size() < 5 ? 1 : 2, word.size() / 3) + 1;
+    std::string found;
+    for (const std::string& name : names) {
+        const size_t distance = base::edit_distance(word, name);
+        if (distance >= best) continue;
+        best = distance;
+        found = name;
+    }
+    if (!found.empty() || word.size() < 3) return found;
+    for (const std::string& name : names)
+        if (name.starts_with(word) || word.starts_with(name + "-")) return name;
+    return "";
+}
+
+void collect_named(const Command& parent, const std::string& name, std::vector<std::string>& to) {
+    for (const Command& one : parent.commands) {
+        if (one.name == name) to.push_back(one.path);
+        collect_named(one, name, to);
+    }
+}
+
+}  // namespace
+
+std::vector<std::string> similar_commands(const Command& root, const Command& parent,
+                                          const std::string& word) {
+    if (word == "help") return {parent.path + " --help"};
+    if (word == "version") return {root.path + " --version"};
+    std::vector<std::string> names;
+    for (const Command& one : parent.commands) names.push_back(one.name);
+    const std::string similar = most_similar(word, names);
+    if (!similar.empty()) return {parent.command(similar)->path};
+    std::vector<std::string> elsewhere;
+    collect_named(root, word, elsewhere);
+    return elsewhere;
+}
+
+std::string similar_option(const Command& command, const std::string& word) {
+    std::vector<std::string> names;
+    for (const Argument& option : command.options)
+        for (const std::string& name : option.names)
+            if (name.starts_with("--")) names.push_back(name.substr(2));
+    const std::string bare = word.substr(std::min(word.find_first_not_of('-'), word.size()));
+    const std::string similar = bare.size() < 2 ? "" : most_similar(bare, names);
+    return similar.empty() ? "" : "--" + similar;
+}
+
+}  // namespace cli::help

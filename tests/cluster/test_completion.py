@@ -1,0 +1,100 @@
+"""Completion, by the Tab key in real shells."""
+
+import contextlib
+import os
+import pathlib
+import pty
+import select
+import socket
+import subprocess
+
+import pytest
+from conftest import BINARY, OK, PATIENCE_SECONDS, environment, moldau, wait_until
+
+SETTINGS = ["group.initial.rebalance.delay.ms=0"]
+ODD_GROUP = "odd $(touch ran) a:b"
+# How each is started, and how it loads the script.
+SHELLS = {
+    "bash": ("bash --norc --noprofile", "source <(moldau completion bash)"),
+    "zsh": ("zsh -f", "autoload -U compinit; compinit -u -D; source <(moldau completion zsh)"),
+    "fish": ("fish --private", "moldau completion fish | source"),
+}
+
+
+@pytest.fixture(scope="module")
+def filled(broker):
+    broker("topic", "create", "orders", "invoices")
+    broker.produce("orders", ["one"])
+    for group in ("billing", ODD_GROUP, "odd\x1b[2J"):
+        broker("consume", "orders", "-e", "--group", group)
+    return broker
+
+
+@contextlib.contextmanager
+def terminal(shell, folder):
+    """Yields a function that types a line, and returns the arguments that `moldau` then gets."""
+    recorder = folder / "bin/moldau"
+    recorder.parent.mkdir()
+    recorder.write_text(f'#!/bin/sh\ncase $1 in __complete | completion) exec "{pathlib.Path(BINARY).resolve()}" "$@";; '
+                        'esac\nprintf "%s\\n" "$@" >typed.new && mv typed.new typed\n', encoding="utf-8")
+    recorder.chmod(0o755)
+    (folder / "fish/generated_completions").mkdir(parents=True)  # or fish would read all manual pages
+    variables = {**environment(), "PATH": f"{recorder.parent}:{os.environ['PATH']}", "HOME": str(folder),
+                 "XDG_CONFIG_HOME": str(folder), "XDG_DATA_HOME": str(folder), "TERM": "xterm"}
+    ours, theirs = pty.openpty()
+    start, load = SHELLS[shell]
+    screen = bytearray()
+
+    def is_shown(text):
+        while select.select([ours], [], [], 0)[0]:
+            screen.extend(os.read(ours, 65536))
+        return text in screen
+
+    def enter(keys):
+        # Keys that arrive before the line editor has the terminal would not be completed.
+        wait_until(lambda: is_shown(b"\x1b[?2004h"), "the prompt")
+        screen.clear()
+        os.write(ours, f"{keys}\r".encode())
+        wait_until(lambda: is_shown(b"\x1b[?2004l"), "the line is accepted")
+        del screen[:screen.index(b"\x1b[?2004l")]
+
+    def arguments_of(keys):
+        typed = folder / "typed"
+        typed.unlink(missing_ok=True)
+        enter(f"moldau {keys}")
+        wait_until(lambda: is_shown(b"") and typed.exists(), f"{keys!r} is run")
+        return typed.read_text(encoding="utf-8").splitlines()
+
+    with subprocess.Popen(["setsid", "--ctty", *start.split()], stdin=theirs, stdout=theirs, stderr=theirs,
+                          cwd=folder, env=variables) as process:
+        try:
+            enter(load)
+            yield arguments_of
+        finally:
+            process.kill()
+            os.close(ours)
+            os.close(theirs)
+
+
+@pytest.mark.parametrize("shell", SHELLS)
+def test_tab_completes(shell, filled, tmp_path):
+    assert moldau("profile", "create", "staging", "-b", filled.address(),
+                  env={"XDG_CONFIG_HOME": str(tmp_path)}).code == OK
+    (tmp_path / "server.properties").touch()
+    cluster = f"-b {filled.address()} --timeout {PATIENCE_SECONDS}"
+    with terminal(shell, tmp_path) as arguments_of:
+        assert arguments_of("top\tdesc\t--out\tj\t") == ["topic", "describe", "--output", "json"]
+        assert arguments_of("topic list --output=j\t")[-1] == "--output=json"
+        assert arguments_of("topic alter a -c cleanup.p\tcompact")[-1] == "cleanup.policy=compact"
+        assert arguments_of("serve --config serv\t")[-1] == "server.properties"
+        assert arguments_of(f"topic describe {cluster} ord\tinv\t")[-2:] == ["orders", "invoices"]
+        assert arguments_of(f"group seek --timeout {PATIENCE_SECONDS} --profile st\tbil\tord\t--to beg\t")[-5:] == [
+            "staging", "billing", "orders", "--to", "beginning"]
+        assert arguments_of(f"group describe {cluster} od\t")[-1] == ODD_GROUP
+    assert not (tmp_path / "ran").exists()
+
+
+def test_a_silent_cluster_offers_nothing():
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        answer = moldau("__complete", "consume", "-b", f"127.0.0.1:{silent.getsockname()[1]}", "")
+    assert answer.code == OK and answer.out in ("words\n", "") and not answer.err
