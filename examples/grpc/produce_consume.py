@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Produces a few records to Moldau over gRPC and reads them back.
 
-    protoc --python_out=OUT --grpc_out=OUT --plugin=protoc-gen-grpc=$(which grpc_python_plugin) \\
+    mkdir -p stubs
+    protoc --python_out=stubs --grpc_out=stubs --plugin=protoc-gen-grpc=$(which grpc_python_plugin) \\
         proto/broker.proto
-    PYTHONPATH=OUT produce_consume.py [HOST:PORT [TOPIC]]
+    PYTHONPATH=stubs examples/grpc/produce_consume.py [HOST:PORT [TOPIC]]
 
 Needs python3-grpcio and python3-protobuf; for the stubs protobuf-compiler-grpc.
 """

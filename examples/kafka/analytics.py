@@ -2,7 +2,7 @@
 """Real-time analytics: counts the views of each page by the minute, each view exactly once.
 
     moldau topic create views --partitions 6
-    analytics.py views.db                   # several may share the work and the database
+    ./analytics.py views.db                 # until Ctrl-C; several may share the work and the database
     echo '{"page": "/home"}' | moldau produce views
     sqlite3 views.db 'SELECT * FROM counts'
 

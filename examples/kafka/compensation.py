@@ -2,9 +2,9 @@
 """Compensation: books a trip with several services, and, if one of them refuses, cancels it with all.
 
     moldau topic create trips trip-results --partitions 3
-    compensation.py http://localhost:8000
+    ./compensation.py http://localhost:8000 # until Ctrl-C; the address of your services
     echo '{"id": "t1"}' | moldau produce trips
-    moldau consume trip-results
+    moldau consume trip-results             # until Ctrl-C
 
 It puts a booking to http://localhost:8000/flight/t1 and so on, and deletes it there to cancel it. Both may be repeated.
 So if this program is killed, or a service is out of order, the trip is begun again, and ends whole or not at all.

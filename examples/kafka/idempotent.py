@@ -2,7 +2,7 @@
 """Idempotent processing: books each payment once, however often it arrives.
 
     moldau topic create payments --partitions 6
-    idempotent.py accounts.db               # several may share the work and the database
+    ./idempotent.py accounts.db             # until Ctrl-C; several may share the work and the database
     echo '{"id": "p1", "account": "ann", "cents": 450}' | moldau produce payments
     sqlite3 accounts.db 'SELECT * FROM accounts'
 

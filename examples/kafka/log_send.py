@@ -2,9 +2,10 @@
 """Log collection, on each machine: sends the lines of a log file as they are written.
 
     moldau topic create logs --partitions 6
-    log_send.py /var/log/app.log            # log_store.py gathers them
+    echo 'an error' >>app.log
+    ./log_send.py app.log                   # until Ctrl-C; log_store.py gathers them
 
-What has arrived is noted in /var/log/.app.log.sent. After a failure, lines behind the note are sent again with the same
+What has arrived is noted beside it, in .app.log.sent. After a failure, lines behind the note are sent again with the same
 position as before, by which a consumer knows them. The log may be rotated, and compressed a day later (delaycompress).
 """
 

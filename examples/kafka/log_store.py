@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Log collection, at the centre: stores the lines that log_send.py sends from many machines, each once.
 
-    log_store.py logs.db                    # several may share the work and the database
+    ./log_store.py logs.db                  # until Ctrl-C; several may share the work and the database
     sqlite3 logs.db "SELECT log, line FROM lines WHERE line LIKE '%error%'"
 
 A line's key is its log and its position there. If it comes again after a failure, it is there already.

@@ -2,8 +2,9 @@
 """Media in chunks: sends films and other large files to every site, where they can be played while they arrive.
 
     moldau topic create media --partitions 3 --config retention.ms=86400000
-    media.py receive /srv/media             # at each site
-    media.py send film.mp4
+    mkdir -p received
+    ./media.py receive received             # at each site, until Ctrl-C
+    ./media.py send film.mp4
 
 The name is the key, so the chunks of a file stay in order. Each says where it belongs, so it may arrive again after a
 failure of either side. The last record has the size and the checksum.

@@ -3,10 +3,10 @@
 
     moldau topic create similar recommendations --partitions 3 --config cleanup.policy=compact
     moldau topic create clicks --partitions 3
-    recommendations.py
+    ./recommendations.py                    # until Ctrl-C
     echo 'tea:["teapot", "honey"]' | moldau produce similar -K :       # from your model, as often as it learns
     echo 'ann:tea' | moldau produce clicks -K :
-    moldau consume recommendations
+    moldau consume recommendations          # until Ctrl-C
 
 Compacted topics are tables: the newest value of each key stays. This program has all of `similar` in memory. A website
 can do the same with `recommendations`. What is written again after a failure replaces itself.

@@ -2,9 +2,9 @@
 """Retry topic and dead letters: posts events to a web address, and lets no event that fails hold up the others.
 
     moldau topic create events events-retry events-dead --partitions 3
-    retries.py events http://localhost:8000/hook
-    retries.py events-retry http://localhost:8000/hook
-    moldau consume events-dead              # what has failed three times
+    ./retries.py events http://localhost:8000/hook          # until Ctrl-C
+    ./retries.py events-retry http://localhost:8000/hook    # until Ctrl-C
+    moldau consume events-dead                              # what has failed three times, until Ctrl-C
 
 An event that fails goes to events-retry, where it waits for a minute. Meanwhile later ones with the same key overtake
 it: where that matters, try again on the spot. The address may get an event twice, with the same Idempotency-Key.

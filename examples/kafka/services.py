@@ -1,19 +1,21 @@
 #!/usr/bin/env python3
 """Event-driven services: each reads the events of one topic and answers with its own in the next.
 
-    moldau topic create orders invoices parcels --partitions 3
-    services.py billing                     # orders -> invoices
-    services.py shipping                    # invoices -> parcels
+    moldau topic create orders invoices parcels --partitions 3 --if-not-exists
+    ./services.py billing                   # orders -> invoices, until Ctrl-C
+    ./services.py shipping                  # invoices -> parcels, until Ctrl-C
     echo 'ann:{"item": "tea", "cents": 450}' | moldau produce orders -K :
-    moldau consume parcels
+    moldau consume parcels                  # until Ctrl-C
 
 Each event is answered exactly once: the answers and the position behind the events are committed in one transaction.
 Events with the same key stay in order. To share a service's work, start more of it, each with an --instance of its own.
+A malformed event is reported and skipped; retries.py shows how to keep such events in a topic instead.
 """
 
 import argparse
 import json
 import socket
+import sys
 from contextlib import closing, suppress
 from typing import Any
 
@@ -49,7 +51,12 @@ def run(brokers: str, service: str, instance: str) -> None:
             for event in events:
                 if event.error():
                     raise KafkaException(event.error())
-                producer.produce(target, json.dumps(answer(json.loads(event.value()))), event.key())
+                try:
+                    reply = answer(json.loads(event.value()))
+                except (ValueError, KeyError, TypeError) as error:  # after a restart it would fail again
+                    print(f"skipped {source}-{event.partition()} offset {event.offset()}: {error!r}", file=sys.stderr)
+                    continue
+                producer.produce(target, json.dumps(reply), event.key())
             producer.send_offsets_to_transaction(consumer.position(consumer.assignment()),
                                                  consumer.consumer_group_metadata())
             producer.commit_transaction()
