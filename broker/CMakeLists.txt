@@ -1,4 +1,5 @@
 moldau_embed(console_files broker::console
+    console/page/message.js console/page/produce.js console/page/reader.js console/page/reset.js
     console/page/api.js console/page/cluster.js console/page/configs.js console/page/console.css
     console/page/console.html console/page/console.js console/page/decode.js console/page/dom.js
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
@@ -54,6 +55,7 @@ moldau_library(broker
         peers/byte_flow.cc
         replicas/awaited_elections.cc
         rpc/asks.cc rpc/fetch.cc
+        console/reset.cc console/scan.cc console/text_search.cc
         console/cluster.cc console/configs.cc console/console.cc console/controllers.cc console/groups.cc
         console/messages.cc console/offsets.cc console/produce.cc console/safety.cc
         console/timeline.cc
@@ -112,6 +114,7 @@ moldau_test(metrics_test
 
 moldau_test(console_test
     SOURCES
+        console/groups_test.cc console/scan_test.cc
         console/cluster_test.cc console/messages_test.cc console/safety_test.cc console/timeline_test.cc
     DEPS broker
     THREADS)

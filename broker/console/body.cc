@@ -22,8 +22,13 @@ base::Result<std::string> Body::text(const char* name) const {
 
 base::Result<std::optional<int64_t>> Body::integer(const char* name, int64_t min,
                                                    int64_t max) const {
-    const auto field = json_.find(name);
-    if (field == json_.end() || field->is_null()) return std::optional<int64_t>();
+    return integer_field(json_, name, min, max);
+}
+
+base::Result<std::optional<int64_t>> integer_field(const nlohmann::json& object, const char* name,
+                                                   int64_t min, int64_t max) {
+    const auto field = object.find(name);
+    if (field == object.end() || field->is_null()) return std::optional<int64_t>();
     const bool fits = field->is_number_unsigned() ? field->get<uint64_t>() <= uint64_t{INT64_MAX}
                                                   : field->is_number_integer();
     if (!fits || field->get<int64_t>() < min || field->get<int64_t>() > max)

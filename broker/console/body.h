@@ -26,4 +26,8 @@ class Body {
     nlohmann::json json_;
 };
 
+/// Body::integer for an object inside a body.
+base::Result<std::optional<int64_t>> integer_field(const nlohmann::json& object, const char* name,
+                                                   int64_t min = 0, int64_t max = INT64_MAX);
+
 }  // namespace broker::console

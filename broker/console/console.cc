@@ -10,6 +10,7 @@
 #include "broker/console/messages.h"
 #include "broker/console/offsets.h"
 #include "broker/console/produce.h"
+#include "broker/console/reset.h"
 #include "broker/console/safety.h"
 #include "io/host.h"
 
@@ -18,6 +19,7 @@ namespace broker::console {
 // The files of page/ and of base/look/, as CMake compiles them in.
 extern const std::string_view api_js, cluster_js, configs_js, console_css, console_html, console_js,
     decode_js, dom_js, groups_js, icon_svg, look_css, messages_js, topics_js;
+extern const std::string_view message_js, produce_js, reader_js, reset_js;
 
 namespace {
 
@@ -45,7 +47,11 @@ constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
                            {"/console/groups.js", groups_js, kScript},
                            {"/console/icon.svg", icon_svg, "image/svg+xml"},
                            {"/console/look.css", look_css, kStyle},
+                           {"/console/message.js", message_js, kScript},
                            {"/console/messages.js", messages_js, kScript},
+                           {"/console/produce.js", produce_js, kScript},
+                           {"/console/reader.js", reader_js, kScript},
+                           {"/console/reset.js", reset_js, kScript},
                            {"/console/topics.js", topics_js, kScript}};
 
 http::Response response(const File& file) {
@@ -94,6 +100,17 @@ const std::vector<Console::Route>& Console::routes() {
         {"messages", Route::topic,
          [](Self, One v, Reply r) { tell_messages(v.session, v.query(), std::move(r)); },
          Route::reads_records},
+        {"scan", Route::topic,
+         [](Self, One v, Reply r) { scan_messages(v.session, v.query(), std::move(r)); },
+         Route::reads_records},
+        {"copy", Route::nothing,
+         [](Self, One v, Reply r) { copy_message(v.session, *v.request.posted, std::move(r)); },
+         Route::writes},
+        {"reset-preview", Route::topic,
+         [](Self, One v, Reply r) { preview_reset(v.session, v.query(), std::move(r)); }},
+        {"reset", Route::nothing,
+         [](Self, One v, Reply r) { reset_offsets(v.session, *v.request.posted, std::move(r)); },
+         Route::writes},
         {"groups", Route::nothing,
          [](Self, One v, Reply r) { tell_groups(v.session, v.query(), std::move(r)); }},
         {"group", Route::nothing,

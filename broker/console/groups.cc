@@ -1,16 +1,14 @@
 #include "broker/console/groups.h"
 
 #include <algorithm>
-#include <map>
-#include <memory>
-#include <optional>
 #include <utility>
+#include <vector>
 
-#include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
-#include "broker/console/offsets.h"
+#include "broker/console/kafka_status.h"
+#include "broker/console/parameters.h"
+#include "broker/console/text_search.h"
+#include "broker/shard/internal_topics.h"
 #include "kafka/consumer_assignment.h"
-#include "kafka/messages/describe_groups.h"
 #include "kafka/messages/list_groups.h"
 #include "kafka/messages/offset_fetch.h"
 
@@ -19,6 +17,7 @@ namespace broker::console {
 namespace {
 
 using Group = kafka::DescribeGroupsResponse::DescribedGroup;
+using GroupLoaded = base::Function<void(base::Result<GroupState>)>;
 using kafka::DescribeGroupsResponse;
 using kafka::ListGroupsResponse;
 using kafka::OffsetFetchResponse;
@@ -26,13 +25,11 @@ using kafka::OffsetFetchResponse;
 /// More than that are counted, not shown.
 constexpr size_t most_rows = 2000;
 
-http::Response page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const Query& query,
-                       size_t limit) {
-    const auto after = text_in(query, "after"), part = text_in(query, "find");
-    std::erase_if(groups,
-                  [&](const auto& group) { return group.group_id <= after && !after.empty(); });
-    std::erase_if(groups,
-                  [&](const auto& group) { return !absl::StrContains(group.group_id, part); });
+Json page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const std::string& after,
+             const TextSearch& search, size_t limit) {
+    std::erase_if(groups, [&](const auto& group) {
+        return (group.group_id <= after && !after.empty()) || !search.found_in(group.group_id);
+    });
     std::ranges::sort(groups, {}, &ListGroupsResponse::ListedGroup::group_id);
     auto rows = Json::array();
     for (const auto& group : groups) {
@@ -43,18 +40,17 @@ http::Response page_of(std::vector<ListGroupsResponse::ListedGroup> groups, cons
     }
     const bool more = groups.size() > limit;
     const Json next = more ? Json(groups[limit - 1].group_id) : Json();
-    return answer({{"groups", std::move(rows)}, {"left", groups.size()}, {"next", next}});
+    return {{"groups", std::move(rows)}, {"left", groups.size()}, {"next", next}};
 }
 
-/// What is told of a group, as it comes in.
-struct Found {
-    struct Row {
-        std::optional<base::Offset> committed;
-        std::string member;
-    };
-    Group group;
-    std::map<std::pair<std::string, base::PartitionIndex>, Row> rows;
-};
+/// No broker lists the groups of such a partition, and none reports an error for them.
+bool has_offline_coordinator(const metadata::Image& image) {
+    const auto topic = image.topic(offsets_topic);
+    if (!topic) return false;
+    for (const auto& partition : topic->partitions)
+        if (partition->leader == metadata::kNoBroker) return true;
+    return false;
+}
 
 Json members_json(const Group& group) {
     auto out = Json::array();
@@ -70,104 +66,141 @@ Json members_json(const Group& group) {
     return out;
 }
 
-http::Response group_answer(const Found& found, const Offsets& ends) {
-    auto rows = Json::array();
-    int64_t lag = 0;
-    for (const auto& [place, row] : found.rows) {
-        const auto end = ends.find(place);
-        std::optional<int64_t> behind;
-        if (row.committed && end != ends.end())
-            behind = std::max<int64_t>(0, end->second - *row.committed);
-        lag += behind.value_or(0);
-        if (rows.size() == most_rows) continue;
-        rows.push_back({{"topic", place.first},
-                        {"partition", place.second},
-                        {"committed", row.committed ? Json(*row.committed) : Json()},
-                        {"end", end != ends.end() ? Json(end->second) : Json()},
-                        {"lag", behind ? Json(*behind) : Json()},
-                        {"member", row.member}});
-    }
-    const auto& group = found.group;
-    return answer({{"group", group.group_id},
-                   {"state", group.group_state},
-                   {"protocol_type", group.protocol_type},
-                   {"assignor", group.protocol_data},
-                   {"lag", lag},
-                   {"members", members_json(group)},
-                   {"member_count", group.members.size()},
-                   {"partitions", std::move(rows)},
-                   {"partition_count", found.rows.size()}});
+base::Status group_status(kafka::ErrorCode code, const std::optional<std::string>& message = {}) {
+    if (code == kafka::ErrorCode::group_id_not_found)
+        return base::not_found("there is no such group");
+    if (code == kafka::ErrorCode::not_coordinator ||
+        code == kafka::ErrorCode::coordinator_not_available)
+        return base::unavailable("the group's coordinator is not available");
+    return status_of_code(code, message);
 }
 
-void tell_ends(const Session& session, Found found, Reply reply) {
-    Places places;
-    for (const auto& [place, row] : found.rows) places[place.first].push_back(place.second);
-    find_offsets(session, places, kEnd,
-                 [found = std::move(found), reply = std::move(reply)](const Offsets& ends) mutable {
-                     reply(group_answer(found, ends));
-                 });
+base::Result<GroupState> described_group(const DescribeGroupsResponse& response) {
+    if (response.groups.empty()) return group_status(kafka::ErrorCode::not_coordinator);
+    GroupState out{.description = response.groups[0], .partitions = {}};
+    const auto& group = out.description;
+    RETURN_IF_ERROR(group_status(group.error_code, group.error_message));
+    if (group.group_state == "Dead") return group_status(kafka::ErrorCode::group_id_not_found);
+    for (const auto& member : group.members)
+        for (const auto& place : kafka::assigned_partitions(member.member_assignment))
+            out.partitions[place].member = member.member_id;
+    return out;
 }
 
-void tell_commits(const Session& session, Found found, Reply reply) {
+base::Result<GroupState> with_commits(GroupState group, const OffsetFetchResponse& response) {
+    RETURN_IF_ERROR(group_status(response.error_code));
+    for (const auto& topic : response.topics)
+        for (const auto& p : topic.partitions) {
+            RETURN_IF_ERROR(group_status(p.error_code));
+            if (p.committed_offset >= 0)
+                group.partitions[{topic.name, p.partition_index}].committed = p.committed_offset;
+        }
+    return group;
+}
+
+void load_commits(const Session& session, GroupState group, GroupLoaded done) {
     kafka::OffsetFetchRequest request;
-    request.group_id = found.group.group_id;
+    request.group_id = group.description.group_id;
     request.topics.reset();
     constexpr kafka::Version of_one_group = 7;
     session.ask<OffsetFetchResponse>(
         request, of_one_group,
-        [session, found = std::move(found),
-         reply = std::move(reply)](const base::Result<OffsetFetchResponse>& answer) mutable {
-            if (!answer.ok()) return reply(refusal(503, base::message(answer.status())));
-            if (answer->error_code != kafka::ErrorCode::none)
-                return reply(refusal(503, told(answer->error_code)));
-            for (const auto& topic : answer->topics)
-                for (const auto& p : topic.partitions)
-                    if (p.error_code == kafka::ErrorCode::none && p.committed_offset >= 0)
-                        found.rows[{topic.name, p.partition_index}].committed = p.committed_offset;
-            tell_ends(session, std::move(found), std::move(reply));
-        });
+        [group = std::move(group)](const OffsetFetchResponse& response) mutable {
+            return with_commits(std::move(group), response);
+        },
+        std::move(done));
+}
+
+Json group_partition_json(const Place& place, const GroupState::Partition& partition,
+                          const Bounds& bounds, std::optional<int64_t> lag) {
+    const bool known = bounds.error.ok();
+    return {{"topic", place.first},
+            {"partition", place.second},
+            {"committed", partition.committed ? Json(*partition.committed) : Json()},
+            {"end", known ? Json(bounds.end) : Json()},
+            {"lag", lag ? Json(*lag) : Json()},
+            {"member", partition.member},
+            {"error", known ? Json() : Json(base::message(bounds.error))}};
 }
 
 }  // namespace
 
+void load_group(const Session& session, const std::string& name, GroupLoaded done) {
+    if (name.size() > INT16_MAX) return done(base::invalid("the group's name is too long"));
+    kafka::DescribeGroupsRequest request;
+    request.groups.push_back(name);
+    session.ask<DescribeGroupsResponse>(
+        request, kafka::DescribeGroupsRequest::api.versions.to, &described_group,
+        [session, done = std::move(done)](base::Result<GroupState> group) mutable {
+            if (!group.ok()) return done(group.status());
+            load_commits(session, *std::move(group), std::move(done));
+        });
+}
+
+Json group_json(const GroupState& state, const BoundsByPlace& ends) {
+    auto rows = Json::array();
+    int64_t known_lag = 0;
+    size_t unknown = 0;
+    size_t uncommitted = 0;
+    for (const auto& [place, partition] : state.partitions) {
+        const auto& bounds = ends.at(place);
+        std::optional<int64_t> lag;
+        if (!partition.committed) uncommitted += !bounds.error.ok() || bounds.end > 0 ? 1 : 0;
+        else if (!bounds.error.ok()) ++unknown;
+        else lag = std::max<int64_t>(0, bounds.end - *partition.committed);
+        known_lag += lag.value_or(0);
+        if (rows.size() < most_rows)
+            rows.push_back(group_partition_json(place, partition, bounds, lag));
+    }
+    const auto& group = state.description;
+    return {{"group", group.group_id},
+            {"state", group.group_state},
+            {"protocol_type", group.protocol_type},
+            {"assignor", group.protocol_data},
+            {"lag", unknown == 0 ? Json(known_lag) : Json()},
+            {"known_lag", known_lag},
+            {"unknown_partitions", unknown},
+            {"uncommitted_partitions", uncommitted},
+            {"members", members_json(group)},
+            {"member_count", group.members.size()},
+            {"partitions", std::move(rows)},
+            {"partition_count", state.partitions.size()}};
+}
+
 void tell_groups(const Session& session, const Query& query, Reply reply) {
-    size_t limit = 25;
-    if (const auto asked = query.find("limit"); asked != query.end())
-        if (!absl::SimpleAtoi(asked->second, &limit) || limit == 0 || limit > 500)
-            return reply(refusal(400, "limit is from 1 to 500"));
+    const auto limit = integer_parameter(query, "limit", 1, 500);
+    if (!limit.ok()) return reply(refusal_for(limit.status()));
+    const auto search = TextSearch::compile(text_in(query, "find"));
+    if (!search.ok()) return reply(refusal_for(search.status()));
     session.ask<ListGroupsResponse>(
         kafka::ListGroupsRequest{}, kafka::ListGroupsRequest::api.versions.to,
-        [query, limit, reply = std::move(reply)](base::Result<ListGroupsResponse> answer) mutable {
-            if (!answer.ok()) return reply(refusal(503, base::message(answer.status())));
-            // Some coordinators may be about to begin: what the others have is worth telling.
-            if (answer->error_code != kafka::ErrorCode::none && answer->groups.empty())
-                return reply(refusal(503, told(answer->error_code)));
-            reply(page_of(std::move(answer->groups), query, limit));
+        [after = text_in(query, "after"), search = *search,
+         limit = static_cast<size_t>(limit->value_or(25)),
+         offline = has_offline_coordinator(session.image()),
+         reply = std::move(reply)](base::Result<ListGroupsResponse> response) mutable {
+            if (!response.ok()) return reply(refusal(503, base::message(response.status())));
+            // Some coordinators may still be loading: the groups of the others are worth showing.
+            const bool failed = response->error_code != kafka::ErrorCode::none;
+            if (failed && response->groups.empty())
+                return reply(refusal(503, told(response->error_code)));
+            auto page = page_of(std::move(response->groups), after, search, limit);
+            page["incomplete"] = failed || offline;
+            reply(answer(page));
         });
 }
 
 void tell_group(const Session& session, const Query& query, Reply reply) {
-    kafka::DescribeGroupsRequest request;
-    request.groups.push_back(text_in(query, "group"));
-    session.ask<DescribeGroupsResponse>(
-        request, kafka::DescribeGroupsRequest::api.versions.to,
-        [session, reply = std::move(reply)](base::Result<DescribeGroupsResponse> answer) mutable {
-            if (!answer.ok()) return reply(refusal(503, base::message(answer.status())));
-            if (answer->groups.empty()) return reply(refusal(503, "no broker answered for it"));
-            Found found{.group = std::move(answer->groups[0]), .rows = {}};
-            const auto& group = found.group;
-            if (group.error_code == kafka::ErrorCode::group_id_not_found ||
-                (group.error_code == kafka::ErrorCode::none && group.group_state == "Dead"))
-                return reply(refusal(404, "there is no such group"));
-            if (group.error_code == kafka::ErrorCode::group_authorization_failed)
-                return reply(refusal(403, told(group.error_code, group.error_message)));
-            if (group.error_code != kafka::ErrorCode::none)
-                return reply(refusal(503, told(group.error_code, group.error_message)));
-            for (const auto& member : group.members)
-                for (const auto& place : kafka::assigned_partitions(member.member_assignment))
-                    found.rows[place].member = member.member_id;
-            tell_commits(session, std::move(found), std::move(reply));
-        });
+    load_group(session, text_in(query, "group"),
+               [session, reply = std::move(reply)](base::Result<GroupState> group) mutable {
+                   if (!group.ok()) return reply(refusal_for(group.status()));
+                   std::vector<Place> places;
+                   for (const auto& entry : group->partitions) places.push_back(entry.first);
+                   find_bounds(session, places, {.start = false},
+                               [state = *std::move(group),
+                                reply = std::move(reply)](const BoundsByPlace& ends) mutable {
+                                   reply(answer(group_json(state, ends)));
+                               });
+               });
 }
 
 }  // namespace broker::console

@@ -1,10 +1,9 @@
 #pragma once
 #include <optional>
 #include <string>
-#include <vector>
 
+#include "broker/console/scan.h"
 #include "broker/console/session.h"
-#include "kafka/messages/fetch.h"
 
 namespace broker::console {
 
@@ -20,23 +19,21 @@ struct MessagesWanted {
 };
 base::Result<MessagesWanted> messages_wanted(const Query&);
 
-/// Some of the messages, and how far it has looked.
-struct MessagesFound {
-    Json messages = Json::array();
-    base::Offset next = 0;  // after all that was looked at
-    size_t scanned = 0;     // messages
-    size_t bytes = 0;       // of keys and values in `messages`
-};
-
-/// Of a single message nearly all is shown, of each of many the beginning.
-inline constexpr size_t most_shown_of_one = 1 << 20, most_shown_of_many = 4 << 10;
-
-/// Reads on in what a fetch from `found.next` has brought, up to `end`. Keys, values and values of
-/// headers are in base64, as they may be anything.
-base::Result<MessagesFound> read_messages(const kafka::FetchResponse&, const MessagesWanted&,
-                                          base::Offset end, MessagesFound found);
-
-/// Looks through a partition, as far as bounds of time and size allow: `next` is where to go on.
+/// api/messages: one partition, with uncommitted records. `next` is where to continue.
 void tell_messages(const Session&, const Query&, Reply);
+
+/// The parameters of api/scan:
+///
+///     topic
+///     ranges     PARTITION:FROM:END,... for up to 100 partitions
+///     limit      messages of each range, 1 to 500
+///     keep       first (the default) or last matches of each range
+///     isolation  read_committed (the default) or read_uncommitted
+///     payload    preview (the default) or whole
+///     key, search, in (key, value or headers), since: see MessageFilter
+base::Result<Scan> parse_scan(const Query&);
+
+/// api/scan. Keys, values and the values of headers are in base64.
+void scan_messages(const Session&, const Query&, Reply);
 
 }  // namespace broker::console

@@ -1,85 +1,165 @@
 #include "broker/console/offsets.h"
 
 #include <algorithm>
+#include <memory>
 
-#include "absl/strings/numbers.h"
+#include "broker/console/kafka_status.h"
+#include "broker/console/parameters.h"
 #include "kafka/messages/list_offsets.h"
 
 namespace broker::console {
 
+namespace {
+
 using kafka::ListOffsetsRequest;
 using kafka::ListOffsetsResponse;
 
-void find_offsets(const Session& session, const Places& places, int64_t time,
-                  base::Function<void(Offsets)> done) {
-    std::map<base::BrokerId, ListOffsetsRequest> by_leader;
-    for (const auto& [name, indexes] : places) {
-        const auto topic = session.image().topic(name);
-        for (const auto index : indexes) {
-            const auto* row = topic ? topic->partition(index) : nullptr;
-            if (row == nullptr || row->leader == metadata::kNoBroker) continue;
-            auto& request = by_leader[row->leader];
-            request.replica_id = -1;
-            if (request.topics.empty() || request.topics.back().name != name)
-                request.topics.push_back({.name = name, .partitions = {}});
-            request.topics.back().partitions.push_back(
-                {.partition_index = index, .timestamp = time});
-        }
+/// One round of ListOffsets for each kind of offset. A partition that fails is left out of the
+/// later rounds, so a leader that hangs costs one timeout.
+class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
+  public:
+    BoundsLookup(Session session, const std::vector<Place>& places, const BoundsQuery& query,
+                 base::Function<void(BoundsByPlace)> done)
+        : session_(std::move(session)), done_(std::move(done)) {
+        constexpr int64_t latest = -1, earliest = -2;
+        for (const auto& place : places) found_[place] = {};
+        // In this order, as all of them only grow: none is then past the end.
+        if (query.start) rounds_.push_back({earliest, 0, &Bounds::start});
+        if (query.stable) rounds_.push_back({latest, 1, &Bounds::stable});
+        rounds_.push_back({latest, 0, &Bounds::end});
+        if (query.time) rounds_.push_back({*query.time, 0, &Bounds::at_time});
     }
-    struct State {
-        base::Function<void(Offsets)> done;
-        Offsets found = {};
-        size_t left = 1;
 
-        void one_less() {
-            if (--left == 0) done(std::move(found));
-        }
-    };
-    const auto state = std::make_shared<State>(State{std::move(done)});
-    for (const auto& [leader, request] : by_leader) {
-        ++state->left;
-        session.ask<ListOffsetsResponse>(
-            request, ListOffsetsRequest::api.versions.to,
-            [state](const base::Result<ListOffsetsResponse>& answer) {
-                if (answer.ok())
-                    for (const auto& topic : answer->topics)
-                        for (const auto& p : topic.partitions)
-                            if (p.error_code == kafka::ErrorCode::none && p.offset >= 0)
-                                state->found[{topic.name, p.partition_index}] = p.offset;
-                state->one_less();
-            });
+    void run(size_t round = 0) {
+        if (round == rounds_.size()) return done_(std::move(found_));
+        const auto requests = requests_by_leader(rounds_[round]);
+        if (requests.empty()) return done_(std::move(found_));
+        pending_ = requests.size();
+        for (const auto& entry : requests)
+            session_.ask<ListOffsetsResponse>(
+                entry.second, ListOffsetsRequest::api.versions.to,
+                [self = shared_from_this(), round,
+                 topics = entry.second.topics](const base::Result<ListOffsetsResponse>& response) {
+                    if (response.ok()) self->apply(*response, self->rounds_[round]);
+                    else self->fail(topics, response.status());
+                    if (--self->pending_ == 0) self->run(round + 1);
+                });
     }
-    state->one_less();
+
+  private:
+    struct Round {
+        int64_t timestamp;
+        int8_t isolation_level;
+        base::Offset Bounds::*field;
+    };
+
+    /// Partitions without a leader, and unknown ones, are sent too: the handler checks the
+    /// visitor's rights before it says which it is.
+    std::map<base::BrokerId, ListOffsetsRequest> requests_by_leader(const Round& round) const {
+        std::map<base::BrokerId, ListOffsetsRequest> out;
+        for (const auto& [place, bounds] : found_) {
+            if (!bounds.error.ok()) continue;
+            auto& request = out[leader_of(session_.image(), place.first, place.second)];
+            request.replica_id = -1;
+            request.isolation_level = round.isolation_level;
+            if (request.topics.empty() || request.topics.back().name != place.first)
+                request.topics.push_back({.name = place.first, .partitions = {}});
+            request.topics.back().partitions.push_back(
+                {.partition_index = place.second, .timestamp = round.timestamp});
+        }
+        return out;
+    }
+
+    void apply(const ListOffsetsResponse& response, const Round& round) {
+        for (const auto& topic : response.topics)
+            for (const auto& partition : topic.partitions) {
+                auto& bounds = found_[{topic.name, partition.partition_index}];
+                bounds.error = status_of_code(partition.error_code);
+                const bool by_time = round.timestamp >= 0;
+                const bool later = partition.offset < 0 || partition.offset > bounds.end;
+                bounds.*round.field = by_time && later ? bounds.end : partition.offset;
+            }
+    }
+
+    void fail(const std::vector<ListOffsetsRequest::ListOffsetsTopic>& topics,
+              const base::Status& error) {
+        for (const auto& topic : topics)
+            for (const auto& partition : topic.partitions)
+                found_[{topic.name, partition.partition_index}].error = error;
+    }
+
+    const Session session_;
+    base::Function<void(BoundsByPlace)> done_;
+    std::vector<Round> rounds_;
+    BoundsByPlace found_;
+    size_t pending_ = 0;
+};
+
+struct OffsetsRequest {
+    std::vector<Place> places;
+    BoundsQuery bounds;
+};
+
+base::Result<OffsetsRequest> parse_offsets_request(const Query& query,
+                                                   const metadata::Topic& topic) {
+    constexpr int64_t max_partitions = 1000;
+    OffsetsRequest out;
+    ASSIGN_OR_RETURN(out.bounds.time, integer_parameter(query, "time"));
+    ASSIGN_OR_RETURN(out.bounds.stable, switch_parameter(query, "isolation", "read_committed",
+                                                         "read_uncommitted", false));
+    ASSIGN_OR_RETURN(const auto first, integer_parameter(query, "first", 0, INT32_MAX));
+    ASSIGN_OR_RETURN(const auto only, integer_parameter(query, "partition", 0, INT32_MAX));
+    const auto count = static_cast<int64_t>(topic.partitions.size());
+    if (only && *only >= count) return base::not_found("the topic has no such partition");
+    const int64_t from = only.value_or(first.value_or(0));
+    for (auto index = from; index < std::min(from + (only ? 1 : max_partitions), count); ++index)
+        out.places.emplace_back(topic.name, static_cast<base::PartitionIndex>(index));
+    return out;
+}
+
+Json offsets_json(const BoundsByPlace& found, const BoundsQuery& query, size_t partition_count) {
+    auto offsets = Json::array();
+    auto unavailable = Json::array();
+    for (const auto& [place, bounds] : found) {
+        if (!bounds.error.ok()) {
+            unavailable.push_back(
+                {{"partition", place.second}, {"error", base::message(bounds.error)}});
+            continue;
+        }
+        Json row{{"partition", place.second}, {"start", bounds.start}, {"end", bounds.end}};
+        if (query.stable) row["stable"] = bounds.stable;
+        if (query.time) row["at_time"] = bounds.at_time;
+        offsets.push_back(std::move(row));
+    }
+    return {{"offsets", std::move(offsets)},
+            {"unavailable", std::move(unavailable)},
+            {"partition_count", partition_count}};
+}
+
+}  // namespace
+
+base::BrokerId leader_of(const metadata::Image& image, const std::string& topic,
+                         base::PartitionIndex index) {
+    const auto found = image.topic(topic);
+    const auto* partition = found ? found->partition(index) : nullptr;
+    return partition == nullptr ? metadata::kNoBroker : partition->leader;
+}
+
+void find_bounds(const Session& session, const std::vector<Place>& places, const BoundsQuery& query,
+                 base::Function<void(BoundsByPlace)> done) {
+    std::make_shared<BoundsLookup>(session, places, query, std::move(done))->run();
 }
 
 void tell_offsets(const Session& session, const Query& query, Reply reply) {
-    constexpr base::PartitionIndex most = 1000;
-    const auto name = query.find("topic");
-    const auto topic = name == query.end() ? nullptr : session.image().topic(name->second);
+    const auto topic = session.image().topic(text_in(query, "topic"));
     if (!topic) return reply(refusal(404, "there is no such topic"));
-    int32_t first = 0;
-    if (const auto from = query.find("first"); from != query.end())
-        if (!absl::SimpleAtoi(from->second, &first) || first < 0)
-            return reply(refusal(400, "first is no partition"));
-    Places places;
-    const auto end =
-        std::min<int64_t>(int64_t{first} + most, static_cast<int64_t>(topic->partitions.size()));
-    for (auto index = first; index < end; ++index) places[topic->name].push_back(index);
-    find_offsets(session, places, kStart,
-                 [session, places, reply = std::move(reply)](Offsets starts) mutable {
-                     find_offsets(session, places, kEnd,
-                                  [starts = std::move(starts),
-                                   reply = std::move(reply)](const Offsets& ends) mutable {
-                                      auto out = Json::array();
-                                      for (const auto& [place, offset] : ends)
-                                          if (const auto start = starts.find(place);
-                                              start != starts.end())
-                                              out.push_back({{"partition", place.second},
-                                                             {"start", start->second},
-                                                             {"end", offset}});
-                                      reply(answer({{"offsets", std::move(out)}}));
-                                  });
-                 });
+    const auto request = parse_offsets_request(query, *topic);
+    if (!request.ok()) return reply(refusal_for(request.status()));
+    find_bounds(session, request->places, request->bounds,
+                [bounds = request->bounds, count = topic->partitions.size(),
+                 reply = std::move(reply)](const BoundsByPlace& found) mutable {
+                    reply(answer(offsets_json(found, bounds, count)));
+                });
 }
 
 }  // namespace broker::console

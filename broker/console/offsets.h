@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,18 +11,35 @@
 
 namespace broker::console {
 
-using Places = std::map<std::string, std::vector<base::PartitionIndex>>;  // by topic
-using Offsets = std::map<std::pair<std::string, base::PartitionIndex>, base::Offset>;
+using Place = std::pair<std::string, base::PartitionIndex>;  // topic and partition
 
-/// Points in time that ListOffsets knows beside those since 1970.
-inline constexpr int64_t kEnd = -1, kStart = -2;
+/// kNoBroker if the partition has none, or does not exist.
+base::BrokerId leader_of(const metadata::Image&, const std::string& topic, base::PartitionIndex);
 
-/// Asks each leader for the offset that its partitions have at that time. Partitions that nobody
-/// leads, that have none, or whose leader does not tell, are left out.
-void find_offsets(const Session&, const Places&, int64_t time, base::Function<void(Offsets)> done);
+/// Which offsets to look up beside the end.
+struct BoundsQuery {
+    bool start = true;
+    bool stable = false;
+    std::optional<base::TimestampMs> time = {};
+};
 
-/// Where the partitions of a topic start and end: `topic`, and `first`, the partition to begin
-/// with, of which there are up to 1,000.
+/// Offsets of one partition. They mean nothing unless `error` is OK.
+struct Bounds {
+    base::Offset start = 0;
+    base::Offset at_time = 0;  // of the first record from that time on, or else `end`
+    base::Offset stable = 0;   // the last stable offset
+    base::Offset end = 0;      // the high watermark
+    base::Status error = {};
+};
+using BoundsByPlace = std::map<Place, Bounds>;
+
+/// Sends ListOffsets to the leaders. The result has every place, with its offsets or an error.
+void find_bounds(const Session&, const std::vector<Place>&, const BoundsQuery&,
+                 base::Function<void(BoundsByPlace)> done);
+
+/// Where up to 1,000 partitions of `topic` start and end, from the partition `first` on, or only
+/// `partition`. `time` adds the offset at that time, `isolation=read_committed` the last stable
+/// offset. Partitions whose offsets are unknown are in `unavailable`.
 void tell_offsets(const Session&, const Query&, Reply);
 
 }  // namespace broker::console

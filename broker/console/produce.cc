@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <optional>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/escaping.h"
+#include "broker/console/body.h"
+#include "broker/console/kafka_status.h"
+#include "broker/console/scan.h"
 #include "controller/names.h"
 #include "io/shard.h"
 #include "kafka/messages/produce.h"
@@ -17,16 +19,15 @@ namespace broker::console {
 
 namespace {
 
-using Text = std::optional<std::string>;
+using Text = Payload::Field;
 
 constexpr base::PartitionIndex kNoSuchPartition = -1;
 
 struct Message {
     std::string topic;
     std::optional<base::PartitionIndex> partition;
-    Text key;
-    Text value;
-    std::vector<std::pair<std::string, Text>> headers;
+    std::optional<base::TimestampMs> timestamp;  // nothing: now
+    Payload payload;
 };
 
 /// Null, or what is there in base64.
@@ -39,20 +40,14 @@ base::Result<Text> bytes_at(const nlohmann::json& object, const char* name) {
     return Text(std::move(out));
 }
 
-base::Result<Message> message_in(const std::string& body) {
-    // Not Json, which has an order for people: whatever includes json.hpp has this parser already.
-    const auto json = nlohmann::json::parse(std::string_view(body), nullptr, false);
-    if (!json.is_object() || !json.contains("topic") || !json["topic"].is_string())
-        return base::invalid("a message is a JSON object with its topic");
+base::Result<Message> message_in(const std::string& posted) {
+    ASSIGN_OR_RETURN(const auto body, Body::parse(posted));
+    const auto& json = body.json();
     Message out;
-    out.topic = json["topic"].get<std::string>();
-    if (const auto at = json.find("partition"); at != json.end() && !at->is_null()) {
-        const int64_t partition = at->is_number_integer() ? at->get<int64_t>() : -1;
-        if (partition < 0 || partition > INT32_MAX) return base::invalid("that is no partition");
-        out.partition = static_cast<base::PartitionIndex>(partition);
-    }
-    ASSIGN_OR_RETURN(out.key, bytes_at(json, "key"));
-    ASSIGN_OR_RETURN(out.value, bytes_at(json, "value"));
+    ASSIGN_OR_RETURN(out.topic, body.text("topic"));
+    ASSIGN_OR_RETURN(out.partition, body.integer("partition", 0, INT32_MAX));
+    ASSIGN_OR_RETURN(out.payload.key, bytes_at(json, "key"));
+    ASSIGN_OR_RETURN(out.payload.value, bytes_at(json, "value"));
     const auto headers = json.find("headers");
     if (headers == json.end()) return out;
     if (!headers->is_array()) return base::invalid("headers are no list");
@@ -60,7 +55,7 @@ base::Result<Message> message_in(const std::string& body) {
         if (!header.is_object() || !header.contains("key") || !header["key"].is_string())
             return base::invalid("a header has no key");
         ASSIGN_OR_RETURN(auto value, bytes_at(header, "value"));
-        out.headers.emplace_back(header["key"].get<std::string>(), std::move(value));
+        out.payload.headers.emplace_back(header["key"].get<std::string>(), std::move(value));
     }
     return out;
 }
@@ -69,13 +64,13 @@ std::optional<base::View> view(const Text& text) {
     return text ? std::optional(base::as_bytes(*text)) : std::nullopt;
 }
 
-base::Bytes batch_of(const Message& message, base::TimestampMs now) {
+base::Bytes batch_of(const Payload& payload, base::TimestampMs timestamp) {
     std::vector<kafka::RecordHeader> headers;
-    for (const auto& [key, value] : message.headers) headers.push_back({key, view(value)});
+    for (const auto& [key, value] : payload.headers) headers.push_back({key, view(value)});
     kafka::BatchBuilder builder;
-    builder.add({.timestamp = now,
-                 .key = view(message.key),
-                 .value = view(message.value),
+    builder.add({.timestamp = timestamp,
+                 .key = view(payload.key),
+                 .value = view(payload.value),
                  .headers = headers});
     return std::move(builder).build();
 }
@@ -84,33 +79,29 @@ base::PartitionIndex choose(const Message& message, const metadata::Topic& topic
                             base::TimestampMs now) {
     const auto count = static_cast<int32_t>(topic.partitions.size());
     if (message.partition) return *message.partition;
-    if (message.key) return kafka::partition_of_key(base::as_bytes(*message.key), count);
+    if (const auto key = view(message.payload.key)) return kafka::partition_of_key(*key, count);
     return static_cast<int32_t>(now % count);
 }
 
-}  // namespace
-
-void produce(const Session& session, const std::string& body, Reply reply) {
-    const auto message = message_in(body);
-    if (!message.ok()) return reply(refusal(400, base::message(message.status())));
-    if (controller::refused_name(message->topic))
+void send_message(const Session& session, const Message& message, Reply reply) {
+    if (controller::refused_name(message.topic))
         return reply(refusal(404, "there is no such topic"));
-    const auto topic = session.image().topic(message->topic);
+    const auto topic = session.image().topic(message.topic);
     const auto now = io::wall_clock();
     // A request for an unknown target is sent too, to a partition that no topic has: the broker
     // checks the right to write first, and only a user who has it may learn what exists.
-    base::PartitionIndex partition = topic ? choose(*message, *topic, now) : kNoSuchPartition;
+    base::PartitionIndex partition = topic ? choose(message, *topic, now) : kNoSuchPartition;
     const char* missing = nullptr;
     if (!topic || topic->partition(partition) == nullptr) {
         missing = topic ? "the topic has no such partition" : "there is no such topic";
         partition = kNoSuchPartition;
     }
-    const auto batch = batch_of(*message, now);
+    const auto batch = batch_of(message.payload, message.timestamp.value_or(now));
     kafka::ProduceRequest request;
     request.acks = -1;
     request.timeout_ms = 5000;
     request.topic_data.push_back(
-        {.name = message->topic,
+        {.name = message.topic,
          .topic_id = {},
          .partition_data = {{.index = partition, .records = kafka::Records(batch)}}});
     constexpr kafka::Version by_name = 12;
@@ -129,6 +120,63 @@ void produce(const Session& session, const std::string& body, Reply reply) {
                 return reply(refusal(409, told(done.error_code, done.error_message)));
             reply(answer({{"partition", partition}, {"offset", done.base_offset}}));
         });
+}
+
+struct CopyRequest {
+    Scan source;
+    Message target;  // without its payload
+};
+
+base::Result<CopyRequest> parse_copy_request(const std::string& posted) {
+    ASSIGN_OR_RETURN(const auto body, Body::parse(posted));
+    CopyRequest out;
+    ASSIGN_OR_RETURN(out.source.topic, body.text("topic"));
+    ASSIGN_OR_RETURN(const auto partition, body.integer("partition", 0, INT32_MAX));
+    ASSIGN_OR_RETURN(const auto offset, body.integer("offset", 0, INT64_MAX - 1));
+    if (!partition || !offset) return base::invalid("partition and offset are required");
+    if (controller::refused_name(out.source.topic))
+        return base::not_found("there is no such topic");
+    out.source.ranges.push_back(
+        {static_cast<base::PartitionIndex>(*partition), *offset, *offset + 1});
+    out.source.limits = kWholeMessage;
+    out.source.read_committed = false;  // the page may show uncommitted messages too
+    ASSIGN_OR_RETURN(out.target.topic, body.text("to_topic"));
+    ASSIGN_OR_RETURN(out.target.partition, body.integer("to_partition", 0, INT32_MAX));
+    ASSIGN_OR_RETURN(out.target.timestamp, body.integer("timestamp"));
+    return out;
+}
+
+base::Status check_original(const ScanRange& range) {
+    RETURN_IF_ERROR(range.error);
+    if (range.next < range.end) return base::unavailable("the message was not read in time");
+    if (range.messages.empty()) return base::not_found("there is no message at that offset");
+    if (range.messages[0].truncated)
+        return base::precondition(
+            "the message is too large for the console; copy it with moldau consume -o json and "
+            "moldau produce");
+    return base::ok();
+}
+
+}  // namespace
+
+void produce(const Session& session, const std::string& body, Reply reply) {
+    const auto message = message_in(body);
+    if (!message.ok()) return reply(refusal_for(message.status()));
+    send_message(session, *message, std::move(reply));
+}
+
+void copy_message(const Session& session, const std::string& body, Reply reply) {
+    auto request = parse_copy_request(body);
+    if (!request.ok()) return reply(refusal_for(request.status()));
+    run_scan(session, std::move(request->source),
+             [session, copy = request->target, reply = std::move(reply)](Scan scan) mutable {
+                 if (const auto status = check_original(scan.ranges[0]); !status.ok())
+                     return reply(refusal_for(status));
+                 auto& original = scan.ranges[0].messages[0];
+                 copy.payload = std::move(original.payload);
+                 if (!copy.timestamp) copy.timestamp = original.timestamp;
+                 send_message(session, copy, std::move(reply));
+             });
 }
 
 }  // namespace broker::console

@@ -9,4 +9,9 @@ namespace broker::console {
 /// choose it), key, value (null, or in base64) and headers (a list of {key, value}).
 void produce(const Session&, const std::string& body, Reply);
 
+/// Produces a copy of a message with the same key, value and headers. `body` is JSON: topic,
+/// partition and offset of the original, to_topic, to_partition (null: chosen by the key), and
+/// timestamp (null: that of the original).
+void copy_message(const Session&, const std::string& body, Reply);
+
 }  // namespace broker::console

@@ -90,7 +90,7 @@ def test_the_keyboard_is_enough(console):
         browser.find("#pages a[href='#/groups']").send_keys(Keys.ENTER)
         browser.await_text("Consumer groups")
         browser.find("main td a").send_keys(Keys.ENTER)
-        browser.await_text("messages behind", "Read by", "<b>")
+        browser.await_text("Lag: ", "Read by", "<b>")
         assert browser.run("return document.title").startswith(MARKUP)
 
 

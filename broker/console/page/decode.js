@@ -1,6 +1,9 @@
 // Bytes of messages as people read them. Nothing here makes elements: the result is text.
 
-export const bytesOf = (base64) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+export function bytesOf(base64) {
+  const text = atob(base64);
+  return new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
+}
 
 export function base64Of(text) {
   return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
@@ -59,4 +62,20 @@ export function readable(bytes, as, cut = false) {
   const text = as === "hex" ? null : textOf(bytes, cut);
   if (as === "text") return text ?? new TextDecoder().decode(bytes);
   return (text !== null && (jsonOf(text) ?? text)) || (text === "" ? "" : hexOf(bytes));
+}
+
+/** {name: text}, or {name_base64: ...} if the bytes are not UTF-8. */
+function jsonField(name, base64) {
+  if (base64 === null) return { [name]: null };
+  try {
+    return { [name]: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytesOf(base64)) };
+  } catch {
+    return { [`${name}_base64`]: base64 };
+  }
+}
+
+/** A line as `moldau consume -o json` writes it and `moldau produce` reads it. */
+export function recordLine({ topic, partition, offset, time, key, value, headers }) {
+  const header = (one) => ({ name: one.key, name_base64: one.key_base64, ...jsonField("value", one.value) });
+  return `${JSON.stringify({ topic, partition, offset, timestamp: time, ...jsonField("key", key), ...jsonField("value", value), headers: headers.map(header) })}\n`;
 }

@@ -53,6 +53,21 @@ export function table(caption, columns, rows) {
 
 export const panel = (title, ...content) => el("section", { class: "panel" }, title && el("h2", {}, title), content);
 
+/** Opens a modal dialog, which is removed when it is closed or the page is left. */
+export function dialog(title, ...content) {
+  const leave = () => box.remove();
+  const close = () => {
+    removeEventListener("hashchange", leave);
+    leave();
+  };
+  const box = el("dialog", { class: "panel", "aria-label": title, onclose: close },
+    el("h2", {}, title), content, el("button", { type: "button", class: "close", onclick: () => box.close() }, "Close"));
+  addEventListener("hashchange", leave, { once: true });
+  document.body.append(box);
+  box.showModal();
+  return box;
+}
+
 /** A field with its label. */
 export const field = (label, input) => el("label", {}, label, input);
 export const check = (label, attributes) => el("label", { class: "check" }, el("input", { type: "checkbox", ...attributes }), label);

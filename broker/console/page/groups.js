@@ -1,29 +1,48 @@
 // Consumer groups, and how far they are behind.
-import { ask } from "./api.js";
+import { ask, visitor } from "./api.js";
 import { badge, el, field, link, named, number, panel, table } from "./dom.js";
+import { resetDialog } from "./reset.js";
 import { search, steps } from "./topics.js";
 
 const levels = { Stable: "good", Empty: "", Dead: "bad" };
 const state = (name) => badge(levels[name] ?? "warn", name);
 
+/** The lag of a group, which is a lower bound at best while that of a partition is unknown. */
+function totalLag({ known_lag: known, unknown_partitions: unknown, uncommitted_partitions: uncommitted, partition_count: count }) {
+  if (count > 0 && unknown + uncommitted === 0) return number(known);
+  return badge(unknown ? "bad" : "warn", known ? `at least ${number(known)}` : "unknown");
+}
+
+function whyLagIsUnknown({ unknown_partitions: unknown, uncommitted_partitions: uncommitted }) {
+  return [
+    unknown > 0 && el("p", {}, badge("bad", "Lag unknown"), ` The end of ${number(unknown)} of the partitions could not be read.`),
+    uncommitted > 0 && el("p", {}, badge("warn", "Lag unknown"), ` The group has committed no offset for ${number(uncommitted)} of its partitions.`)];
+}
+
+function partitionLag({ committed, end, lag: behind, error }) {
+  if (error) return badge("bad", `unknown: ${error}`);
+  return committed > end ? badge("warn", "past the end") : number(behind);
+}
+
 /** Filled in later, one after the other: each group has another coordinator. */
 function lag(group, signal) {
   const cell = el("span", { "aria-busy": "true" }, "…");
   ask("group", { group }, signal)
-    .then((found) => cell.replaceChildren(number(found.lag)), (error) => cell.replaceChildren(el("span", { title: error.message }, "?")))
+    .then((found) => cell.replaceChildren(totalLag(found)), (error) => cell.replaceChildren(el("span", { title: error.message }, badge("bad", "unknown"))))
     .finally(() => cell.removeAttribute("aria-busy"));
   return cell;
 }
 
 export async function groups({ query, signal }) {
-  const { groups: found, next } = await ask("groups", query, signal);
+  const { groups: found, next, incomplete } = await ask("groups", query, signal);
   return {
     title: "Groups",
     content: [
       el("h1", { tabindex: "-1" }, "Consumer groups"),
       search("groups", [field("Part of the name", el("input", { type: "search", name: "find", value: query.find ?? "" }))]),
-      panel(null, found.length === 0 ? el("p", { class: "muted" }, "There is none.") : table("Groups",
-        [{ text: "Group", name: true }, { text: "State" }, { text: "Messages behind", number: true }],
+      incomplete && el("p", {}, badge("bad", "Incomplete"), " A coordinator is not available, so groups may be missing."),
+      panel(null, found.length === 0 ? el("p", { class: "muted" }, "No group was found.") : table("Groups",
+        [{ text: "Group", name: true }, { text: "State" }, { text: "Lag", number: true }],
         found.map((g) => [el("a", { href: link(["group", g.group]) }, named(g.group)), state(g.state), lag(g.group, signal)]))),
       steps(["groups"], query, next),
     ],
@@ -31,7 +50,9 @@ export async function groups({ query, signal }) {
 }
 
 export async function group({ parts: [name], signal }) {
-  const found = await ask("group", { group: name }, signal);
+  const [found, { write }] = await Promise.all([ask("group", { group: name }, signal), visitor()]);
+  const reset = () => resetDialog(name, [...new Set(found.partitions.map((p) => p.topic))])
+    .addEventListener("close", () => dispatchEvent(new Event("hashchange")));
   const client = new Map(found.members.map((m) => [m.member, m.client]));
   const more = (all, rows) => all > rows.length && el("p", { class: "muted" }, `${number(all - rows.length)} more are not shown.`);
   return {
@@ -39,12 +60,13 @@ export async function group({ parts: [name], signal }) {
     every: 5000,
     content: [
       el("div", { class: "title" }, el("h1", { tabindex: "-1" }, named(name)), state(found.state),
-        el("span", {}, `${number(found.lag)} messages behind`)),
-      panel("Partitions", found.partitions.length === 0 ? el("p", { class: "muted" }, "The group has read nothing yet.") : table("Partitions",
-        [{ text: "Topic", name: true }, { text: "Partition", number: true }, { text: "Read up to", number: true }, { text: "End", number: true, wide: true },
-          { text: "Behind", number: true }, { text: "Read by", wide: true }],
+        el("span", {}, "Lag: ", totalLag(found)),
+        write && el("button", { type: "button", class: "reset-offsets", onclick: reset }, "Reset offsets…")),
+      panel("Partitions", whyLagIsUnknown(found), found.partitions.length === 0 ? el("p", { class: "muted" }, "The group has read nothing yet.") : table("Partitions",
+        [{ text: "Topic", name: true }, { text: "Partition", number: true }, { text: "Committed", number: true, wide: true }, { text: "End", number: true, wide: true },
+          { text: "Lag", number: true }, { text: "Read by", wide: true }],
         found.partitions.map((p) => [el("a", { href: link(["topic", p.topic], { partition: p.partition, offset: p.committed }) }, named(p.topic)),
-          String(p.partition), number(p.committed), number(p.end), number(p.lag), p.member ? named(client.get(p.member) ?? p.member) : "–"])),
+          String(p.partition), number(p.committed), number(p.end), partitionLag(p), p.member ? named(client.get(p.member) ?? p.member) : "–"])),
       more(found.partition_count, found.partitions)),
       panel("Members", found.members.length === 0 ? el("p", { class: "muted" }, "No consumer is connected.") : table("Members",
         [{ text: "Client", name: true }, { text: "Address" }, { text: "Partitions", number: true }, { text: "Member", name: true, wide: true }],

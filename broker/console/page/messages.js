@@ -1,178 +1,243 @@
-// Looks for messages in a topic, and writes one.
-import { ask, post, visitor } from "./api.js";
-import { base64Of, bytesOf, readable, textOf } from "./decode.js";
-import { badge, el, field, link, named, number, options, time } from "./dom.js";
+// The messages of a topic: pages, a search and a live tail.
+import { visitor } from "./api.js";
+import { badge, check, el, field, link, number, options, time } from "./dom.js";
+import { actionButton, download, messageHeads, messageRow } from "./message.js";
+import { produceForm } from "./produce.js";
+import { Reader, loadOffsets } from "./reader.js";
+import { fieldFor } from "./reset.js";
 
-const limit = 50;
-const mostPartitions = 50;
-const forms = [["", "what fits"], ["text", "text"], ["json", "JSON"], ["hex", "hex"]];
-const begins = [["", "the newest"], ["start", "the oldest"], ["offset", "the offset"], ["time", "the time"]];
+const maxLiveRows = 200;
+const parts = [["", "everything"], ["key", "keys"], ["value", "values"], ["headers", "headers"]];
+const periods = new Map([["15m", 15 * 60e3], ["1h", 3600e3], ["24h", 24 * 3600e3]]);
+const starts = [["", "newest first"], ["15m", "last 15 minutes"], ["1h", "last hour"], ["24h", "last 24 hours"],
+  ["start", "oldest first"], ["offset", "from an offset"], ["time", "from a time"]];
 
-/** What the form says, as api/messages understands it. Whoever looks for a key looks everywhere. */
-function wanted({ from, offset, at, key }) {
-  if (from === "time" && at) return { time: new Date(at).getTime(), key };
-  if (from === "offset" || (offset && !from)) return { offset: offset || 0, key };
-  return from === "start" || key ? { offset: 0, key } : {};
+const startOf = (query) => (query.live ? "" : query.from ?? (query.offset ? "offset" : ""));
+
+/** What the address asks for, with "last hour" counted from now. */
+function selectionOf(query) {
+  const from = startOf(query);
+  const since = from === "time" ? new Date(query.at).getTime() : periods.has(from) ? Date.now() - periods.get(from) : undefined;
+  const offset = from === "offset" ? Number(query.offset ?? 0) : 0;
+  if (Number.isNaN(since) || !Number.isInteger(offset)) throw new Error("The time or the offset is not valid.");
+  const isolation = query.uncommitted ? "read_uncommitted" : "read_committed";
+  return {
+    offset,
+    backward: from === "" || periods.has(from),
+    bounds: { partition: query.partition || undefined, time: since, isolation },
+    filter: { search: query.search, in: query.in, key: query.key, since, isolation },
+  };
 }
 
-/** Of one partition up to `most` messages, and where to go on. */
-async function look(topic, partition, query, most, signal, progress) {
-  const messages = [];
-  let begin = wanted(query);
-  for (;;) {
-    const found = await ask("messages", { topic, partition, ...begin, limit: most - messages.length }, signal);
-    messages.push(...found.messages.map((message) => ({ ...message, partition })));
-    progress(found.scanned);
-    const over = found.next >= found.end || messages.length >= most;
-    if (over || !query.key) return { ...found, messages };
-    begin = { offset: found.next, key: query.key };
+const rangeOf = (bounds, offset) => ({ partition: bounds.partition, from: Math.max(bounds.start, bounds.at_time ?? 0, offset), end: bounds.stable ?? bounds.end });
+
+function partitionNames(rows) {
+  const names = rows.slice(0, 20).map((row) => row.partition).join(", ");
+  return rows.length === 1 ? `Partition ${names}` : `Partitions ${names}${rows.length > 20 ? ` and ${number(rows.length - 20)} more` : ""}`;
+}
+
+/** Why messages may be missing from the list. */
+function warnings({ offsets, unavailable }, reader) {
+  const failed = [...unavailable, ...reader.failures];
+  const held = offsets.filter((bounds) => bounds.stable < bounds.end);
+  return [
+    ...[...new Set(failed.map((row) => row.error))].map((error) =>
+      el("p", {}, badge("bad", "Incomplete"), ` ${partitionNames(failed.filter((row) => row.error === error))} could not be read: ${error}.`)),
+    ...(held.length ? [el("p", {}, badge("warn", "Open transaction"), ` ${partitionNames(held)}: newer messages are hidden until it ends. Choose "Uncommitted too" to see them.`)] : []),
+  ];
+}
+
+/** The rows, and a bar above them with the state of the reading. */
+class MessageList {
+  #view;
+  #rows = new Map();
+  #list = el("ol", { class: "messages" });
+  #heads = messageHeads();
+  #status = el("span", { role: "status" });
+  #progress = el("progress", { "aria-label": "Progress" });
+  #control = el("button", { type: "button" });
+  #warnings = el("div", { class: "warnings" });
+  pager = el("p", { class: "next" });
+  element = el("div", { class: "panel message-list" }, el("div", { class: "bar" }, this.#status, this.#progress, this.#control), this.#warnings, this.#heads, this.#list);
+  messages = [];
+
+  constructor(view) {
+    this.#view = view;
+  }
+
+  /** Rows that stay are not touched, so that they remain open and keep the focus. */
+  show(messages) {
+    this.messages = messages;
+    const row = (message) => [messageRow(message, this.#view), message.gap && el("li", { class: "gap" }, "More arrived here than the live tail shows.")].filter(Boolean);
+    const rows = new Map(messages.map((message) => [message, this.#rows.get(message) ?? row(message)]));
+    for (const [message, nodes] of this.#rows) if (!rows.has(message)) nodes.forEach((node) => node.remove());
+    let next = this.#list.firstChild;
+    for (const node of [...rows.values()].flat()) {
+      if (node === next) next = next.nextSibling;
+      else this.#list.insertBefore(node, next);
+    }
+    this.#rows = rows;
+    this.#heads.hidden = messages.length === 0;
+  }
+
+  /** `control`: [text, action] of the button. `busy`: the rows are not final; `done`: a fraction. */
+  report(text, { control, busy = false, done } = {}) {
+    // Screen readers would otherwise read out each step of a search, and each second of a tail.
+    this.#status.setAttribute("aria-live", ["Stop", "Pause"].includes(control?.[0]) ? "off" : "polite");
+    this.#status.replaceChildren(el("span", {}, text));
+    if (busy) this.element.setAttribute("aria-busy", "true");
+    else this.element.removeAttribute("aria-busy");
+    this.#progress.hidden = done === undefined;
+    this.#progress.value = done ?? 0;
+    this.#control.hidden = !control;
+    if (control && this.#control.textContent !== control[0]) this.#control.textContent = control[0];
+    this.#control.onclick = control?.[1];
+  }
+
+  warn(paragraphs) {
+    this.#warnings.replaceChildren(...paragraphs);
   }
 }
 
-function preview(base64, bytes, name) {
-  if (base64 === null) return el("span", { class: "none" }, `no ${name}`);
-  if (bytes === 0) return el("span", { class: "none" }, `empty ${name}`);
-  const start = bytesOf(base64).subarray(0, 300);
-  return named(textOf(start, true)?.replace(/\s+/g, " ") ?? [...start.subarray(0, 40)].map((b) => b.toString(16).padStart(2, "0")).join(" "));
+/** Runs `work(signal, stop)`. If that fails or is stopped, the list says so and offers to continue. */
+async function stoppable(list, outer, stoppedText, work) {
+  if (outer.aborted) return;
+  const running = new AbortController();
+  const stop = () => running.abort();
+  outer.addEventListener("abort", stop);
+  try {
+    await work(running.signal, stop);
+  } catch (error) {
+    const why = running.signal.aborted ? stoppedText() : [badge("bad", "Failed"), ` ${error.message}`];
+    if (!outer.aborted) list.report(why, { control: ["Continue", () => stoppable(list, outer, stoppedText, work)] });
+  } finally {
+    outer.removeEventListener("abort", stop);
+  }
 }
 
-function whole(base64, bytes, as) {
-  if (base64 === null) return el("span", { class: "none" }, "null");
-  const shown = bytesOf(base64);
-  const cut = shown.length < bytes;
-  return [el("pre", { dir: "auto", tabindex: "0" }, readable(shown, as, cut)), cut && el("p", { class: "muted" }, `The first ${number(shown.length)} of ${number(bytes)} bytes.`)];
+function pageSummary({ filter, backward }, reader, first, count, incomplete) {
+  const filtered = filter.search || filter.key;
+  const since = filter.since !== undefined && [" since ", time(filter.since)];
+  const searched = filtered && ` Searched ${number(reader.scanned)} messages.`;
+  if (count === 0) return [`No ${first > 0 ? "more " : ""}${filtered ? "matches" : "messages"}`, since, incomplete ? " in the partitions that were read." : ".", searched];
+  const total = reader.hasMore ? "" : ` of ${number(first + count)}`;
+  return [`${filtered ? "Matches" : "Messages"} ${number(first + 1)} to ${number(first + count)}${total}`, since, backward ? ", newest first." : ", oldest first.", searched];
 }
 
-function row(topic, message, as) {
-  const body = el("dl", {});
-  const fill = (m) => body.replaceChildren(
-    el("dt", {}, "Key"), el("dd", {}, whole(m.key, m.key_bytes, as())),
-    el("dt", {}, "Value"), el("dd", {}, whole(m.value, m.value_bytes, as())),
-    ...m.headers.flatMap((h) => [el("dt", {}, "Header ", named(h.key)), el("dd", {}, h.value === null ? "null" : named(readable(bytesOf(h.value), "")))]),
-    ...(m.transaction ? [el("dt", {}, "Transaction"), el("dd", {}, "Written in one. Consumers that read only what is committed may not see it.")] : []));
-  const cut = message.value !== null && message.value_bytes > bytesOf(message.value).length;
-  const open = async (event) => {
-    if (!event.currentTarget.open) return;
-    fill(message);
-    if (!cut) return;
-    const one = await ask("messages", { topic, partition: message.partition, offset: message.offset, limit: 1 }).catch(() => null);
-    if (one?.messages[0]?.offset === message.offset) fill(one.messages[0]);
-  };
-  return el("li", {}, el("details", { ontoggle: open, "data-key": `${message.partition}-${message.offset}` },
-    el("summary", {},
-      el("span", { class: "place" }, `${message.partition} · ${message.offset}`), time(message.time),
-      el("code", {}, preview(message.key, message.key_bytes, "key")),
-      el("code", { class: "preview" }, preview(message.value, message.value_bytes, "value"))),
-    body));
+/** Pages of the messages that the topic has now. */
+function browse(topic, query, list, outer) {
+  const pages = [];
+  let selection, bounds, reader;
+  const stoppedText = () => [badge("warn", "Stopped"), ` after ${number(reader?.scanned ?? 0)} messages. The list may be incomplete.`];
+  const pageButton = (text, index, enabled) => el("button", { type: "button", disabled: !enabled, onclick: () => showPage(index) }, text);
+
+  async function readPage(signal, stop) {
+    const control = ["Stop", stop];
+    list.report("Reading…", { control, busy: true });
+    selection ??= selectionOf(query);
+    bounds ??= await loadOffsets(topic, selection.bounds, signal);
+    reader ??= new Reader(topic, bounds.offsets.map((one) => rangeOf(one, selection.offset)), selection.backward, selection.filter);
+    const messages = await reader.nextPage(signal, (found) => {
+      list.show(found);
+      list.warn(warnings(bounds, reader));
+      list.report(`Searched ${number(reader.scanned)} messages…`, { control, busy: true, done: 1 - reader.unread / reader.total });
+    });
+    pages.push(messages);
+    if (!outer.aborted) showPage(pages.length - 1);
+  }
+
+  function showPage(index) {
+    list.pager.replaceChildren();
+    if (list.element.getBoundingClientRect().top < 0) list.element.scrollIntoView();
+    if (index === pages.length) return stoppable(list, outer, stoppedText, readPage);
+    const first = pages.slice(0, index).reduce((sum, page) => sum + page.length, 0);
+    const last = index === pages.length - 1 && !reader.hasMore;
+    list.show(pages[index]);
+    list.warn(warnings(bounds, reader));
+    list.report(pageSummary(selection, reader, first, pages[index].length, bounds.unavailable.length + reader.failures.length > 0));
+    const [back, onward] = selection.backward ? ["Newer", "Older"] : ["Older", "Newer"];
+    if (index > 0 || !last) list.pager.append(pageButton(back, index - 1, index > 0), pageButton(onward, index + 1, !last));
+  }
+  showPage(0);
 }
 
-function produceForm(topic, count, written) {
-  const told = el("p", { role: "status" });
-  const send = async (event) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const headers = form.get("headers").split("\n").filter((line) => line.trim())
-      .map((line) => ({ key: line.split(":")[0].trim(), value: base64Of(line.split(":").slice(1).join(":").trim()) }));
-    try {
-      const { partition, offset } = await post("produce", {
-        topic, headers,
-        partition: form.get("partition") === "" ? null : Number(form.get("partition")),
-        key: form.get("key") === "" ? null : base64Of(form.get("key")),
-        value: form.get("null") ? null : base64Of(form.get("value").replaceAll("\r\n", "\n")),
-      });
-      told.replaceChildren(badge("good", "Written"), ` to partition ${partition}, offset ${offset}`);
-      written();
-    } catch (error) {
-      told.replaceChildren(badge("bad", "Not written"), ` ${error.message}`);
+/** Each second, the newest page of what has arrived since the last one. */
+function tail(topic, query, list, outer) {
+  const selection = selectionOf(query);
+  const positions = new Map();
+
+  async function poll(signal) {
+    const bounds = await loadOffsets(topic, selection.bounds, signal);
+    const ranges = bounds.offsets.map((one) => rangeOf(one, positions.get(one.partition) ?? 0));
+    // A search of all that is stored could take long: it begins with what arrives from now on.
+    const skipped = positions.size === 0 && (query.search || query.key);
+    const reader = new Reader(topic, skipped ? [] : ranges, true, selection.filter);
+    const messages = await reader.nextPage(signal);
+    signal.throwIfAborted();
+    if (reader.hasMore && positions.size > 0) messages.at(-1).gap = true;
+    const failed = new Set(reader.failures.map((source) => source.partition));
+    for (const message of messages) failed.delete(message.partition);
+    for (const { partition, end } of ranges) if (!failed.has(partition)) positions.set(partition, end);
+    list.show([...messages, ...list.messages].slice(0, maxLiveRows));
+    list.warn(warnings(bounds, reader));
+  }
+
+  stoppable(list, outer, () => badge("warn", "Paused"), async (signal, stop) => {
+    const control = ["Pause", stop];
+    list.report("Reading…", { control, busy: true });
+    for (;;) {
+      if (document.visibilityState === "visible") {
+        await poll(signal);
+        list.report([badge("good", "Live"), " Up to date at ", time(Date.now()), "."], { control });
+      }
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+      signal.throwIfAborted();
     }
-  };
-  return el("details", { class: "panel", "data-key": "produce" }, el("summary", {}, "Write a message"),
-    el("form", { class: "form", onsubmit: send },
-      el("div", { class: "row" }, field("Partition", partitionChoice(count, "", "by the key")), field("Key (may be empty)", el("input", { name: "key", autocomplete: "off" }))),
-      field("Value", el("textarea", { name: "value", spellcheck: "false" })),
-      el("label", { class: "check" }, el("input", { type: "checkbox", name: "null" }), "No value: deletes the key in a compacted topic"),
-      field("Headers, a line each: name: value", el("textarea", { name: "headers", class: "small", spellcheck: "false" })),
-      el("div", { class: "next" }, el("button", { class: "main" }, "Write"), told)));
+  });
 }
 
-const partitionChoice = (count, chosen, all) =>
-  el("select", { name: "partition" }, options([["", all], ...Array.from({ length: Math.min(count, 1000) }, (_, i) => [i, i])], chosen ?? ""));
-
-function form(topic, count, query) {
+function searchForm(topic, query, reload) {
   const apply = (event) => {
     event.preventDefault();
-    const { from, at, offset, ...rest } = Object.fromEntries(new FormData(event.currentTarget));
-    const begin = { from, offset: from === "offset" ? offset : null, at: from === "time" ? at : null };
-    location.hash = link(["topic", topic], { ...rest, ...begin });
+    const address = link(["topic", topic], { ...Object.fromEntries(new FormData(event.currentTarget)), live: event.submitter?.value });
+    if (address === location.hash) reload();
+    else location.hash = address;
   };
-  const from = query.from ?? (query.offset ? "offset" : "");
-  const offset = field("Offset", el("input", { name: "offset", type: "number", min: "0", value: query.offset ?? "0" }));
-  const at = field("Time", el("input", { name: "at", type: "datetime-local", step: "1", value: query.at ?? "" }));
-  const choose = (chosen) => {
-    offset.hidden = chosen !== "offset";
-    at.hidden = chosen !== "time";
-  };
-  choose(from);
-  return el("form", { class: "tools", role: "search", onsubmit: apply },
-    field("Partition", partitionChoice(count, query.partition, "all")),
-    field("Begin with", el("select", { name: "from", onchange: (event) => choose(event.currentTarget.value) }, options(begins, from))),
-    offset, at,
-    field("Key", el("input", { name: "key", type: "search", value: query.key ?? "", placeholder: "any", autocomplete: "off" })),
-    el("button", {}, "Show"));
-}
-
-/** To what comes before and after, in one partition. */
-function around(topic, query, found) {
-  if (!found || query.key) return null;
-  const first = found.messages[0]?.offset ?? found.end;
-  const to = (offset) => link(["topic", topic], { partition: query.partition, from: "offset", offset: String(offset) });
-  return el("p", { class: "next" },
-    first > found.start && el("a", { href: to(Math.max(found.start, first - limit)) }, "Older"),
-    found.next < found.end && el("a", { href: to(found.next) }, "Newer"),
-    el("span", { class: "muted" }, `Offsets ${number(found.start)} to ${number(found.end - 1)} are there.`));
+  const text = (name, placeholder) => el("input", { name, type: "search", value: query[name] ?? "", placeholder, autocomplete: "off" });
+  const from = el("select", { name: "from" }, options(starts, startOf(query)));
+  return el("form", { class: "tools message-search", role: "search", onsubmit: apply },
+    field("Search", text("search", "any text")),
+    field("In", el("select", { name: "in" }, options(parts, query.in))),
+    field("Exact key", text("key", "any")),
+    field("Partition", el("input", { name: "partition", type: "number", min: "0", value: query.partition ?? "", placeholder: "all" })),
+    field("Messages", from),
+    fieldFor(from, "offset", "Offset", el("input", { name: "offset", type: "number", min: "0", value: query.offset ?? "0" })),
+    fieldFor(from, "time", "Local time", el("input", { name: "at", type: "datetime-local", step: "1", value: query.at ?? "" })),
+    el("div", { class: "next" }, el("button", { class: "main" }, "Show"), el("button", { value: "1" }, "Live tail")),
+    check("Uncommitted too", { name: "uncommitted", value: "1", checked: Boolean(query.uncommitted) }));
 }
 
 export async function messages(topic, query, signal) {
-  const [{ partitions }, me] = await Promise.all([ask("partitions", { topic, limit: 1000 }, signal), visitor()]);
-  if (partitions.length === 0) throw new Error(`There is no topic ${topic}.`);
-  const one = query.partition !== undefined && query.partition !== "";
-  const places = one ? [query.partition] : partitions.slice(0, mostPartitions).map((p) => p.partition);
-  const each = query.key ? limit : Math.ceil(limit / places.length);
-  const as = el("select", { onchange: () => show() }, options(forms, ""));
-  const list = el("div", { class: "panel", "aria-busy": "true" }, el("p", { class: "muted", role: "status" }, "Looking…"));
-  const after = el("div", {});
-  const newestFirst = !query.from && !query.offset && !query.key;
-  let found = [];
-
-  function show() {
-    const all = found.flatMap((part) => part.messages).sort((a, b) => (a.time - b.time || a.offset - b.offset) * (newestFirst ? -1 : 1));
-    const open = [...list.querySelectorAll("details[open]")].map((one) => one.dataset.key);
-    list.removeAttribute("aria-busy");
-    list.replaceChildren(all.length
-      ? el("ol", { class: "messages" }, all.slice(0, limit).map((message) => row(topic, message, () => as.value)))
-      : el("p", { class: "muted", role: "status" }, query.key ? "No message has that key." : "No message is there."));
-    for (const one of list.querySelectorAll("details")) one.open = open.includes(one.dataset.key);
-    after.replaceChildren(around(topic, query, one && found[0]) ?? "");
+  const { write } = await visitor();
+  const list = new MessageList({ search: query.search, write, format: "" });
+  let reading;
+  function reload() {
+    reading?.abort();
+    if (signal.aborted) return;
+    reading = new AbortController();
+    list.show([]);
+    list.warn([]);
+    (query.live ? tail : browse)(topic, query, list, reading.signal);
   }
-  async function load() {
-    let scanned = 0;
-    const progress = (more) => {
-      scanned += more;
-      if (query.key) list.firstChild.textContent = `Looked at ${number(scanned)} messages…`;
-    };
-    try {
-      found = await Promise.all(places.map((partition) => look(topic, partition, query, each, signal, progress)));
-      show();
-    } catch (error) {
-      if (!signal.aborted) list.replaceChildren(el("p", { role: "alert" }, error.message));
-    }
-  }
-  load();
+  signal.addEventListener("abort", () => reading?.abort());
+  reload();
+  const saved = el("span", { role: "status" });
+  // In the order of the log, which `moldau produce` then keeps.
+  const save = () => download(selectionOf(query).backward ? [...list.messages].reverse() : list.messages, topic);
   return [
-    me.write && produceForm(topic, partitions.length, load),
-    form(topic, partitions.length, query),
-    el("div", { class: "tools" }, field("Show values as", as),
-      !one && partitions.length > places.length && el("p", { class: "muted" }, `Of ${number(partitions.length)} partitions the first ${places.length} are searched.`)),
-    list, after,
+    write && produceForm(topic, reload),
+    searchForm(topic, query, reload),
+    list.element,
+    el("div", { class: "tools message-footer" }, list.pager, actionButton("Download this page", saved, save), saved),
   ];
 }

@@ -1,0 +1,28 @@
+#include "broker/console/groups.h"
+
+#include <gtest/gtest.h>
+
+namespace broker::console {
+namespace {
+
+TEST(ConsoleGroupsTest, LagIsUnknownWhileAPartitionHasNoLeader) {
+    const Place first{"t", 0}, second{"t", 1}, uncommitted{"t", 2};
+    GroupState group;
+    group.partitions[first].committed = 3;
+    group.partitions[second].committed = 0;
+    group.partitions[uncommitted].member = "m";
+    BoundsByPlace ends;
+    for (const auto& place : {first, second, uncommitted}) ends[place].end = 10;
+    EXPECT_EQ(group_json(group, ends)["lag"], 17);
+
+    ends[second].error = base::unavailable("no leader");
+    const auto json = group_json(group, ends);
+    EXPECT_TRUE(json["lag"].is_null());
+    EXPECT_EQ(json["known_lag"], 7);
+    EXPECT_EQ(json["unknown_partitions"], 1);
+    EXPECT_EQ(json["uncommitted_partitions"], 1);
+    EXPECT_EQ(json["partitions"][1]["error"], "no leader");
+}
+
+}  // namespace
+}  // namespace broker::console

@@ -1,0 +1,36 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "absl/strings/numbers.h"
+#include "base/status.h"
+#include "broker/console/json.h"
+
+namespace broker::console {
+
+/// An integer parameter from `min` to `max`; nothing if the query does not have it.
+inline base::Result<std::optional<int64_t>> integer_parameter(const Query& query, const char* name,
+                                                              int64_t min = 0,
+                                                              int64_t max = INT64_MAX) {
+    const auto found = query.find(name);
+    if (found == query.end()) return std::optional<int64_t>();
+    int64_t value = 0;
+    if (!absl::SimpleAtoi(found->second, &value) || value < min || value > max)
+        return base::invalid(std::string(name) + " must be an integer from " + std::to_string(min) +
+                             " to " + std::to_string(max));
+    return std::optional(value);
+}
+
+/// Whether a parameter that is either `on` or `off` is `on`; `fallback` if it is absent.
+inline base::Result<bool> switch_parameter(const Query& query, const char* name,
+                                           const std::string& on, const std::string& off,
+                                           bool fallback) {
+    const auto found = query.find(name);
+    if (found == query.end()) return fallback;
+    if (found->second != on && found->second != off)
+        return base::invalid(std::string(name) + " must be " + on + " or " + off);
+    return found->second == on;
+}
+
+}  // namespace broker::console

@@ -1,0 +1,238 @@
+#include "broker/console/reset.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "broker/console/body.h"
+#include "broker/console/groups.h"
+#include "broker/console/kafka_status.h"
+#include "broker/console/offsets.h"
+#include "broker/console/parameters.h"
+#include "controller/names.h"
+#include "kafka/messages/offset_commit.h"
+#include "spdlog/fmt/fmt.h"
+
+namespace broker::console {
+
+namespace {
+
+constexpr char kStopConsumers[] = "stop its consumers before resetting its offsets";
+
+struct ResetTarget {
+    std::string to;
+    std::optional<base::Offset> offset;
+    std::optional<base::TimestampMs> time;
+
+    base::Offset requested(const Bounds& bounds) const {
+        if (to == "earliest") return bounds.start;
+        if (to == "latest") return bounds.end;
+        return to == "time" ? bounds.at_time : *offset;
+    }
+};
+
+struct OffsetChange {
+    std::optional<base::Offset> committed;  // when the preview was made
+    base::Offset offset = 0;
+};
+
+struct ResetRequest {
+    std::string group;
+    std::map<Place, OffsetChange> changes;
+};
+
+std::optional<base::Offset> committed_in(const GroupState& group, const Place& place) {
+    const auto found = group.partitions.find(place);
+    return found == group.partitions.end() ? std::nullopt : found->second.committed;
+}
+
+base::Status check_no_members(const base::Result<GroupState>& group) {
+    RETURN_IF_ERROR(group.status());
+    const size_t count = group->description.members.size();
+    if (count == 0) return base::ok();
+    return base::precondition(fmt::format("the group has {} active member{}; {}", count,
+                                          count == 1 ? "" : "s", kStopConsumers));
+}
+
+base::Result<ResetTarget> parse_reset_target(const Query& query) {
+    ResetTarget out;
+    out.to = text_in(query, "to");
+    ASSIGN_OR_RETURN(out.offset, integer_parameter(query, "offset"));
+    ASSIGN_OR_RETURN(out.time, integer_parameter(query, "time"));
+    if (out.to == "earliest" || out.to == "latest" || (out.to == "offset" && out.offset) ||
+        (out.to == "time" && out.time))
+        return out;
+    return base::invalid("to must be earliest, latest, time with a time, or offset with an offset");
+}
+
+base::Result<std::vector<Place>> places_to_reset(const Query& query, const GroupState& group,
+                                                 const metadata::Image& image) {
+    ASSIGN_OR_RETURN(const auto only, integer_parameter(query, "partition", 0, INT32_MAX));
+    std::vector<Place> out;
+    if (!query.contains("topic")) {
+        if (only) return base::invalid("a partition needs its topic");
+        for (const auto& entry : group.partitions) out.push_back(entry.first);
+        return out;
+    }
+    const auto topic = image.topic(query.at("topic"));
+    if (!topic) return base::not_found("there is no such topic");
+    for (const auto& partition : topic->partitions)
+        if (!only || *only == partition->index) out.emplace_back(topic->name, partition->index);
+    if (out.empty()) return base::not_found("the topic has no such partition");
+    return out;
+}
+
+Json preview_json(const GroupState& group, const ResetTarget& target, const BoundsByPlace& found) {
+    auto rows = Json::array();
+    for (const auto& [place, bounds] : found) {
+        const auto committed = committed_in(group, place);
+        Json row{{"topic", place.first},
+                 {"partition", place.second},
+                 {"committed", committed ? Json(*committed) : Json()}};
+        if (bounds.error.ok()) {
+            const auto requested = target.requested(bounds);
+            const auto offset = std::min(std::max(requested, bounds.start), bounds.end);
+            row["offset"] = offset;
+            row["clamped"] = offset != requested;
+            row["end"] = bounds.end;
+        } else {
+            row["error"] = base::message(bounds.error);
+        }
+        rows.push_back(std::move(row));
+    }
+    return {{"partitions", std::move(rows)}};
+}
+
+base::Status add_offset_change(const std::string& topic, const nlohmann::json& row,
+                               ResetRequest& request) {
+    ASSIGN_OR_RETURN(const auto partition, integer_field(row, "partition", 0, INT32_MAX));
+    ASSIGN_OR_RETURN(const auto committed, integer_field(row, "committed"));
+    ASSIGN_OR_RETURN(const auto offset, integer_field(row, "offset"));
+    if (!partition || !offset) return base::invalid("partition and offset are required");
+    request.changes[{topic, static_cast<base::PartitionIndex>(*partition)}] = {committed, *offset};
+    return base::ok();
+}
+
+base::Result<ResetRequest> parse_reset_request(const std::string& posted) {
+    ASSIGN_OR_RETURN(const auto body, Body::parse(posted));
+    ResetRequest out;
+    ASSIGN_OR_RETURN(out.group, body.text("group"));
+    const auto topics = body.json().find("topics");
+    if (topics == body.json().end() || !topics->is_object())
+        return base::invalid("topics must be an object");
+    for (const auto& topic : topics->items()) {
+        if (controller::refused_name(topic.key())) return base::not_found("there is no such topic");
+        if (!topic.value().is_array()) return base::invalid("each topic must have a list");
+        for (const auto& row : topic.value())
+            RETURN_IF_ERROR(add_offset_change(topic.key(), row, out));
+    }
+    if (out.changes.empty()) return base::invalid("there is no partition to reset");
+    return out;
+}
+
+base::Status check_changes(const ResetRequest& request, const GroupState& group,
+                           const BoundsByPlace& found) {
+    for (const auto& [place, change] : request.changes) {
+        const auto& bounds = found.at(place);
+        const auto name = fmt::format("{}-{}", place.first, place.second);
+        if (!bounds.error.ok())
+            return {bounds.error.code(), name + ": " + base::message(bounds.error)};
+        if (change.committed != committed_in(group, place))
+            return base::precondition(name + ": the group's offset has changed since the preview");
+        if (change.offset < bounds.start || change.offset > bounds.end)
+            return base::precondition(fmt::format("{}: offset {} is outside the log, {} to {}",
+                                                  name, change.offset, bounds.start, bounds.end));
+    }
+    return base::ok();
+}
+
+/// The coordinator may accept some topics and reject others.
+http::Response commit_response(const kafka::OffsetCommitResponse& response) {
+    size_t committed = 0;
+    base::Status error;
+    for (const auto& topic : response.topics)
+        for (const auto& partition : topic.partitions) {
+            const auto code = partition.error_code;
+            if (code == kafka::ErrorCode::none) ++committed;
+            else if (code == kafka::ErrorCode::unknown_member_id)
+                error.Update(base::precondition(
+                    fmt::format("a consumer has joined the group; {}", kStopConsumers)));
+            else
+                error.Update(status_of_code(
+                    code, fmt::format("{}-{}: {}", topic.name, partition.partition_index,
+                                      kafka::name(code))));
+        }
+    if (error.ok()) return answer({{"partitions", committed}});
+    if (committed == 0) return refusal_for(error);
+    return refusal_for({error.code(), fmt::format("only {} of the partitions were reset; {}",
+                                                  committed, base::message(error))});
+}
+
+void commit_changes(const Session& session, const ResetRequest& reset, Reply reply) {
+    kafka::OffsetCommitRequest request;
+    request.group_id = reset.group;
+    for (const auto& [place, change] : reset.changes) {
+        if (request.topics.empty() || request.topics.back().name != place.first)
+            request.topics.emplace_back().name = place.first;
+        request.topics.back().partitions.push_back(
+            {.partition_index = place.second, .committed_offset = change.offset});
+    }
+    constexpr kafka::Version by_topic_name = 8;
+    session.ask<kafka::OffsetCommitResponse>(
+        request, by_topic_name,
+        [reply =
+             std::move(reply)](const base::Result<kafka::OffsetCommitResponse>& response) mutable {
+            reply(response.ok() ? commit_response(*response)
+                                : refusal(503, base::message(response.status()) +
+                                                   "; the offsets may have been reset"));
+        });
+}
+
+void check_and_commit(const Session& session, ResetRequest request, GroupState group, Reply reply) {
+    std::vector<Place> places;
+    for (const auto& entry : request.changes) places.push_back(entry.first);
+    find_bounds(session, places, {},
+                [session, request = std::move(request), group = std::move(group),
+                 reply = std::move(reply)](const BoundsByPlace& found) mutable {
+                    if (const auto status = check_changes(request, group, found); !status.ok())
+                        return reply(refusal_for(status));
+                    commit_changes(session, request, std::move(reply));
+                });
+}
+
+}  // namespace
+
+void preview_reset(const Session& session, const Query& query, Reply reply) {
+    const auto target = parse_reset_target(query);
+    if (!target.ok()) return reply(refusal_for(target.status()));
+    load_group(session, text_in(query, "group"),
+               [session, query, target = *target,
+                reply = std::move(reply)](base::Result<GroupState> group) mutable {
+                   if (const auto status = check_no_members(group); !status.ok())
+                       return reply(refusal_for(status));
+                   const auto places = places_to_reset(query, *group, session.image());
+                   if (!places.ok()) return reply(refusal_for(places.status()));
+                   find_bounds(session, *places, {.time = target.time},
+                               [state = *std::move(group), target,
+                                reply = std::move(reply)](const BoundsByPlace& found) mutable {
+                                   reply(answer(preview_json(state, target, found)));
+                               });
+               });
+}
+
+void reset_offsets(const Session& session, const std::string& body, Reply reply) {
+    const auto request = parse_reset_request(body);
+    if (!request.ok()) return reply(refusal_for(request.status()));
+    load_group(session, request->group,
+               [session, request = *request,
+                reply = std::move(reply)](base::Result<GroupState> group) mutable {
+                   if (const auto status = check_no_members(group); !status.ok())
+                       return reply(refusal_for(status));
+                   check_and_commit(session, std::move(request), *std::move(group),
+                                    std::move(reply));
+               });
+}
+
+}  // namespace broker::console

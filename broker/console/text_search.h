@@ -1,0 +1,28 @@
+#pragma once
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "base/status.h"
+
+namespace re2 {
+class RE2;
+}
+
+namespace broker::console {
+
+/// Finds a text in any letter case, beyond ASCII too, in time linear in the bytes searched. These
+/// need not be UTF-8. Copies are cheap, and any thread may use one.
+class TextSearch {
+  public:
+    static base::Result<TextSearch> compile(const std::string& text);
+
+    bool found_in(std::string_view bytes) const;
+
+  private:
+    explicit TextSearch(std::shared_ptr<const re2::RE2> pattern) : pattern_(std::move(pattern)) {}
+
+    std::shared_ptr<const re2::RE2> pattern_;
+};
+
+}  // namespace broker::console
