@@ -9,13 +9,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 
 def version() -> str:
-    """The project's. A source distribution has it in PKG-INFO."""
-    for path, line in ((HERE.parent / "CMakeLists.txt", r"^project\(moldau VERSION (\S+)"),
-                       (HERE / "PKG-INFO", r"^Version: (\S+)")):
-        found = re.search(line, path.read_text(encoding="utf-8"), re.MULTILINE) if path.exists() else None
-        if found:
-            return found[1]
-    raise RuntimeError("install from a checkout of the whole repository, which has the version")
+    """Read as text: the package can't be imported before its dependencies are installed."""
+    text = (HERE / "moldau/__init__.py").read_text(encoding="utf-8")
+    return str(re.findall(r'^__version__ = "(.+)"', text, re.MULTILINE)[0])
 
 
 setup(
@@ -25,6 +21,7 @@ setup(
     license="Apache-2.0",
     python_requires=">=3.9",
     install_requires=["grpcio>=1.51", "protobuf>=3.20"],
+    extras_require={"snappy": ["python-snappy"], "lz4": ["lz4"], "zstd": ["zstandard"]},
     packages=["moldau"],
     package_data={"moldau": ["broker.binpb", "py.typed"]},
 )

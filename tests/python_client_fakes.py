@@ -1,6 +1,7 @@
 """Brokers for the tests of the package python/moldau, in this process."""
 
 import concurrent.futures
+import gzip
 import itertools
 import os
 import queue
@@ -54,9 +55,9 @@ def records_in(data):
     """(producer id, epoch, sequence), and (timestamp, key, value, headers) of each record."""
     offset, length, _, magic, crc, attributes, last, first_ms, newest_ms, *numbers, count = struct.unpack(
         ">qiibIhiqqqhii", data[:61])
-    assert (offset, length, magic, attributes, last) == (0, len(data) - 12, 2, 0, count - 1)
+    assert (offset, length, magic, last) == (0, len(data) - 12, 2, count - 1)
     assert crc == crc32c.crc32c(data[21:])
-    reader, records = Reader(data[61:]), []
+    reader, records = Reader({0: bytes, 1: gzip.decompress}[attributes](data[61:])), []
     for index in range(count):
         end = reader.number() + reader.at
         assert reader.take(1) == b"\0"
@@ -86,6 +87,7 @@ class Topic:
         self.brokers = {}  # their addresses, by id
         self.called_at = set()  # these
         self.leaderless = set()  # partitions
+        self.waiting = []  # see Unary
 
     def make_again(self, partitions):
         """0: it is only deleted."""
@@ -93,7 +95,7 @@ class Topic:
         self.topic_id += b"1"
 
     def unary_unary(self, path, *_):
-        return getattr(self, path.rpartition("/")[2])
+        return Unary(getattr(self, path.rpartition("/")[2]), self.waiting)
 
     def close(self):
         pass
@@ -121,13 +123,25 @@ class Leader(Topic):
         self.random = random.Random(seed)
         self.trouble = trouble
         self.producers = itertools.count()
-        self.newest = {}  # by producer: epoch, first sequence and offset of the last batch, next sequence
+        self.newest = {}  # by producer and partition: epoch, first sequence and offset of the last batch, next sequence
         self.log = []
         self.refuse = lambda records: 0
+        self.max_bytes = 1 << 20  # of a batch
+        self.rejected = 0  # batches that were larger
+        self.bundles = []  # their sizes
 
     def make_again(self, partitions):
         super().make_again(partitions)
         self.newest, self.log = {}, []
+
+    def unary_stream(self, *_):
+        return self.ProduceStream
+
+    def ProduceStream(self, request, timeout):
+        """The first response comes by itself, as it mostly does."""
+        self.bundles.append(len(request.bundle))
+        first, *others = (self.Produce(one, timeout) for one in request.bundle)
+        return [first, METHODS["Produce"].reply(bundle=others)]
 
     def InitProducerId(self, request, timeout):
         return METHODS["InitProducerId"].reply(producer_id=next(self.producers))
@@ -139,15 +153,18 @@ class Leader(Topic):
         error = self.error_of(request) or self.refuse(records)
         if error:
             return METHODS["Produce"].reply(error_code=error, error_message="refused")
-        known, first, offset, following = self.newest.get(producer, (-1, 0, 0, sequence))
+        if len(request.batch) > self.max_bytes:
+            self.rejected += 1
+            return METHODS["Produce"].reply(error_code=errors.MESSAGE_TOO_LARGE, error_message="too large")
+        known, first, offset, following = self.newest.get((producer, request.partition), (-1, 0, 0, sequence))
         if epoch > known >= 0:
             following = 0
-        if epoch == known and sequence == first:
+        if epoch == known and (sequence, (sequence + len(records)) % 2 ** 31) == (first, following):
             return METHODS["Produce"].reply(base_offset=offset)
         if epoch < known or sequence != following:
             return METHODS["Produce"].reply(error_code=errors.OUT_OF_ORDER_SEQUENCE_NUMBER)
         offset = len(self.log)
-        self.newest[producer] = epoch, sequence, offset, (sequence + len(records)) % 2 ** 31
+        self.newest[producer, request.partition] = epoch, sequence, offset, (sequence + len(records)) % 2 ** 31
         self.log += [value for _, _, value, _ in records]
         if self.random.random() < self.trouble:
             raise Lost
@@ -163,11 +180,16 @@ class Membership:
 
     def __iter__(self):
         while (reply := self.replies.get()) is not None:
+            if isinstance(reply, Lost):
+                raise reply
             yield reply
             self.handled.release()
 
     def cancel(self):
         self.replies.put(None)
+
+    def result(self):
+        raise Lost
 
 
 class Unary:
@@ -200,9 +222,10 @@ class Group(Topic):
     def __init__(self, partitions=1):
         super().__init__(partitions)
         self.calls = []
-        self.waiting = []
         self.committed = {}  # offsets by partition
         self.left = []  # members
+        self.end = 3  # the offset behind the records
+        self.generations = itertools.count(1)
 
     def make_again(self, partitions):
         super().make_again(partitions)
@@ -216,16 +239,13 @@ class Group(Topic):
     def unary_stream(self, *_):
         def join(request):
             self.calls.append(Membership())
-            self.tell(generation_id=len(self.calls), partitions=[
+            self.tell(generation_id=next(self.generations), partitions=[
                 {"topic": "topic", "partition": partition} for partition in range(self.partitions)])
             return self.calls[-1]
         return join
 
     def tell(self, **reply):
         self.calls[-1].replies.put(METHODS["JoinGroup"].reply(member_id="member", **reply))
-
-    def unary_unary(self, path, *_):
-        return Unary(super().unary_unary(path), self.waiting)
 
     def close(self):
         for call in self.calls:
@@ -246,11 +266,14 @@ class Group(Topic):
         return METHODS["OffsetCommit"].reply(offsets=request.offsets)
 
     def ListOffsets(self, request, timeout):
-        return METHODS["ListOffsets"].reply(offset={moldau.OLDEST: 0, moldau.NEWEST: 3}[request.timestamp_ms])
+        return METHODS["ListOffsets"].reply(offset={moldau.OLDEST: 0, moldau.NEWEST: self.end}[request.timestamp_ms])
 
     def Fetch(self, request, timeout):
-        offsets = range(max(0, request.offset), 3)
+        offsets = range({moldau.OLDEST: 0, moldau.NEWEST: self.end}.get(request.offset, request.offset), self.end)
+        if request.offset > self.end:
+            return METHODS["Fetch"].reply(error_code=errors.OFFSET_OUT_OF_RANGE, error_message="out of range")
         if error := self.error_of(request):
             return METHODS["Fetch"].reply(error_code=error, error_message="refused")
         return METHODS["Fetch"].reply(records=[{"offset": offset, "value": b"%d" % offset} for offset in offsets],
-                                      next_offset=3, leader={"id": 0}) if offsets else None
+                                      next_offset=self.end, leader={"id": 0}
+                                      ) if offsets or not request.max_wait_ms else None

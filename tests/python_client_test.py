@@ -57,6 +57,10 @@ def test_it_tries_again_what_kafkas_clients_do():
     assert errors.RETRIABLE == {int(code) for code in codes.split(",")}
 
 
+def test_its_version_is_that_of_the_project():
+    assert f"project(moldau VERSION {moldau.__version__} " in (ROOT / "CMakeLists.txt").read_text(encoding="utf-8")
+
+
 def test_the_checksum_of_data_of_any_length():
     def plain(data):
         crc = 0xFFFFFFFF
@@ -83,7 +87,7 @@ def test_a_batch_has_its_records():
     records = [(5000, b"key", b"value" * 100, [("name", b"text"), ("näme", None)]), (4000, None, None, []),
                (2 ** 40, b"", b"", [])]
     large = (1, None, b"x" * 500, [])
-    waiting = collections.deque(batch.Message(0, timestamp, batch.lay_out(*record), None)
+    waiting = collections.deque((0, timestamp, batch.lay_out(*record), None)
                                 for timestamp, *record in (*records, large, large))
     made = batch.Batch(waiting, most_bytes=1000)
     assert len(waiting) == 2, "there is no room for them"
@@ -97,16 +101,20 @@ def test_a_batch_has_its_records():
 def test_addresses_that_fail_are_left_alone_for_a_while():
     addresses = Addresses("a:1, b:1")
     assert addresses.of(0, now=10) == "a:1"
-    addresses.learn({0: "zero:1", 1: "one:1"})
+    addresses.learn("b:1", {0: "zero:1", 1: "one:1"}, now=10)
     assert not addresses.answered("zero:1")
     assert addresses.of(0, now=10) == "zero:1"
     assert addresses.failed("zero:1", now=10) == 1
     assert addresses.failed("zero:1", now=10.1) == 0  # of the same failure
     assert addresses.of(0, now=10.2) != "zero:1"
+    assert "zero:1" not in addresses.to_probe(10.2, routine=False, busy=())
+    assert "zero:1" in addresses.to_probe(10.25, routine=False, busy=())
+    assert addresses.of(0, now=10.25) != "zero:1", "until a probe succeeds"
+    assert addresses.answered("zero:1")
     assert addresses.of(0, now=10.25) == "zero:1"
     addresses.failed("one:1", now=10)
-    assert addresses.of(1, now=69) != "one:1", "it has never answered"
-    assert addresses.of(1, now=70) == "one:1"
+    assert "one:1" not in addresses.to_probe(69, routine=False, busy=()), "it has never answered"
+    assert "one:1" in addresses.to_probe(70, routine=False, busy=())
     for count in range(2000):
         for address in ("a:1", "b:1", "zero:1", "one:1"):
             addresses.failed(address, now=1000 * count)

@@ -12,7 +12,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "python"))
 
 import moldau  # noqa: E402
-from python_client_fakes import Group  # noqa: E402
+from python_client_fakes import Group, Lost  # noqa: E402
 
 
 @pytest.fixture
@@ -190,3 +190,38 @@ def test_brokers_that_replace_others_are_found(read, monkeypatch, group):
             if "new:1" in topic.called_at:
                 break
         assert "new:1" in topic.called_at
+
+
+@pytest.mark.parametrize("reset", [None, "latest"])
+def test_a_consumer_that_starts_before_its_topic_waits_and_reads_all_of_it(read, caplog, reset):
+    topic = Group(partitions=0)
+    with read(topic, "topic", auto_offset_reset=reset) as consumer:
+        assert consumer.poll(0) == []
+        assert "topic topic does not exist; the consumer waits" in caplog.text
+        topic.make_again(partitions=1)
+        assert next(consumer).offset == 0
+
+
+@pytest.mark.parametrize(("generations", "first"), [([1], 3), ([2], 3), ([3], 0)])
+def test_a_member_that_moves_to_another_broker_keeps_its_positions_unless_it_missed_a_generation(
+        read, generations, first):
+    group = Group()
+    with read(group, "topic", group="readers") as consumer:
+        assert len(consumer.poll(60)) == 3
+        group.generations, group.end = iter(generations), 4
+        group.calls[0].replies.put(Lost())
+        assert next(consumer).offset == first
+        assert len(group.calls) == 2
+
+
+def test_a_record_that_a_deserializer_rejects_is_raised_between_the_others(read):
+    with read(Group(), "topic", key_deserializer=int, value_deserializer=lambda data: 2 / (int(data) - 1)) as consumer:
+        assert [(record.key, record.value) for record in consumer.poll(60)] == [(None, -2)]
+        assert consumer.position("topic", 0) == 1
+        for take in (consumer.poll, consumer.__next__):
+            with pytest.raises(moldau.DeserializationError, match="topic-0 at offset 1: the value_deser") as failure:
+                while True:
+                    take()
+            assert failure.value.record.value == b"1" and isinstance(failure.value.__cause__, ZeroDivisionError)
+            assert next(consumer).value == 2
+            consumer.seek("topic", 1)

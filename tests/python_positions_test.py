@@ -81,3 +81,45 @@ def test_what_is_no_place_is_refused_with_those_that_there_are(read, place):
         with pytest.raises(ValueError, match="give an offset, moldau.OLDEST"):
             consumer.seek("topic", place)
         assert next(consumer).offset == 0
+
+
+def start_at_the_end(consumer):
+    while not consumer.assignment() or consumer.position("topic", 0) < 0:
+        assert consumer.poll(0.01) == []
+    assert consumer.position("topic", 0) == 3
+
+
+@pytest.mark.parametrize("group", ["", "readers"])
+def test_latest_skips_what_is_there(read, group):
+    topic = Group()
+    with read(topic, "topic", group=group, auto_offset_reset="latest") as consumer:
+        start_at_the_end(consumer)
+        topic.end = 5
+        topic.answer_waiting()
+        assert next(consumer).offset == 3
+
+
+def test_latest_does_not_skip_the_records_of_a_partition_that_is_added(read):
+    group = Group()
+    with read(group, "topic", group="readers", auto_offset_reset="latest") as consumer:
+        group.partitions = 2
+        assert next(consumer)[1:3] == (1, 0)
+
+
+def test_latest_does_not_skip_again_in_a_rebalance_before_the_first_commit(read):
+    group = Group()
+    with read(group, "topic", group="readers", auto_offset_reset="latest") as consumer:
+        start_at_the_end(consumer)
+        group.end = 5
+        group.tell(revoked=True)
+        assert (next(consumer).offset, len(group.calls)) == (3, 2)
+
+
+@pytest.mark.parametrize(("reset", "committed", "first"), [("latest", 1, 1), ("earliest", 99, 0)])
+def test_auto_offset_reset_applies_only_without_a_valid_committed_offset(read, reset, committed, first):
+    group = Group()
+    group.committed = {0: committed}
+    with read(group, "topic", group="readers", auto_offset_reset=reset) as consumer:
+        assert next(consumer).offset == first
+    with pytest.raises(ValueError, match="give 'earliest', 'latest' or None"):
+        read(group, auto_offset_reset="newest")

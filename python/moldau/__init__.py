@@ -1,7 +1,7 @@
 """Moldau's client: sends records to a cluster over gRPC, and reads them.
 
     with moldau.Producer("localhost:19092") as producer:
-        producer.send("greetings", b"hello")
+        producer.send("greetings", "hello")
 
     for record in moldau.Consumer("localhost:19092", "greetings"):
         print(record.offset, record.value)
@@ -9,11 +9,14 @@
 What the cluster can't do raises moldau.Error, whose text says what to do.
 """
 
+from moldau.admin import create_topic
 from moldau.consumer import Consumer
 from moldau.errors import Error
 from moldau.lines import NEWEST, OLDEST
 from moldau.producer import Position, Producer
-from moldau.reader import Record
+from moldau.serialization import DeserializationError, Record
 from moldau.tls import Tls
 
-__all__ = ["NEWEST", "OLDEST", "Consumer", "Error", "Position", "Producer", "Record", "Tls"]
+__version__ = "0.3.0"  # as in CMakeLists.txt
+__all__ = ["NEWEST", "OLDEST", "Consumer", "DeserializationError", "Error", "Position", "Producer", "Record", "Tls",
+           "__version__", "create_topic"]

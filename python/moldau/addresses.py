@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
+
+from moldau.views import Views
 
 # gRPC would take port 443, and a URL for the name of a host.
 _WITHOUT_PORT = re.compile(r"[^:\[\]]*:?|\[.*\]:?|https?://.*")
@@ -28,19 +31,41 @@ class Addresses:
         self._reached: set[str] = set()
         self._failures: dict[str, tuple[int, float]] = {}  # how many in a row, and until when others are taken
         self._turn = 0
+        self._probe_turn = 0
+        self._lacks_broker = False  # one was needed that no response has listed
+        self.views = Views()
 
     def of(self, broker: int, now: float) -> str:
         """Where to send what is for that broker; -1: for any."""
         known = self._brokers.get(broker)
-        if known is not None and self._left_alone_until(known) <= now:
+        # After a failure only probes go there until one succeeds: a silent machine would stall each attempt.
+        if known is not None and known not in self._failures and not self.views.is_isolated(known):
             return known
+        self._lacks_broker |= known is None and broker >= 0
         # In turn, so that a broker which refuses is not asked for ever.
-        every = [*self._given, *self._brokers.values()]
+        every = self._all()
         first = self._turn % len(every)
-        return min(every[first:] + every[:first], key=lambda address: max(now, self._left_alone_until(address)))
+        return min(every[first:] + every[:first], key=lambda address: (
+            max(now, self._left_alone_until(address)), self.views.is_isolated(address), address in self._failures,
+            address not in self._reached, self.views.disputes(address)))
 
-    def learn(self, brokers: dict[int, str]) -> None:
-        self._brokers = brokers or self._brokers
+    def learn(self, address: str, brokers: dict[int, str], now: float) -> None:
+        """From a Metadata response of that address."""
+        if brokers:
+            self.views.report(address, brokers, now)
+            self._brokers = self.views.brokers()
+            self.views.retain(self._all())
+            self._lacks_broker = False
+
+    def to_probe(self, now: float, routine: bool, busy: Collection[str]) -> list[str]:
+        """The addresses in doubt, and the next of the others to compare them with. `routine`: that one in any case."""
+        due = [address for address in self._all() if address not in busy and self._left_alone_until(address) <= now]
+        doubtful = [address for address in due if address in self._failures or self.views.disputes(address)]
+        others = [address for address in due if address not in doubtful]
+        if not others or not (doubtful or self._lacks_broker or (routine and len(self._brokers) > 1)):
+            return doubtful
+        self._probe_turn += 1
+        return [*doubtful, others[self._probe_turn % len(others)]]
 
     def is_needed(self, address: str) -> bool:
         """Whether it should answer. Clients may have no way to where the nodes reach each other, but they need one that
@@ -54,6 +79,7 @@ class Addresses:
 
     def failed(self, address: str, now: float) -> int:
         """How many times in a row; 0: of the same failure as before, as a connection has many calls."""
+        self.views.failed(address)
         count, until = self._failures.get(address, (0, 0.0))
         if now < until:
             return 0
@@ -61,6 +87,9 @@ class Addresses:
         self._failures[address] = (count + 1, now + min(first * 2 ** min(count, 10), most))
         self._turn += 1
         return count + 1
+
+    def _all(self) -> list[str]:
+        return list(dict.fromkeys((*self._given, *self._brokers.values())))
 
     def _left_alone_until(self, address: str) -> float:
         return self._failures.get(address, (0, 0.0))[1]

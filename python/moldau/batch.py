@@ -1,22 +1,22 @@
-"""Record batches of Kafka's format 2, without compression. https://kafka.apache.org/documentation/#recordbatch"""
+"""Record batches of Kafka's format 2. https://kafka.apache.org/documentation/#recordbatch"""
 
 from __future__ import annotations
 
 import functools
+import math
 import struct
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import Future
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Optional
 
+from moldau.compression import NONE, Codec
 from moldau.crc32c import crc32c
+from moldau.serialization import Headers, to_bytes
 
 MOST_BYTES = 16 << 20  # brokers take messages up to 20 MiB
 
-Headers = Sequence[tuple[str, "bytes | None"]]
-
-_NOT_BYTES = "keys and values are bytes; for text give text.encode(), and for a number str(number).encode()"
-_NO_HEADERS = 'headers are pairs of text and bytes, as in [("name", b"value")]; for a dict give list(headers.items())'
+_NO_HEADERS = 'headers are a dict or a list of pairs, with names as str: {"name": "value"} or [("name", b"value")]'
 
 _FORMAT = 2
 _NO_EPOCH = -1
@@ -26,9 +26,14 @@ _UNCOUNTED_BYTES = 12  # offset and length
 # and epoch, sequence, count
 _HEAD = struct.Struct(">hiqqqhii")
 _MOST_PLACE_BYTES = 21  # of a record before its key: length, attributes, timestamp and index
-# Of Python's own objects for a record that waits: without and with a Future.
+# Of Python's own objects for a record that waits, and for its Future.
 _MESSAGE_BYTES = 200
-_REPORTED_BYTES = 2000
+_REPORT_BYTES = 1800
+_NULL = b"\1"  # the length -1
+
+# A record that waits: since when, its timestamp in ms, what lay_out() made of it, and its report. A plain tuple is much
+# quicker to make than a named one, and the garbage collector skips it.
+Message = tuple[float, int, bytes, Optional["Future[Any]"]]
 
 
 class Numbers(NamedTuple):
@@ -53,72 +58,67 @@ def varint(number: int) -> bytes:
 
 def _headers(headers: Headers) -> bytes:
     try:
-        parts = [varint(len(headers))]
-        for name, text in headers:
-            encoded = name.encode()
-            parts += (varint(len(encoded)), encoded)
-            parts += (varint(-1),) if text is None else (varint(len(text)), text)
-        return b"".join(parts)
+        items = headers.items() if isinstance(headers, Mapping) else headers
+        pairs = [(name.encode(), value) for name, value in items]
     except UnicodeError:
         raise  # it tells what is wrong with the name
     except (AttributeError, TypeError, ValueError):
         raise TypeError(_NO_HEADERS) from None
+    if isinstance(headers, Sequence) and isinstance(headers[0], str):  # ("id", "42") would unpack into letters
+        raise TypeError(_NO_HEADERS)
+    parts = [varint(len(pairs))]
+    for name, value in pairs:
+        data = value if type(value) is bytes else to_bytes(value, "the value of a header", "convert it, as by str()")
+        parts += (varint(len(name)), name)
+        parts += (_NULL,) if data is None else (varint(len(data)), data)
+    return b"".join(parts)
 
 
-def lay_out(key: bytes | None, value: bytes | None, headers: Headers) -> bytes:
+def lay_out(key: bytes | None, value: bytes | None, headers: Headers | None) -> bytes:
     """What a record has behind its place in the batch."""
-    parts: list[bytes] = []
-    encoded_headers = _headers(headers) if headers else b"\0"
-    try:
-        for text in (key, value):
-            parts += (varint(-1),) if text is None else (varint(len(text)), text)
-        parts.append(encoded_headers)
-        return b"".join(parts)
-    except TypeError:
-        raise TypeError(_NOT_BYTES) from None
+    return b"".join((_NULL if key is None else varint(len(key)), key or b"",
+                     _NULL if value is None else varint(len(value)), value or b"",
+                     _headers(headers) if headers else b"\0"))
 
 
-class Message(NamedTuple):
-    """A record that waits to leave."""
-
-    begun: float
-    timestamp_ms: int
-    body: bytes  # as lay_out() makes it
-    report: Future[Any] | None
-
-    @property
-    def memory(self) -> int:
-        """About. Of small records most is what Python needs for each."""
-        return (_MESSAGE_BYTES if self.report is None else _REPORTED_BYTES) + len(self.body)
+def memory_of(body_bytes: int, count: int, reported: int) -> int:
+    """About what so many waiting records need, `reported` of them with a Future. Of small records most is Python's."""
+    return body_bytes + _MESSAGE_BYTES * count + _REPORT_BYTES * reported
 
 
 class Batch:
     """The records that leave for a partition together."""
 
-    def __init__(self, waiting: deque[Message], most_bytes: int) -> None:
+    def __init__(self, waiting: deque[Message], most_bytes: float = math.inf) -> None:
         """Takes as many of those that wait as there is room for, and one at least."""
-        left = most_bytes - _FRONT.size - _HEAD.size
-        self._messages: list[Message] = []  # until they are laid out
+        self.messages: list[Message] = []
+        size = _FRONT.size + _HEAD.size
         while waiting:
-            left -= _MOST_PLACE_BYTES + len(waiting[0].body)
-            if left < 0 and self._messages:
+            larger = size + _MOST_PLACE_BYTES + len(waiting[0][2])
+            if larger > most_bytes and self.messages:
                 break
-            self._messages.append(waiting.popleft())
-        self.count = len(self._messages)
-        self.memory = sum(message.memory for message in self._messages)
-        self.begun = self._messages[0].begun
-        self.reports = [(index, message.report) for index, message in enumerate(self._messages) if message.report]
-        self._first_ms = self._messages[0].timestamp_ms
-        self._newest_ms = max(message.timestamp_ms for message in self._messages)
+            size = larger
+            self.messages.append(waiting.popleft())
+        self.size = size  # an upper bound, without compression
+        self.count = len(self.messages)
+        begun, timestamps, bodies, reports = zip(*self.messages)
+        self.begun: float = begun[0]
+        self.reports = [(index, report) for index, report in enumerate(reports) if report] if any(reports) else []
+        self._first_ms, self._newest_ms = timestamps[0], max(timestamps)
+        self.memory = memory_of(sum(map(len, bodies)), self.count, len(self.reports))
         self._numbers: Numbers | None = None  # that it was laid out with
         self._laid_out = b""
 
-    def lay_out(self, numbers: Numbers) -> bytes:
+    def halves(self) -> list[Batch]:
+        middle = self.count // 2
+        return [Batch(deque(self.messages[:middle])), Batch(deque(self.messages[middle:]))]
+
+    def lay_out(self, numbers: Numbers, codec: Codec = NONE) -> bytes:
         """As it is sent. That takes long to compute, so who tries again with the same numbers gets the same bytes."""
         if numbers != self._numbers:
-            records = self._laid_out[_FRONT.size + _HEAD.size:] or self._lay_out_records()
+            records = self._laid_out[_FRONT.size + _HEAD.size:] or codec.compress(self._lay_out_records())
             checked = _HEAD.pack(
-                0, self.count - 1, self._first_ms, self._newest_ms, *numbers, self.count) + records
+                codec.attribute, self.count - 1, self._first_ms, self._newest_ms, *numbers, self.count) + records
             length = _FRONT.size + len(checked) - _UNCOUNTED_BYTES
             self._laid_out = _FRONT.pack(0, length, _NO_EPOCH, _FORMAT, crc32c(checked)) + checked
             self._numbers = numbers
@@ -126,8 +126,7 @@ class Batch:
 
     def _lay_out_records(self) -> bytes:
         parts: list[bytes] = []
-        for index, message in enumerate(self._messages):
-            place = b"\0" + varint(message.timestamp_ms - self._first_ms) + varint(index)
-            parts += (varint(len(place) + len(message.body)), place, message.body)
-        self._messages = []
+        for index, (_, timestamp_ms, body, _) in enumerate(self.messages):
+            place = b"\0" + varint(timestamp_ms - self._first_ms) + varint(index)
+            parts += (varint(len(place) + len(body)), place, body)
         return b"".join(parts)

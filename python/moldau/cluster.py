@@ -10,6 +10,7 @@ from moldau import errors, tls
 from moldau.errors import Error
 from moldau.links import Links
 from moldau.messages import METHODS
+from moldau.monitor import Monitor
 
 _ANSWER_SECONDS = 10.0  # after that another broker is asked
 _LEAST_ANSWER_SECONDS = 0.1  # so long the last one is given, however late it is asked
@@ -38,31 +39,47 @@ def _was_sent(why: Error) -> bool:
 
 
 class Cluster(Links):
-    def __init__(self, brokers: str, files: tls.Tls | None) -> None:
+    def __init__(self, brokers: str, files: tls.Tls | None, long_polls: bool = False) -> None:
+        """`long_polls`: see Monitor."""
         super().__init__(brokers, files)
+        self.monitor = Monitor(self, long_polls)
         self._former: dict[str, set[bytes]] = {}  # ids of deleted topics, by name
         self.topics: dict[str, Topic] = {}  # that were asked for, by name
 
     def call(self, name: str, request: Mapping[str, Any], broker: int = -1, timeout: float = _ANSWER_SECONDS) -> Any:
         """Asks one broker once. Raises Error if that fails; errors that the reply tells of are left to the caller."""
         message = METHODS[name].request(**request)
-        address, channel = self.link(broker)
-        return self.outcome(address, lambda: METHODS[name].on(channel)(message, timeout=timeout))
+        address, reply = self.start(lambda channel: METHODS[name].on(channel)(message, timeout=timeout), broker)
+        return self.outcome(address, lambda: reply)
+
+    def produce(self, requests: list[dict[str, Any]], leader: int, timeout: float) -> list[Any]:
+        """The response to each request. Several share a call as a bundle. Raises Error as call() does."""
+        if len(requests) == 1:
+            return [self.call("Produce", requests[0], leader, timeout)]
+        # No need to wait for `takes_bundles`: every release that has Metadata accepts them.
+        method = METHODS["ProduceStream"]
+        message = method.request(bundle=requests)
+        address, call = self.start(lambda channel: method.on(channel)(message, timeout=timeout), leader)
+        replies = [reply for one in self.outcome(address, lambda: list(call)) for reply in one.bundle or [one]]
+        if len(replies) != len(requests):
+            raise Error(errors.NETWORK_EXCEPTION, f"{address} answered {len(replies)} of {len(requests)} requests")
+        return replies
 
     def ask(self, what: str, name: str, request: Mapping[str, Any], within: float,
-            lingers: Callable[[], None] = lambda: None) -> Any:
+            lingers: Callable[[], None] = lambda: None, new_topic_seconds: float = _NEW_TOPIC_SECONDS) -> Any:
         """Asks until the answer has no error that passes by itself. Raises Error, which says `what` failed, after
         about `within` seconds at the latest.
 
         `lingers` is called if a broker that hangs may have the question still, and do much later what it says."""
-        until = time.monotonic() + within
-        new_topic_until = time.monotonic() + min(within, _NEW_TOPIC_SECONDS)
+        began = time.monotonic()
+        until, new_topic_until = began + within, began + min(within, new_topic_seconds)
         rests = pauses()
         while True:
             asked_at = time.monotonic()
             left = max(until - asked_at, _LEAST_ANSWER_SECONDS)
             try:
-                return errors.check(self.call(name, request, timeout=min(left, _ANSWER_SECONDS)))
+                with self.monitor.waiting(began):
+                    return errors.check(self.call(name, request, timeout=min(left, _ANSWER_SECONDS)))
             except Error as why:
                 if _was_sent(why) and time.monotonic() - asked_at > _QUICK_REFUSAL_SECONDS:
                     lingers()
@@ -76,11 +93,19 @@ class Cluster(Links):
         return self.learn(self.ask(f"topic {name}", "Metadata", {
             "topics": [name], "allow_auto_topic_creation": create}, within))
 
+    def find_topic(self, name: str, within: float) -> Topic | None:
+        """The same, but None at once if the broker does not know it."""
+        try:
+            return self.learn(self.ask(f"topic {name}", "Metadata", {"topics": [name]}, within, new_topic_seconds=0))
+        except Error as why:
+            if why.code != errors.UNKNOWN_TOPIC_OR_PARTITION:
+                raise
+            return None
+
     def learn(self, reply: Any) -> Topic:
         """What is known now of the topic that a reply to Metadata tells of."""
         row, = reply.topics
         told = Topic(row.topic_id, [one.leader.id for one in sorted(row.partitions, key=lambda one: int(one.index))])
-        self.learn_brokers(reply)
         with self._lock:
             known = self.topics.get(row.name, told)
             former = self._former.setdefault(row.name, set())
@@ -91,10 +116,6 @@ class Cluster(Links):
                 former.add(known.id)
             self.topics[row.name] = told
             return told
-
-    def learn_brokers(self, reply: Any) -> None:
-        with self._lock:
-            self._addresses.learn({broker.id: broker.address for broker in reply.brokers})
 
     def forget(self, topic: str) -> None:
         with self._lock:

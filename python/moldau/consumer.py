@@ -4,28 +4,37 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import functools
 import operator
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from typing import Generic
 
 from moldau import errors
-from moldau.cluster import Cluster
+from moldau.cluster import Cluster, Topic
 from moldau.errors import Error
 from moldau.lines import NEWEST, OLDEST, Member, Place, Source, positions_of
 from moldau.links import Closed
-from moldau.reader import Reader, Record
+from moldau.reader import Reader
+from moldau.serialization import Key, Record, Value, check_callable, deserialize
 from moldau.tls import Tls
 
+_RESETS = {None: None, "earliest": OLDEST, "latest": NEWEST}
 
-class Consumer:
+
+class Consumer(Generic[Key, Value]):
     """Reads records of topics, those of a partition in their order. It is an iterator, which waits for more:
 
         for record in moldau.Consumer("localhost:19092", "greetings"):
 
     `brokers`: as for a Producer.
+    `topics`: one that does not exist is waited for, and then read from its beginning.
     `group`: shares the topics with the other consumers of that name, those with a Kafka client too: each partition is
-    read by one of them, from where commit() was called last. Without a group, all partitions are read from the oldest
-    record on.
+    read by one of them, from where commit() was called last. Without a group, all partitions are read.
+    `auto_offset_reset`: "earliest" or "latest": where to start in a partition without a committed offset, and where to
+    continue if the position is out of range. By default it starts at the earliest, and raises Error if out of range.
+    `key_deserializer`, `value_deserializer`: turn bytes into a record's key and value, as json.loads does. They are not
+    called for None. If one raises an exception, the consumer raises DeserializationError.
     `read_uncommitted`: whether records of transactions that are open or were aborted are read, too.
     `buffer_bytes`: what is read ahead, of all partitions together.
     `max_block`: how many seconds the cluster is asked for anything but records; then Error is raised.
@@ -36,37 +45,50 @@ class Consumer:
     """
 
     def __init__(self, brokers: str, *topics: str, group: str = "", tls: Tls | None = None,
-                 read_uncommitted: bool = False, buffer_bytes: int = 64 << 20, max_block: float = 60.0) -> None:
+                 read_uncommitted: bool = False, buffer_bytes: int = 64 << 20, max_block: float = 60.0,
+                 auto_offset_reset: str | None = None, key_deserializer: Callable[[bytes], Key] | None = None,
+                 value_deserializer: Callable[[bytes], Value] | None = None) -> None:
+        check_callable(key_deserializer=key_deserializer, value_deserializer=value_deserializer)
+        if auto_offset_reset not in _RESETS:
+            raise ValueError(f"auto_offset_reset is {auto_offset_reset!r}; give 'earliest', 'latest' or None")
         for topic in topics:
             if not isinstance(topic, (str, bytes)):
                 raise TypeError(f"{topic!r} is no name of a topic; give each as an argument of its own, such as "
                                 "Consumer(brokers, 'one', 'two')")
-        self._cluster = Cluster(brokers, tls)
+        self._cluster = Cluster(brokers, tls, long_polls=True)
         self._isolation = "READ_UNCOMMITTED" if read_uncommitted else "READ_COMMITTED"
         self._max_block = max_block
-        self._reader = Reader(self._cluster, Member(group, topics if group else ()), self._isolation, buffer_bytes)
+        decode = None if key_deserializer is None and value_deserializer is None else functools.partial(
+            deserialize, of_key=key_deserializer, of_value=value_deserializer)
+        self._reader = Reader(self._cluster, Member(group, topics if group else ()), self._isolation, buffer_bytes,
+                              _RESETS[auto_offset_reset], decode)
         for topic in topics:
-            if group:
-                self._cluster.topic(topic, max_block)  # or it would wait for a topic that is not there
+            name = topic.decode() if isinstance(topic, bytes) else topic
+            self._reader.subscribed.add(name)
+            found = self._cluster.find_topic(name, max_block)
+            if found is None:
+                self._reader.wait_for(name)
+            elif group:
+                self._reader.initial_partitions[name] = len(found.leaders)
             else:
-                self.assign(topic)
+                self._assign(name, found, (), None)
 
-    def __enter__(self) -> Consumer:
+    def __enter__(self) -> Consumer[Key, Value]:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def __iter__(self) -> Iterator[Record]:
+    def __iter__(self) -> Iterator[Record[Key, Value]]:
         return self
 
-    def __next__(self) -> Record:
+    def __next__(self) -> Record[Key, Value]:
         try:
             return self._reader.next()
         except Closed:
             raise StopIteration from None
 
-    def poll(self, timeout: float = 1.0) -> list[Record]:
+    def poll(self, timeout: float = 1.0) -> list[Record[Key, Value]]:
         """Records of one partition as soon as there are some; none after so many seconds."""
         return self._reader.poll(time.monotonic() + timeout)
 
@@ -118,30 +140,35 @@ class Consumer:
         """Reads these partitions of a topic, or all, without sharing them, beside those that were assigned before.
 
         `start`: as for seek(). Without it they are read from where the group has committed, if there is one, or else
-        from the oldest record on.
+        from where auto_offset_reset says. Raises Error if the topic does not exist.
         """
         with self._reader.alone():
             if self._reader.member.topics:
                 raise ValueError("the group gives this consumer its partitions; to choose, make one without topics")
-            found = self._cluster.topic(topic, self._max_block)
-            count = len(found.leaders)
-            for partition in partitions:
-                if not 0 <= partition < count:
-                    raise Error(errors.UNKNOWN_TOPIC_OR_PARTITION, f"there is no partition {partition} of {count}",
-                                f"topic {topic}", errors.OTHER_PARTITION)
-            places = [(topic, partition) for partition in partitions or range(count)]
-            if start is None:
-                starts = self._committed(places)
-            else:
-                starts = {place: self._start(place, start) for place in places}
-            for place in places:
-                self._reader.read(Source(*place, starts[place], found.id, chosen=start is not None))
-            if not partitions:
-                self._reader.whole.add(topic)
+            self._assign(topic, self._cluster.topic(topic, self._max_block), partitions, start)
 
     def close(self) -> None:
         """Leaves the group, and closes the connections. An iteration ends, also in another thread."""
         self._reader.close()
+
+    def _assign(self, topic: str, found: Topic, partitions: tuple[int, ...],
+                start: int | datetime.datetime | None) -> None:
+        count = len(found.leaders)
+        for partition in partitions:
+            if not 0 <= partition < count:
+                raise Error(errors.UNKNOWN_TOPIC_OR_PARTITION, f"there is no partition {partition} of {count}",
+                            f"topic {topic}", errors.OTHER_PARTITION)
+        places = [(topic, partition) for partition in partitions or range(count)]
+        self._reader.initial_partitions[topic] = count
+        if start is None:
+            starts = {place: offset if offset >= 0 else self._start(place, self._reader.default_start(*place))
+                      for place, offset in self._committed(places).items()}
+        else:
+            starts = {place: self._start(place, start) for place in places}
+        for place in places:
+            self._reader.read(Source(*place, starts[place], found.id, chosen=start is not None))
+        if not partitions:
+            self._reader.whole.add(topic)
 
     def _need_group(self) -> None:
         if not self._reader.member.group:
@@ -155,7 +182,7 @@ class Consumer:
         return found
 
     def _committed(self, places: list[Place]) -> dict[Place, int]:
-        """Where the group goes on."""
+        """OLDEST where the group has no committed offset."""
         group = self._reader.member.group
         if not group or not places:
             return dict.fromkeys(places, OLDEST)

@@ -21,6 +21,7 @@ TOPIC_AUTHORIZATION_FAILED = 29
 GROUP_AUTHORIZATION_FAILED = 30
 CLUSTER_AUTHORIZATION_FAILED = 31
 UNSUPPORTED_VERSION = 35
+TOPIC_ALREADY_EXISTS = 36
 INVALID_REQUEST = 42
 OUT_OF_ORDER_SEQUENCE_NUMBER = 45
 DUPLICATE_SEQUENCE_NUMBER = 46
@@ -31,7 +32,7 @@ UNKNOWN_TOPIC_ID = 100
 RETRIABLE = frozenset((2, 3, 5, 6, 7, 9, 13, 14, 15, 16, 19, 20, 41, 51, 56, 70, 71, 72, 74, 75, 78, 80, 83, 84, 88, 89,
                        100, 103, 106, 122, 123, 133))
 
-_TOO_LARGE = "raise the topic's max.message.bytes, send less in one record, or lower the producer's batch_bytes"
+_TOO_LARGE = "raise the topic's max.message.bytes, or send less in one record"
 _NO_REPLICAS = "start the brokers that are missing: fewer replicas than min.insync.replicas are in sync"
 _NO_RIGHT = "give the right for it to the user that the client's certificate names"
 _NO_TOPIC = "create the topic, or have the brokers do so (auto.create.topics.enable)"

@@ -15,6 +15,7 @@ import grpc
 
 from moldau.cluster import Cluster
 from moldau.errors import Error
+from moldau.links import MEMBERSHIP
 from moldau.messages import METHODS
 
 OLDEST = -2  # offsets with a meaning
@@ -41,6 +42,13 @@ class Line:
 
     def is_due(self, now: float) -> bool:
         return self.call is None and self.begin_at <= now
+
+    def _start(self, cluster: Cluster, arrivals: Arrivals, name: str, request: dict[str, Any],
+               timeout: float = _ANSWER_SECONDS, broker: int = -1, connection: int = 0) -> None:
+        message = METHODS[name].request(**request)
+        self.address, self.call = cluster.start(
+            lambda channel: METHODS[name].on(channel).future(message, timeout=timeout), broker, connection)
+        self.call.add_done_callback(lambda call: arrivals.put((self, call, call.result)))
 
     def end(self) -> None:
         if self.call is not None:
@@ -84,11 +92,12 @@ class Source(Line):
         return self.located and bool(self.topic_id) and super().is_due(now)
 
     def begin(self, cluster: Cluster, arrivals: Arrivals, number: int, most_bytes: int, isolation: str) -> None:
-        self.address, channel = cluster.link(self.leader, 1 + number // _FETCHES_PER_CONNECTION)
-        self.call = METHODS["Fetch"].on(channel).future(METHODS["Fetch"].request(
-            topic_id=self.topic_id, partition=self.partition, offset=self.next, max_bytes=most_bytes,
-            isolation=isolation, max_wait_ms=int(_WAIT_SECONDS * 1000)), timeout=_WAIT_SECONDS + _LEADER_SECONDS)
-        self.call.add_done_callback(lambda call: arrivals.put((self, call, call.result)))
+        # NEWEST becomes an offset at once: a retry after a long wait would skip what has come meanwhile.
+        wait_ms = 0 if self.next == NEWEST else int(_WAIT_SECONDS * 1000)
+        self._start(cluster, arrivals, "Fetch", {
+            "topic_id": self.topic_id, "partition": self.partition, "offset": self.next, "max_bytes": most_bytes,
+            "isolation": isolation, "max_wait_ms": wait_ms},
+            _WAIT_SECONDS + _LEADER_SECONDS, self.leader, 1 + number // _FETCHES_PER_CONNECTION)
 
 
 class Search(Line):
@@ -103,10 +112,7 @@ class Search(Line):
         return f"topic {self.topic}" if self.topic else "the brokers"
 
     def begin(self, cluster: Cluster, arrivals: Arrivals) -> None:
-        self.address, channel = cluster.link()
-        self.call = METHODS["Metadata"].on(channel).future(
-            METHODS["Metadata"].request(topics=[self.topic] if self.topic else []), timeout=_ANSWER_SECONDS)
-        self.call.add_done_callback(lambda call: arrivals.put((self, call, call.result)))
+        self._start(cluster, arrivals, "Metadata", {"topics": [self.topic] if self.topic else []})
 
 
 def positions_of(group: str, places: Iterable[Place]) -> dict[str, Any]:
@@ -125,10 +131,7 @@ class GroupPositions(Line):
         return f"positions of group {self.group}"
 
     def begin(self, cluster: Cluster, arrivals: Arrivals, places: Iterable[Place]) -> None:
-        self.address, channel = cluster.link()
-        self.call = METHODS["OffsetFetch"].on(channel).future(
-            METHODS["OffsetFetch"].request(**positions_of(self.group, places)), timeout=_ANSWER_SECONDS)
-        self.call.add_done_callback(lambda call: arrivals.put((self, call, call.result)))
+        self._start(cluster, arrivals, "OffsetFetch", positions_of(self.group, places))
 
 
 class Member(Line):
@@ -157,9 +160,9 @@ class Member(Line):
 
     def begin(self, cluster: Cluster, arrivals: Arrivals) -> None:
         self.revoked = False
-        self.address, channel = cluster.link()
-        self.call = METHODS["JoinGroup"].on(channel)(METHODS["JoinGroup"].request(
-            group_id=self.group, topics=self.topics, member_id=self.id))
+        request = METHODS["JoinGroup"].request(group_id=self.group, topics=self.topics, member_id=self.id)
+        self.address, self.call = cluster.start(lambda channel: METHODS["JoinGroup"].on(channel)(request),
+                                                number=MEMBERSHIP)
         # Replies to such a call can only be waited for.
         threading.Thread(target=self._follow, args=(self.call, arrivals), name="moldau-group", daemon=True).start()
 

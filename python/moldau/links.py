@@ -8,7 +8,7 @@ import os
 import threading
 import time
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any
 
 import grpc
@@ -39,7 +39,8 @@ _PASSING = frozenset((
     grpc.StatusCode.CANCELLED, grpc.StatusCode.ABORTED, grpc.StatusCode.UNKNOWN,
     grpc.StatusCode.INTERNAL,  # as gRPC calls a connection that broke in a message
 ))
-_LOG = logging.getLogger("moldau")
+LOG = logging.getLogger("moldau")
+MEMBERSHIP = -1  # the number of the connection that has only a JoinGroup call
 
 
 class Closed(ValueError):
@@ -87,19 +88,34 @@ class Links:
         if not self.close.alive:
             raise Closed("the connection to the cluster is closed")
 
-    def link(self, broker: int = -1, number: int = 0) -> tuple[str, Any]:
-        """The address of that broker, or of one that passes on what is for it (-1: of any), and a channel to there.
-        Brokers take 256 calls at a time of one connection, so who has more uses several, by their numbers."""
+    def channel(self, address: str, number: int = 0) -> Any:
+        """Brokers take 256 calls at a time of one connection, so a client with more uses several, by their numbers."""
         self.refuse_if_closed()
         with self._lock:
-            address = self._addresses.of(broker, time.monotonic())
             place = address, number, self._keys
             if place not in self._channels:
                 _in_use.add(self)
                 self._channels[place] = (
                     grpc.insecure_channel(address, _OPTIONS) if self._keys is None
                     else grpc.secure_channel(address, grpc.ssl_channel_credentials(*self._keys), _OPTIONS))
-            return address, self._channels[place]
+            return self._channels[place]
+
+    def start(self, call: Callable[[Any], Any], broker: int = -1, number: int = 0) -> tuple[str, Any]:
+        """Gives `call` a channel to that broker, or to one that forwards to it (-1: to any). Returns the address and
+        what `call` returns. Raises Error if `call` waits for its response, and fails."""
+        while True:
+            self.refuse_if_closed()
+            with self._lock:
+                address = self._addresses.of(broker, time.monotonic())
+                channel = self.channel(address, number)
+            try:
+                return address, call(channel)
+            except grpc.RpcError as failure:
+                raise self._error(address, failure) from None
+            except ValueError:  # as gRPC rejects a call on a closed channel
+                self.refuse_if_closed()
+                if channel in list(self._channels.values()):
+                    raise
 
     def outcome(self, address: str, result: Callable[[], Any]) -> Any:
         """The result of a call to that address. After one that did not reach its broker, others are taken for a while.
@@ -107,20 +123,46 @@ class Links:
         try:
             reply = result()
         except grpc.RpcError as failure:
-            why = _error_of(address, failure)
-            if why.retriable:
-                self._failed(address, why)
-            else:
-                self._answered(address)
-            raise why from None
+            raise self._error(address, failure) from None
         self._answered(address)
+        if hasattr(reply, "brokers"):
+            with self._lock:
+                self._addresses.learn(address, {row.id: row.address for row in reply.brokers}, time.monotonic())
         return reply
+
+    def to_probe(self, routine: bool, busy: Collection[str]) -> tuple[list[str], bool]:
+        """See Addresses.to_probe(); and whether the next probes should follow soon."""
+        now = time.monotonic()
+        with self._lock:
+            return self._addresses.to_probe(now, routine, busy), self._addresses.views.has_recent_dispute(now)
+
+    def isolated(self) -> set[str]:
+        with self._lock:
+            return self._addresses.views.isolated()
+
+    def disconnect(self, address: str, membership: bool = False) -> None:
+        """Fails the calls to that address, so that they are retried elsewhere: only a JoinGroup call, or all others."""
+        with self._lock:
+            channels = [self._channels.pop(place) for place in list(self._channels)
+                        if place[0] == address and (place[1] == MEMBERSHIP) == membership]
+        if channels and not membership:
+            LOG.warning("%s is out of service according to other brokers; calls move to them", address)
+        for channel in channels:
+            channel.close()
+
+    def _error(self, address: str, failure: Any) -> Error:
+        why = _error_of(address, failure)
+        if why.retriable:
+            self._failed(address, why)
+        else:
+            self._answered(address)
+        return why
 
     def _answered(self, address: str) -> None:
         with self._lock:
             had_failed = self._addresses.answered(address)
         if had_failed:
-            _LOG.info("%s answers again", address)
+            LOG.info("%s answers again", address)
 
     def _failed(self, address: str, why: Error) -> None:
         with self._lock:
@@ -130,7 +172,7 @@ class Links:
                 with contextlib.suppress(OSError, ValueError):  # while they are being replaced
                     self._keys = tls.read(self._files)
         if failures == 1 and self.close.alive:
-            _LOG.log(level, "%s is left alone for a while: %s", address, why.why)
+            LOG.log(level, "%s is left alone for a while: %s", address, why.why)
 
 
 _in_use: weakref.WeakSet[Links] = weakref.WeakSet()

@@ -21,7 +21,7 @@ class Method(NamedTuple):
     many_replies: bool
 
     def on(self, channel: Any) -> Any:
-        """What calls it there."""
+        """What calls it there, with one request: also where the method takes a stream of them."""
         connect = channel.unary_stream if self.many_replies else channel.unary_unary
         return connect(self.path, self.request.SerializeToString, self.reply.FromString)
 

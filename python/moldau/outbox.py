@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
+import time
 from collections import deque
+from typing import Any
 
 from moldau import cluster, errors
 from moldau.batch import Batch, Message, Numbers
 from moldau.cluster import Cluster, pauses
+from moldau.compression import Codec
 from moldau.errors import Error
 from moldau.partitioner import partition_of_key
 
 _REPLICA_SECONDS = 5.0  # how long a leader may wait for the other replicas, and a broker for a leader
-_ANSWER_SECONDS = 31.0  # how long a call may take, as connections may be slow
 _MOST_EPOCH = 0x7FFF
 _MOST_SEQUENCE = 0x7FFFFFFF
 _NONE_YET = Error(errors.REQUEST_TIMED_OUT, "earlier records took all that time")
+# The leader has another sequence, or none, before that of the batch. For certain, it was not appended.
+_OUT_OF_SEQUENCE = (errors.OUT_OF_ORDER_SEQUENCE_NUMBER, errors.UNKNOWN_PRODUCER_ID)
+_TOO_LARGE = (errors.MESSAGE_TOO_LARGE, errors.RECORD_LIST_TOO_LARGE)
+
+
+def _init_producer_id(to: Cluster) -> Numbers:
+    given = errors.check(to.call("InitProducerId", {}))
+    return Numbers(given.producer_id, given.producer_epoch, 0)
 
 
 class Partition:
@@ -29,56 +39,91 @@ class Partition:
         self.index = index
         self.leader = -1  # none is known
         self.waiting: deque[Message] = deque()
-        self.batch: Batch | None = None  # under way
+        self.batches: list[Batch] = []  # the first is in flight; there are more after a split
         self.failure = _NONE_YET  # of the last try to send it
+        self.failing = False  # the last attempt failed, be it of an earlier batch
         self.pauses = pauses()  # between the tries
+        self.first_attempt_at = 0.0  # of that batch
         self.taken = 0  # records that were in `waiting`
         self.done = 0  # of them have arrived or failed
         self._topic_id = b""  # that its batches leave for; empty: none has
         self._numbers = Numbers(-1, 0, 0)  # of the next batch
+        self._in_doubt = False  # an attempt with these numbers may have been appended
+        # That was before a split. The leader recognizes only whole batches as duplicates, not their parts.
+        self._split_in_doubt = False
 
     def __str__(self) -> str:
         return f"{self.topic.name}-{self.index}"
 
     @property
     def idle(self) -> bool:
-        return not self.waiting and self.batch is None
+        return not self.waiting and not self.batches
 
-    def take(self, most_bytes: int) -> Batch:
+    def take(self) -> Batch:
         """What is to be sent now."""
-        if self.batch is None:
-            self.batch = Batch(self.waiting, most_bytes)
-            self.failure, self.pauses = _NONE_YET, pauses()
-            self.taken += self.batch.count
-        return self.batch
+        if not self.batches:
+            self.batches.append(Batch(self.waiting, self.topic.max_batch_bytes))
+            self.failure, self.pauses, self.first_attempt_at = _NONE_YET, pauses(), time.monotonic()
+            self.taken += self.batches[0].count
+        return self.batches[0]
 
-    def begin_epoch(self) -> None:
-        self._numbers = Numbers(self._numbers.producer_id, self._numbers.epoch + 1, 0)
-
-    def send(self, to: Cluster, batch: Batch, within: float) -> int:
-        """Tries it once. Returns its offset."""
-        if self.leader < 0:  # a broker would wait for one, and this thread for the broker
-            raise Error(errors.LEADER_NOT_AVAILABLE, "the partition has no leader")
+    def request(self, to: Cluster, codec: Codec, within: float) -> dict[str, Any]:
+        """For one attempt to send the first batch."""
         topic_id = self.topic.id
         if self._topic_id != topic_id:
             self._topic_id = topic_id
-            self.begin_epoch()
-        if self._numbers.producer_id < 0 or self._numbers.epoch > _MOST_EPOCH:
-            given = errors.check(to.call("InitProducerId", {}))
-            self._numbers = Numbers(given.producer_id, given.producer_epoch, 0)
-        reply = to.call("Produce", {
-            "topic_id": topic_id, "partition": self.index,
-            "timeout_ms": max(1, int(min(within, _REPLICA_SECONDS) * 1000)),
-            "batch": batch.lay_out(self._numbers)}, self.leader, min(within + 1, _ANSWER_SECONDS))
+            self._begin_epoch()
+        if self._numbers.producer_id < 0:
+            self._numbers = self.topic.first_numbers(to)
+        elif self._numbers.epoch > _MOST_EPOCH:
+            self._numbers = _init_producer_id(to)
+        return {"topic_id": topic_id, "partition": self.index, "batch": self.batches[0].lay_out(self._numbers, codec),
+                "timeout_ms": max(1, int(min(within, _REPLICA_SECONDS) * 1000))}
+
+    def handle_reply(self, reply: Any) -> int | None:
+        """The offset of the batch; None: it is to be sent again. Raises Error if that is pointless."""
         # With other errors, -1 says only that the broker does not know.
         if reply.HasField("leader") and (reply.leader.id >= 0 or reply.error_code == errors.LEADER_NOT_AVAILABLE):
             self.leader = reply.leader.id
         # A duplicate was appended by an earlier attempt.
-        if reply.error_code != errors.DUPLICATE_SEQUENCE_NUMBER:
-            errors.check(reply)
+        if reply.error_code not in (0, errors.DUPLICATE_SEQUENCE_NUMBER):
+            self.handle_error(Error(reply.error_code, reply.error_message), reply.not_appended)
+            return None
         producer_id, epoch, sequence = self._numbers
-        self._numbers = Numbers(producer_id, epoch, (sequence + batch.count) & _MOST_SEQUENCE)
+        self._numbers = Numbers(producer_id, epoch, (sequence + self.batches[0].count) & _MOST_SEQUENCE)
+        self.failing = self._in_doubt = self._split_in_doubt = False
         return int(reply.base_offset)
+
+    def handle_error(self, why: Error, not_appended: bool = False) -> None:
+        """Prepares the next attempt. Raises Error if that is pointless."""
+        if why.code in _TOO_LARGE and self.batches[0].count > 1:
+            return self._split()
+        if self._split_in_doubt and not why.retriable:
+            raise Error(why.code, f"they may have arrived or not, before their batch had to be split: {why.why}")
+        if why.code in _OUT_OF_SEQUENCE:
+            self._begin_epoch()
+        elif not why.retriable:
+            raise why
+        else:
+            self._in_doubt |= not not_appended
+        self.failure, self.failing = why, True
+
+    def abandon(self) -> None:
+        """Before the first batch is reported as failed."""
+        if self._split_in_doubt:  # in the next epoch the other parts might arrive twice
+            self.batches = [Batch(deque(message for batch in self.batches for message in batch.messages))]
+        self._begin_epoch()
+
+    def _split(self) -> None:
+        """The halves have the sequences of the whole, and the topic's next batches are no larger than they are."""
+        batch = self.batches[0]
+        self.topic.max_batch_bytes = min(self.topic.max_batch_bytes, batch.size // 2)
+        self._split_in_doubt |= self._in_doubt
+        self.batches[:1] = batch.halves()
+
+    def _begin_epoch(self) -> None:
+        self._numbers = Numbers(self._numbers.producer_id, self._numbers.epoch + 1, 0)
+        self._in_doubt = self._split_in_doubt = False
 
 
 class Topic:
@@ -88,13 +133,19 @@ class Topic:
         self.partitions: list[Partition] = []
         self.count = 0  # of those that it has; others were of a former topic of that name
         self.asked_at = now
-        self._batch_bytes = batch_bytes
+        self.max_batch_bytes = batch_bytes  # lower once a batch was too large for the topic
+        self._first_numbers: Numbers | None = None
         self._turn = -1  # the partition of records without a key
         self._turn_bytes = 0  # that are left for it
 
     @property
     def idle(self) -> bool:
         return all(partition.idle for partition in self.partitions)
+
+    def first_numbers(self, to: Cluster) -> Numbers:
+        """Of each partition. A topic that was forgotten gets another producer id, as its sequences begin again."""
+        self._first_numbers = self._first_numbers or _init_producer_id(to)
+        return self._first_numbers
 
     def take_over(self, now: cluster.Topic) -> None:
         self.id, self.count = now.id, len(now.leaders)
@@ -120,5 +171,5 @@ class Topic:
             others = ((self._turn + step) % self.count for step in range(1, self.count))
             led = (index for index in others if self.partitions[index].leader >= 0)
             self._turn = next(led, (self._turn + 1) % self.count)
-            self._turn_bytes = self._batch_bytes - size
+            self._turn_bytes = self.max_batch_bytes - size
         return self._turn

@@ -6,14 +6,18 @@ import contextlib
 import operator
 import threading
 import time
+from collections.abc import Callable
 from concurrent.futures import Future
-from typing import NamedTuple
+from typing import Any, Generic, NamedTuple
 
 from moldau import errors
-from moldau.batch import MOST_BYTES, Batch, Headers, Message, lay_out
+from moldau.batch import MOST_BYTES, lay_out, memory_of
 from moldau.cluster import Cluster
+from moldau.compression import codec_named
 from moldau.errors import Error
 from moldau.outbox import Partition, Topic
+from moldau.schedule import Schedule, Turn
+from moldau.serialization import Data, Headers, KeyIn, ValueIn, check_callable, serialize
 from moldau.tls import Tls
 
 _MOST_WORKERS = 100  # each has one call under way, and brokers take 256 of one connection
@@ -21,8 +25,7 @@ _IDLE_SECONDS = 0.1  # so long a worker waits for more; and so does a program's 
 _LOOK_AGAIN_SECONDS = 300.0  # for new partitions and brokers
 _LOOK_SOON_SECONDS = 0.05  # for a leader, and for a topic that the brokers don't know: it may have been made again
 _UNUSED_SECONDS = 600.0  # after that a topic is forgotten
-# The leader has another sequence, or none, before that of the batch. For certain, it was not appended.
-_OUT_OF_SEQUENCE = (errors.OUT_OF_ORDER_SEQUENCE_NUMBER, errors.UNKNOWN_PRODUCER_ID)
+_CALL_SECONDS = 31.0  # how long a call may take, as connections may be slow
 _UNKNOWN = (errors.UNKNOWN_TOPIC_ID, errors.UNKNOWN_TOPIC_OR_PARTITION)
 
 
@@ -33,13 +36,16 @@ class Position(NamedTuple):
     offset: int
 
 
-class Producer:
+class Producer(Generic[KeyIn, ValueIn]):
     """Sends records. Each arrives once, and those of a partition in their order, whatever fails meanwhile (a leader, a
     connection), or is reported as failed. Arrived means that all in-sync replicas have it on disk.
 
     `brokers`: HOST:PORT of one or more, with commas between them; the others are found from there. The port is that of
     the controller listener, 19092.
-    `batch_bytes`: of records that leave together.
+    `key_serializer`, `value_serializer`: turn what send() is given into str or bytes, as json.dumps does. They are not
+    called for None.
+    `compression_type`: "gzip", or "snappy", "lz4" or "zstd" with the package python-snappy, lz4 or zstandard.
+    `batch_bytes`: of records that leave together, before compression. A batch that the topic rejects is split.
     `buffer_bytes`: memory for records that have not arrived. While they need more, send() waits.
     `max_block`: how many seconds send() waits for room, and for a topic to be known; then it raises Error.
     `delivery_timeout`: after so many seconds a record fails that has not arrived.
@@ -53,7 +59,14 @@ class Producer:
     # several steps is done by workers, which no signal interrupts.
 
     def __init__(self, brokers: str, *, tls: Tls | None = None, batch_bytes: int = 512 << 10,
-                 buffer_bytes: int = 64 << 20, max_block: float = 60.0, delivery_timeout: float = 120.0) -> None:
+                 buffer_bytes: int = 64 << 20, max_block: float = 60.0, delivery_timeout: float = 120.0,
+                 key_serializer: Callable[[KeyIn], Data | None] | None = None,
+                 value_serializer: Callable[[ValueIn], Data | None] | None = None,
+                 compression_type: str | None = None) -> None:
+        check_callable(key_serializer=key_serializer, value_serializer=value_serializer)
+        self._key_serializer = key_serializer
+        self._value_serializer = value_serializer
+        self._codec = codec_named(compression_type)
         self._cluster = Cluster(brokers, tls)
         self._batch_bytes = min(batch_bytes, MOST_BYTES)
         self._buffer_bytes = buffer_bytes
@@ -64,31 +77,33 @@ class Producer:
         self._closed = False
         self._topics: dict[str, Topic] = {}
         self._buffered = 0
-        self._ready: dict[Partition, None] = {}  # that wait for a worker, in their order
-        self._in_work: set[Partition] = set()
-        self._called = threading.Condition(self._lock)  # notified when there are more of them
+        self._schedule = Schedule()
+        self._called = threading.Condition(self._lock)  # notified when that has another turn
         self._workers: set[int] = set()  # threads that look there
         self._idle = 0  # of them
         # Since the last flush(), of records without a report:
         self._lost = 0
         self._first_failure: Exception | None = None
 
-    def __enter__(self) -> Producer:
+    def __enter__(self) -> Producer[KeyIn, ValueIn]:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def send(self, topic: str, value: bytes | None, *, key: bytes | None = None, headers: Headers = (),
+    def send(self, topic: str, value: ValueIn | None, *, key: KeyIn | None = None, headers: Headers | None = (),
              partition: int | None = None, timestamp_ms: int | None = None) -> None:
         """Takes a record over. If it fails later, flush() raises the Error.
+
+        Keys, values and the values of headers are str, which is sent as UTF-8, or bytes or any other buffer. Headers
+        are a dict, or a list of pairs.
 
         Records with the same key go to the same partition. A value of None deletes the key from a compacted topic. A
         topic that does not exist is made if the brokers have auto.create.topics.enable.
         """
         self._add(topic, value, key, headers, partition, timestamp_ms, None)
 
-    def deliver(self, topic: str, value: bytes | None, *, key: bytes | None = None, headers: Headers = (),
+    def deliver(self, topic: str, value: ValueIn | None, *, key: KeyIn | None = None, headers: Headers | None = (),
                 partition: int | None = None, timestamp_ms: int | None = None) -> Future[Position]:
         """The same, for who must know of each record: result() is its position, or raises the Error. Functions that are
         given to add_done_callback() must be short. They may send(), but not flush()."""
@@ -106,9 +121,10 @@ class Producer:
             partitions = [one for topic in self._topics.values() for one in topic.partitions if not one.idle]
             ends = [(one, one.taken + len(one.waiting)) for one in partitions]
             for one in partitions:
-                self._make_ready(one)
+                self._schedule.add(one)
             self._called.notify_all()
-        if self._ready and not self._workers:
+            needs_worker = not self._idle and self._schedule.has_turn()
+        if needs_worker:
             self._start_worker()
         with self._lock:
             if not self._changed.wait_for(lambda: all(one.done >= end for one, end in ends), timeout):
@@ -136,9 +152,13 @@ class Producer:
             raise RuntimeError("functions given to add_done_callback() can't flush() or close(): they would wait "
                                "for themselves")
 
-    def _add(self, name: str, value: bytes | None, key: bytes | None, headers: Headers, index: int | None,
+    def _add(self, name: str, value: Any, key: Any, headers: Headers | None, index: int | None,
              timestamp_ms: int | None, report: Future[Position] | None) -> None:
         self._cluster.refuse_if_inherited()
+        if key is not None and (type(key) is not bytes or self._key_serializer is not None):
+            key = serialize(key, self._key_serializer, "key")
+        if type(value) is not bytes or self._value_serializer is not None:
+            value = serialize(value, self._value_serializer, "value")
         body = lay_out(key, value, headers)
         if len(body) > MOST_BYTES:
             raise Error(errors.MESSAGE_TOO_LARGE, "it has more than 16 MiB", f"record for {name}")
@@ -152,15 +172,11 @@ class Producer:
             if self._closed:
                 raise ValueError("the producer is closed")
             topic = self._topics.setdefault(name, topic)  # it may have been forgotten meanwhile
-            message = Message(time.monotonic(), timestamp_ms, body, report)
             partition = topic.choose(key, index, len(body))
-            partition.waiting.append(message)
-            self._buffered += message.memory
-            is_new = self._make_ready(partition)
-            if is_new:
-                self._called.notify()
-            are_enough = len(self._ready) <= self._idle
-        if is_new and not are_enough:
+            partition.waiting.append((time.monotonic(), timestamp_ms, body, report))
+            self._buffered += memory_of(len(body), 1, report is not None)
+            needs_worker = self._schedule.add(partition) and not self._wake_worker()
+        if needs_worker:
             self._start_worker()
 
     def _wait_for_room(self) -> None:
@@ -191,15 +207,15 @@ class Producer:
         """Unless it was asked for within so many seconds."""
         if time.monotonic() >= topic.asked_at + age:
             topic.asked_at = time.monotonic()
+            if age == _LOOK_AGAIN_SECONDS:  # the topic may allow more by now
+                topic.max_batch_bytes = self._batch_bytes
             with contextlib.suppress(Error):
                 self._learn(topic.name, within=1)
 
-    def _make_ready(self, partition: Partition) -> bool:
-        """For a worker. False: it has one, or waits for one already."""
-        if partition.idle or partition in self._in_work or partition in self._ready:
-            return False
-        self._ready[partition] = None
-        return True
+    def _wake_worker(self) -> bool:
+        """False: none is idle. Each worker that begins a turn finds another one for the next."""
+        self._called.notify()
+        return self._idle > 0
 
     def _start_worker(self) -> None:
         """It is no daemon, so that the program waits for it at its end."""
@@ -215,76 +231,101 @@ class Producer:
             self._work(0)
 
     def _work(self, patience: float) -> None:
-        """Gives each partition its turn, until none has been ready for so many seconds."""
+        """Takes turns, until there has been none for so many seconds."""
         me = threading.get_ident()
         try:
             while turn := self._next_turn(me, patience):
-                partition, batch = turn
                 try:
-                    self._take_turn(partition, batch)
+                    self._take_turn(turn.partitions)
                 finally:
                     with self._lock:
-                        self._in_work.remove(partition)
-                        self._make_ready(partition)
+                        self._schedule.end(turn)
         finally:
             self._workers.discard(me)  # if it has not left in order
 
-    def _next_turn(self, worker: int, patience: float) -> tuple[Partition, Batch] | None:
+    def _next_turn(self, worker: int, patience: float) -> Turn | None:
         """None: the worker is not needed any more."""
         with self._lock:
             if worker not in self._workers and len(self._workers) >= _MOST_WORKERS:
                 return None
             self._workers.add(worker)
             self._idle += 1
-            self._called.wait_for(lambda: self._ready or self._closed, patience)
+            self._called.wait_for(lambda: self._schedule.has_turn() or self._closed, patience)
             self._idle -= 1
-            while self._ready:
-                partition = next(iter(self._ready))
-                del self._ready[partition]
-                if not partition.idle:  # or else a handler of a signal has had its records sent
-                    self._in_work.add(partition)
-                    return partition, partition.take(self._batch_bytes)
-            self._workers.discard(worker)
-            return None
+            turn = self._schedule.begin()
+            if turn is None:
+                self._workers.discard(worker)
+            needs_worker = self._schedule.has_turn() and not self._wake_worker()
+        if needs_worker:
+            self._start_worker()
+        return turn
 
-    def _take_turn(self, partition: Partition, batch: Batch) -> None:
+    def _take_turn(self, partitions: list[Partition]) -> None:
         """It is over after each try, so that no partition holds up the others."""
-        offset: int | None = -1
-        why: Exception | None = None
-        try:
-            offset = self._try(partition, batch)
-        except Exception as failure:  # or flush() would wait for ever
-            why = failure if self._cluster.close.alive else Error(
-                errors.REQUEST_TIMED_OUT, "the producer was closed, and they may have arrived or not")
-        if why is not None:
-            partition.begin_epoch()
-        if offset is not None:
-            self._finish(partition, batch, offset, why)
+        retries = [partition for partition in partitions if partition.failing]
+        with self._cluster.monitor.waiting(min(partition.first_attempt_at for partition in partitions)):
+            live = [partition for partition in partitions if self._check(partition)]
+            try:
+                outcomes = self._send(live) if live else []
+            except Exception as failure:  # or flush() would wait for ever
+                outcomes = [failure] * len(live)
+            for partition, outcome in zip(live, outcomes):
+                self._conclude(partition, outcome)
+            # The first retry is immediate. Only a partition that is sent by itself has further ones.
+            for partition in retries:
+                if partition.failing and partition.batches:
+                    time.sleep(next(partition.pauses))
 
-    def _try(self, partition: Partition, batch: Batch) -> int | None:
-        """Its offset; None: it is to be tried again."""
+    def _time_left(self, partition: Partition) -> float:
+        return partition.batches[0].begun + self._delivery_timeout - time.monotonic()
+
+    def _check(self, partition: Partition) -> bool:
+        """Whether its batch is to be sent now. Fails the batch if it never can be."""
         topic, before = partition.topic, partition.failure
         soon = partition.leader < 0 or before.code in _UNKNOWN
-        self._look_again(topic, _LOOK_SOON_SECONDS if soon else _LOOK_AGAIN_SECONDS)
-        if partition.index >= topic.count:
-            raise Error(errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic was made again with fewer partitions",
-                        to_do="send them again")
-        left = batch.begun + self._delivery_timeout - time.monotonic()
-        if left <= 0:
-            raise Error(before.code, "delivery_timeout is over, and they may have arrived or not. The last failure: "
-                                     + before.why)
         try:
-            return partition.send(self._cluster, batch, left)
-        except Error as why:
-            partition.failure = why
-            if why.code in _OUT_OF_SEQUENCE:
-                partition.begin_epoch()
-            elif not why.retriable:
-                raise
-        time.sleep(next(partition.pauses))
-        return None
+            self._look_again(topic, _LOOK_SOON_SECONDS if soon else _LOOK_AGAIN_SECONDS)
+            if partition.index >= topic.count:
+                raise Error(errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic was made again with fewer partitions",
+                            to_do="send them again")
+            if self._time_left(partition) <= 0:
+                raise Error(before.code, "delivery_timeout is over, and they may have arrived or not. The last "
+                                         f"failure: {before.why}")
+        except Exception as why:
+            self._fail(partition, why)
+            return False
+        if partition.leader >= 0:
+            return True
+        # A broker would wait for a leader, and this thread for the broker.
+        partition.handle_error(Error(errors.LEADER_NOT_AVAILABLE, "the partition has no leader"), not_appended=True)
+        return False
 
-    def _finish(self, partition: Partition, batch: Batch, offset: int, why: Exception | None) -> None:
+    def _send(self, partitions: list[Partition]) -> list[Any]:
+        """The response for each. Raises Error if the call fails."""
+        left = max(0.0, min(map(self._time_left, partitions)))
+        requests = [partition.request(self._cluster, self._codec, left) for partition in partitions]
+        return self._cluster.produce(requests, partitions[0].leader, min(left + 1, _CALL_SECONDS))
+
+    def _conclude(self, partition: Partition, outcome: Any) -> None:
+        """With a response, or the exception of the call."""
+        try:
+            if isinstance(outcome, Error):
+                return partition.handle_error(outcome)
+            if isinstance(outcome, Exception):
+                raise outcome
+            offset = partition.handle_reply(outcome)
+        except Exception as why:
+            return self._fail(partition, why)
+        if offset is not None:
+            self._finish(partition, offset, None)
+
+    def _fail(self, partition: Partition, why: Exception) -> None:
+        partition.abandon()
+        self._finish(partition, -1, why if self._cluster.close.alive else Error(
+            errors.REQUEST_TIMED_OUT, "the producer was closed, and they may have arrived or not"))
+
+    def _finish(self, partition: Partition, offset: int, why: Exception | None) -> None:
+        batch = partition.batches[0]
         if isinstance(why, Error):
             why = why.about(f"records for {partition}")
         with self._lock:
@@ -297,7 +338,7 @@ class Producer:
                 else:  # each has its own, as Python adds to an exception wherever it is raised
                     report.set_exception(why.about(why.what) if isinstance(why, Error) else why)
         with self._lock:
-            partition.batch = None
+            del partition.batches[0]
             partition.done += batch.count
             unreported = batch.count - len(batch.reports)
             if why is not None and unreported:

@@ -9,39 +9,42 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
-from typing import Any, NamedTuple
+from typing import Any
 
 from moldau import errors
 from moldau.cluster import Cluster
 from moldau.errors import Error
-from moldau.lines import OLDEST, Arrivals, GroupPositions, Line, Member, Place, Search, Source
+from moldau.lines import NEWEST, OLDEST, Arrivals, GroupPositions, Line, Member, Place, Search, Source
+from moldau.links import LOG
+from moldau.serialization import DeserializationError, Record
 
 _MOST_FETCH_BYTES = 1 << 20
 _LOOK_AGAIN_SECONDS = 60.0  # for new partitions and brokers
 _NEW_TOPIC_TRIES = 8  # for so long some brokers may not know a topic that was just made
 
 
-class Record(NamedTuple):
-    topic: str
-    partition: int
-    offset: int
-    timestamp_ms: int  # since 1970
-    key: bytes | None
-    value: bytes | None
-    headers: tuple[tuple[str, bytes | None], ...]
-
-
 class Reader:
     """Nothing here waits longer than it is told, as all calls to the cluster are under way at the same time; but for
     those that leave a group, which take three seconds at most."""
 
-    def __init__(self, cluster: Cluster, member: Member, isolation: str, buffer_bytes: int) -> None:
+    def __init__(self, cluster: Cluster, member: Member, isolation: str, buffer_bytes: int, reset: int | None,
+                 deserialize: Callable[[Record], Record[Any, Any]] | None) -> None:
+        """`reset`: OLDEST or NEWEST, for a partition without a valid position. None: OLDEST, but one that is out of
+        range raises Error."""
         self.member = member
+        self.subscribed: set[str] = set()  # topics that are waited for while they don't exist
         self.sources: dict[Place, Source] = {}
         self.whole: set[str] = set()  # topics that are read with all partitions
         self._cluster = cluster
         self._isolation = isolation
         self._buffer_bytes = buffer_bytes
+        self._reset = reset
+        self._deserialize = deserialize
+        # How many partitions each topic had at first. All records in the others are newer than this consumer.
+        self.initial_partitions: dict[str, int] = {}
+        # What NEWEST meant, by topic id and partition. Until there is a commit, a rebalance must not skip to a new end.
+        self._first_offsets: dict[tuple[bytes, int], int] = {}
+        self._interrupted: dict[Place, Source] = {}  # as they were when the JoinGroup call was lost
         self._user = threading.RLock()
         self._arrivals: Arrivals = queue.SimpleQueue()
         self._positions = GroupPositions(member.group)
@@ -66,16 +69,39 @@ class Reader:
         finally:
             self._user.release()
 
-    def next(self) -> Record:
+    def next(self) -> Record[Any, Any]:
         while not self._left or self.member.revoked:
             with self.alone():
                 self._receive(math.inf)
-        return self._take()
+        record = self._peek()
+        self._advance()
+        return record if self._deserialize is None else self._deserialize(record)
 
-    def poll(self, until: float) -> list[Record]:
+    def poll(self, until: float) -> list[Record[Any, Any]]:
         with self.alone():
             self._receive(until)
-            return [self._take() for _ in range(len(self._left))]
+            records: list[Record[Any, Any]] = []
+            while self._left:
+                try:
+                    records.append(self._peek() if self._deserialize is None else self._deserialize(self._peek()))
+                except DeserializationError:
+                    if records:
+                        break  # the next call raises it
+                    self._advance()
+                    raise
+                self._advance()
+            return records
+
+    def default_start(self, topic: str, partition: int) -> int:
+        """For a partition without a committed offset."""
+        return OLDEST if self._reset is None or partition >= self.initial_partitions.get(topic, 0) else self._reset
+
+    def wait_for(self, topic: str) -> None:
+        """A subscribed topic that does not exist yet."""
+        LOG.warning("topic %s does not exist; the consumer waits until it is created", topic)
+        if not self.member.topics:  # or else the group notices it
+            self.whole.add(topic)
+            self._searches[topic] = Search(topic)
 
     def read(self, source: Source) -> None:
         """A partition from there on, and no more from where it was read."""
@@ -93,9 +119,12 @@ class Reader:
         self.member.revoked = True
         self._arrivals.put((self.member, object(), lambda: None))
 
-    def _take(self) -> Record:
-        source, record = self._source, self._left.popleft()
-        source.position = record.offset + 1 if self._left else self._behind
+    def _advance(self) -> None:
+        record = self._left.popleft()
+        self._source.position = record.offset + 1 if self._left else self._behind
+
+    def _peek(self) -> Record:
+        source, record = self._source, self._left[0]
         return Record(source.topic, source.partition, record.offset, record.timestamp_ms,
                       record.key if record.HasField("key") else None,
                       record.value if record.HasField("value") else None,
@@ -116,7 +145,7 @@ class Reader:
 
     def _receive(self, until: float) -> None:
         """Waits until there are records to be taken, or until that time."""
-        if not self.sources and not self.member.topics:
+        if not self.sources and not self.subscribed:
             raise ValueError("nothing is read; give the consumer a topic")
         while True:
             self._cluster.refuse_if_closed()
@@ -129,7 +158,8 @@ class Reader:
             if self._left:
                 return
             try:
-                line, call, result = self._arrivals.get(timeout=max(0.0, wake - time.monotonic()))
+                with self._cluster.monitor.waiting():
+                    line, call, result = self._arrivals.get(timeout=max(0.0, wake - time.monotonic()))
             except queue.Empty:
                 if time.monotonic() >= until:
                     return
@@ -178,10 +208,20 @@ class Reader:
         """Raises it if it is not to be mended by waiting."""
         line.pause()
         if line is self.member:
+            if why.code == errors.NETWORK_EXCEPTION and self.sources:
+                self._interrupted = dict(self.sources)
             self._forget_partitions()
+        if isinstance(line, Source) and why.code == errors.OFFSET_OUT_OF_RANGE and self._reset is not None:
+            LOG.warning("%s is out of range; auto_offset_reset moves to the %s offset", line,
+                        "earliest" if self._reset == OLDEST else "latest")
+            return line.locate(self._reset)
         if isinstance(line, Source) and why.code == errors.UNKNOWN_TOPIC_ID:
             self._searches.setdefault(line.topic, Search(line.topic))
         gone = why.code == errors.UNKNOWN_TOPIC_OR_PARTITION and line.failures >= _NEW_TOPIC_TRIES
+        if gone and isinstance(line, Search) and line.topic in self.subscribed:
+            if line.failures == _NEW_TOPIC_TRIES and line.topic in self.initial_partitions:
+                LOG.warning("%s was deleted; the consumer waits until it is created again", line)
+            return
         if gone and isinstance(line, Source):  # the topic is there, as its id is known
             why = Error(why.code, why.why, to_do=errors.OTHER_PARTITION)
         if gone or not why.retriable:
@@ -190,6 +230,9 @@ class Reader:
     def _fetched(self, source: Source, reply: Any) -> None:
         source.call = None
         source.leader = reply.leader.id if reply.HasField("leader") else -1
+        if source.next == NEWEST:
+            source.position = reply.records[0].offset if reply.records else reply.next_offset
+            self._first_offsets[source.topic_id, source.partition] = source.position
         if reply.records:
             self._source, self._behind = source, reply.next_offset
             self._left.extend(reply.records)
@@ -199,9 +242,15 @@ class Reader:
 
     def _joined(self, reply: Any) -> None:
         """Reads what the group has given."""
+        # Without a generation in between, no other member can have read the partitions that this one has again.
+        continuous = reply.member_id == self.member.id and reply.generation_id - self.member.generation in (0, 1)
+        interrupted, self._interrupted = self._interrupted if continuous else {}, {}
         self.member.id, self.member.generation = reply.member_id, reply.generation_id
         for row in reply.partitions:
-            self.sources[row.topic, row.partition] = Source(row.topic, row.partition)
+            place = row.topic, row.partition
+            before = interrupted.get(place)
+            self.sources[place] = (Source(*place, before.position, before.topic_id, before.chosen)
+                                   if before is not None and before.located else Source(*place))
             self._searches.setdefault(row.topic, Search(row.topic))
 
     def _located(self, reply: Any) -> None:
@@ -209,14 +258,16 @@ class Reader:
         for row in reply.offsets:
             source = self.sources.get((row.topic, row.partition))
             if source is not None and not source.located:
-                source.locate(row.offset if row.offset >= 0 else OLDEST)
+                default = self.default_start(row.topic, row.partition)
+                start = self._first_offsets.get((source.topic_id, row.partition), default)
+                source.locate(row.offset if row.offset >= 0 else start)
 
     def _found(self, search: Search, reply: Any) -> None:
         """Reads partitions that were added. All that another topic of the same name has is new."""
         name = search.topic
         del self._searches[name]
         if not name:
-            return self._cluster.learn_brokers(reply)
+            return  # each response has the brokers
         found = self._cluster.learn(reply)
         former = set()
         for place, source in self.sources.items():
@@ -224,6 +275,8 @@ class Reader:
                 source.topic_id = found.id
             elif place[0] == name and source.topic_id != found.id:
                 former.add(place)
+        if former:
+            self.initial_partitions[name] = 0
         for place in former:
             self._stop(self.sources.pop(place))
         places = {(name, partition) for partition in range(len(found.leaders))}

@@ -1,7 +1,9 @@
 """The package python/moldau: from the checkout with Debian's gRPC, and installed by pip with the newest of PyPI."""
 
+import contextlib
 import datetime
 import itertools
+import json
 import os
 import pathlib
 import re
@@ -14,6 +16,8 @@ import threading
 import pytest
 from conftest import OPEN_AND_SECURE, PATIENCE_SECONDS, ROOT, wait_until
 from ports import controller_port
+
+import kafka
 
 sys.path.insert(0, str(ROOT / "python"))
 sys.path.insert(1, str(ROOT / "tests/clients"))
@@ -73,6 +77,113 @@ def test_records_arrive_once_and_in_order_though_their_leader_dies(three):
     with moldau.Consumer(brokers, "safe", tls=tls) as consumer:
         assert [record.value for record in itertools.islice(consumer, len(values))] == values
         assert consumer.poll(0) == []
+
+
+@contextlib.contextmanager
+def cut_off(cluster, broker):
+    for other in {0, 1, 2} - {broker}:
+        cluster.local("cut", broker, other)
+    yield
+    cluster.local("heal")
+
+
+@contextlib.contextmanager
+def frozen(cluster, broker):
+    cluster.local("pause", broker)
+    try:
+        yield
+    finally:
+        cluster.local("resume", broker)
+
+
+def test_clients_leave_a_broker_that_is_cut_off_or_frozen(three):
+    """It is their only bootstrap address, a leader, and the coordinator of the group. The fault lasts until they have
+    all moved."""
+    three.start("--set=group.initial.rebalance.delay.ms=0", "--set=offsets.topic.num.partitions=1")
+    with moldau.Consumer(address(three), group="any") as first:
+        first.committed("any", 0)  # creates the offsets topic
+    for fault in (cut_off, frozen):
+        name = fault.__name__
+        three("wait", "isr")
+        assert moldau.create_topic(address(three), name, partitions=3, replication_factor=3)
+        victim = three("topic", "describe", "__consumer_offsets", "-o", "json").json[0]["partitions"][0]["leader"]
+        bootstrap = f"localhost:{controller_port(three.port + victim)}" if fault is cut_off else address(three, victim)
+        with moldau.Producer(bootstrap, delivery_timeout=PATIENCE_SECONDS) as producer, \
+                moldau.Consumer(bootstrap, name) as reader, \
+                moldau.Consumer(bootstrap, name, group=name, max_block=PATIENCE_SECONDS) as member:
+            exchange(producer, name, [reader, member], offset=0)
+            member.commit()
+            with fault(three, victim):
+                exchange(producer, name, [reader, member], offset=1)
+                member.commit()
+            exchange(producer, name, [reader, member], offset=2)
+            assert [member.committed(name, partition) for partition in range(3)] == [2, 2, 2]
+
+
+def exchange(producer, topic, consumers, offset):
+    """One record in each partition is stored at that offset, and is all that each consumer reads."""
+    reports = [producer.deliver(topic, str(offset), partition=partition) for partition in range(3)]
+    expected = [(partition, offset, b"%d" % offset) for partition in range(3)]
+    read = [[] for _ in consumers]
+
+    def all_have_read():
+        for consumer, records in zip(consumers, read, strict=True):
+            records += [(record.partition, record.offset, record.value) for record in consumer.poll(0.05)]
+        return all(len(records) >= 3 for records in read)
+
+    wait_until(all_have_read, f"the records at offset {offset} are read")
+    assert [sorted(records) for records in read] == [expected] * len(consumers)
+    assert [report.result().offset in (offset, -1) for report in reports] == [True] * 3
+
+
+def test_small_records_arrive_in_a_topic_with_a_low_limit(broker):
+    assert moldau.create_topic(address(broker), "low", partitions=1, configs={"max.message.bytes": 10_000})
+    values = [b"%500d" % number for number in range(2000)]
+    with moldau.Producer(address(broker)) as producer:
+        for value in values:
+            producer.send("low", value)
+    with moldau.Consumer(address(broker), "low") as consumer:
+        assert [record.value for record in itertools.islice(consumer, len(values))] == values
+
+
+def test_consumers_wait_for_their_topic_and_a_new_group_may_start_at_the_end(broker):
+    with moldau.Consumer(address(broker), "later") as alone, \
+            moldau.Consumer(address(broker), "later", group="early", auto_offset_reset="latest") as member, \
+            moldau.Producer(address(broker)) as producer:
+        assert alone.poll(0.1) == member.poll(0.1) == []
+        producer.deliver("later", "first").result(PATIENCE_SECONDS)
+        for consumer in (alone, member):
+            assert wait_until(lambda who=consumer: who.poll(0.1), "it is read")[0].value == b"first"
+        with moldau.Consumer(address(broker), "later", group="late", auto_offset_reset="latest") as late:
+            wait_until(lambda: not late.poll(0.1) and late.assignment() and late.position("later", 0) == 1, "it joins")
+            producer.send("later", "second")
+            assert next(late).value == b"second"
+
+
+@pytest.mark.parametrize("codec", ["gzip", "snappy", "lz4", "zstd"])
+def test_kafka_python_reads_what_it_compresses_and_vice_versa(broker, codec):
+    order = {"items": ["Svíčková"] * 20_000}  # several blocks of each codec
+    assert moldau.create_topic(address(broker), codec, partitions=1, configs={"max.message.bytes": 50_000})
+    with moldau.Producer(address(broker), compression_type=codec, value_serializer=json.dumps) as producer:
+        producer.send(codec, order, key="ours", headers={"codec": codec})
+    with contextlib.closing(kafka.KafkaProducer(bootstrap_servers=broker.address(), compression_type=codec)) as theirs:
+        theirs.send(codec, json.dumps(order).encode(), b"theirs", [("codec", codec.encode())]).get(PATIENCE_SECONDS)
+    expected = [(key, order, {"codec": codec.encode()}) for key in ("ours", "theirs")]
+    options = {"key_deserializer": bytes.decode, "value_deserializer": json.loads, "auto_offset_reset": "earliest"}
+    for consumer in (moldau.Consumer(address(broker), codec, **options),
+                     kafka.KafkaConsumer(codec, bootstrap_servers=broker.address(), **options)):
+        with contextlib.closing(consumer):
+            assert [(one.key, one.value, dict(one.headers)) for one in itertools.islice(consumer, 2)] == expected
+
+
+def test_a_topic_is_created_once(broker):
+    assert moldau.create_topic(address(broker), "once", partitions=3, configs={"write.caching": True})
+    assert not moldau.create_topic(address(broker), "once")
+    assert len(broker("topic", "describe", "once", "-o", "json").json[0]["partitions"]) == 3
+    with pytest.raises(moldau.Error, match="create_topic.. for other: .*no.such.config"):
+        moldau.create_topic(address(broker), "other", configs={"no.such.config": 1})
+    with pytest.raises(ValueError, match="partitions is 0; give a positive"):
+        moldau.create_topic(address(broker), "other", partitions=0)
 
 
 def test_a_group_shares_partitions_and_goes_on_where_it_has_committed(broker):
@@ -161,7 +272,7 @@ def test_a_topic_that_is_made_again_is_another_one(broker):
 
 def test_errors_say_what_to_do(broker):
     with pytest.raises(moldau.Error, match="topic missing: .*create the topic") as missing:
-        moldau.Consumer(address(broker), "missing")
+        moldau.Consumer(address(broker)).assign("missing")
     assert missing.value.code == 3
     with moldau.Producer(address(broker)) as producer:
         producer.send("small", b"x" * (2 << 20))
