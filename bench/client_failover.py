@@ -9,6 +9,7 @@ BUILD/bench/client_failover. Exit code 1 if a run failed, or a client's median o
 
 import argparse
 import json
+import os
 import pathlib
 import statistics
 import subprocess
@@ -17,6 +18,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import arguments
+from brokers import ROOT
 from failover import MOST_SECONDS, figures
 from failover_report import lost, seconds
 from report import CLIENT_FAILOVER, tell_failures
@@ -25,7 +27,8 @@ from run import machine
 from controller import progress, write_docs, write_json
 
 REFERENCE = "librdkafka"
-CLIENTS = {REFERENCE: "librdkafka", "native": "Moldau's C++ client"}  # by the value of `lab run --client`
+# By the value of `lab run --client`.
+CLIENTS = {REFERENCE: "librdkafka", "native": "Moldau's C++ client", "python": "Moldau's Python client"}
 FAULTS = {"cut": "cut the leader from all", "freeze": "pause the leader"}
 FAULT_SECONDS, QUICK_FAULT_SECONDS = 30, 10
 # The controller fences a broker between two of its heartbeats, so the same client varies by one interval.
@@ -37,8 +40,10 @@ Result = dict[str, Any]
 def run_lab(program: pathlib.Path, client: str, scenario: pathlib.Path, report: pathlib.Path) -> Result:
     """The figures of one run, which must have kept all promises."""
     (report / "report.json").unlink(missing_ok=True)
+    # The lab starts the python3 of PATH: this one, with the package of this checkout.
+    python = {"PATH": f"{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}", "PYTHONPATH": str(ROOT / "python")}
     done = subprocess.run([program, "lab", "run", "--client", client, "--scenario", scenario, "--report", report],
-                          capture_output=True, text=True, check=False, timeout=MOST_SECONDS)
+                          capture_output=True, text=True, check=False, timeout=MOST_SECONDS, env=os.environ | python)
     if not (report / "report.json").exists():
         raise RuntimeError(done.stderr.strip())
     found = figures(json.loads((report / "report.json").read_text(encoding="utf-8")))

@@ -43,7 +43,7 @@ moldau_library(cli_load
     SOURCES
         load/churn.cc load/consume.cc load/load.cc load/membership.cc load/native.cc load/produce.cc load/rd_sender.cc
         load/sender.cc load/shared.cc load/take_part.cc load/tally.cc load/transact.cc load/transactor.cc
-        load/transform.cc
+        load/line_process.cc load/python.cc load/transform.cc
     DEPS cli client_parts identity kafka records transport)
 
 moldau_library(cli_lab

@@ -51,6 +51,7 @@ std::string quoted(const std::string& word) {
 }
 
 constexpr const char* native_client = "native";
+constexpr const char* python_client = "python";
 
 struct LabRun {
     Common common;
@@ -87,7 +88,8 @@ struct LabRun {
         }
         if (!against.empty() || !on.empty()) settings.against = common;
         if (!against.empty()) settings.against->bootstrap = against;
-        settings.native = client == native_client;
+        settings.python = client == python_client;
+        settings.native = client == native_client || settings.python;
         ASSIGN_OR_RETURN(settings.scenario, chosen(settings));
         if (rate) settings.scenario.rate = *rate;
         settings.command = command(settings.seed);
@@ -134,7 +136,7 @@ struct LabRun {
         for (const std::string& one : with) add("--with", one);
         if (minutes > 0) add("--minutes", nlohmann::json(minutes).dump());
         if (rate) add("--rate", std::to_string(*rate));
-        if (client == native_client) add("--client", client);
+        if (client == native_client || client == python_client) add("--client", client);
         add("--on", on);
         add("--against", against);
         // `<(…)` is there no more.
@@ -212,8 +214,8 @@ void add_lab_run(CLI::App& lab, Chosen& chosen) {
     command
         ->add_option("--client", run->client,
                      "What sends, reads and commits without transactions: librdkafka, or Moldau's "
-                     "own client over gRPC")
-        ->check(CLI::IsMember({"librdkafka", native_client}))
+                     "own client over gRPC, in C++ (native) or in Python")
+        ->check(CLI::IsMember({"librdkafka", native_client, python_client}))
         ->capture_default_str();
     command->add_option("--command-config", run->common.command_config,
                         "For --against, properties of a client: security.protocol, ssl.*, sasl.*");

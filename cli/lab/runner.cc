@@ -207,6 +207,7 @@ class Run {
         load::Options out = load_for(scenario_, topic_);
         out.common = target_->clients();
         out.native = native_;
+        out.python = settings_.python;
         out.history = in_folder("clients.history");
         out.run = settings_.seed;
         for (const NewTopic& one : topics_) out.partitions[one.name] = one.partitions;

@@ -23,6 +23,7 @@ struct Settings {
     std::optional<Common> against;
     std::optional<Platform> platform;  // that runs it, if that is known
     bool native = false;  // clients without transactions are Moldau's own, not librdkafka
+    bool python = false;  // with `native`: the Python client instead of the C++ one
 };
 
 /// A run, with its verdict.

@@ -108,11 +108,13 @@ load::Options load_for(const lab::Scenario& scenario, const std::string& first_t
 base::Status can_be_native(const lab::Scenario& scenario, bool starts_brokers) {
     if (!starts_brokers)
         return base::invalid(
-            "--client native is possible only with brokers that the lab starts: Moldau's own "
+            "--client native or python is possible only with brokers that the lab starts: Moldau's "
+            "own "
             "client connects to controller listeners, and others don't tell where theirs are");
     if (!scenario.acks_all)
         return base::invalid(
-            "--client native is not possible with `acks 1`: Moldau's own client waits for all "
+            "--client native or python is not possible with `acks 1`: Moldau's own client waits "
+            "for all "
             "in-sync replicas");
     return base::ok();
 }

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "cli/load/native.h"
+#include "cli/load/python.h"
 #include "cli/load/reader.h"
 #include "cli/load/shared.h"
 
@@ -75,6 +76,13 @@ class RdReader final : public Reader {
     std::vector<int64_t> positions_;
 };
 
+std::unique_ptr<Reader> make_reader(Shared& shared, uint32_t process,
+                                    const std::vector<int64_t>& from) {
+    if (shared.options.python) return python_reader(shared, process);
+    if (shared.options.native) return native_reader(shared, process);
+    return std::make_unique<RdReader>(shared, process, lab::Op::poll, from);
+}
+
 void note_assigned(Shared& shared, uint32_t process, const std::vector<int64_t>& from) {
     for (uint32_t i = 0; i < from.size(); ++i)
         shared.history.add(
@@ -117,9 +125,7 @@ bool find_ends(const RdKafka& committed, const RdKafka& uncommitted, const Parti
 void consume(Shared& shared, uint32_t process) {
     const std::vector<int64_t> from(shared.partitions.size(), 0);
     note_assigned(shared, process, from);
-    const std::unique_ptr<Reader> reader =
-        shared.options.native ? native_reader(shared, process)
-                              : std::make_unique<RdReader>(shared, process, lab::Op::poll, from);
+    const std::unique_ptr<Reader> reader = make_reader(shared, process, from);
     while (!shared.read_all) reader->step();
     const auto until = shared.deadline();
     // Who gives up may have done so before there were `ends`.

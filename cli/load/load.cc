@@ -5,6 +5,8 @@
 #include <span>
 #include <thread>
 
+#include "cli/load/python.h"
+
 namespace cli::load {
 namespace {
 
@@ -139,6 +141,7 @@ Load::Load(std::unique_ptr<lab::HistoryFile> history, const Options& options,
 }
 
 base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
+    if (options.python) RETURN_IF_ERROR(check_python(options));
     ASSIGN_OR_RETURN(auto history, lab::HistoryFile::create(options.history, options.run));
     ASSIGN_OR_RETURN(auto partitions, find_partitions(options));
     return std::unique_ptr<Load>(new Load(std::move(history), options, std::move(partitions)));

@@ -2,6 +2,7 @@
 
 #include "base/endian.h"
 #include "cli/load/native.h"
+#include "cli/load/python.h"
 #include "cli/load/rd_sender.h"
 #include "lab/payload.h"
 #include "lab/trace.h"
@@ -20,6 +21,7 @@ size_t value_bytes(const Options& options, uint64_t counter) {
 
 std::unique_ptr<Sender> make_sender(Shared& shared, uint32_t process, Counts& counts,
                                     uint64_t& counter) {
+    if (shared.options.python) return python_sender(shared, process, counts, counter);
     if (shared.options.native) return native_sender(shared, process, counts, counter);
     return std::make_unique<RdSender>(shared, process, counts, counter);
 }

@@ -36,6 +36,7 @@ struct Options {
     Common common;
     /// For all that send, read and commit without transactions; nothing: librdkafka does it.
     std::optional<GrpcAccess> native;
+    bool python = false;  // with `native`: the Python client instead of the C++ one
     std::vector<std::string> topics;
     std::vector<std::string> transactional_topics;
     std::vector<std::string> transformed_topics;

@@ -3,6 +3,7 @@
 
 #include "cli/load/membership.h"
 #include "cli/load/native.h"
+#include "cli/load/python.h"
 #include "cli/load/reader.h"
 #include "cli/load/shared.h"
 
@@ -33,14 +34,18 @@ class RdMember final : public Member {
     Membership membership_;
 };
 
+std::unique_ptr<Member> make_member(Shared& shared, uint32_t process) {
+    if (shared.options.python) return python_member(shared, process);
+    if (shared.options.native) return native_member(shared, process);
+    return std::make_unique<RdMember>(shared, process);
+}
+
 }  // namespace
 
 void take_part(Shared& shared, uint32_t process) {
     using Clock = std::chrono::steady_clock;
     constexpr std::chrono::milliseconds between_commits{300};
-    const std::unique_ptr<Member> member = shared.options.native
-                                               ? native_member(shared, process)
-                                               : std::make_unique<RdMember>(shared, process);
+    const std::unique_ptr<Member> member = make_member(shared, process);
     auto next_commit = Clock::now();
     const auto go_on = [&] {
         member->step();

@@ -76,7 +76,7 @@ class Handle {
 };
 
 /// In the child, between fork and exec: only async-signal-safe calls. Returns on failure only.
-void become(char* const* arguments, char* const* environment, int log, int null,
+void become(char* const* arguments, char* const* environment, int log, int input,
             bool dies_with_parent, pid_t parent) {
     if (dies_with_parent) {
         setpgid(0, 0);
@@ -88,7 +88,7 @@ void become(char* const* arguments, char* const* environment, int log, int null,
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, nullptr);
-    if (dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0) return;
+    if (dup2(input, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0) return;
     // A broker that stays must not keep the locks and pipes of whoever started it.
     close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);
     execve(arguments[0], arguments, environment);
@@ -197,7 +197,8 @@ base::Result<Process> launch(const Launch& how) {
     const pid_t parent = getpid();
     const pid_t pid = fork();
     if (pid == 0) {
-        become(arguments.data(), environment.data(), log, null, how.dies_with_parent, parent);
+        become(arguments.data(), environment.data(), log, how.input >= 0 ? how.input : null,
+               how.dies_with_parent, parent);
         const int error = errno;
         _exit(write(failed[1], &error, sizeof error) == sizeof error ? 127 : 126);
     }

@@ -48,6 +48,7 @@ struct Launch {
     bool dies_with_parent =
         false;  // with the thread that starts it; otherwise in a session of its own
     std::vector<std::string> environment{};  // NAME=VALUE, over this process's own
+    int input = -1;                          // the descriptor of its standard input; -1: /dev/null
 };
 /// Starts a program. It does not see the terminal's Ctrl-C.
 base::Result<Process> launch(const Launch& how);

@@ -8,7 +8,7 @@ import threading
 import time
 
 import pytest
-from conftest import BINARY, ERROR, OK, PATIENCE_SECONDS, USAGE, environment, moldau, wait_until
+from conftest import BINARY, ERROR, OK, PATIENCE_SECONDS, ROOT, USAGE, environment, moldau, wait_until
 from ready_scenarios import READY, short
 
 BROKEN, MISSED = 1, 3
@@ -20,11 +20,11 @@ def lab(tmp_path):
     temporary = tmp_path / "tmp"
     temporary.mkdir()
 
-    def run(text, *options):
+    def run(text, *options, **env):
         scenario = tmp_path / "scenario.lab"
         scenario.write_text(text, encoding="utf-8")
         answer = moldau("lab", "run", "--scenario", scenario, "--report", tmp_path / "report", *options,
-                        env={"TMPDIR": str(temporary)})
+                        env={"TMPDIR": str(temporary), **env})
         print(answer.out, answer.err)
         path = tmp_path / "report/report.json"
         return answer, json.loads(path.read_text(encoding="utf-8")) if path.exists() else None
@@ -67,6 +67,21 @@ def test_nothing_is_lost_with_moldaus_own_client(lab):
     assert answer.code == OK, answer
     assert report["verdict"] == "kept"
     assert "--client native" in report["command"]
+
+
+def test_nothing_is_lost_with_the_python_client(lab):
+    answer, report = lab("secure\nload 2s\nkill the leader\nload 1s\nheal\nwait until in sync\nwait until flowing\n"
+                         "expect acknowledged > 0\n", "--client", "python", "--rate", 200,
+                         PATH="/usr/bin:/bin", PYTHONPATH=str(ROOT / "python"))
+    assert answer.code == OK, answer
+    assert "--client python" in report["command"]
+
+
+def test_the_python_client_needs_its_package(lab):
+    answer, report = lab("brokers 1\nreplicas 1\nmin isr 1\nload 1s\n", "--client", "python",
+                         PATH="/usr/bin:/bin", PYTHONPATH="")
+    assert answer.code != OK and report is None
+    assert "No module named" in answer.err and "Install Moldau's Python client" in answer.err
 
 
 def test_moldaus_own_client_knows_no_acks_1(lab):
