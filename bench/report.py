@@ -107,11 +107,12 @@ COMPACTION = "## Compaction"  # of bench/compaction.py
 SCALE = "## Many producers, groups and transactional ids"  # of bench/scale.py
 SECURITY = "## Security"  # of bench/security.py
 CLIENT = "## The C++ client"  # of bench/client.py
+PYTHON_PRODUCER = "## The Python producer"  # of bench/python_producer.py
 CLIENT_FAILOVER = "## Clients at a lost leader"  # of bench/client_failover.py
 STREAMS = "## Streams between brokers"  # written by hand
 # Of docs/benchmarks.md, in their order; the first has no name.
 PARTS = (CONTROLLERS, REPLICATION, MANY_PARTITIONS, TRANSACTIONS, COMPACTION, SCALE, SECURITY, CLIENT,
-         CLIENT_FAILOVER, STREAMS)
+         PYTHON_PRODUCER, CLIENT_FAILOVER, STREAMS)
 
 
 def _parts(text):

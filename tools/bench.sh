@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # ./dev bench [NAME [OPTION...]]: the Google Benchmark programs of build/release, then bench/run.py,
 # bench/controller.py, bench/cluster.py, bench/partitions.py, bench/transactions.py, bench/compaction.py,
-# bench/scale.py, bench/security.py, bench/client.py, bench/client_failover.py and bench/failover.py, which take
-# the options.
+# bench/scale.py, bench/security.py, bench/client.py, bench/python_producer.py, bench/client_failover.py and
+# bench/failover.py, which take the options.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 wanted=${1:-}
@@ -20,7 +20,8 @@ if [[ -f bench/run.py && ( -z $wanted || $wanted == run ) ]]; then
     /usr/bin/python3 bench/run.py
     ran=1
 fi
-for name in controller cluster partitions transactions compaction scale security client client_failover failover; do
+for name in controller cluster partitions transactions compaction scale security client python_producer \
+    client_failover failover; do
     [[ -z $wanted || $wanted == "$name" ]] || continue
     printf '==> [%3ds] bench/%s.py\n' "$SECONDS" "$name"
     /usr/bin/python3 "bench/$name.py" "${@:2}"
