@@ -132,6 +132,9 @@ void load_group(const Session& session, const std::string& name, GroupLoaded don
     session.ask<DescribeGroupsResponse>(
         request, kafka::DescribeGroupsRequest::api.versions.to, &described_group,
         [session, done = std::move(done)](base::Result<GroupState> group) mutable {
+            // The first group creates the topic, so without it there is no coordinator to wait for.
+            if (absl::IsUnavailable(group.status()) && !session.image().topic(offsets_topic))
+                return done(group_status(kafka::ErrorCode::group_id_not_found));
             if (!group.ok()) return done(group.status());
             load_commits(session, *std::move(group), std::move(done));
         });

@@ -312,6 +312,10 @@ def test_a_partition_without_a_leader_is_named(console, browser):
         console.local("start", 2)
 
 
+def test_a_cluster_without_groups_has_no_such_group(running):
+    assert api(running, "group?group=g") == (404, {"error": "there is no such group"})
+
+
 def test_copy_and_reset_need_the_users_rights(tmp_path):
     cluster = Cluster(tmp_path / "secured", secure=True)
     cluster.start("--set", "console.write=true")

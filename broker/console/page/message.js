@@ -83,6 +83,7 @@ async function copyJson(message) {
 
 /** Saves the messages as JSON lines, in the order given. */
 export async function download(messages, name) {
+  if (messages.length === 0) throw new Error("There are no messages to download.");
   const lines = [];
   for (const message of messages) lines.push(recordLine(await loadComplete(message)));
   const href = URL.createObjectURL(new Blob(lines, { type: "application/x-ndjson" }));

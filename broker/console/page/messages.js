@@ -108,8 +108,8 @@ async function stoppable(list, outer, stoppedText, work) {
   try {
     await work(running.signal, stop);
   } catch (error) {
-    const why = running.signal.aborted ? stoppedText() : [badge("bad", "Failed"), ` ${error.message}`];
-    if (!outer.aborted) list.report(why, { control: ["Continue", () => stoppable(list, outer, stoppedText, work)] });
+    const [why, button] = running.signal.aborted ? [stoppedText(), "Continue"] : [[badge("bad", "Failed"), ` ${error.message}`], "Try again"];
+    if (!outer.aborted) list.report(why, { control: [button, () => stoppable(list, outer, stoppedText, work)] });
   } finally {
     outer.removeEventListener("abort", stop);
   }
@@ -137,8 +137,13 @@ function browse(topic, query, list, outer) {
     selection ??= selectionOf(query);
     bounds ??= await loadOffsets(topic, selection.bounds, signal);
     reader ??= new Reader(topic, bounds.offsets.map((one) => rangeOf(one, selection.offset)), selection.backward, selection.filter);
+    let shownAt = 0;
     const messages = await reader.nextPage(signal, (found) => {
-      list.show(found);
+      // With thousands of partitions each response changes the rows, and rendering would take most of the time.
+      if (found.length !== list.messages.length || Date.now() - shownAt > 500) {
+        list.show(found);
+        shownAt = Date.now();
+      }
       list.warn(warnings(bounds, reader));
       list.report(`Searched ${number(reader.scanned)} messages…`, { control, busy: true, done: 1 - reader.unread / reader.total });
     });

@@ -68,25 +68,28 @@ export class Reader {
     }
   }
 
-  /** The page that the buffers give, and the partitions whose unread messages could change it. */
+  /** The page that the buffers give, and partitions whose unread messages could change it. */
   #merge() {
-    const used = new Map();
-    const starved = new Set();
-    const messages = [];
     const sign = this.#backward ? -1 : 1;
-    const precedes = (a, b) => (a.time - b.time || a.offset - b.offset || a.partition - b.partition) * sign < 0;
-    while (messages.length < pageSize) {
-      let best = null;
-      for (const source of this.#sources) {
-        const message = source.buffer[used.get(source) ?? 0];
-        if (!message && hasUnread(source)) starved.add(source);
-        if (message && (!best || precedes(message, best.message))) best = { source, message };
-      }
-      if (!best) break;
-      messages.push(best.message);
-      used.set(best.source, (used.get(best.source) ?? 0) + 1);
+    const compare = (a, b) => (a.time - b.time || a.offset - b.offset || a.partition - b.partition) * sign;
+    const empty = this.#sources.filter((source) => source.buffer.length === 0 && hasUnread(source));
+    const drained = [];
+    const used = new Map();
+    const head = (source) => source.buffer[used.get(source) ?? 0];
+    // Only the partitions with the first heads can reach the page.
+    const queue = this.#sources.filter((source) => source.buffer.length > 0).sort((a, b) => compare(a.buffer[0], b.buffer[0])).slice(0, pageSize);
+    const messages = [];
+    while (queue.length > 0) {
+      const source = queue.shift();
+      messages.push(head(source));
+      used.set(source, (used.get(source) ?? 0) + 1);
+      if (messages.length === pageSize) break;
+      if (head(source)) queue.push(source);
+      else if (hasUnread(source)) drained.push(source);
+      queue.sort((a, b) => compare(head(a), head(b)));
     }
-    return { messages, used, starved: [...starved] };
+    // Empty ones first: their messages may push the drained ones off the page.
+    return { messages, used, starved: empty.length > 0 ? empty : drained };
   }
 
   async #scan(starved, signal) {
