@@ -4,11 +4,12 @@ import pytest
 from conftest import ROOT
 from pages import ORDERS, cluster, given, run, steps_of, waiting_for
 
-SECURED = [*cluster("--secure"), *given("export MOLDAU_COMMAND_CONFIG=$PWD/.moldau/client.properties")]
+WITH_ACLS = cluster("--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                    "--set super.users=User:ANONYMOUS")
 # Each with what it assumes.
 PAGES = {
     "local-cluster": [],
-    "command-line": [*SECURED, *ORDERS],
+    "command-line": [*WITH_ACLS, *ORDERS],
     "client": [*cluster(), *ORDERS],
     "python": [*cluster(), *ORDERS],
     "console": [*cluster(), *ORDERS],

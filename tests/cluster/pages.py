@@ -21,7 +21,7 @@ PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until): (?P<argument>.*?) 
 COMMAND = re.compile(r"^\s*(\$ |(\S*/)?moldau [a-z]|(echo|printf|cat|curl|mkdir|protoc|export|pip|source|g\+\+) "
                      r"|\./|build/release/)", re.MULTILINE)
 ENDLESS = "until Ctrl-C"
-PAGE_SECONDS = 1800  # a page of the lab has several runs
+PAGE_SECONDS = 600  # a page of the lab has several runs
 
 
 class Step(NamedTuple):
@@ -146,9 +146,9 @@ def run(steps, folder):
     variables = prepare(folder)
     (folder / "steps.sh").write_text(script_of(steps), encoding="utf-8")
     isolated = ["unshare", "--map-root-user", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"]
-    done = subprocess.run([*isolated, "sh", "-c", "ip link set lo up && bash steps.sh 3>&1 >output 2>&1; exit $?"],
-                          cwd=folder, env=variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
-                          timeout=PAGE_SECONDS, check=False)
+    shell = f"ip link set lo up && timeout --verbose {PAGE_SECONDS} bash -c 'exec bash steps.sh 3>&1 >output 2>&1'"
+    done = subprocess.run([*isolated, "sh", "-c", f"{shell}; exit $?"], cwd=folder, env=variables, text=True,
+                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     output = (folder / "output").read_text(encoding="utf-8", errors="replace")
     assert done.returncode == 0, f"{done.stdout}\nThe end of the output:\n{output[-3000:]}"
 
