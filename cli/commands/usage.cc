@@ -108,10 +108,16 @@ help::Command describe_command(const CLI::App& command) {
     out.path = command_path(command);
     out.description = command.get_description();
     out.needs_command = command.get_require_subcommand_min() > 0;
-    for (const CLI::Option* option : command.get_options())
-        if (!option->get_group().empty())
-            (option->nonpositional() ? out.options : out.positionals)
-                .push_back(describe_argument(*option));
+    for (const CLI::Option* option : command.get_options()) {
+        if (option->get_group().empty()) continue;  // hidden
+        help::Argument argument = describe_argument(*option);
+        if (option->nonpositional()) out.options.push_back(argument);
+        if (!option->get_positional()) continue;
+        if (option->nonpositional())
+            out.options.back().description = "The same as the argument " + argument.value;
+        argument.names.clear();
+        out.positionals.push_back(std::move(argument));
+    }
     for (const CLI::App* below : command.get_subcommands({}))
         out.commands.push_back(describe_command(*below));
     return out;

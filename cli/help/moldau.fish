@@ -9,7 +9,8 @@ function __moldau_complete
     if set -q lines[2]
         printf '%s\n' $lines[2..]
     else if test "$lines[1]" = files
-        __fish_complete_path "$token"
+        # For a command without completions, fish offers files.
+        complete --do-complete "__moldau_no_such_command $token"
     else if test "$lines[1]" = directories
         __fish_complete_directories "$token"
     end

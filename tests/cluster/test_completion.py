@@ -87,6 +87,8 @@ def test_tab_completes(shell, filled, tmp_path):
         assert arguments_of("topic list --output=j\t")[-1] == "--output=json"
         assert arguments_of("topic alter a -c cleanup.p\tcompact")[-1] == "cleanup.policy=compact"
         assert arguments_of("serve --config serv\t")[-1] == "server.properties"
+        assert arguments_of("serve --config=serv\t")[-1] == "--config=server.properties"
+        assert arguments_of("lab run netw\t")[-1] == "network-cut"
         assert arguments_of(f"topic describe {cluster} ord\tinv\t")[-2:] == ["orders", "invoices"]
         assert arguments_of(f"group seek --timeout {PATIENCE_SECONDS} --profile st\tbil\tord\t--to beg\t")[-5:] == [
             "staging", "billing", "orders", "--to", "beginning"]
