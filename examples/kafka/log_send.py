@@ -5,7 +5,7 @@
     echo 'an error' >>app.log
     ./log_send.py app.log                   # until Ctrl-C; log_store.py gathers them
 
-What has arrived is noted beside it, in .app.log.sent. After a failure, lines behind the note are sent again with the same
+What has arrived is noted in .app.log.sent. After a failure, lines behind the note are sent again with the same
 position as before, by which a consumer knows them. The log may be rotated, and compressed a day later (delaycompress).
 """
 

@@ -35,8 +35,9 @@ def terminal(shell, folder):
     """Yields a function that types a line, and returns the arguments that `moldau` then gets."""
     recorder = folder / "bin/moldau"
     recorder.parent.mkdir()
-    recorder.write_text(f'#!/bin/sh\ncase $1 in __complete | completion) exec "{pathlib.Path(BINARY).resolve()}" "$@";; '
-                        'esac\nprintf "%s\\n" "$@" >typed.new && mv typed.new typed\n', encoding="utf-8")
+    program = pathlib.Path(BINARY).resolve()
+    recorder.write_text(f'#!/bin/sh\ncase $1 in __complete | completion) exec "{program}" "$@";; esac\n'
+                        'printf "%s\\n" "$@" >typed.new && mv typed.new typed\n', encoding="utf-8")
     recorder.chmod(0o755)
     (folder / "fish/generated_completions").mkdir(parents=True)  # or fish would read all manual pages
     variables = {**environment(), "PATH": f"{recorder.parent}:{os.environ['PATH']}", "HOME": str(folder),
