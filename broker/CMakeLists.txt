@@ -3,6 +3,8 @@ moldau_embed(console_files broker::console
     console/page/api.js console/page/cluster.js console/page/configs.js console/page/console.css
     console/page/console.html console/page/console.js console/page/decode.js console/page/dom.js
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
+    console/page/charts.js console/page/forms.js console/page/security.js console/page/status.js
+    console/page/topic_figures.js
     ${CMAKE_SOURCE_DIR}/base/look/look.css)
 
 moldau_library(broker
@@ -60,6 +62,8 @@ moldau_library(broker
         console/messages.cc console/offsets.cc console/produce.cc console/safety.cc
         console/timeline.cc
         console/body.cc
+        console/acls.cc console/charts.cc console/sampler.cc console/topic_admin.cc
+        console/topic_figures.cc console/topics.cc console/users.cc
         audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
         network/audited.cc requests/auditing.cc rpc/audit_writer.cc
     APART
@@ -115,6 +119,7 @@ moldau_test(metrics_test
 moldau_test(console_test
     SOURCES
         console/groups_test.cc console/scan_test.cc
+        console/charts_test.cc
         console/cluster_test.cc console/messages_test.cc console/safety_test.cc console/timeline_test.cc
     DEPS broker
     THREADS)

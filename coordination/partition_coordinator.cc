@@ -59,6 +59,13 @@ ErrorCode PartitionCoordinator::serving() const {
     return service_.resuming ? ErrorCode::coordinator_load_in_progress : ErrorCode::none;
 }
 
+bool PartitionCoordinator::replayed() const {
+    // A follower of a busy log is always behind by what it gathers for its next read.
+    constexpr base::Offset max_behind = 10'000;
+    if (stage_ != Stage::following) return serving() == ErrorCode::none;
+    return !damaged_ && !failing_ && journal_->high_watermark() - replayed_.next <= max_behind;
+}
+
 // --------------------------------------------------------------------------------------- roles
 
 void PartitionCoordinator::start() { begin_anew(ErrorCode::not_coordinator); }

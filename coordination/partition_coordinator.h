@@ -49,6 +49,8 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
 
     /// none, 14 or 16.
     kafka::ErrorCode serving() const;
+    /// Whether it serves, or follows and has replayed its replica's log but for the last moments.
+    bool replayed() const;
 
   protected:
     struct Kind {

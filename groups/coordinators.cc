@@ -254,6 +254,12 @@ void Coordinators::each_serving(const io::Shard& here,
         if (coordinator->serving() == ErrorCode::none) visit(coordinator->groups());
 }
 
+void Coordinators::each_replayed(const io::Shard& here,
+                                 const std::function<void(int32_t, const Groups&)>& visit) const {
+    for (const auto& [index, coordinator] : directory_.on(here))
+        if (coordinator->replayed()) visit(index, coordinator->groups());
+}
+
 void Coordinators::topic_deleted(const std::string& topic, const base::Uuid& id) {
     for (size_t s = 0; s < shards_.count(); ++s) {
         shards_.at(s).post([this, s, topic, id] {

@@ -86,6 +86,9 @@ class Coordinators {
                        Reply<kafka::DeleteGroupsResponse>);
     /// Calls `visit` for those on this shard that serve; on it.
     void each_serving(const io::Shard& here, const std::function<void(const Groups&)>& visit) const;
+    /// The same with those that follow closely, and each one's partition of the offsets topic.
+    void each_replayed(const io::Shard& here,
+                       const std::function<void(int32_t index, const Groups&)>& visit) const;
     /// The topic is gone: so are all positions in it.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
 

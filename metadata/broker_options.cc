@@ -266,11 +266,14 @@ std::vector<Option> network() {
                 "that needs a log-in, as all else but the probes does.")
             .own(),
         boolean("console.write", false,
-                "Whether records can be produced in the console, at /console of http.listener.")
+                "Whether the console, at /console of http.listener, can change things: produce "
+                "records, create and configure topics, reset offsets, and manage users and ACLs. "
+                "Each change needs the rights that it needs on the Kafka port.")
             .own(),
         boolean("console.messages", false,
                 "Whether everybody who reaches http.listener can read messages in the console of a "
-                "cluster without authorizer.class.name, and write them with console.write. If not, "
+                "cluster without authorizer.class.name, and make changes with console.write. "
+                "If not, "
                 "only who is at the broker's own machine can.")
             .own(),
         list("console.hosts", "",

@@ -82,7 +82,7 @@ PURE = [
     r"metadata/\w+",
     r"security/\w+/\w+",
     r"storage/(retention|cleaner/(filter|gap|key_map|plan|purged|settled)|journal/(frame|space))",
-    r"broker/(metrics/changes|monitor/probes|console/(safety|timeline))",
+    r"broker/(metrics/changes|monitor/probes|console/(charts|safety|timeline))",
     r"broker/(requests/produce_window|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|lane|record_buffer)|wire/\w+)",
     r"lab/(checker|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",

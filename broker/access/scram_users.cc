@@ -17,12 +17,6 @@ using identity::Hash;
 using identity::ScramCredential;
 using Users = metadata::PersistentMap<std::string, std::shared_ptr<const metadata::ScramUser>>;
 
-std::string nonce() {
-    std::array<char, 24> random{};
-    CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(random.data()), random.size()) == 1);
-    return absl::Base64Escape({random.data(), random.size()});
-}
-
 const ScramCredential* credential(const metadata::ScramUser& user, Hash hash) {
     const auto found = user.credentials.find(hash);
     return found == user.credentials.end() ? nullptr : &found->second;
@@ -54,6 +48,12 @@ struct Known {
 
 }  // namespace
 
+std::string scram_random() {
+    std::array<char, 24> random{};
+    CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(random.data()), random.size()) == 1);
+    return {random.data(), random.size()};
+}
+
 identity::BeginMechanism scram_logins(Hash hash, const Access::GetImage& image,
                                       std::string token_key) {
     return [hash, image, known = std::make_shared<Known>(),
@@ -70,8 +70,8 @@ identity::BeginMechanism scram_logins(Hash hash, const Access::GetImage& image,
             return out;
         };
         return identity::scram(
-            identity::ScramServer(hash, nonce(), known->secret(*now), std::move(lookup),
-                                  known->looks),
+            identity::ScramServer(hash, absl::Base64Escape(scram_random()), known->secret(*now),
+                                  std::move(lookup), known->looks),
             [image](const std::string& id) { return Tokens::owner(*image(), id); });
     };
 }

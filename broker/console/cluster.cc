@@ -5,9 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
-#include "broker/shard/internal_topics.h"
+#include "broker/monitor/cluster_json.h"
 #include "io/host.h"
 #include "metadata/drained.h"
 #include "metadata/partition_state.h"
@@ -144,14 +142,27 @@ std::string how_to_get_leaders(const Totals& totals) {
     return out;
 }
 
-Json problems(const Image& image, const Totals& totals, int32_t controller) {
-    Problems out;
-    if (controller < 0)
+void add_staleness(const Contact& contact, Problems& out) {
+    if (contact.controller < 0)
         out.bad("No controller is active.",
                 "Start controllers until a majority of them runs: they elect the active one by "
                 "themselves. Until then nothing can be created or changed, and no partition gets a "
                 "new leader.",
                 "controllers");
+    else if (!contact.in_session)
+        out.bad("This broker has lost its session with the controller.",
+                "Open the console of another broker. The log of this one has the cause.", "");
+    if (contact.stale())
+        out.bad("The current state of brokers and partitions is unknown.",
+                "All that follows is the last state that this broker learned. More brokers may be "
+                "down, and reads and writes may fail. If only this broker is cut off, the others "
+                "know better.",
+                "");
+}
+
+Json problems(const Image& image, const Totals& totals, const Contact& contact) {
+    Problems out;
+    add_staleness(contact, out);
     Ids away, drained;
     for (const auto& [id, broker] : image.brokers()) {
         if (broker->fenced) away.insert(id);
@@ -187,7 +198,8 @@ Json problems(const Image& image, const Totals& totals, int32_t controller) {
     if (totals.under_replicated > 0)
         out.warn(
             partitions(totals.under_replicated, "has", "have") + " a replica that is not in sync.",
-            wait + "Nothing is refused, but one more failure may change that.",
+            wait + (contact.stale() ? "Further replicas may have failed since."
+                                    : "Nothing is refused, but one more failure may change that."),
             "partitions?state=under-replicated");
     if (totals.moving > 0)
         out.note(partitions(totals.moving, "moves", "move") + " to other brokers.",
@@ -217,80 +229,21 @@ Json broker_row(const Image& image, const metadata::Broker& broker, const Load& 
             {"out_of_sync", load.out_of_sync}};
 }
 
-/// What is asked of topics().
-struct TopicsWanted {
-    std::string part;
-    std::string after;
-    size_t limit = 100;
-    bool unhealthy = false;
-};
-
-base::Result<TopicsWanted> wanted_of(const Query& query) {
-    constexpr size_t most = 500;
-    TopicsWanted out;
-    for (const auto& [key, value] : query) {
-        if (key == "find") out.part = value;
-        else if (key == "after") out.after = value;
-        else if (key == "state" && (value == "unhealthy" || value.empty()))
-            out.unhealthy = !value.empty();
-        else if (key != "limit" || !absl::SimpleAtoi(value, &out.limit) || out.limit == 0 ||
-                 out.limit > most)
-            return base::invalid(fmt::format("{}={} is not understood", key, value));
-    }
-    return out;
-}
-
 }  // namespace
 
 http::Response overview(const Image& image, const metadata::Configs& static_configs,
-                        int32_t controller) {
+                        const Contact& contact) {
     auto totals = count(image, static_configs);
     auto rows = Json::array();
     for (const auto& [id, broker] : image.brokers())
         rows.push_back(broker_row(image, *broker, totals.loads[id]));
     return answer({{"cluster", image.cluster_id()},
-                   {"controller", controller < 0 ? Json() : Json(controller)},
+                   {"controller", contact.controller < 0 ? Json() : Json(contact.controller)},
+                   {"stale", contact.stale()},
                    {"topics", image.topics().size()},
                    {"partitions", totals.partitions},
-                   {"problems", problems(image, totals, controller)},
+                   {"problems", problems(image, totals, contact)},
                    {"brokers", std::move(rows)}});
-}
-
-http::Response topics(const Image& image, const metadata::Configs& static_configs,
-                      const Query& query, const monitor::Sees& sees) {
-    const auto read = wanted_of(query);
-    if (!read.ok()) return refusal(400, base::message(read.status()));
-    const TopicsWanted& wanted = *read;
-    const metadata::PartitionStates states(image, static_configs);
-    auto found = Json::array();
-    Json next;
-    const auto& all = image.topics();
-    for (auto at = all.lower_bound(wanted.after); at != all.end(); ++at) {
-        const auto& topic = *at->value;
-        if (topic.name == wanted.after || !absl::StrContains(topic.name, wanted.part)) continue;
-        size_t offline = 0, under_min_isr = 0, under_replicated = 0, replicas = 0;
-        for (const auto& p : topic.partitions) {
-            const auto state = states.of(topic, *p);
-            offline += state.offline ? 1 : 0;
-            under_min_isr += state.under_min_isr ? 1 : 0;
-            under_replicated += state.under_replicated ? 1 : 0;
-            replicas = std::max(replicas, p->replicas.size());
-        }
-        if (wanted.unhealthy && offline + under_min_isr + under_replicated == 0) continue;
-        if (!sees(topic.name)) continue;
-        if (found.size() == wanted.limit) {
-            next = found.back()["topic"];
-            break;
-        }
-        found.push_back({{"topic", topic.name},
-                         {"internal", internal_topic(topic.name)},
-                         {"partitions", topic.partitions.size()},
-                         {"replicas", replicas},
-                         {"offline", offline},
-                         {"under_min_isr", under_min_isr},
-                         {"under_replicated", under_replicated}});
-    }
-    return answer({{"topics", std::move(found)}, {"next", std::move(next)}});
 }
 
 }  // namespace broker::console

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "broker/console/testing.h"
+#include "broker/console/topics.h"
 
 namespace broker::console {
 namespace {
@@ -23,14 +24,13 @@ class ConsoleClusterTest : public testing::Test {
         cluster.add_topic("orders", 1, 4);
         cluster.add_topic("<b>", 2, 1);
     }
-    Json look(int32_t controller = 0) {
-        return Json::parse(overview(*cluster.image, {}, controller).body);
+    Json look(const Contact& contact = {.controller = 0}) {
+        return Json::parse(overview(*cluster.image, {}, contact).body);
     }
     Json find(
         const Query& query, const monitor::Sees& sees = [](const auto&) { return true; }) {
-        const auto page = topics(*cluster.image, {}, query, sees);
-        EXPECT_EQ(page.status, 200) << page.body;
-        return Json::parse(page.body);
+        const auto page = select_topics(*cluster.image, {}, query, sees);
+        return Json::parse(topics(*cluster.image, {}, page.value()).body);
     }
 
     TestCluster cluster;
@@ -46,13 +46,29 @@ TEST_F(ConsoleClusterTest, AHealthyClusterHasNoProblems) {
 
 TEST_F(ConsoleClusterTest, SaysWhatIsWrongAndWhatToDo) {
     cluster.lose_last(1);
-    const auto problems = look(-1)["problems"];
+    const auto problems = look()["problems"];
     EXPECT_THAT(values(problems, "what"),
-                ElementsAre("No controller is active.", "Broker 2 is out of service.",
+                ElementsAre("Broker 2 is out of service.",
                             "4 partitions have a replica that is not in sync."));
     EXPECT_THAT(values(problems, "to_do"), testing::Each(testing::Not(IsEmpty())));
-    EXPECT_THAT(problems[2]["to_do"].get<std::string>(), HasSubstr("on broker 2 are not in sync"));
+    EXPECT_THAT(problems[1]["to_do"].get<std::string>(), HasSubstr("on broker 2 are not in sync"));
     EXPECT_EQ(look()["brokers"][2]["out_of_sync"], 4);
+}
+
+TEST_F(ConsoleClusterTest, PromisesNothingWhileTheMetadataMayBeOutdated) {
+    constexpr auto unknown = "The current state of brokers and partitions is unknown.";
+    const Contact no_controller{.controller = -1}, no_session{.controller = 0, .in_session = false};
+    EXPECT_EQ(look()["stale"], false);
+    EXPECT_THAT(values(look(no_controller)["problems"], "what"),
+                ElementsAre("No controller is active.", unknown));
+    EXPECT_THAT(values(look(no_session)["problems"], "what"),
+                ElementsAre(HasSubstr("lost its session"), unknown));
+    cluster.lose_last(1);
+    EXPECT_THAT(look().dump(), HasSubstr("Nothing is refused"));
+    for (const auto& contact : {no_controller, no_session}) {
+        EXPECT_EQ(look(contact)["stale"], true);
+        EXPECT_THAT(look(contact).dump(), testing::Not(HasSubstr("Nothing is refused")));
+    }
 }
 
 TEST_F(ConsoleClusterTest, NamesWhoCanLeadWhatIsOffline) {
@@ -79,7 +95,22 @@ TEST_F(ConsoleClusterTest, TopicsAreFoundInPages) {
     EXPECT_TRUE(second["next"].is_null());
     const auto seen = find({}, [](const std::string& topic) { return topic != "orders"; });
     EXPECT_THAT(values(seen["topics"], "topic"), ElementsAre("<b>"));
-    EXPECT_EQ(topics(*cluster.image, {}, {{"limit", "0"}}, nullptr).status, 400);
+    EXPECT_FALSE(select_topics(*cluster.image, {}, {{"limit", "0"}}, nullptr).ok());
+}
+
+TEST_F(ConsoleClusterTest, TopicsAreFoundInAnyLetterCase) {
+    cluster.add_topic("Orders.EU", 3, 1);
+    EXPECT_THAT(values(find({{"find", "oRDERS"}})["topics"], "topic"),
+                ElementsAre("Orders.EU", "orders"));
+    EXPECT_THAT(values(find({{"topic", "orders"}})["topics"], "topic"), ElementsAre("orders"));
+}
+
+TEST_F(ConsoleClusterTest, InternalTopicsAreHiddenOnRequest) {
+    cluster.add_topic("__consumer_offsets", 3, 1);
+    EXPECT_EQ(find({})["topics"].size(), 3);
+    const auto page = find({{"internal", "hide"}});
+    EXPECT_THAT(values(page["topics"], "topic"), ElementsAre("<b>", "orders"));
+    EXPECT_EQ(page["hidden"], 1);
 }
 
 }  // namespace

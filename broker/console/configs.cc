@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "absl/strings/numbers.h"
+#include "broker/console/kafka_status.h"
 #include "broker/handlers/config_resources.h"
 #include "kafka/messages/describe_configs.h"
 
@@ -34,7 +36,7 @@ http::Response configs_answer(const kafka::DescribeConfigsResponse& response) {
     if (response.results.empty()) return refusal(503, "nobody answered for it");
     const auto& result = response.results[0];
     if (result.error_code != kafka::ErrorCode::none)
-        return refusal(403, told(result.error_code, result.error_message));
+        return refusal_for(result.error_code, result.error_message);
     auto out = Json::array();
     for (const auto& config : result.configs) {
         auto others = Json::array();
@@ -65,6 +67,9 @@ void tell_configs(const Session& session, const Query& query, Reply reply) {
     } else if (const auto broker = query.find("broker"); broker != query.end()) {
         wanted.resource_type = handlers::resource::broker;
         wanted.resource_name = broker->second;
+        int32_t id = -1;
+        if (absl::SimpleAtoi(broker->second, &id) && !session.image().active(base::BrokerId{id}))
+            return reply(refusal(503, "no broker " + broker->second + " is in service"));
     } else {
         return reply(refusal(400, "a topic or a broker has to be named"));
     }
@@ -72,13 +77,7 @@ void tell_configs(const Session& session, const Query& query, Reply reply) {
     request.resources.push_back(std::move(wanted));
     request.include_synonyms = true;
     request.include_documentation = true;
-    session.ask<kafka::DescribeConfigsResponse>(
-        request, kafka::DescribeConfigsRequest::api.versions.to,
-        [reply =
-             std::move(reply)](const base::Result<kafka::DescribeConfigsResponse>& found) mutable {
-            reply(found.ok() ? configs_answer(*found)
-                             : refusal(503, base::message(found.status())));
-        });
+    session.respond<kafka::DescribeConfigsResponse>(request, configs_answer, std::move(reply));
 }
 
 }  // namespace broker::console

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/console/cluster.h"
+#include "broker/console/acls.h"
 #include "broker/console/configs.h"
 #include "broker/console/controllers.h"
 #include "broker/console/groups.h"
@@ -12,14 +12,18 @@
 #include "broker/console/produce.h"
 #include "broker/console/reset.h"
 #include "broker/console/safety.h"
+#include "broker/console/topic_admin.h"
+#include "broker/console/topic_figures.h"
+#include "broker/console/users.h"
+#include "broker/services.h"
 #include "io/host.h"
 
 namespace broker::console {
 
 // The files of page/ and of base/look/, as CMake compiles them in.
-extern const std::string_view api_js, cluster_js, configs_js, console_css, console_html, console_js,
-    decode_js, dom_js, groups_js, icon_svg, look_css, messages_js, topics_js;
-extern const std::string_view message_js, produce_js, reader_js, reset_js;
+extern const std::string_view api_js, charts_js, cluster_js, configs_js, console_css, console_html,
+    console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, look_css, message_js, messages_js,
+    produce_js, reader_js, reset_js, security_js, status_js, topic_figures_js, topics_js;
 
 namespace {
 
@@ -38,12 +42,14 @@ constexpr const char* kScript = "text/javascript; charset=utf-8";
 constexpr const char* kStyle = "text/css; charset=utf-8";
 constexpr File kPage{"/console/", console_html, "text/html; charset=utf-8"};
 constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
+                           {"/console/charts.js", charts_js, kScript},
                            {"/console/cluster.js", cluster_js, kScript},
                            {"/console/configs.js", configs_js, kScript},
                            {"/console/console.css", console_css, kStyle},
                            {"/console/console.js", console_js, kScript},
                            {"/console/decode.js", decode_js, kScript},
                            {"/console/dom.js", dom_js, kScript},
+                           {"/console/forms.js", forms_js, kScript},
                            {"/console/groups.js", groups_js, kScript},
                            {"/console/icon.svg", icon_svg, "image/svg+xml"},
                            {"/console/look.css", look_css, kStyle},
@@ -52,10 +58,19 @@ constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
                            {"/console/produce.js", produce_js, kScript},
                            {"/console/reader.js", reader_js, kScript},
                            {"/console/reset.js", reset_js, kScript},
+                           {"/console/security.js", security_js, kScript},
+                           {"/console/status.js", status_js, kScript},
+                           {"/console/topic_figures.js", topic_figures_js, kScript},
                            {"/console/topics.js", topics_js, kScript}};
 
 http::Response response(const File& file) {
     return {.body = std::string(file.text), .type = file.type};
+}
+
+http::Response wrong_method(const std::string& allowed) {
+    auto response = refusal(405, "use " + allowed);
+    response.headers.emplace_back("Allow", allowed);
+    return response;
 }
 
 const File* file_at(const std::string& path) {
@@ -70,6 +85,9 @@ struct Console::Route {
         nothing,  // or what Kafka's APIs ask for
         cluster,  // to describe it
         topic,    // to describe the one in the query, if there is one
+        /// Without an authorizer the Kafka port may still ask for a log-in, which this one does
+        /// not.
+        login,
     };
     enum Kind : uint8_t {
         reads,
@@ -90,9 +108,28 @@ const std::vector<Console::Route>& Console::routes() {
          [](Self c, One v, Reply r) { c.tell_visitor(v, std::move(r)); }},
         {"overview", Route::cluster,
          [](Self c, One v, Reply r) { c.tell_overview(v, std::move(r)); }},
+        {"charts", Route::cluster, [](Self c, One v, Reply r) { c.tell_charts(v, std::move(r)); }},
+        {"group-chart", Route::nothing,
+         [](Self c, One v, Reply r) { c.tell_group_chart(v, std::move(r)); }},
         {"timeline", Route::cluster,
          [](Self c, One v, Reply r) { c.tell_timeline(v, std::move(r)); }},
         {"topics", Route::nothing, [](Self c, One v, Reply r) { c.tell_topics(v, std::move(r)); }},
+        {"topic-sizes", Route::cluster,
+         [](Self c, One v, Reply r) { c.tell_figures(v, topic_sizes, std::move(r)); }},
+        {"topic-ends", Route::nothing,
+         [](Self c, One v, Reply r) { c.tell_figures(v, topic_ends, std::move(r)); }},
+        {"topic-readers", Route::nothing,
+         [](Self c, One v, Reply r) { c.tell_figures(v, topic_readers, std::move(r)); }},
+        {"create-topic", Route::nothing, posted<create_topic>, Route::writes},
+        {"configure-topic", Route::nothing, posted<configure_topic>, Route::writes},
+        {"add-partitions", Route::nothing, posted<add_partitions>, Route::writes},
+        {"users", Route::login, [](Self, One v, Reply r) { list_users(v.session, std::move(r)); }},
+        {"set-password", Route::login, posted<set_password>, Route::writes},
+        {"delete-password", Route::login, posted<delete_password>, Route::writes},
+        {"acls", Route::login,
+         [](Self, One v, Reply r) { list_acls(v.session, v.query(), std::move(r)); }},
+        {"create-acl", Route::login, posted<create_acl>, Route::writes},
+        {"delete-acl", Route::login, posted<delete_acl>, Route::writes},
         {"partitions", Route::topic,
          [](Self c, One v, Reply r) { c.tell_partitions(v, std::move(r)); }},
         {"offsets", Route::topic,
@@ -117,8 +154,11 @@ const std::vector<Console::Route>& Console::routes() {
          [](Self, One v, Reply r) { tell_group(v.session, v.query(), std::move(r)); }},
         {"configs", Route::nothing,
          [](Self, One v, Reply r) { tell_configs(v.session, v.query(), std::move(r)); }},
-        {"controllers", Route::nothing,
-         [](Self, One v, Reply r) { tell_controllers(v.session, std::move(r)); }},
+        {"controllers", Route::cluster,
+         [](Self c, One v, Reply r) {
+             if (c.contact_.controller < 0) return r(no_quorum(c.settings_.cluster.voters));
+             tell_controllers(v.session, std::move(r));
+         }},
         {"produce", Route::nothing,
          [](Self, One v, Reply r) { produce(v.session, *v.request.posted, std::move(r)); },
          Route::writes},
@@ -126,12 +166,22 @@ const std::vector<Console::Route>& Console::routes() {
     return all;
 }
 
-Console::Console(const Settings& settings, io::Shards& own, KafkaClient& kafka)
-    : settings_(settings),
+Console::Console(const Services& services, const std::vector<std::unique_ptr<Local>>& locals,
+                 io::Shards& own, KafkaClient& kafka)
+    : settings_(services.settings),
       own_(own),
       kafka_(std::make_shared<KafkaClient*>(&kafka)),
-      timeline_(io::wall_clock()) {
-    if (settings.authorizer) authorizer_.emplace(*settings.authorizer, nullptr);
+      timeline_(io::wall_clock()),
+      charts_(settings_.id) {
+    if (settings_.authorizer) authorizer_.emplace(*settings_.authorizer, nullptr);
+    sampler_.emplace(own.at(0), services, locals, [this](const Sample& sample) {
+        charts_.add(sample, *image_, contact_.stale(), io::monotonic_clock());
+    });
+}
+
+void Console::let_go() {
+    *kafka_ = nullptr;
+    sampler_.reset();
 }
 
 void Console::take(const metadata::ImagePtr& image, const metadata::Delta& delta) {
@@ -141,7 +191,7 @@ void Console::take(const metadata::ImagePtr& image, const metadata::Delta& delta
 }
 
 void Console::set_controller(int32_t id) {
-    controller_ = id;
+    contact_.controller = id;
     timeline_.set_controller(id, io::wall_clock());
 }
 
@@ -181,13 +231,20 @@ void Console::answer(const http::Request& request, std::shared_ptr<const Who> wh
     const Visit visit{request, who, Session(kafka_, own_, image_, {who, request.peer})};
     give(visit, *route, [this, tell](http::Response response) {
         --answering_;
+        if (contact_.stale())
+            response.headers.emplace_back("Moldau-Stale",
+                                          contact_.controller < 0 ? "no-controller" : "no-session");
         tell(std::move(response));
     });
 }
 
 void Console::give(const Visit& visit, const Route& route, Reply reply) {
     if ((route.kind == Route::writes) != visit.request.posted.has_value())
-        return reply(refusal(405, route.kind == Route::writes ? "use POST" : "use GET"));
+        return reply(wrong_method(route.kind == Route::writes ? "POST" : "GET"));
+    if (route.needs == Route::login && !authorizer_)
+        return reply(refusal(403,
+                             "users and ACLs are managed here only by users who log in, "
+                             "which needs authorizer.class.name"));
     const auto& principal = visit.who->principal;
     if (route.needs == Route::cluster &&
         !may(visit, Operation::describe, ResourceType::cluster, rights::kClusterName))
@@ -220,18 +277,40 @@ monitor::Sees Console::sees(const Visit& visit) const {
 }
 
 void Console::tell_visitor(const Visit& visit, Reply reply) {
-    reply(console::answer({{"user", authorizer_ ? Json(visit.who->principal) : Json()},
-                           {"broker", settings_.id.value},
-                           {"cluster", image_->cluster_id()},
-                           {"write", console_writes(settings_) && !why_no_messages(visit)}}));
+    reply(
+        console::answer({{"user", authorizer_ ? Json(visit.who->principal) : Json()},
+                         {"broker", settings_.id.value},
+                         {"cluster", image_->cluster_id()},
+                         {"write", console_writes(settings_) && !why_no_messages(visit)},
+                         {"describes_cluster", may(visit, Operation::describe,
+                                                   ResourceType::cluster, rights::kClusterName)}}));
 }
 
 void Console::tell_overview(const Visit&, Reply reply) {
-    reply(overview(*image_, settings_.static_configs, controller_));
+    reply(overview(*image_, settings_.static_configs, contact_));
 }
 
 void Console::tell_topics(const Visit& visit, Reply reply) {
-    reply(topics(*image_, settings_.static_configs, visit.query(), sees(visit)));
+    const auto page = select_topics(*image_, settings_.static_configs, visit.query(), sees(visit));
+    reply(page.ok() ? topics(*image_, settings_.static_configs, *page)
+                    : refusal(400, base::message(page.status())));
+}
+
+void Console::tell_figures(const Visit& visit, TopicFigures figures, Reply reply) {
+    const auto page = select_topics(*image_, settings_.static_configs, visit.query(), sees(visit));
+    if (!page.ok()) return reply(refusal(400, base::message(page.status())));
+    figures(visit.session, page->topics, std::move(reply));
+}
+
+void Console::tell_charts(const Visit&, Reply reply) {
+    reply(console::answer(charts_.json(io::monotonic_clock())));
+}
+
+void Console::tell_group_chart(const Visit& visit, Reply reply) {
+    const auto group = text_in(visit.query(), "group");
+    if (!may(visit, Operation::describe, ResourceType::group, group))
+        return reply(refusal(403, visit.who->principal + " may not describe such a group"));
+    reply(console::answer(charts_.group_json(group, sees(visit), io::monotonic_clock())));
 }
 
 void Console::tell_partitions(const Visit& visit, Reply reply) {

@@ -4,14 +4,19 @@
 #include <map>
 #include <utility>
 
+#include "base/time.h"
 #include "io/host.h"
 #include "kafka/messages/describe_quorum.h"
+#include "spdlog/fmt/fmt.h"
 
 namespace broker::console {
 
 namespace {
 
 using Quorum = kafka::DescribeQuorumResponse;
+
+/// Members answer several heartbeats a second.
+constexpr base::TimestampMs kSilentAfterMs = 3000;
 
 http::Response quorum_answer(const Quorum& response) {
     if (response.error_code != kafka::ErrorCode::none)
@@ -26,8 +31,12 @@ http::Response quorum_answer(const Quorum& response) {
         if (!node.listeners.empty())
             addresses[node.node_id] = io::host_port(node.listeners[0].host, node.listeners[0].port);
     int64_t end = quorum.high_watermark;
-    for (const auto& voter : quorum.current_voters)
-        if (voter.replica_id == quorum.leader_id) end = std::max(end, voter.log_end_offset);
+    base::TimestampMs now = 0;  // by the leader's clock, as all times here
+    for (const auto& voter : quorum.current_voters) {
+        if (voter.replica_id != quorum.leader_id) continue;
+        end = std::max(end, voter.log_end_offset);
+        now = voter.last_fetch_timestamp;
+    }
     auto members = Json::array();
     const auto add = [&](const auto& replicas, const char* role) {
         for (const auto& replica : replicas) {
@@ -38,6 +47,7 @@ http::Response quorum_answer(const Quorum& response) {
                  {"address", addresses[replica.replica_id]},
                  {"behind",
                   known ? Json(std::max<int64_t>(0, end - replica.log_end_offset)) : Json()},
+                 {"responding", now - replica.last_fetch_timestamp < kSilentAfterMs},
                  {"heard", replica.last_fetch_timestamp},
                  {"caught_up", replica.last_caught_up_timestamp}});
         }
@@ -52,15 +62,20 @@ http::Response quorum_answer(const Quorum& response) {
 
 }  // namespace
 
+http::Response no_quorum(const std::vector<VoterSettings>& voters) {
+    std::string why = "no controller is active, or this broker can't reach it";
+    const char* separator = ". Start a majority of the voters: ";
+    for (const auto& voter : voters)
+        why += fmt::format("{}node {} at {}", std::exchange(separator, ", "), voter.id.value,
+                           voter.address);
+    return refusal(503, why);
+}
+
 void tell_controllers(const Session& session, Reply reply) {
     kafka::DescribeQuorumRequest request;
     request.topics.push_back(
         {.topic_name = "__cluster_metadata", .partitions = {{.partition_index = 0}}});
-    session.ask<Quorum>(
-        request, kafka::DescribeQuorumRequest::api.versions.to,
-        [reply = std::move(reply)](const base::Result<Quorum>& found) mutable {
-            reply(found.ok() ? quorum_answer(*found) : refusal(503, base::message(found.status())));
-        });
+    session.respond<Quorum>(request, quorum_answer, std::move(reply));
 }
 
 }  // namespace broker::console

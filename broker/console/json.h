@@ -1,11 +1,8 @@
 #pragma once
-#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <string_view>
 
-#include "absl/strings/ascii.h"
 #include "io/http/server.h"
 
 namespace broker::console {
@@ -18,12 +15,6 @@ using Query = std::map<std::string, std::string>;
 inline std::string text_in(const Query& query, const char* name) {
     const auto found = query.find(name);
     return found == query.end() ? "" : found->second;
-}
-
-/// Only ASCII letters are folded.
-inline bool contains_ignoring_case(std::string_view text, std::string_view part) {
-    const auto lower = [](char c) { return absl::ascii_tolower(static_cast<unsigned char>(c)); };
-    return part.empty() || !std::ranges::search(text, part, {}, lower, lower).empty();
 }
 
 /// What users have written may be no UTF-8, and is shown with replacement characters.

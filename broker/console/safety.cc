@@ -52,8 +52,8 @@ bool is_own_name(const std::string& host, const std::vector<std::string>& known)
 
 std::optional<std::string> too_far_for_messages(const std::string& peer, bool to_all) {
     if (to_all || io::is_loopback(io::host_of(peer))) return std::nullopt;
-    return "without a log-in, messages are read and written only on the broker's own machine. To "
-           "allow it to everybody who reaches this port: console.messages=true";
+    return "without a log-in, messages are read and changes are made only on the broker's own "
+           "machine. To allow it to everybody who reaches this port: console.messages=true";
 }
 
 std::optional<std::string> forged(const http::Request& request) {

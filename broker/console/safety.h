@@ -16,9 +16,9 @@ http::Response guarded(http::Response);
 /// an address, a name that is not for sale, or one of `known`. Needed where nobody logs in.
 bool is_own_name(const std::string& host, const std::vector<std::string>& known);
 
-/// Why nobody reads or writes messages from `peer` (ADDRESS:PORT) without a log-in; nothing: they
-/// may. `to_all`: console.messages. The port for probes and metrics often is open to more than
-/// clients.
+/// Why nobody reads messages or changes anything from `peer` (ADDRESS:PORT) without a log-in;
+/// nothing: they may. `to_all`: console.messages. The port for probes and metrics often is open to
+/// more than clients.
 std::optional<std::string> too_far_for_messages(const std::string& peer, bool to_all);
 
 /// Why a request that writes may be another site's doing; nothing: it is not.

@@ -69,6 +69,16 @@ class Session {
             request, version, [](const Response& response) { return response; }, std::move(done));
     }
 
+    /// Replies with `to_http(response)`, which runs beside the shard, or with 503.
+    template <class Response, class Request, class ToHttp>
+    void respond(const Request& request, ToHttp to_http, http::Server::Reply reply) const {
+        ask<Response>(
+            request, Request::api.versions.to, std::move(to_http),
+            [reply = std::move(reply)](base::Result<http::Response> made) mutable {
+                reply(made.ok() ? *std::move(made) : refusal(503, base::message(made.status())));
+            });
+    }
+
   private:
     template <class Found, class Response, class Read>
     static base::Result<Found> read_answer(base::View bytes, kafka::Version version, Read& read) {

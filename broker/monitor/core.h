@@ -29,7 +29,7 @@ class Monitor::Core {
     void watch(const Services&, const std::vector<std::unique_ptr<Local>>& locals);
     void take(const metadata::ImagePtr&, const metadata::Delta&, base::InstantMs now);
     void take(const quorum::Standing&);
-    void set_in_session(bool in_session) { in_session_ = in_session; }
+    void set_in_session(bool in_session);
     void failed_over(const controller::Failover&);
     void open_console(base::Function<std::unique_ptr<Guest>(io::Shards&)>& make);
     void close_console();

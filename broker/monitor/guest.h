@@ -10,7 +10,7 @@
 
 namespace broker {
 
-/// console.write: whether messages can be produced there.
+/// console.write: whether the console may change anything.
 inline bool console_writes(const Settings& settings) {
     const auto empty = metadata::Image::empty();
     return metadata::ConfigView(*empty, settings.id, settings.static_configs)
@@ -32,6 +32,8 @@ class Guest {
     virtual void take(const metadata::ImagePtr&, const metadata::Delta&) = 0;
     /// The active controller; -1: none is known.
     virtual void set_controller(int32_t id) = 0;
+    /// See Registration::on_session.
+    virtual void set_in_session(bool) = 0;
     /// The broker's parts go: it asks nothing of them any more.
     virtual void let_go() = 0;
 };

@@ -173,6 +173,7 @@ void Monitor::Core::watch(const Services& services,
 
 void Monitor::Core::let_go() {
     stage_ = probes::Stage::stopping;
+    close_console();
     turns_.reset();
     metrics_.reset();
     services_ = nullptr;
@@ -192,10 +193,16 @@ void Monitor::Core::take(const quorum::Standing& standing) {
     if (console_) console_->set_controller(active_controller());
 }
 
+void Monitor::Core::set_in_session(bool in_session) {
+    in_session_ = in_session;
+    if (console_) console_->set_in_session(in_session);
+}
+
 void Monitor::Core::open_console(base::Function<std::unique_ptr<Guest>(io::Shards&)>& make) {
     console_ = make(own_);
     console_->take(image_, metadata::Delta(image_));
     console_->set_controller(active_controller());
+    console_->set_in_session(in_session_);
 }
 
 void Monitor::Core::close_console() {

@@ -120,7 +120,7 @@ base::Status Node::Parts::join() {
     member->set_serving(true);
     console_client = std::make_unique<KafkaClient>(*services, *locals.front());
     monitor->open_console([this](io::Shards& own) -> std::unique_ptr<Guest> {
-        return std::make_unique<console::Console>(settings, own, *console_client);
+        return std::make_unique<console::Console>(*services, locals, own, *console_client);
     });
     return base::ok();
 }

@@ -270,6 +270,9 @@ class ConsoleRow(NamedTuple):
 
 def console_rows(topic: Topic) -> list[ConsoleRow]:
     row, name = ConsoleRow, topic.name
+    user = json.dumps({"user": "by-console", "mechanism": "SCRAM-SHA-256", "password": "a secret"})
+    rule = json.dumps({"principal": "User:by-console", "host": "*", "permission": "ALLOW", "operation": "READ",
+                       "resource_type": "TOPIC", "resource": name, "pattern_type": "LITERAL"})
     return [
         row("overview", "describe cluster"),
         row("timeline", "describe cluster"),
@@ -290,6 +293,21 @@ def console_rows(topic: Topic) -> list[ConsoleRow]:
         row(f"configs?topic={name}", "describe_configs topic"),
         row("configs?broker=0", "describe_configs cluster"),
         row("produce", "write topic", posted=json.dumps({"topic": name, "value": ""})),
+        row("charts", "describe cluster"),
+        row(f"group-chart?group={GROUP}", "describe group"),
+        row("topic-sizes", "describe cluster"),
+        row("topic-ends", "describe topic", omits=name),
+        row("topic-readers", "describe group", omits=GROUP),
+        row("create-topic", "create topic", posted=json.dumps({"topic": f"{name}-created"})),
+        row("configure-topic", "alter_configs topic",
+            posted=json.dumps({"topic": name, "configs": {"retention.ms": None}})),
+        row("add-partitions", "alter topic", posted=json.dumps({"topic": name, "partitions": 2})),
+        row("users", "describe cluster"),
+        row("set-password", "alter cluster", posted=user),
+        row("delete-password", "alter cluster", posted=user),
+        row("acls", "describe cluster"),
+        row("create-acl", "alter cluster", posted=rule),
+        row("delete-acl", "alter cluster", posted=rule),
     ]
 
 

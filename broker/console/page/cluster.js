@@ -1,7 +1,8 @@
 // The cluster as a whole: what is wrong, brokers, the last hour, controllers.
 import { ask } from "./api.js";
+import { brokerCharts } from "./charts.js";
 import { configs } from "./configs.js";
-import { badge, el, link, named, number, panel, svg, table, time } from "./dom.js";
+import { badge, el, figure, link, named, number, panel, svg, table, time } from "./dom.js";
 
 const states = { serving: "good", drained: "warn", stopping: "warn", fenced: "bad" };
 const state = (name) => badge(states[name] ?? "", name === "fenced" ? "out of service" : name);
@@ -16,10 +17,8 @@ function problem({ level, what, to_do: todo, see }) {
   return el("li", { class: `panel ${level}` }, el("strong", {}, what), advice(todo), see && el("a", { href: `#/${see}` }, "Show them"));
 }
 
-const figure = (name, value) => el("div", { class: "panel" }, el("dt", {}, name), el("dd", {}, value));
-
 export async function overview({ signal }) {
-  const [now, past] = await Promise.all([ask("overview", {}, signal), ask("timeline", {}, signal)]);
+  const [now, past, charts] = await Promise.all(["overview", "timeline", "charts"].map((route) => ask(route, {}, signal)));
   const serving = now.brokers.filter((b) => b.state !== "fenced").length;
   const problems = now.problems.length
     ? now.problems.map(problem)
@@ -31,11 +30,12 @@ export async function overview({ signal }) {
       el("div", { class: "title" }, el("h1", { tabindex: "-1" }, "Overview"), el("span", { class: "muted" }, "cluster ", now.cluster)),
       el("ul", { class: "problems" }, problems),
       el("dl", { class: "figures" },
-        figure("Brokers in service", `${serving} of ${now.brokers.length}`),
+        figure("Brokers in service", now.stale ? "unknown" : `${serving} of ${now.brokers.length}`),
         figure("Active controller", now.controller === null ? "none" : `node ${now.controller}`),
         figure("Topics", number(now.topics)),
         figure("Partitions", number(now.partitions))),
-      panel("Brokers", table("Brokers",
+      brokerCharts(charts),
+      panel(now.stale ? "Brokers, as last known" : "Brokers", table("Brokers",
         [{ text: "Broker" }, { text: "State" }, { text: "Leads", number: true }, { text: "Replicas", number: true, wide: true },
           { text: "Out of sync", number: true }, { text: "Rack", wide: true }, { text: "Listeners", wide: true }],
         now.brokers.map((b) => [el("a", { href: link(["broker", b.broker]) }, `Broker ${b.broker}`), state(b.state),
@@ -76,6 +76,12 @@ function outages(broker, { now, since, entries }, serving) {
   return out;
 }
 
+/** When this broker knew of no active controller, and so of no change, in the same form. */
+function withoutController({ now, entries }) {
+  const changes = entries.flatMap((entry) => entry.changes.filter(({ kind }) => kind === "controller").map(({ broker }) => [broker, now - entry.at]));
+  return changes.flatMap(([id, ago], i) => (id < 0 ? [[ago, changes[i - 1]?.[1] ?? 0]] : []));
+}
+
 function lane(name, shapes, { now, since }, kind = null) {
   const x = (ago) => 1000 * (1 - Math.min(ago, hour) / hour);
   const known = x(now - since);
@@ -95,8 +101,9 @@ function marks(past, kinds) {
 
 export async function timeline({ signal }) {
   const [past, now] = await Promise.all([ask("timeline", {}, signal), ask("overview", {}, signal)]);
+  const blind = withoutController(past).map((span) => ["unknown", ...span]);
   const brokers = now.brokers.slice(0, 50).map((b) =>
-    lane(`Broker ${b.broker}`, outages(b.broker, past, b.state !== "fenced").map(([from, to]) => ["down", from, to]), past));
+    lane(`Broker ${b.broker}`, [...blind, ...outages(b.broker, past, b.state !== "fenced").map((span) => ["down", ...span])], past));
   return {
     title: "Timeline",
     every: 10000,
@@ -105,7 +112,8 @@ export async function timeline({ signal }) {
       panel(null, el("div", { class: "lanes" }, brokers,
         lane("New leaders", marks(past, ["led", "unclean", "offline"]), past, "marks"),
         lane("Replicas in sync", marks(past, ["left", "joined"]), past, "marks"),
-        el("span", {}), el("div", { class: "hours" }, el("span", {}, "60 minutes ago"), el("span", {}, "30"), el("span", {}, "now")))),
+        el("span", {}), el("div", { class: "hours" }, el("span", {}, "60 minutes ago"), el("span", {}, "30"), el("span", {}, "now"))),
+      el("p", { class: "muted" }, "Green: in service. Red: out of service. Grey: unknown.")),
       panel("What happened", past.entries.length ? events(past.entries) : el("p", { class: "muted" }, "No broker, leader or replica changed."),
         past.now - past.since < hour && el("p", { class: "muted" }, "This broker has watched since ", time(past.since), ". Others may know more.")),
     ],
@@ -124,8 +132,8 @@ export async function controllers({ signal }) {
       el("p", { class: "muted" }, "They decide on topics, leaders and settings. A majority of the voters has to run."),
       panel(null, table("Controllers",
         [{ text: "Node" }, { text: "Role" }, { text: "Entries behind", number: true }, { text: "Last heard", wide: true }, { text: "Address", wide: true }],
-        quorum.members.map((m) => [`Node ${m.node}`, badge(roles[m.role], m.role === "active" ? "active controller" : m.role),
-          number(m.behind), m.role === "active" ? "–" : time(m.heard), m.address || "–"]))),
+        quorum.members.map((m) => [`Node ${m.node}`, [badge(roles[m.role], m.role === "active" ? "active controller" : m.role), !m.responding && [" ", badge("bad", "not responding")]],
+          number(m.responding ? m.behind : null), m.role === "active" ? "–" : time(m.heard), m.address || "–"]))),
       el("p", { class: "muted" }, `Epoch ${number(quorum.epoch)}, ${number(quorum.high_watermark)} entries committed.`),
     ],
   };

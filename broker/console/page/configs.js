@@ -1,6 +1,8 @@
 // Options with their values, what they mean and where the values come from.
-import { ask } from "./api.js";
-import { badge, check, el, field, named, panel, table } from "./dom.js";
+import { ask, post, visitor } from "./api.js";
+import { badge, check, el, field, named, panel, table, update } from "./dom.js";
+import { changeButton, input } from "./forms.js";
+import { refreshFailed } from "./status.js";
 
 const value = (config) => {
   if (config.hidden) return el("span", { class: "none" }, "hidden");
@@ -18,20 +20,43 @@ function row(config) {
   ];
 }
 
+function editButton(topic, { name, value: current, means, source }, changed) {
+  const restore = "Use the default";
+  return el("div", { class: "actions" }, changeButton("Edit…", {
+    title: `Change ${name}`,
+    action: "Save",
+    other: source === "this topic" && restore,
+    fields: () => [means && el("p", { class: "muted" }, means), field(`Value for ${topic}`, input("value", { value: current }))],
+    send: async (values, pressed) => {
+      await post("configure-topic", { topic, configs: { [name]: pressed === restore ? null : values.get("value").trim() } });
+      await changed();
+    },
+  }));
+}
+
 /** `of`: {topic} or {broker}. */
 export async function configs(of, signal) {
-  const all = (await ask("configs", of, signal)).configs;
-  const some = all.some((config) => config.set);
+  const load = async () => (await ask("configs", of, signal)).configs.sort((a, b) => b.set - a.set);
+  let all = await load();
+  const editable = Boolean(of.topic) && (await visitor()).write;
+  const changed = () => load().then((fresh) => {
+    all = fresh;
+    show();
+  }, refreshFailed);
+  const columns = [{ text: "Option", name: true }, { text: "Value", name: true }, { text: "Comes from" }];
+  if (editable) columns.push({ text: "Actions", number: true });
+  const cells = (config) => (editable ? [...row(config), !config.read_only && editButton(of.topic, config, changed)] : row(config));
+  const some = !editable && all.some((config) => config.set);
   const find = el("input", { type: "search", oninput: () => show() });
   const set = check("Only what is set", { checked: some, onchange: () => show() });
-  const results = el("div", {});
+  const results = el("div", { class: "options" });
   const show = () => {
     const part = find.value.toLowerCase();
     const found = all.filter((config) => (!set.firstChild.checked || config.set) &&
       `${config.name} ${config.means ?? ""}`.toLowerCase().includes(part));
-    results.replaceChildren(found.length
-      ? table("Configuration", [{ text: "Option", name: true }, { text: "Value", name: true }, { text: "Comes from" }], found.map(row))
-      : el("p", { class: "muted" }, "Nothing is set that way."));
+    update(results, found.length
+      ? table("Configuration", columns, found.map(cells))
+      : el("p", { class: "muted" }, "No option was found."));
   };
   show();
   return el("div", { class: "stack" }, el("div", { class: "tools" }, field("Find an option", find), set), panel(null, results));

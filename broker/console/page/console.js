@@ -1,16 +1,17 @@
 // Shows the page that the address names: "#/topic/orders/messages?from=end".
-import { visitor } from "./api.js";
+import { ping } from "./api.js";
 import { broker, controllers, overview, timeline } from "./cluster.js";
-import { el, named } from "./dom.js";
+import { el, named, time, update } from "./dom.js";
 import { group, groups } from "./groups.js";
+import { security } from "./security.js";
+import { pause, refreshFailed, warn } from "./status.js";
 import { partitions, topic, topics } from "./topics.js";
 
-const pages = { "": overview, topics, topic, partitions, groups, group, timeline, controllers, broker };
+const pages = { "": overview, topics, topic, partitions, groups, group, timeline, controllers, broker, security };
 const main = document.getElementById("main");
-const status = document.getElementById("status");
 
 let leaving = new AbortController();
-let timer;
+let failed = false; // the page shows an error in place of its content
 
 function place() {
   const [path, query = ""] = location.hash.replace(/^#\/?/, "").split("?");
@@ -24,46 +25,55 @@ function place() {
   return { name: Object.hasOwn(pages, name) ? name : "", parts, query: Object.fromEntries(new URLSearchParams(query)) };
 }
 
-/** Puts the new content there, with what was open and focused as it was. */
-function show(content) {
-  const fresh = el("div", {}, content);
-  if (fresh.childNodes.length === main.childNodes.length &&
-      [...fresh.childNodes].every((node, i) => node.isEqualNode(main.childNodes[i]))) return;
-  const focused = main.contains(document.activeElement) && document.activeElement.getAttribute("href");
-  const open = [...main.querySelectorAll("details[open][data-key]")].map((one) => one.dataset.key);
-  for (const one of fresh.querySelectorAll("details[data-key]")) one.open = open.includes(one.dataset.key);
-  main.replaceChildren(...fresh.childNodes);
-  if (focused) [...main.querySelectorAll("a")].find((a) => a.getAttribute("href") === focused)?.focus();
+/** A new page gets new elements: equal ones of the last page have its listeners. */
+function show(content, arrived) {
+  if (arrived) main.replaceChildren();
+  update(main, content);
 }
 
-/** A page is a function that gives {title, content, every}: `every` milliseconds it is computed anew. */
+/** A page is a function that gives {title, content, every}: it is called again every `every` milliseconds. */
 async function visit(arrived) {
-  clearTimeout(timer);
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
   const { name, parts, query } = place();
   let every = 5000;
+  if (arrived) main.setAttribute("aria-busy", "true");
   try {
     const page = await pages[name]({ parts, query, signal });
     if (signal.aborted) return;
     every = page.every;
     document.title = `${page.title} – Moldau`;
-    show(page.content);
-    status.textContent = "";
+    show(page.content, arrived);
+    failed = false;
+    warn("page", "");
   } catch (error) {
     if (signal.aborted) return;
-    if (arrived) show([el("h1", { tabindex: "-1" }, "Not shown"), el("p", {}, error.message)]);
-    else status.textContent = `${error.message} What you see may be old.`;
+    failed ||= arrived;
+    if (failed) {
+      document.title = "Not shown – Moldau";
+      show([el("h1", { tabindex: "-1" }, "Not shown"), el("p", { class: "sentence" }, error.message)], arrived);
+      warn("page", "");
+    } else refreshFailed(error);
   }
+  main.removeAttribute("aria-busy");
   if (arrived) arrive(name);
-  if (every) timer = setTimeout(() => again(signal), every);
+  if (every) pause(every).then(() => signal.aborted || visit(false));
 }
 
-function again(signal) {
-  if (signal.aborted) return;
-  if (document.visibilityState === "visible") visit(false);
-  else document.addEventListener("visibilitychange", () => again(signal), { once: true });
+/** For all pages, also those that never refresh: shows who is logged in, and warns when the broker is lost. */
+async function watchBroker() {
+  let heard = Date.now();
+  for (;; await pause(3000)) {
+    try {
+      const me = await ping();
+      heard = Date.now();
+      warn("broker", "");
+      update(document.getElementById("visitor"), me.user ? [named(me.user.replace(/^User:/, "")), ` at broker ${me.broker}`] : `broker ${me.broker}`);
+    } catch (error) {
+      warn("broker", `No contact with the broker since ${time(heard).textContent}, so this page is outdated. ${error.message}`);
+    }
+  }
 }
 
 /** Readers of the screen hear where they are. */
@@ -82,6 +92,5 @@ document.getElementById("skip").addEventListener("click", (event) => {
   main.focus();
 });
 addEventListener("hashchange", () => visit(true));
-await visit(true);
-const me = await visitor().catch(() => null);
-if (me) document.getElementById("visitor").replaceChildren(me.user ? named(me.user.replace(/^User:/, "")) : "", `${me.user ? " at " : ""}broker ${me.broker}`);
+watchBroker();
+visit(true);

@@ -19,11 +19,40 @@ function fill(element, attributes, children) {
   return element;
 }
 
+/** Gives `parent` that content. Children that are the same stay, and what was open or focused is so again. */
+export function update(parent, content) {
+  const fresh = el("div", {}, content);
+  const open = [...parent.querySelectorAll("details[open][data-key]")].map((one) => one.dataset.key);
+  for (const one of fresh.querySelectorAll("details[data-key]")) one.open = open.includes(one.dataset.key);
+  const identity = (one) => one.getAttribute("href") ?? one.getAttribute("aria-label");
+  const focused = parent.contains(document.activeElement) && identity(document.activeElement);
+  const scrolled = [...parent.querySelectorAll(".scroll")].map((one) => one.scrollLeft);
+  const nodes = [...fresh.childNodes];
+  while (parent.childNodes.length > nodes.length) parent.lastChild.remove();
+  nodes.forEach((node, i) => {
+    const old = parent.childNodes[i];
+    if (!old) parent.append(node);
+    else if (!old.isEqualNode(node)) old.replaceWith(node);
+  });
+  parent.querySelectorAll(".scroll").forEach((one, i) => scrolled[i] && one.scrollTo(scrolled[i], 0));
+  if (focused && !parent.contains(document.activeElement))
+    [...parent.querySelectorAll("a, [aria-label]")].find((one) => identity(one) === focused)?.focus({ preventScroll: true });
+}
+
 /** A name that users chose, which may be written from right to left. */
 export const named = (text) => el("bdi", {}, text);
 
 const digits = new Intl.NumberFormat();
 export const number = (n) => (n === null || n === undefined ? "–" : digits.format(n));
+
+const rounded = new Intl.NumberFormat(undefined, { maximumSignificantDigits: 3 });
+/** "1.23 MB" */
+export function bytes(n) {
+  const units = ["B", "kB", "MB", "GB", "TB", "PB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, n)) / 3));
+  return `${rounded.format(n / 1000 ** power)}\u00a0${units[power]}`;
+}
+
 export const badge = (level, text) => el("span", { class: `badge ${level}` }, text);
 
 const clock = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
@@ -50,6 +79,9 @@ export function table(caption, columns, rows) {
       el("thead", {}, el("tr", {}, columns.map((c) => el("th", { scope: "col", class: kind(c) }, c.text)))),
       el("tbody", {}, rows.map((row) => el("tr", {}, row.map((cell, i) => el("td", { class: kind(columns[i]) }, cell)))))));
 }
+
+/** For a <dl class="figures">. */
+export const figure = (name, value) => el("div", { class: "panel" }, el("dt", {}, name), el("dd", {}, value));
 
 export const panel = (title, ...content) => el("section", { class: "panel" }, title && el("h2", {}, title), content);
 

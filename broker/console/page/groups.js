@@ -1,6 +1,8 @@
 // Consumer groups, and how far they are behind.
 import { ask, visitor } from "./api.js";
+import { lagChart } from "./charts.js";
 import { badge, el, field, link, named, number, panel, table } from "./dom.js";
+import { reload } from "./forms.js";
 import { resetDialog } from "./reset.js";
 import { search, steps } from "./topics.js";
 
@@ -50,9 +52,9 @@ export async function groups({ query, signal }) {
 }
 
 export async function group({ parts: [name], signal }) {
-  const [found, { write }] = await Promise.all([ask("group", { group: name }, signal), visitor()]);
+  const [found, { write }, chart] = await Promise.all([ask("group", { group: name }, signal), visitor(), lagChart(name, signal)]);
   const reset = () => resetDialog(name, [...new Set(found.partitions.map((p) => p.topic))])
-    .addEventListener("close", () => dispatchEvent(new Event("hashchange")));
+    .addEventListener("close", reload);
   const client = new Map(found.members.map((m) => [m.member, m.client]));
   const more = (all, rows) => all > rows.length && el("p", { class: "muted" }, `${number(all - rows.length)} more are not shown.`);
   return {
@@ -62,6 +64,7 @@ export async function group({ parts: [name], signal }) {
       el("div", { class: "title" }, el("h1", { tabindex: "-1" }, named(name)), state(found.state),
         el("span", {}, "Lag: ", totalLag(found)),
         write && el("button", { type: "button", class: "reset-offsets", onclick: reset }, "Reset offsets…")),
+      chart,
       panel("Partitions", whyLagIsUnknown(found), found.partitions.length === 0 ? el("p", { class: "muted" }, "The group has read nothing yet.") : table("Partitions",
         [{ text: "Topic", name: true }, { text: "Partition", number: true }, { text: "Committed", number: true, wide: true }, { text: "End", number: true, wide: true },
           { text: "Lag", number: true }, { text: "Read by", wide: true }],

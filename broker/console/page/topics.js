@@ -1,8 +1,11 @@
 // Topics, and what one of them has: messages, partitions, configuration.
-import { ask } from "./api.js";
+import { ask, post, visitor } from "./api.js";
 import { configs } from "./configs.js";
-import { badge, check, el, field, link, named, number, panel, table } from "./dom.js";
+import { badge, check, el, field, figure, link, named, number, panel, table, update } from "./dom.js";
+import { changeButton, input, reload } from "./forms.js";
 import { messages } from "./messages.js";
+import { keepFresh } from "./status.js";
+import { TopicFigures } from "./topic_figures.js";
 
 /** How partitions do, by counts of what is wrong. */
 function health({ offline, under_min_isr: under, under_replicated: behind }) {
@@ -27,18 +30,71 @@ export function steps(page, query, next) {
     next && el("a", { href: link(page, { ...query, after: next }) }, "Next"));
 }
 
+/** {name: value} of lines NAME=VALUE. */
+function parseOptions(text) {
+  return Object.fromEntries(text.split("\n").map((line) => line.trim()).filter(Boolean).map((line) => {
+    const [, name, value] = line.match(/^([^=]+?)\s*=\s*(.*)$/) ?? [];
+    if (!name) throw new Error(`An option is written as NAME=VALUE, but this line is not: ${line}`);
+    return [name, value];
+  }));
+}
+
+const createButton = () => changeButton("Create a topic…", {
+  title: "Create a topic",
+  action: "Create",
+  fields: () => [
+    field("Name", input("topic", { required: true, maxlength: 249 })),
+    el("div", { class: "pair" }, [["Partitions", "partitions"], ["Replicas", "replicas"]].map(([label, name]) =>
+      field(label, input(name, { type: "number", min: 1, placeholder: "default" })))),
+    field("Options, one per line", el("textarea", { name: "configs", spellcheck: "false", placeholder: "retention.ms=86400000\ncleanup.policy=compact" }))],
+  send: async (values) => {
+    const name = values.get("topic").trim();
+    const count = (key) => Number(values.get(key)) || null;
+    await post("create-topic", { topic: name, partitions: count("partitions"), replicas: count("replicas"), configs: parseOptions(values.get("configs")) });
+    location.hash = link(["topic", name]);
+  },
+});
+
+/** An element that shows `draw(response of api/topics, figures)` for the topics that `query` selects, and stays current. */
+async function liveTopics(query, signal, draw) {
+  const element = el("div", { class: "stack" });
+  const figures = new TopicFigures();
+  let listed;
+  const redraw = () => update(element, draw(listed, figures));
+  const load = async () => {
+    listed = await ask("topics", query, signal);
+    redraw();
+  };
+  await load();
+  keepFresh(load, 5000, signal);
+  figures.watch(query, signal, redraw);
+  return element;
+}
+
+function topicTable(found, figures) {
+  return table("Topics",
+    [{ text: "Topic", name: true }, { text: "State" }, { text: "Partitions", number: true, wide: true }, { text: "Replicas", number: true, wide: true },
+      { text: "Size", number: true }, { text: "Messages/s", number: true, wide: true }, { text: "Read by", name: true, wide: true }],
+    found.map((t) => [[el("a", { href: link(["topic", t.topic]) }, named(t.topic)), t.internal && [" ", badge("plain", "internal")]],
+      health(t), number(t.partitions), number(t.replicas), figures.size(t.topic), figures.rate(t.topic), figures.readers(t.topic, 3)]));
+}
+
 export async function topics({ query, signal }) {
-  const { topics: found, next } = await ask("topics", query, signal);
+  const { find, state, after, internal } = query;
+  // An internal topic with a problem is never hidden from a search for problems.
+  const selection = { find, state, after, internal: internal || state ? null : "hide" };
+  const [{ write }, list] = await Promise.all([visitor(), liveTopics(selection, signal, ({ topics: found, next, hidden }, figures) => [
+    panel(null, found.length ? topicTable(found, figures) : el("p", { class: "muted" }, "No topic was found."),
+      hidden > 0 && el("p", { class: "muted" }, hidden === 1 ? "1 internal topic is hidden." : `${hidden} internal topics are hidden.`)),
+    steps(["topics"], query, next)])]);
   return {
     title: "Topics",
     content: [
-      el("h1", { tabindex: "-1" }, "Topics"),
-      search("topics", [field("Part of the name", el("input", { type: "search", name: "find", value: query.find ?? "" })),
-        check("Only with problems", { name: "state", value: "unhealthy", checked: query.state === "unhealthy" })]),
-      panel(null, found.length === 0 ? el("p", { class: "muted" }, "There is none.") : table("Topics",
-        [{ text: "Topic", name: true }, { text: "State" }, { text: "Partitions", number: true }, { text: "Replicas", number: true, wide: true }],
-        found.map((t) => [el("a", { href: link(["topic", t.topic]) }, named(t.topic)), health(t), number(t.partitions), number(t.replicas)]))),
-      steps(["topics"], query, next),
+      el("div", { class: "heading" }, el("h1", { tabindex: "-1" }, "Topics"), write && createButton()),
+      search("topics", [field("Part of the name", el("input", { type: "search", name: "find", value: find ?? "" })),
+        check("Only with problems", { name: "state", value: "unhealthy", checked: state === "unhealthy" }),
+        check("Internal topics", { name: "internal", value: "show", checked: Boolean(internal) })]),
+      list,
     ],
   };
 }
@@ -77,25 +133,48 @@ export async function partitions({ query, signal }) {
   };
 }
 
+const addPartitionsButton = (topic) => changeButton("Add partitions…", {
+  title: "Add partitions",
+  action: "Add",
+  fields: () => [
+    field(`New number of partitions of ${topic}`, input("partitions", { type: "number", min: 2, required: true })),
+    el("p", { class: "muted" }, "Partitions can't be removed again, and most keys will go to another partition than before.")],
+  send: (values) => post("add-partitions", { topic, partitions: Number(values.get("partitions")) }).then(reload),
+});
+
 async function partitionsOf(topic, query, signal) {
-  const { partitions: found, next } = await ask("partitions", { topic, after: query.after, limit: 200 }, signal);
-  if (found.length === 0) throw new Error(`There is no topic ${topic}.`);
-  const { offsets } = await ask("offsets", { topic, first: found[0].partition }, signal);
-  return [panel(null, partitionTable(found, topic, new Map(offsets.map((o) => [o.partition, o])))),
-    steps(["topic", topic, "partitions"], query, next)];
+  const element = el("div", { class: "stack" });
+  const load = async () => {
+    const { partitions: found, next } = await ask("partitions", { topic, after: query.after, limit: 200 }, signal);
+    if (found.length === 0) throw new Error(`There is no topic ${topic}.`);
+    const { offsets } = await ask("offsets", { topic, first: found[0].partition }, signal);
+    update(element, [panel(null, partitionTable(found, topic, new Map(offsets.map((o) => [o.partition, o])))),
+      steps(["topic", topic, "partitions"], query, next)]);
+  };
+  const [{ write }] = await Promise.all([visitor(), load()]);
+  keepFresh(load, 5000, signal);
+  return [write && el("div", {}, addPartitionsButton(topic)), element];
+}
+
+function summary({ topics: [t] }, figures) {
+  if (!t) return el("p", {}, badge("bad", "deleted"), " This topic no longer exists.");
+  return el("dl", { class: "figures summary" },
+    figure("Partitions", [number(t.partitions), " ", health(t)]), figure("Size", figures.size(t.topic)),
+    figure("Messages/s", figures.rate(t.topic)), figure("Read by", figures.readers(t.topic, 20)));
 }
 
 export async function topic({ parts: [name, part = "messages"], query, signal }) {
   const tabs = [["messages", "Messages"], ["partitions", "Partitions"], ["configuration", "Configuration"]];
   const contents = { messages, partitions: partitionsOf, configuration: () => configs({ topic: name }, signal) };
-  const content = Object.hasOwn(contents, part) ? contents[part] : messages;
+  const content = await (Object.hasOwn(contents, part) ? contents[part] : messages)(name, query, signal);
   return {
     title: name,
     content: [
       el("h1", { tabindex: "-1" }, named(name)),
+      await liveTopics({ topic: name }, signal, summary),
       el("nav", { "aria-label": "Of this topic" }, tabs.map(([key, text]) =>
         el("a", { href: link(["topic", name, ...(key === "messages" ? [] : [key])]), "aria-current": key === part && "page" }, text))),
-      await content(name, query, signal),
+      content,
     ],
   };
 }

@@ -1,0 +1,105 @@
+#pragma once
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/histogram.h"
+#include "base/ids.h"
+#include "base/time.h"
+#include "broker/console/json.h"
+#include "broker/monitor/cluster_json.h"
+#include "metadata/image.h"
+
+namespace broker::console {
+
+/// The counters and offsets of a broker, or of one of its shards, at one time.
+struct Sample {
+    using PartitionOffsets = std::vector<std::pair<base::TopicPartition, base::Offset>>;
+    struct Group {
+        std::string name;
+        base::PartitionIndex offsets_partition = 0;  // of __consumer_offsets
+        PartitionOffsets committed = {};
+    };
+
+    // Since the broker started.
+    uint64_t bytes_in = 0;
+    uint64_t bytes_out = 0;
+    base::Histogram produce_us{3};
+
+    /// The partitions of __consumer_offsets whose groups are all in `groups`.
+    std::vector<base::PartitionIndex> offsets_partitions = {};
+    std::vector<Group> groups = {};
+    PartitionOffsets high_watermarks = {};  // of the replicas on this broker
+
+    void add(const Sample& other);
+};
+
+/// Throughput, produce latency and consumer lag of the last hour, from this broker's samples. Pure.
+/// What is unknown is null, never 0: the page draws a gap.
+class Charts {
+  public:
+    static constexpr base::InstantMs interval_ms = 15'000;
+    static constexpr base::InstantMs kept_ms = 3'600'000;
+    /// With a chart of their own, of about 4 kB each. The total has all groups.
+    static constexpr size_t max_groups = 1000;
+
+    explicit Charts(base::BrokerId self) : self_(self) {}
+
+    /// `stale`: the image may be outdated, and with it the replicas that it calls in sync.
+    void add(const Sample&, const metadata::Image&, bool stale, base::InstantMs now);
+
+    /// Points are ordered by time, and have their age as `ago_ms`.
+    Json json(base::InstantMs now) const;
+    /// Has no points if the group reads a topic that `sees` rejects.
+    Json group_json(const std::string& group, const monitor::Sees& sees, base::InstantMs now) const;
+
+  private:
+    struct Point {
+        base::InstantMs at = 0;
+        std::optional<int64_t> bytes_in_per_second = {};
+        std::optional<int64_t> bytes_out_per_second = {};
+        std::optional<int64_t> produce_p50_us = {};
+        std::optional<int64_t> produce_p99_us = {};
+        std::optional<int64_t> lag = {};
+    };
+    struct Counters {
+        base::InstantMs at = 0;
+        uint64_t bytes_in = 0;
+        uint64_t bytes_out = 0;
+        base::Histogram produce_us;
+    };
+    /// Of one group.
+    struct Lag {
+        std::optional<int64_t> records = 0;
+        size_t partitions = 0;        // with a committed offset
+        size_t local_partitions = 0;  // those with a replica here: only they count
+        std::set<std::string> topics = {};
+    };
+    struct GroupSeries {
+        Lag latest;
+        std::deque<std::pair<base::InstantMs, int64_t>> points;  // never empty
+    };
+    using HighWatermarks = std::map<base::TopicPartition, base::Offset>;
+
+    void add_traffic(const Sample&, Point&);
+    std::optional<int64_t> add_lag(const Sample&, const metadata::Image&, base::InstantMs now);
+    Lag lag_of(const Sample::Group&, const HighWatermarks&, const metadata::Image&) const;
+    bool has_replica(const metadata::Partition&) const;
+    bool in_sync(const metadata::Partition&) const;
+    void expire(base::InstantMs now);
+
+    const base::BrokerId self_;
+    std::optional<Counters> previous_;
+    std::deque<Point> points_;
+    std::map<std::string, GroupSeries> groups_;
+    /// When the total last lacked groups or partitions that have no replica here.
+    std::optional<base::InstantMs> partial_at_;
+};
+
+}  // namespace broker::console

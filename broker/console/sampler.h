@@ -1,0 +1,33 @@
+#pragma once
+#include <memory>
+#include <vector>
+
+#include "base/function.h"
+#include "broker/console/charts.h"
+#include "broker/monitor/survey.h"
+#include "io/shard.h"
+
+namespace broker {
+struct Local;
+struct Services;
+}  // namespace broker
+
+namespace broker::console {
+
+/// Takes a sample of all shards at the start, and then every Charts::interval_ms. There is none
+/// while a shard hangs. Lives on the monitor's shard, and goes before the others stop.
+class Sampler {
+  public:
+    Sampler(io::Shard& here, const Services&, const std::vector<std::unique_ptr<Local>>& locals,
+            base::Function<void(const Sample&)> on_sample);
+
+  private:
+    void sample();
+
+    io::Shard& here_;
+    base::Function<void(const Sample&)> on_sample_;
+    Survey<Sample> survey_;  // after on_sample_: it calls back when it is destroyed
+    std::unique_ptr<io::Timer> timer_;
+};
+
+}  // namespace broker::console

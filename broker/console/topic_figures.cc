@@ -1,0 +1,205 @@
+#include "broker/console/topic_figures.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "broker/console/kafka_status.h"
+#include "broker/console/offsets.h"
+#include "broker/requests/resolve.h"
+#include "broker/shard/internal_topics.h"
+#include "kafka/consumer_assignment.h"
+#include "kafka/messages/describe_groups.h"
+#include "kafka/messages/describe_log_dirs.h"
+#include "kafka/messages/list_groups.h"
+#include "kafka/messages/offset_fetch.h"
+
+namespace broker::console {
+
+namespace {
+
+using ByPartition = std::map<Place, int64_t>;
+
+http::Response sums_answer(const TopicList& list, const ByPartition& values) {
+    auto sums = Json::object();
+    for (const auto& topic : list) {
+        int64_t sum = 0;
+        size_t known = 0;
+        for (auto at = values.lower_bound({topic->name, 0});
+             at != values.end() && at->first.first == topic->name; ++at, ++known)
+            sum += at->second;
+        sums[topic->name] = known == topic->partitions.size() ? Json(sum) : Json();
+    }
+    return answer({{"topics", std::move(sums)}});
+}
+
+http::Response sizes_answer(const kafka::DescribeLogDirsResponse& response, const TopicList& list) {
+    if (response.error_code != kafka::ErrorCode::none) return refusal_for(response.error_code);
+    std::map<std::string, const metadata::Topic*> listed;
+    for (const auto& topic : list) listed[topic->name] = topic.get();
+    ByPartition sizes;
+    for (const auto& dir : response.results) {
+        // The directories of all brokers come as "BROKER:PATH".
+        const auto broker = std::strtol(dir.log_dir.c_str(), nullptr, 10);
+        for (const auto& logs : dir.topics) {
+            const auto topic = listed.find(logs.name);
+            if (topic == listed.end()) continue;
+            for (const auto& log : logs.partitions) {
+                const auto* partition = topic->second->partition(log.partition_index);
+                if (partition != nullptr && partition->leader.value == broker)
+                    sizes[{logs.name, log.partition_index}] = log.partition_size;
+            }
+        }
+    }
+    return sums_answer(list, sizes);
+}
+
+/// Finds the topics of all groups, a batch of groups at a time so that responses stay small.
+class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
+  public:
+    ReaderSearch(Session session, const TopicList& list, Reply reply)
+        : session_(std::move(session)), reply_(std::move(reply)) {
+        for (const auto& topic : list) readers_[topic->name];
+    }
+
+    void start() {
+        session_.ask<kafka::ListGroupsResponse>(
+            kafka::ListGroupsRequest{}, kafka::ListGroupsRequest::api.versions.to,
+            [self = shared_from_this()](const base::Result<kafka::ListGroupsResponse>& listed) {
+                if (!listed.ok()) return self->reply_(refusal(503, base::message(listed.status())));
+                self->plan(*listed);
+                self->next();
+            });
+    }
+
+  private:
+    static constexpr size_t max_groups = 5000, batch_size = 100, max_named = 20;
+    using Batch = std::vector<kafka::ListGroupsResponse::ListedGroup>;
+    /// Pairs of topic and group; kUnavailable if a group is missing.
+    using Found = base::Result<std::set<std::pair<std::string, std::string>>>;
+
+    /// An OffsetFetch goes to one coordinator.
+    void plan(const kafka::ListGroupsResponse& listed) {
+        complete_ = listed.error_code == kafka::ErrorCode::none;
+        const auto offsets = session_.image().topic(offsets_topic);
+        if (!offsets) return;
+        for (const auto& partition : offsets->partitions)
+            if (partition->leader == metadata::kNoBroker) complete_ = false;
+        if (listed.groups.size() > max_groups) complete_ = false;
+        std::map<base::BrokerId, Batch> open;
+        for (size_t i = 0; i < std::min(listed.groups.size(), max_groups); ++i) {
+            const auto& group = listed.groups[i];
+            const auto index =
+                coordinating_partition(session_.image(), offsets_topic, group.group_id);
+            auto& batch = open[offsets->partition(index)->leader];
+            batch.push_back(group);
+            if (batch.size() == batch_size) batches_.push_back(std::exchange(batch, {}));
+        }
+        for (auto& [coordinator, batch] : open)
+            if (!batch.empty()) batches_.push_back(std::move(batch));
+    }
+
+    static Found committed_topics(const kafka::OffsetFetchResponse& response) {
+        std::set<std::pair<std::string, std::string>> found;
+        for (const auto& group : response.groups) {
+            if (group.error_code == kafka::ErrorCode::group_authorization_failed) continue;
+            if (group.error_code != kafka::ErrorCode::none)
+                return base::unavailable(told(group.error_code));
+            for (const auto& topic : group.topics) found.emplace(topic.name, group.group_id);
+        }
+        return found;
+    }
+
+    static Found assigned_topics(const kafka::DescribeGroupsResponse& response) {
+        std::set<std::pair<std::string, std::string>> found;
+        for (const auto& group : response.groups)
+            for (const auto& member : group.members)
+                for (const auto& place : kafka::assigned_partitions(member.member_assignment))
+                    found.emplace(place.first, group.group_id);
+        return found;
+    }
+
+    void next() {
+        if (batches_.empty()) return finish();
+        kafka::OffsetFetchRequest fetch;
+        kafka::DescribeGroupsRequest describe;
+        for (const auto& group : batches_.back()) {
+            auto& wanted = fetch.groups.emplace_back();
+            wanted.group_id = group.group_id;
+            wanted.topics.reset();
+            if (group.group_state != "Empty") describe.groups.push_back(group.group_id);
+        }
+        batches_.pop_back();
+        const auto take = [self = shared_from_this()](const Found& found) { self->take(found); };
+        constexpr kafka::Version many_groups_by_name = 8;
+        pending_ = describe.groups.empty() ? 1 : 2;
+        session_.ask<kafka::OffsetFetchResponse>(fetch, many_groups_by_name, committed_topics,
+                                                 take);
+        if (!describe.groups.empty())
+            session_.ask<kafka::DescribeGroupsResponse>(
+                describe, kafka::DescribeGroupsRequest::api.versions.to, assigned_topics, take);
+    }
+
+    void take(const Found& found) {
+        if (found.ok()) {
+            for (const auto& [topic, group] : *found)
+                if (const auto at = readers_.find(topic); at != readers_.end())
+                    at->second.insert(group);
+        } else {
+            // Each further batch might wait for the same coordinator.
+            complete_ = false;
+            batches_.clear();
+        }
+        if (--pending_ == 0) next();
+    }
+
+    void finish() {
+        auto rows = Json::object();
+        for (const auto& [topic, groups] : readers_) {
+            auto named = Json::array();
+            for (const auto& group : groups)
+                if (named.size() < max_named) named.push_back(group);
+            rows[topic] = {{"count", groups.size()}, {"groups", std::move(named)}};
+        }
+        reply_(answer({{"topics", std::move(rows)}, {"complete", complete_}}));
+    }
+
+    const Session session_;
+    Reply reply_;
+    std::map<std::string, std::set<std::string>> readers_;  // by topic
+    std::vector<Batch> batches_;
+    size_t pending_ = 0;  // responses for the current batch
+    bool complete_ = true;
+};
+
+}  // namespace
+
+void topic_sizes(const Session& session, const TopicList& list, Reply reply) {
+    kafka::DescribeLogDirsRequest request;
+    request.topics.reset();  // brokers would search a list of partitions once for each log
+    session.respond<kafka::DescribeLogDirsResponse>(
+        request, [list](const auto& response) { return sizes_answer(response, list); },
+        std::move(reply));
+}
+
+void topic_ends(const Session& session, const TopicList& list, Reply reply) {
+    std::vector<Place> places;
+    for (const auto& topic : list)
+        for (const auto& partition : topic->partitions)
+            places.emplace_back(topic->name, partition->index);
+    find_bounds(session, places, {.start = false},
+                [list, reply = std::move(reply)](const BoundsByPlace& found) mutable {
+                    ByPartition ends;
+                    for (const auto& [place, bounds] : found)
+                        if (bounds.error.ok()) ends.emplace_hint(ends.end(), place, bounds.end);
+                    reply(sums_answer(list, ends));
+                });
+}
+
+void topic_readers(const Session& session, const TopicList& list, Reply reply) {
+    std::make_shared<ReaderSearch>(session, list, std::move(reply))->start();
+}
+
+}  // namespace broker::console
