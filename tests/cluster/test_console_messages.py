@@ -187,7 +187,7 @@ def test_an_open_message_and_a_preview_fit_a_phone(console, orders):
 
 
 def test_pages_have_each_message_once(console, browser, tmp_path):
-    create(console, "skewed", 12)
+    create(console, "skewed", 12, "-c", "retention.ms=-1")
     # Most are in one partition, some have the same timestamp, and the large ones need several fetches.
     messages = [{"partition": 3 if i % 5 else i % 12, "key": "ann" if i % 2 else "bob", "timestamp": 10**12 + i // 3,
                  "value": f"n-{i}", "headers": [("pad", b"x" * (100_000 if i % 4 == 0 else 1))]} for i in range(170)]
@@ -263,7 +263,7 @@ def test_a_search_is_stopped_and_continued(console, browser):
 
 
 def test_a_reset_commits_what_was_previewed_or_nothing(console):
-    create(console, "jobs", 1)
+    create(console, "jobs", 1, "-c", "retention.ms=-1")
     produce(console, "jobs", [{"value": "job", "timestamp": 10**12 + i} for i in range(10)])
     commit(console, "workers", "jobs", [4])
     for target, offset in (("earliest", 0), ("latest", 10), ("offset&offset=7", 7), ("offset&offset=500", 10),
