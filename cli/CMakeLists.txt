@@ -34,9 +34,13 @@ moldau_library(cli
         terminal/live_view.cc terminal/password.cc terminal/progress.cc terminal/record_text.cc
         terminal/secret_arguments.cc terminal/signals.cc
     APART partitions/reassign.cc terminal/exhaustion.cc terminal/live_picture.cc
-    THEN cluster/audit.cc partitions/set_aside_records.cc
-    DEPS cli_shell cli_survey lab lab_report metadata replication absl::status absl::strings absl::time PkgConfig::rdkafka
-        spdlog::spdlog)
+    THEN cluster/audit.cc cluster/lag.cc cluster/partition_leaders.cc cluster/position.cc
+        partitions/set_aside_records.cc
+        records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
+        records/printer.cc records/record_sender.cc records/scan.cc
+        terminal/prompt.cc terminal/time_text.cc
+    DEPS cli_shell cli_survey lab lab_report metadata replication absl::status absl::strings absl::time
+        PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog)
 
 # The clients of the failover lab.
 moldau_library(cli_load
@@ -59,7 +63,7 @@ moldau_library(cli_lab
 moldau_test(cli_test
     SOURCES
         client/socket_test.cc
-        cluster/features_test.cc cluster/health_test.cc cluster/offsets_test.cc cluster/quorum_test.cc
+        cluster/features_test.cc cluster/health_test.cc cluster/position_test.cc cluster/quorum_test.cc
         cluster/restart_test.cc cluster/transactions_test.cc
         lab/account_test.cc lab/damage_test.cc lab/drawn_test.cc lab/errand_test.cc
         lab/judge_test.cc lab/leaders_test.cc lab/machine_monitor_test.cc
@@ -71,7 +75,8 @@ moldau_test(cli_test
         partitions/moves_test.cc
         terminal/live_picture_test.cc terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc
         terminal/secret_arguments_test.cc
-    THEN partitions/set_aside_records_test.cc
+    THEN cluster/lag_test.cc partitions/set_aside_records_test.cc
+        records/filter_test.cc records/input_test.cc records/scan_test.cc
     DEPS cli cli_lab)
 # Against a broker in this process, or none. The thread sanitizer would have to compile all of the CLI for it, though
 # the only threads are those of the broker and of librdkafka.
@@ -85,8 +90,8 @@ if(NOT MOLDAU_SANITIZE STREQUAL "thread")
 endif()
 
 set(apart commands/audit.cc commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
-          commands/config_migrate.cc commands/group_view.cc commands/partition.cc
-          commands/partition_set_aside.cc)
+          commands/config_migrate.cc commands/group_seek.cc commands/group_view.cc commands/offset_changes.cc
+          commands/partition.cc commands/partition_set_aside.cc commands/topic_trim.cc)
 add_executable(moldau main.cc node/exposure.cc terminal/command.cc
     commands/acl.cc commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc
     commands/cluster.cc commands/consume.cc

@@ -49,7 +49,7 @@ ROOMS = {
         ("help", "terminal"),
         ("client",),
         ("cluster", "node"),
-        ("partitions", "local"),
+        ("partitions", "local", "records"),
         ("load",),
         ("lab",),
         ("commands",),

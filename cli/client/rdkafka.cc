@@ -96,6 +96,36 @@ base::Result<RdKafka> RdConfig::make(rd_kafka_type_t type) && {
     return out;
 }
 
+void rd_add(const RdPartitions& list, const std::pair<std::string, int32_t>& partition,
+            int64_t offset) {
+    const auto& [topic, index] = partition;
+    rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), index)->offset = offset;
+}
+
+RecordView rd_record(const rd_kafka_message_t& message) {
+    const auto view = [](const void* data, size_t size) -> std::optional<std::string_view> {
+        if (data == nullptr) return std::nullopt;
+        return std::string_view(static_cast<const char*>(data), size);
+    };
+    RecordView record;
+    record.topic = rd_kafka_topic_name(message.rkt);
+    record.partition = message.partition;
+    record.offset = message.offset;
+    record.timestamp = rd_kafka_message_timestamp(&message, nullptr);
+    record.key = view(message.key, message.key_len);
+    record.value = view(message.payload, message.len);
+    rd_kafka_headers_t* headers = nullptr;
+    if (rd_kafka_message_headers(&message, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR) return record;
+    const char* name = nullptr;
+    const void* value = nullptr;
+    size_t size = 0;
+    for (size_t i = 0;
+         rd_kafka_header_get_all(headers, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR;
+         ++i)
+        record.headers.push_back({name, view(value, size)});
+    return record;
+}
+
 base::Status rd_failure(rd_kafka_resp_err_t error, const std::string& what) {
     const std::string text = what + ": " + rd_kafka_err2str(error);
     switch (error) {

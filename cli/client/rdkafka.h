@@ -3,11 +3,13 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/status.h"
 #include "cli/client/access.h"
 #include "cli/terminal/common.h"
+#include "cli/terminal/record_text.h"
 
 namespace cli {
 
@@ -44,6 +46,13 @@ class RdConfig {
     base::Status failure_;
     std::string token_;  // of OAUTHBEARER, to begin with; empty: none
 };
+
+/// Appends a topic's partition, with an offset or RD_KAFKA_OFFSET_INVALID.
+void rd_add(const RdPartitions& list, const std::pair<std::string, int32_t>& partition,
+            int64_t offset);
+
+/// Valid as long as `message` is.
+RecordView rd_record(const rd_kafka_message_t& message);
 
 /// "Local: Message timed out" and the like, as a status: kDeadlineExceeded for time-outs.
 base::Status rd_failure(rd_kafka_resp_err_t error, const std::string& what);

@@ -1,13 +1,13 @@
 #include "cli/cluster/audit.h"
 
 #include <algorithm>
-#include <map>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/time/time.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/time_text.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
@@ -77,16 +77,7 @@ bool AuditFilter::matches(const AuditRecord& record) const {
 }
 
 base::Result<base::TimestampMs> parse_audit_time(const std::string& text, base::TimestampMs now) {
-    const std::map<char, int64_t> unit_ms{
-        {'s', 1000}, {'m', 60'000}, {'h', 3'600'000}, {'d', 86'400'000}};
-    uint32_t number = 0;
-    if (!text.empty() && unit_ms.contains(text.back()) &&
-        absl::SimpleAtoi(text.substr(0, text.size() - 1), &number))
-        return now - number * unit_ms.at(text.back());
-    for (const char* format :
-         {"%Y-%m-%d", "%Y-%m-%d %H:%M:%E*S", "%Y-%m-%dT%H:%M:%E*S", "%Y-%m-%dT%H:%M:%E*S%Ez"})
-        if (absl::Time time; absl::ParseTime(format, text, &time, nullptr))
-            return absl::ToUnixMillis(time);
+    if (const auto time = parse_time(text, now)) return *time;
     return base::invalid("'" + displayable(text) +
                          "' is not a time\nUse an age such as 15m, 2h or 7d, a date such as "
                          "2026-03-01, or a time such as 2026-03-01T14:30:00Z.");

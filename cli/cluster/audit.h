@@ -39,8 +39,7 @@ struct AuditFilter {
     bool matches(const AuditRecord&) const;
 };
 
-/// "90s", "15m", "2h" or "7d" before `now`, a date, or a time as in RFC 3339; UTC unless it has an
-/// offset. kInvalidArgument otherwise.
+/// As parse_time(); kInvalidArgument for any other text.
 base::Result<base::TimestampMs> parse_audit_time(const std::string& text, base::TimestampMs now);
 
 /// Lines of a table whose columns have fixed widths, as it is printed while it is read.

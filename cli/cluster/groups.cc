@@ -1,8 +1,110 @@
 #include "cli/cluster/groups.h"
 
+#include <algorithm>
+
 #include "kafka/messages/delete_groups.h"
+#include "kafka/messages/offset_commit.h"
+#include "kafka/messages/offset_fetch.h"
 
 namespace cli {
+namespace {
+
+base::Result<kafka::ListGroupsResponse> list_groups_of(KafkaClient& client, int32_t broker) {
+    // An unresponsive broker is soon fenced; the next attempt finds its groups on the others.
+    const Deadline soon = std::chrono::steady_clock::now() +
+                          std::chrono::milliseconds(client.request_timeout_ms() / 6);
+    ASSIGN_OR_RETURN(Connection * connection, client.broker(broker, soon));
+    return connection->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{}, soon);
+}
+
+}  // namespace
+
+base::Result<std::vector<ListedGroup>> list_groups(KafkaClient& client) {
+    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
+    std::vector<ListedGroup> out;
+    for (const auto& broker : metadata.brokers) {
+        auto response = list_groups_of(client, broker.node_id);
+        if (absl::IsDeadlineExceeded(response.status()))
+            return absl::AbortedError(response.status().message());
+        RETURN_IF_ERROR(response.status());
+        if (response->error_code != kafka::ErrorCode::none)
+            return failure(response->error_code, std::nullopt,
+                           "can't list the groups of broker " + std::to_string(broker.node_id));
+        for (auto& group : response->groups) out.push_back(std::move(group));
+    }
+    std::ranges::sort(out, {}, &ListedGroup::group_id);
+    return out;
+}
+
+base::Result<DescribedGroup> describe_group(KafkaClient& client, const std::string& group) {
+    kafka::DescribeGroupsRequest request;
+    request.groups.push_back(group);
+    ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(group));
+    ASSIGN_OR_RETURN(auto response,
+                     coordinator->call<kafka::DescribeGroupsResponse>(request, client.deadline()));
+    if (response.groups.size() != 1)
+        return base::internal("the coordinator did not answer for the group '" + group + "'");
+    DescribedGroup& found = response.groups.front();
+    // Up to version 5 a group that doesn't exist is reported as dead.
+    if (found.error_code == kafka::ErrorCode::group_id_not_found ||
+        (found.error_code == kafka::ErrorCode::none && found.group_state == "Dead"))
+        return base::not_found("there is no group '" + group + "'\nTo see all: moldau group list");
+    if (found.error_code != kafka::ErrorCode::none)
+        return failure(found.error_code, found.error_message, "group '" + group + "'");
+    return std::move(found);
+}
+
+base::Result<TopicOffsets> fetch_commits(KafkaClient& client, const std::string& group) {
+    kafka::OffsetFetchRequest request;
+    request.group_id = group;
+    request.topics.reset();
+    ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(group));
+    constexpr kafka::Version one_group = 7;  // later versions take a list of groups
+    ASSIGN_OR_RETURN(const auto response, coordinator->call<kafka::OffsetFetchResponse>(
+                                              request, client.deadline(), one_group));
+    const std::string what = "can't read the committed offsets of group '" + group + "'";
+    if (response.error_code != kafka::ErrorCode::none)
+        return failure(response.error_code, std::nullopt, what);
+    TopicOffsets out;
+    for (const auto& topic : response.topics)
+        for (const auto& p : topic.partitions) {
+            if (p.error_code != kafka::ErrorCode::none)
+                return failure(p.error_code, std::nullopt, what);
+            if (p.committed_offset >= 0) out[{topic.name, p.partition_index}] = p.committed_offset;
+        }
+    return out;
+}
+
+base::Status commit_offsets(KafkaClient& client, const std::string& group,
+                            const TopicOffsets& offsets) {
+    kafka::OffsetCommitRequest request;
+    request.group_id = group;
+    for (const auto& [partition, offset] : offsets) {
+        if (request.topics.empty() || request.topics.back().name != partition.first)
+            request.topics.emplace_back().name = partition.first;
+        auto& one = request.topics.back().partitions.emplace_back();
+        one.partition_index = partition.second;
+        one.committed_offset = offset;
+    }
+    ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(group));
+    constexpr kafka::Version by_name = 9;  // later versions use topic ids
+    ASSIGN_OR_RETURN(const auto response, coordinator->call<kafka::OffsetCommitResponse>(
+                                              request, client.deadline(), by_name));
+    for (const auto& topic : response.topics)
+        for (const auto& p : topic.partitions) {
+            if (p.error_code == kafka::ErrorCode::none) continue;
+            base::Status why = failure(p.error_code, std::nullopt,
+                                       "can't reset the offset of group '" + group + "' in " +
+                                           partition_text({topic.name, p.partition_index}));
+            // The errors for a commit from outside a group that has members.
+            if (p.error_code == kafka::ErrorCode::unknown_member_id ||
+                p.error_code == kafka::ErrorCode::illegal_generation)
+                return base::precondition(base::message(why) +
+                                          "\nIt has members: stop its consumers first.");
+            return why;
+        }
+    return base::ok();
+}
 
 base::Status delete_group(KafkaClient& client, const std::string& group) {
     kafka::DeleteGroupsRequest request;

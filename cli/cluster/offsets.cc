@@ -1,116 +1,205 @@
 #include "cli/cluster/offsets.h"
 
-#include <charconv>
+#include <algorithm>
 
+#include "cli/terminal/output.h"
 #include "kafka/messages/list_offsets.h"
 
 namespace cli {
 namespace {
 
-// https://kafka.apache.org/protocol#The_Messages_ListOffsets
-constexpr int64_t end_timestamp = -1;
-constexpr int64_t beginning_timestamp = -2;
+/// The ListOffsets requests of one query to one leader.
+class LeaderOffsets {
+  public:
+    LeaderOffsets(Connection& leader, const std::vector<TopicPartition>& partitions,
+                  Deadline deadline)
+        : leader_(leader), partitions_(partitions), deadline_(deadline) {}
 
-int64_t timestamp_of(Position position) {
-    switch (position.kind) {
-        case Position::Kind::beginning:
-            return beginning_timestamp;
-        case Position::Kind::time:
-            return position.value;
-        default:
-            return end_timestamp;
+    base::Status add_to(OffsetListing& listing, const OffsetQuery& query);
+
+  private:
+    /// A partition that fails is missing from the result, and is added to errors_.
+    base::Result<TopicOffsets> list(int64_t timestamp, bool read_committed);
+
+    Connection& leader_;
+    const std::vector<TopicPartition>& partitions_;  // sorted
+    Deadline deadline_;
+    PartitionErrors errors_;
+};
+
+base::Result<TopicOffsets> LeaderOffsets::list(int64_t timestamp, bool read_committed) {
+    kafka::ListOffsetsRequest request;
+    request.replica_id = -1;  // a consumer
+    request.isolation_level = read_committed ? 1 : 0;
+    for (const auto& [topic, index] : partitions_) {
+        if (request.topics.empty() || request.topics.back().name != topic)
+            request.topics.push_back({topic, {}});
+        request.topics.back().partitions.push_back(
+            {.partition_index = index, .timestamp = timestamp});
     }
+    ASSIGN_OR_RETURN(const auto response,
+                     leader_.call<kafka::ListOffsetsResponse>(request, deadline_));
+    TopicOffsets out;
+    for (const auto& topic : response.topics)
+        for (const auto& p : topic.partitions) {
+            const TopicPartition partition{topic.name, p.partition_index};
+            if (p.error_code == kafka::ErrorCode::none) out[partition] = p.offset;
+            else errors_[partition] = kafka::name(p.error_code);
+        }
+    for (const TopicPartition& partition : partitions_)
+        if (!out.contains(partition)) errors_.emplace(partition, "missing from the response");
+    return out;
 }
 
-base::Result<PartitionOffsets> ask(KafkaClient& client, const std::string& name,
-                                   const std::vector<base::PartitionIndex>& partitions,
-                                   Position position) {
-    return client.retry([&]() -> base::Result<PartitionOffsets> {
-        ASSIGN_OR_RETURN(const Topic topic, client.topic(name));
-        std::map<int32_t, std::vector<base::PartitionIndex>> by_leader;
-        for (const base::PartitionIndex partition : partitions) {
-            if (partition < 0 || static_cast<size_t>(partition) >= topic.partitions.size())
-                return base::not_found("topic '" + name + "' has no partition " +
-                                       std::to_string(partition) + "\nIt has " +
-                                       std::to_string(topic.partitions.size()) + ", from 0.");
-            const auto& p = topic.partitions[static_cast<size_t>(partition)];
-            if (p.leader_id < 0)
-                return absl::AbortedError(name + "-" + std::to_string(partition) +
-                                          " has no leader");
-            by_leader[p.leader_id].push_back(partition);
+base::Status LeaderOffsets::add_to(OffsetListing& listing, const OffsetQuery& query) {
+    // https://kafka.apache.org/protocol#The_Messages_ListOffsets
+    constexpr int64_t latest = -1, earliest = -2;
+    ASSIGN_OR_RETURN(const TopicOffsets starts, list(earliest, false));
+    ASSIGN_OR_RETURN(const TopicOffsets high_watermarks, list(latest, false));
+    TopicOffsets ends = high_watermarks;
+    if (query.read_committed) {
+        ASSIGN_OR_RETURN(ends, list(latest, true));
+    }
+    // After the ends: a time that matches no record must not skip records appended meanwhile.
+    std::vector<TopicOffsets> for_time(query.positions.size());
+    for (size_t i = 0; i < query.positions.size(); ++i) {
+        if (query.positions[i].kind != Position::Kind::time) continue;
+        ASSIGN_OR_RETURN(for_time[i], list(query.positions[i].value, query.read_committed));
+    }
+    for (const TopicPartition& partition : partitions_) {
+        if (const auto error = errors_.find(partition); error != errors_.end()) {
+            listing.errors.insert(*error);
+            continue;
         }
-        PartitionOffsets out;
-        for (const auto& [leader, of_leader] : by_leader) {
-            ASSIGN_OR_RETURN(Connection * connection, client.broker(leader));
-            RETURN_IF_ERROR(
-                ask_leader(*connection, name, of_leader, position, client.deadline(), out));
-        }
-        return out;
-    });
+        ResolvedOffsets& out = listing.resolved[partition];
+        out.range = {starts.at(partition), ends.at(partition)};
+        out.high_watermark = high_watermarks.at(partition);
+        for (size_t i = 0; i < query.positions.size(); ++i)
+            out.offsets.push_back(offset_in(out.range, query.positions[i], for_time[i][partition]));
+    }
+    return base::ok();
+}
+
+/// One attempt for the partitions left in `query`; removes those that it resolves.
+base::Status list_remaining(KafkaClient& client, OffsetQuery& query, OffsetListing& listing) {
+    ASSIGN_OR_RETURN(OffsetListing attempt, list_offsets_once(client, query));
+    for (const auto& [partition, offsets] : attempt.resolved) query.partitions.erase(partition);
+    listing.resolved.merge(attempt.resolved);
+    listing.errors = std::move(attempt.errors);
+    return base::ok();
 }
 
 }  // namespace
 
-base::Result<Position> Position::parse(const std::string& text) {
-    if (text == "beginning") return Position{Kind::beginning, 0};
-    if (text == "end") return Position{Kind::end, 0};
-    const bool time = text.starts_with('@');
-    const std::string digits = text.substr(time ? 1 : 0);
-    int64_t value = -1;
-    const char* const last = digits.data() + digits.size();
-    const auto [at, error] = std::from_chars(digits.data(), last, value);
-    if (error != std::errc{} || at != last || value < 0)
-        return base::invalid("'" + text +
-                             "' is not a position\nWrite beginning, end, an offset such as 42, or "
-                             "@ and milliseconds since 1970.");
-    return Position{time ? Kind::time : Kind::offset, value};
+TopicOffsets first_offsets(const OffsetListing& listing) {
+    TopicOffsets out;
+    for (const auto& [partition, found] : listing.resolved) out[partition] = found.offsets.front();
+    return out;
+}
+
+base::Result<OffsetListing> list_offsets_once(KafkaClient& client, const OffsetQuery& query) {
+    OffsetListing out;
+    const auto request_to = [&](int32_t id,
+                                const std::vector<TopicPartition>& led) -> base::Status {
+        const Deadline soon = std::min<Deadline>(
+            client.deadline(), std::chrono::steady_clock::now() + query.leader_timeout);
+        ASSIGN_OR_RETURN(Connection * leader, client.broker(id, soon));
+        return LeaderOffsets(*leader, led, soon).add_to(out, query);
+    };
+    ASSIGN_OR_RETURN(PartitionErrors errors, for_each_leader(client, query.partitions, request_to));
+    out.errors.merge(errors);
+    return out;
+}
+
+base::Result<OffsetListing> list_available_offsets(KafkaClient& client, OffsetQuery query) {
+    OffsetListing out;
+    RETURN_IF_ERROR(retry_during_failover(client, [&]() -> base::Result<bool> {
+        RETURN_IF_ERROR(list_remaining(client, query, out));
+        return std::ranges::all_of(out.errors, [](const auto& error) {
+            return error.second == without_leader || error.second == was_deleted;
+        });
+    }));
+    return out;
+}
+
+base::Result<OffsetListing> list_all_offsets(KafkaClient& client, OffsetQuery query) {
+    // A lookup by time may be slow. The rest of the time is for a leader that takes over.
+    query.leader_timeout = std::chrono::milliseconds(client.request_timeout_ms() / 3);
+    OffsetListing out;
+    RETURN_IF_ERROR(client.retry([&]() -> base::Status {
+        RETURN_IF_ERROR(list_remaining(client, query, out));
+        return out.errors.empty() ? base::ok() : absl::AbortedError(errors_text(out.errors));
+    }));
+    return out;
 }
 
 base::Result<PartitionOffsets> find_offsets(KafkaClient& client, const std::string& topic,
                                             const std::vector<base::PartitionIndex>& partitions,
                                             Position position) {
-    if (position.kind == Position::Kind::offset) {
-        PartitionOffsets out;
-        for (const base::PartitionIndex partition : partitions) out[partition] = position.value;
-        return out;
-    }
-    ASSIGN_OR_RETURN(PartitionOffsets out, ask(client, topic, partitions, position));
-    if (position.kind != Position::Kind::time) return out;
-    std::vector<base::PartitionIndex> later;  // no record is that young
-    for (const auto& [partition, offset] : out)
-        if (offset < 0) later.push_back(partition);
-    if (later.empty()) return out;
-    ASSIGN_OR_RETURN(const PartitionOffsets ends, ask(client, topic, later, {Position::Kind::end}));
-    for (const auto& [partition, offset] : ends) out[partition] = offset;
+    OffsetQuery query{.partitions = {}, .positions = {position}};
+    for (const base::PartitionIndex index : partitions) query.partitions.emplace(topic, index);
+    ASSIGN_OR_RETURN(const OffsetListing listing, list_all_offsets(client, std::move(query)));
+    PartitionOffsets out;
+    for (const auto& [partition, offset] : first_offsets(listing)) out[partition.second] = offset;
     return out;
-}
-
-base::Status ask_leader(Connection& leader, const std::string& topic,
-                        const std::vector<base::PartitionIndex>& partitions, Position position,
-                        Deadline deadline, PartitionOffsets& out) {
-    kafka::ListOffsetsRequest request;
-    request.replica_id = -1;  // a consumer
-    auto& asked = request.topics.emplace_back();
-    asked.name = topic;
-    for (const base::PartitionIndex partition : partitions) {
-        auto& one = asked.partitions.emplace_back();
-        one.partition_index = partition;
-        one.timestamp = timestamp_of(position);
-    }
-    ASSIGN_OR_RETURN(const auto answer, leader.call<kafka::ListOffsetsResponse>(request, deadline));
-    for (const auto& found : answer.topics)
-        for (const auto& p : found.partitions) {
-            if (p.error_code != kafka::ErrorCode::none)
-                return failure(p.error_code, std::nullopt,
-                               "offsets of " + topic + "-" + std::to_string(p.partition_index));
-            out[p.partition_index] = p.offset;
-        }
-    return base::ok();
 }
 
 std::vector<base::PartitionIndex> all_partitions(const Topic& topic) {
     std::vector<base::PartitionIndex> out;
     for (const auto& p : topic.partitions) out.push_back(p.partition_index);
+    return out;
+}
+
+base::Status no_such_partition(const std::string& topic, base::PartitionIndex index,
+                               int64_t count) {
+    return base::not_found("topic '" + topic + "' has no partition " + std::to_string(index) +
+                           "\nIt has " + counted(count, "partition") + ", numbered from 0.");
+}
+
+base::Result<std::set<TopicPartition>> select_partitions(
+    const std::vector<Topic>& topics, const std::vector<base::PartitionIndex>& indexes) {
+    std::set<TopicPartition> out;
+    for (const Topic& topic : topics) {
+        const std::string name = topic.name.value_or("");
+        const auto count = static_cast<int64_t>(topic.partitions.size());
+        for (const base::PartitionIndex index : indexes.empty() ? all_partitions(topic) : indexes) {
+            if (index < 0 || index >= count) return no_such_partition(name, index, count);
+            out.emplace(name, index);
+        }
+    }
+    return out;
+}
+
+base::Result<std::vector<Topic>> find_topics(KafkaClient& client,
+                                             const std::vector<std::string>& names) {
+    std::vector<Topic> out;
+    for (const std::string& name : std::set(names.begin(), names.end())) {
+        ASSIGN_OR_RETURN(Topic topic, client.topic(name));
+        out.push_back(std::move(topic));
+    }
+    return out;
+}
+
+base::Result<std::vector<Topic>> existing_topics(KafkaClient& client,
+                                                 const std::set<std::string>& names) {
+    return client.retry([&]() -> base::Result<std::vector<Topic>> {
+        ASSIGN_OR_RETURN(auto metadata, metadata_of(client, names));
+        std::erase_if(metadata.topics, [](const Topic& topic) {
+            return topic.error_code == kafka::ErrorCode::unknown_topic_or_partition;
+        });
+        for (const Topic& topic : metadata.topics)
+            if (topic.error_code != kafka::ErrorCode::none)
+                return failure(topic.error_code, std::nullopt,
+                               "topic '" + topic.name.value_or("") + "'");
+        return std::move(metadata.topics);
+    });
+}
+
+PartitionErrors offline_partitions(const std::vector<Topic>& topics) {
+    PartitionErrors out;
+    for (const Topic& topic : topics)
+        for (const auto& p : topic.partitions)
+            if (p.leader_id < 0) out[{topic.name.value_or(""), p.partition_index}] = without_leader;
     return out;
 }
 

@@ -1,43 +1,68 @@
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "base/ids.h"
 #include "base/status.h"
-#include "base/time.h"
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/partition_leaders.h"
+#include "cli/cluster/position.h"
 
 namespace cli {
 
-/// A place in a topic as it is written on a command line: "beginning", "end", an offset, or
-/// "@MILLISECONDS" since 1970, which means the first record of that time or later.
-struct Position {
-    enum class Kind : uint8_t { beginning, end, offset, time };
-    Kind kind = Kind::end;
-    int64_t value = 0;  // of an offset or a time
-
-    /// kInvalidArgument: not of that form.
-    static base::Result<Position> parse(const std::string& text);
-    bool operator==(const Position&) const = default;
-};
-
 using Topic = kafka::MetadataResponse::MetadataResponseTopic;
 using PartitionOffsets = std::map<base::PartitionIndex, base::Offset>;
+using TopicOffsets = std::map<TopicPartition, base::Offset>;
 
-/// The offsets that `position` has in `partitions` of the topic; a time after the last record is
-/// the end. Asks each leader once, and again while leaders move.
+struct OffsetQuery {
+    std::set<TopicPartition> partitions;
+    std::vector<Position> positions{};
+    bool read_committed = false;  // partitions end at their last stable offset
+    /// Bounds the delay that an unresponsive leader causes for the others.
+    std::chrono::milliseconds leader_timeout{2000};
+};
+
+struct ResolvedOffsets {
+    OffsetRange range;
+    base::Offset high_watermark = 0;    // above range.end while a transaction is open
+    std::vector<base::Offset> offsets;  // one for each position of the query, within `range`
+};
+
+/// Each partition of the query is in one of the two maps.
+struct OffsetListing {
+    std::map<TopicPartition, ResolvedOffsets> resolved;
+    PartitionErrors errors;
+};
+
+/// The offsets of the query's first position.
+TopicOffsets first_offsets(const OffsetListing& listing);
+
+/// One attempt at each leader.
+base::Result<OffsetListing> list_offsets_once(KafkaClient&, const OffsetQuery&);
+/// For display: retries briefly where a leader failed, and doesn't wait for offline partitions.
+base::Result<OffsetListing> list_available_offsets(KafkaClient&, OffsetQuery);
+/// Retries until `errors` is empty. kDeadlineExceeded names the partitions that are missing.
+base::Result<OffsetListing> list_all_offsets(KafkaClient&, OffsetQuery);
+
+/// list_all_offsets() for one topic and one position.
 base::Result<PartitionOffsets> find_offsets(KafkaClient& client, const std::string& topic,
                                             const std::vector<base::PartitionIndex>& partitions,
                                             Position position);
 
-/// Adds what the leader of these partitions says of `position`, which is no offset. kAborted if it
-/// leads one of them no more.
-base::Status ask_leader(Connection& leader, const std::string& topic,
-                        const std::vector<base::PartitionIndex>& partitions, Position position,
-                        Deadline deadline, PartitionOffsets& out);
-
 std::vector<base::PartitionIndex> all_partitions(const Topic& topic);
+/// kNotFound, for a topic with `count` partitions.
+base::Status no_such_partition(const std::string& topic, base::PartitionIndex index, int64_t count);
+/// The partitions `indexes` of each topic, or all if that is empty. kNotFound: a topic lacks one.
+base::Result<std::set<TopicPartition>> select_partitions(
+    const std::vector<Topic>& topics, const std::vector<base::PartitionIndex>& indexes = {});
+/// kNotFound: one of them doesn't exist.
+base::Result<std::vector<Topic>> find_topics(KafkaClient&, const std::vector<std::string>& names);
+/// Leaves out those that don't exist.
+base::Result<std::vector<Topic>> existing_topics(KafkaClient&, const std::set<std::string>& names);
+PartitionErrors offline_partitions(const std::vector<Topic>& topics);
 
 }  // namespace cli

@@ -1,9 +1,39 @@
 #include "cli/cluster/topics.h"
 
+#include "absl/strings/numbers.h"
+#include "cli/cluster/describe.h"
 #include "kafka/messages/create_topics.h"
+#include "kafka/messages/delete_records.h"
 #include "kafka/messages/delete_topics.h"
 
 namespace cli {
+namespace {
+
+/// Removes from `pending` the partitions that succeed or fail permanently.
+base::Status delete_records_at(KafkaClient& client, int32_t leader, const TopicOffsets& before,
+                               const std::vector<TopicPartition>& partitions,
+                               std::set<TopicPartition>& pending, PartitionErrors& errors) {
+    kafka::DeleteRecordsRequest request;
+    request.timeout_ms = client.request_timeout_ms();
+    for (const TopicPartition& partition : partitions) {
+        if (request.topics.empty() || request.topics.back().name != partition.first)
+            request.topics.push_back({partition.first, {}});
+        request.topics.back().partitions.push_back({partition.second, before.at(partition)});
+    }
+    ASSIGN_OR_RETURN(Connection * connection, client.broker(leader));
+    ASSIGN_OR_RETURN(const auto response,
+                     connection->call<kafka::DeleteRecordsResponse>(request, client.deadline()));
+    for (const auto& topic : response.topics)
+        for (const auto& p : topic.partitions) {
+            const TopicPartition partition{topic.name, p.partition_index};
+            if (p.error_code == kafka::ErrorCode::none) errors.erase(partition);
+            else errors[partition] = kafka::name(p.error_code);
+            if (!kafka::retriable(p.error_code)) pending.erase(partition);
+        }
+    return base::ok();
+}
+
+}  // namespace
 
 base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists) {
     kafka::CreateTopicsRequest request;
@@ -61,6 +91,49 @@ base::Status find_and_delete_topic(KafkaClient& client, const std::string& name)
     const base::Status status = client.retry([&] { return delete_topic(client, name); });
     // A request that is sent again, to the next controller, finds done what it has done itself.
     return absl::IsNotFound(status) ? base::ok() : status;
+}
+
+base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOffsets& before) {
+    std::set<TopicPartition> pending;
+    for (const auto& [partition, offset] : before) pending.insert(partition);
+    PartitionErrors errors;
+    const auto request_to = [&](int32_t leader, const std::vector<TopicPartition>& led) {
+        return delete_records_at(client, leader, before, led, pending, errors);
+    };
+    const base::Status status = client.retry([&]() -> base::Status {
+        ASSIGN_OR_RETURN(const auto failed, for_each_leader(client, pending, request_to));
+        for (const auto& [partition, why] : failed) errors[partition] = why;
+        return pending.empty() ? base::ok() : absl::AbortedError(errors_text(errors));
+    });
+    if (!status.ok() && errors.empty()) return status;
+    return errors;
+}
+
+base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& name) {
+    kafka::MetadataRequest request;
+    request.allow_auto_topic_creation = false;
+    request.include_topic_authorized_operations = true;
+    request.topics.emplace().emplace_back().name = name;
+    ASSIGN_OR_RETURN(Connection * connection, client.any());
+    ASSIGN_OR_RETURN(const auto metadata,
+                     connection->call<kafka::MetadataResponse>(request, client.deadline()));
+    if (metadata.topics.size() != 1)
+        return base::internal("the broker did not answer for the topic '" + name + "'");
+    const Topic& topic = metadata.topics.front();
+    if (topic.error_code == kafka::ErrorCode::unknown_topic_or_partition) return TopicLimits{};
+    if (topic.error_code != kafka::ErrorCode::none)
+        return failure(topic.error_code, std::nullopt, "topic '" + name + "'");
+    TopicLimits out{.partitions = static_cast<int32_t>(topic.partitions.size())};
+    // Checked first, because a denied request would appear in the audit trail.
+    constexpr int32_t may_describe_configs = 1 << 10;
+    if ((topic.topic_authorized_operations & may_describe_configs) == 0) return out;
+    const auto configs =
+        describe_configs(*connection, ConfigOf::topic, {name},
+                         std::vector<std::string>{"max.message.bytes"}, client.deadline());
+    if (int64_t bytes = 0;
+        configs.ok() && !configs->empty() && absl::SimpleAtoi(configs->front().value, &bytes))
+        out.max_message_bytes = bytes;
+    return out;
 }
 
 }  // namespace cli

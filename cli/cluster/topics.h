@@ -1,10 +1,12 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/offsets.h"
 
 namespace cli {
 
@@ -24,5 +26,15 @@ base::Status look_for_new_topic(KafkaClient& client, const std::string& name);
 base::Status delete_topic(KafkaClient& client, const std::string& name);
 /// With retries. kNotFound only if there was no such topic before.
 base::Status find_and_delete_topic(KafkaClient& client, const std::string& name);
+
+/// Deletes the records before these offsets, with retries. Returns the partitions that failed.
+base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOffsets& before);
+
+/// What a producer should know of its topic.
+struct TopicLimits {
+    int32_t partitions = 0;                      // 0: the topic doesn't exist yet
+    std::optional<int64_t> max_message_bytes{};  // empty also if the user may not read it
+};
+base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& name);
 
 }  // namespace cli

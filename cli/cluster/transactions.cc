@@ -13,25 +13,6 @@ namespace {
 
 using std::chrono::steady_clock;
 
-/// Asks until all is told, or for as long as it usually takes others to lead where somebody is
-/// gone. `ask` returns whether it is.
-template <class Ask>
-base::Status ask_for_a_while(const KafkaClient& client, Ask ask) {
-    constexpr std::chrono::seconds patience{3};
-    constexpr std::chrono::milliseconds pause{200};
-    const Deadline last = std::min(client.deadline(), steady_clock::now() + patience);
-    while (true) {
-        ASSIGN_OR_RETURN(const bool all, ask());
-        if (all || steady_clock::now() + pause >= last) return base::ok();
-        std::this_thread::sleep_for(pause);
-    }
-}
-
-base::Result<kafka::MetadataResponse> metadata_of(KafkaClient& client,
-                                                  const std::set<std::string>& topics) {
-    return client.retry([&] { return client.metadata(std::vector(topics.begin(), topics.end())); });
-}
-
 /// `partitions`: in their order.
 base::Status ask_leader(KafkaClient& client, int32_t id,
                         const std::vector<TopicPartition>& partitions, OpenTransactions& to) {
@@ -64,18 +45,11 @@ base::Status ask_leader(KafkaClient& client, int32_t id,
 
 base::Status ask_leaders(KafkaClient& client, const std::set<TopicPartition>& partitions,
                          OpenTransactions& to) {
-    std::set<std::string> topics;
-    for (const auto& [topic, number] : partitions) topics.insert(topic);
-    ASSIGN_OR_RETURN(const auto metadata, metadata_of(client, topics));
-    const Leaders leaders = leaders_of(partitions, metadata);
-    to.untold.insert(leaders.untold.begin(), leaders.untold.end());
-    for (const auto& [leader, led] : leaders.partitions) {
-        const auto asked = ask_leader(client, leader, led, to);
-        if (asked.ok()) continue;
-        client.disconnect();  // the answer may still come
-        const std::string why = base::message(asked);
-        for (const TopicPartition& one : led) to.untold[one] = why.substr(0, why.find('\n'));
-    }
+    const auto request_to = [&](int32_t leader, const std::vector<TopicPartition>& led) {
+        return ask_leader(client, leader, led, to);
+    };
+    ASSIGN_OR_RETURN(const auto errors, for_each_leader(client, partitions, request_to));
+    to.untold.insert(errors.begin(), errors.end());
     return base::ok();
 }
 
@@ -105,7 +79,7 @@ base::Result<UnderWay> ask_coordinators(KafkaClient& client,
     kafka::ListTransactionsRequest of_producers;
     for (const OpenTransaction& one : open)
         of_producers.producer_id_filters.push_back(one.producer_id);
-    RETURN_IF_ERROR(ask_for_a_while(client, [&]() -> base::Result<bool> {
+    RETURN_IF_ERROR(retry_during_failover(client, [&]() -> base::Result<bool> {
         out.transactions.clear();
         ASSIGN_OR_RETURN(const auto before, coordinators_of(client));
         ASSIGN_OR_RETURN(const auto listed, list_transactions(client, of_producers));
@@ -179,53 +153,10 @@ base::Result<DescribedTransaction> describe_transaction(KafkaClient& client,
     });
 }
 
-std::string partition_text(const TopicPartition& partition) {
-    return partition.first + "-" + std::to_string(partition.second);
-}
-
 std::set<TopicPartition> partitions_of(const DescribedTransaction& one) {
     std::set<TopicPartition> out;
     for (const auto& topic : one.topics)
         for (const base::PartitionIndex p : topic.partitions) out.insert({topic.topic, p});
-    return out;
-}
-
-std::string untold_text(const Untold& untold) {
-    constexpr size_t most_named = 10;
-    std::map<std::string, std::vector<std::string>> by_reason;
-    for (const auto& [partition, why] : untold) by_reason[why].push_back(partition_text(partition));
-    std::string out;
-    for (const auto& [why, names] : by_reason) {
-        if (!out.empty()) out += "; ";
-        for (size_t i = 0; i < std::min(names.size(), most_named); ++i)
-            out += (i > 0 ? ", " : "") + names[i];
-        if (names.size() > most_named)
-            out += " and " + std::to_string(names.size() - most_named) + " more";
-        out += ": " + why;
-    }
-    return out;
-}
-
-Leaders leaders_of(const std::set<TopicPartition>& partitions,
-                   const kafka::MetadataResponse& metadata) {
-    std::map<TopicPartition, int32_t> known;
-    std::map<std::string, kafka::ErrorCode> refused;
-    for (const auto& topic : metadata.topics) {
-        const std::string name = topic.name.value_or("");
-        if (topic.error_code != kafka::ErrorCode::none) refused[name] = topic.error_code;
-        for (const auto& p : topic.partitions) known[{name, p.partition_index}] = p.leader_id;
-    }
-    Leaders out;
-    for (const TopicPartition& one : partitions) {
-        const auto leader = known.find(one);
-        const auto error = refused.find(one.first);
-        const bool gone =
-            error == refused.end() || error->second == kafka::ErrorCode::unknown_topic_or_partition;
-        if (leader == known.end())
-            out.untold[one] = gone ? was_deleted : std::string(kafka::name(error->second));
-        else if (leader->second < 0) out.untold[one] = without_leader;
-        else out.partitions[leader->second].push_back(one);
-    }
     return out;
 }
 
@@ -234,7 +165,7 @@ base::Result<OpenTransactions> open_transactions(KafkaClient& client,
     OpenTransactions out;
     if (partitions.empty()) return out;
     std::set<TopicPartition> left = partitions;
-    RETURN_IF_ERROR(ask_for_a_while(client, [&]() -> base::Result<bool> {
+    RETURN_IF_ERROR(retry_during_failover(client, [&]() -> base::Result<bool> {
         for (const TopicPartition& one : left) out.untold.erase(one);
         RETURN_IF_ERROR(ask_leaders(client, left, out));
         left.clear();

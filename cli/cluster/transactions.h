@@ -11,6 +11,7 @@
 #include "base/status.h"
 #include "base/time.h"
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/partition_leaders.h"
 #include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/list_transactions.h"
 
@@ -35,9 +36,6 @@ bool is_open(const DescribedTransaction&);
 /// kNotFound: there is no such transactional id.
 base::Result<DescribedTransaction> describe_transaction(KafkaClient&, const std::string& id);
 
-using TopicPartition = std::pair<std::string, base::PartitionIndex>;
-/// "orders-3"
-std::string partition_text(const TopicPartition&);
 std::set<TopicPartition> partitions_of(const DescribedTransaction&);
 
 /// What a partition's leader knows of a transaction that is open there.
@@ -52,26 +50,12 @@ struct OpenTransaction {
     bool operator==(const OpenTransaction&) const = default;
 };
 
-/// Partitions of which nobody has told, and why: one of these two, or what else went wrong.
-using Untold = std::map<TopicPartition, std::string>;
-inline constexpr const char* without_leader = "no leader";
-inline constexpr const char* was_deleted = "deleted";
-/// "orders-0, orders-3: no leader; users-1: deleted". Of many it names the first.
-std::string untold_text(const Untold&);
-
 struct OpenTransactions {
     std::vector<OpenTransaction> found;  // by partition and start
-    Untold untold;
+    PartitionErrors untold;
 };
 /// Asks the leaders. Where one is gone, it waits a moment for the next.
 base::Result<OpenTransactions> open_transactions(KafkaClient&, const std::set<TopicPartition>&);
-
-/// Whom to ask about partitions.
-struct Leaders {
-    std::map<int32_t, std::vector<TopicPartition>> partitions;  // by broker
-    Untold untold;
-};
-Leaders leaders_of(const std::set<TopicPartition>&, const kafka::MetadataResponse&);
 
 /// A transaction in one of its partitions.
 struct InPartition {
@@ -97,7 +81,7 @@ struct Hanging {
     std::vector<OpenTransaction> found;
     /// Open as well, but known perhaps to a coordinator that could not be asked.
     std::vector<OpenTransaction> in_doubt;
-    Untold untold;  // where there may be more
+    PartitionErrors untold;  // where there may be more
 };
 /// Looks for them in these partitions.
 base::Result<Hanging> find_hanging(KafkaClient&, const std::set<TopicPartition>&);

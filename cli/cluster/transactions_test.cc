@@ -74,10 +74,10 @@ TEST(TransactionPartitions, WithoutALeaderDoNotKeepOthersFromBeingAsked) {
         metadata);
     EXPECT_THAT(leaders.partitions, ElementsAre(Pair(2, ElementsAre(TopicPartition{"orders", 0},
                                                                     TopicPartition{"orders", 2}))));
-    EXPECT_EQ(leaders.untold, (Untold{{{"gone", 0}, was_deleted},
-                                      {{"orders", 1}, without_leader},
-                                      {{"orders", 3}, was_deleted},
-                                      {{"secret", 0}, "TOPIC_AUTHORIZATION_FAILED"}}));
+    EXPECT_EQ(leaders.errors, (PartitionErrors{{{"gone", 0}, was_deleted},
+                                               {{"orders", 1}, without_leader},
+                                               {{"orders", 3}, was_deleted},
+                                               {{"secret", 0}, "TOPIC_AUTHORIZATION_FAILED"}}));
 }
 
 TEST(TransactionPartitions, AreShownWithWhatTheirLeadersTold) {
@@ -103,11 +103,12 @@ TEST(TransactionPartitions, ThatHaveNoMarkerAreNamed) {
 }
 
 TEST(TransactionPartitions, ThatNobodyToldOfAreNamedByReason) {
-    Untold untold{{{"a", 0}, without_leader}, {{"b", 1}, was_deleted}, {{"c", 2}, without_leader}};
-    EXPECT_EQ(untold_text(untold), "b-1: deleted; a-0, c-2: no leader");
+    PartitionErrors untold{
+        {{"a", 0}, without_leader}, {{"b", 1}, was_deleted}, {{"c", 2}, without_leader}};
+    EXPECT_EQ(errors_text(untold), "b-1: deleted; a-0, c-2: no leader");
     untold.clear();
     for (int32_t i = 0; i < 12; ++i) untold[{"a", i}] = without_leader;
-    EXPECT_EQ(untold_text(untold),
+    EXPECT_EQ(errors_text(untold),
               "a-0, a-1, a-2, a-3, a-4, a-5, a-6, a-7, a-8, a-9 and 2 more: no leader");
 }
 

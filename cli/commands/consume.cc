@@ -1,236 +1,191 @@
-#include <cstdio>
 #include <optional>
 #include <set>
 
 #include "cli/client/kafka_client.h"
 #include "cli/client/rdkafka.h"
 #include "cli/cluster/offsets.h"
+#include "cli/records/consume_loop.h"
 #include "cli/terminal/command.h"
-#include "cli/terminal/output.h"
+#include "cli/terminal/files.h"
+#include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
 #include "cli/terminal/signals.h"
 
 namespace cli {
 namespace {
 
-using Clock = std::chrono::steady_clock;
-
 struct Consume {
     Common common;
-    std::string topic;
-    std::optional<int32_t> count;
-    std::string from;
+    std::vector<std::string> topics;
+    bool topics_are_patterns = false;
     std::vector<int32_t> partitions;
-    std::string group;
-    std::string format = "%s\\n";
+    std::string from;
+    std::optional<std::string> until;
     bool exit_at_end = false;
-    std::optional<double> idle_seconds;  // unless given, it waits for messages for ever
-
-    base::Status run() const;
-
-  private:
-    /// Checks the topic, and finds where to begin in each partition.
-    base::Result<PartitionOffsets> find_begin(Position position) const;
-    base::Result<RdKafka> consumer(Position position) const;
-    base::Status begin(rd_kafka_t* consumer, const PartitionOffsets& at) const;
-};
-
-/// Reads on until there is a reason to stop.
-class Loop {
-  public:
-    Loop(rd_kafka_t* consumer, Signals& signals, const Consume& options)
-        : consumer_(consumer), signals_(signals), options_(options), last_(Clock::now()) {}
+    std::string group;
+    std::string isolation = "read_committed";
+    std::string format = "%s\\n";
+    FilterOptions filter;
+    ConsumeLimits limits;
+    bool has_timeout = false;
 
     base::Status run();
 
   private:
-    /// The next event, or nothing for now: what is there already is taken before any wait.
-    RdMessage next();
-    base::Status take(const rd_kafka_message_t& message);
-    bool at_end_of_all() const;
-    void print(const rd_kafka_message_t& message) const;
-
-    rd_kafka_t* consumer_;
-    Signals& signals_;
-    const Consume& options_;
-    Clock::time_point last_;  // when a record came, or the start
-    int64_t seen_ = 0;
-    bool interrupted_ = false;
-    std::set<std::pair<std::string, int32_t>> ended_;  // partitions that are read to their end
+    /// Leaves the partitions empty.
+    base::Result<ReadRange> parse_range() const;
+    base::Result<std::set<TopicPartition>> find_partitions() const;
+    base::Result<RdKafka> make_consumer(const ReadRange& range) const;
+    base::Status read(rd_kafka_t* consumer, const ReadRange& range, RecordPrinter& printer,
+                      Signals& signals) const;
 };
 
-base::Status Loop::run() {
-    while (!interrupted_ && (!options_.count || seen_ < *options_.count)) {
-        const RdMessage message = next();
-        if (message) RETURN_IF_ERROR(take(*message));
-        const bool record = message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR;
-        if (options_.exit_at_end && !record && at_end_of_all()) break;
-        if (options_.idle_seconds &&
-            Clock::now() - last_ > std::chrono::duration<double>(*options_.idle_seconds))
-            return absl::DeadlineExceededError("no message came within --timeout");
+base::Result<ReadRange> Consume::parse_range() const {
+    const base::TimestampMs now = wall_clock();
+    ReadRange range;
+    range.exit_at_end = exit_at_end;
+    range.read_committed = isolation == "read_committed";
+    ASSIGN_OR_RETURN(range.from, Position::parse(from.empty() ? "beginning" : from, now));
+    if (until) {
+        ASSIGN_OR_RETURN(range.until, Position::parse(*until, now));
+        if (range.from.comes_after(*range.until))
+            return base::invalid("--from " + from + " is later than --until " + *until);
     }
-    return base::ok();
+    if (group.empty()) return range;
+    if (!partitions.empty())
+        return base::invalid("a consumer group assigns partitions itself\nLeave out -p or -g.");
+    if (until)
+        return base::invalid("a consumer group can't stop at a position\nLeave out --until or -g.");
+    if (range.from.kind != Position::Kind::beginning && range.from.kind != Position::Kind::end)
+        return base::invalid(
+            "a consumer group resumes at its committed offsets\nTo reset them: moldau group seek " +
+            group + " " + (topics_are_patterns ? "TOPIC" : topics.front()) + " --to " + from);
+    return range;
 }
 
-RdMessage Loop::next() {
-    RdMessage message(rd_kafka_consumer_poll(consumer_, 0));
-    constexpr int64_t look_every = 256;  // a look for a signal costs a system call
-    if (message && seen_ % look_every != 0) return message;
-    if (signals_.wait(std::chrono::milliseconds{0})) interrupted_ = true;
-    if (message || interrupted_) return message;
-    std::fflush(stdout);
-    constexpr int pause_ms = 100;
-    return RdMessage(rd_kafka_consumer_poll(consumer_, pause_ms));
-}
-
-base::Status Loop::take(const rd_kafka_message_t& message) {
-    if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-        ended_.emplace(rd_kafka_topic_name(message.rkt), message.partition);
-        return base::ok();
+base::Result<std::set<TopicPartition>> Consume::find_partitions() const {
+    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+    std::vector<Topic> found;
+    if (topics_are_patterns) {
+        ASSIGN_OR_RETURN(auto all, client.retry([&] { return client.metadata(std::nullopt); }));
+        ASSIGN_OR_RETURN(found, matching_topics(std::move(all.topics), topics));
+    } else {
+        ASSIGN_OR_RETURN(found, find_topics(client, topics));
     }
-    if (message.err == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN ||
-        message.err == RD_KAFKA_RESP_ERR__TRANSPORT)
-        return base::ok();  // it goes on by itself once they are back
-    if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR)
-        return rd_failure(message.err, "can't read '" + options_.topic + "'");
-    print(message);
-    if (std::ferror(stdout) != 0) return base::internal("the output can't be written");
-    last_ = Clock::now();
-    ++seen_;
-    ended_.erase({rd_kafka_topic_name(message.rkt), message.partition});
-    if (!options_.group.empty()) {
-        // Only what was printed is committed.
-        rd_kafka_offset_store(message.rkt, message.partition, message.offset);
-    }
-    return base::ok();
+    // Without a group, the source reports them.
+    if (const PartitionErrors offline = offline_partitions(found);
+        !group.empty() && !offline.empty())
+        print_warning("waiting for " + errors_text(offline));
+    return select_partitions(found, partitions);
 }
 
-bool Loop::at_end_of_all() const {
-    rd_kafka_topic_partition_list_t* raw = nullptr;
-    if (rd_kafka_assignment(consumer_, &raw) != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
-    const RdPartitions assigned(raw);
-    for (int i = 0; i < assigned->cnt; ++i)
-        if (!ended_.contains({assigned->elems[i].topic, assigned->elems[i].partition}))
-            return false;
-    return assigned->cnt > 0;
-}
-
-void Loop::print(const rd_kafka_message_t& message) const {
-    const auto view = [](const void* data, size_t size) -> std::optional<std::string_view> {
-        if (data == nullptr) return std::nullopt;
-        return std::string_view(static_cast<const char*>(data), size);
-    };
-    RecordView record;
-    record.topic = rd_kafka_topic_name(message.rkt);
-    record.partition = message.partition;
-    record.offset = message.offset;
-    record.timestamp = rd_kafka_message_timestamp(&message, nullptr);
-    record.key = view(message.key, message.key_len);
-    record.value = view(message.payload, message.len);
-    rd_kafka_headers_t* headers = nullptr;
-    if (rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR) {
-        const char* name = nullptr;
-        const void* value = nullptr;
-        size_t size = 0;
-        for (size_t i = 0; rd_kafka_header_get_all(headers, i, &name, &value, &size) ==
-                           RD_KAFKA_RESP_ERR_NO_ERROR;
-             ++i)
-            record.headers.push_back({name, view(value, size)});
-    }
-    const std::string text = options_.common.format == Format::json
-                                 ? record_json(record)
-                                 : record_text(record, options_.format);
-    std::fwrite(text.data(), 1, text.size(), stdout);
-}
-
-base::Result<PartitionOffsets> Consume::find_begin(Position position) const {
-    Common first = common;  // brokers that are there but silent count as no message, too
-    if (idle_seconds) first.timeout_seconds = *idle_seconds;
-    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(first));
-    ASSIGN_OR_RETURN(const Topic found, client.topic(topic));
-    if (!group.empty()) return PartitionOffsets{};
-    return find_offsets(client, topic, partitions.empty() ? all_partitions(found) : partitions,
-                        position);
-}
-
-base::Result<RdKafka> Consume::consumer(Position position) const {
+base::Result<RdKafka> Consume::make_consumer(const ReadRange& range) const {
     RdConfig config(common);
-    // Without a group nothing is committed, but librdkafka wants a name all the same.
+    // Without a group nothing is committed, but librdkafka requires a name all the same.
     config.set("group.id", group.empty() ? "moldau-consume" : group)
         .set("enable.auto.commit", group.empty() ? "false" : "true")
         .set("enable.auto.offset.store", "false")
         .set("enable.partition.eof", "true")
-        .set("auto.offset.reset", position.kind == Position::Kind::end ? "latest" : "earliest")
+        .set("auto.offset.reset", range.from.kind == Position::Kind::end ? "latest" : "earliest")
+        .set("isolation.level", isolation)
         .set("check.crcs", "true");
+    // The end of a partition is only reported after an empty fetch.
+    if (exit_at_end || until) config.set("fetch.wait.max.ms", "50");
     ASSIGN_OR_RETURN(RdKafka out, std::move(config).make(RD_KAFKA_CONSUMER));
     rd_kafka_poll_set_consumer(out.get());
     return out;
 }
 
-base::Status Consume::begin(rd_kafka_t* consumer, const PartitionOffsets& at) const {
-    const RdPartitions list(
-        rd_kafka_topic_partition_list_new(static_cast<int>(std::max<size_t>(1, at.size()))));
-    if (!group.empty()) {
-        rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
-        const rd_kafka_resp_err_t error = rd_kafka_subscribe(consumer, list.get());
-        return error == RD_KAFKA_RESP_ERR_NO_ERROR ? base::ok()
-                                                   : rd_failure(error, "can't join the group");
+base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordPrinter& printer,
+                           Signals& signals) const {
+    std::unique_ptr<RecordSource> source;
+    if (group.empty()) {
+        source = assigned_source(consumer, printer, common, range);
+    } else {
+        ASSIGN_OR_RETURN(source, group_source(consumer, topics_of(range.partitions), exit_at_end));
     }
-    for (const auto& [partition, offset] : at)
-        rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), partition)->offset = offset;
-    const rd_kafka_resp_err_t error = rd_kafka_assign(consumer, list.get());
-    return error == RD_KAFKA_RESP_ERR_NO_ERROR ? base::ok()
-                                               : rd_failure(error, "can't read '" + topic + "'");
+    return consume_records(consumer, *source, printer, signals, limits);
 }
 
-base::Status Consume::run() const {
-    ASSIGN_OR_RETURN(const Position position, Position::parse(from.empty() ? "beginning" : from));
-    if (!group.empty() && !partitions.empty())
-        return base::invalid("a consumer group assigns partitions itself\nLeave out -p or -g.");
-    if (!group.empty() &&
-        (position.kind == Position::Kind::offset || position.kind == Position::Kind::time))
-        return base::invalid(
-            "a consumer group resumes at its committed offsets\nTo reset them: moldau group seek " +
-            group + " " + topic + " --to " + from);
-    Signals signals;  // before librdkafka starts its threads
-    ASSIGN_OR_RETURN(const PartitionOffsets at, find_begin(position));
-    ASSIGN_OR_RETURN(const RdKafka client, consumer(position));
-    RETURN_IF_ERROR(begin(client.get(), at));
-    const base::Status status = Loop(client.get(), signals, *this).run();
-    std::fflush(stdout);
-    const rd_kafka_resp_err_t error = rd_kafka_consumer_close(client.get());  // commits
+base::Status Consume::run() {
+    if (has_timeout) limits.idle_seconds = common.timeout_seconds;
+    ASSIGN_OR_RETURN(ReadRange range, parse_range());
+    ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
+    ASSIGN_OR_RETURN(range.partitions, find_partitions());
+    ignore_closed_pipes();  // `| head` must not keep it from leaving its group
+    Signals signals;        // before librdkafka starts its threads
+    ASSIGN_OR_RETURN(const RdKafka consumer, make_consumer(range));
+    RecordPrinter printer(std::move(compiled), common.format, format);
+    base::Status status = read(consumer.get(), range, printer, signals);
+    const rd_kafka_resp_err_t error = rd_kafka_consumer_close(consumer.get());  // commits
     if (status.ok() && error != RD_KAFKA_RESP_ERR_NO_ERROR)
         return rd_failure(error, "can't commit what was read");
     return status;
+}
+
+void add_record_filter_options(CLI::App& command, FilterOptions& filter) {
+    command
+        .add_option("--grep", filter.grep,
+                    "Only messages with this regular expression in key, value or a header")
+        ->type_name("PATTERN");
+    command
+        .add_option("--value", filter.value,
+                    "Only messages with this regular expression in the value")
+        ->type_name("PATTERN");
+    command.add_flag("-i,--ignore-case", filter.ignore_case,
+                     "--grep and --value ignore letter case");
+    command.add_flag("-F,--fixed-strings", filter.fixed_strings,
+                     "--grep and --value are plain text");
+    // With an optional as its target, CLI11 would treat an empty key as no filter.
+    command.add_option_function<std::string>(
+        "-k,--key", [&filter](const std::string& key) { filter.key = key; },
+        "Only messages with exactly this key");
+    each_once(command.add_option("-H,--header", filter.headers,
+                                 "Only messages with this header, NAME or NAME=VALUE; any number "
+                                 "of times"));
 }
 
 }  // namespace
 
 void add_consume(CLI::App& app, Chosen& chosen) {
     auto [command, consume] =
-        add_command<Consume>(app, chosen, "consume", "Print a topic's messages as they come");
+        add_command<Consume>(app, chosen, "consume", "Print or search the messages of topics");
     add_bootstrap_option(*command, consume->common);
     add_format_option(*command, consume->common);
-    command->add_option("TOPIC", consume->topic, "Name")->required();
-    command->add_option("-n,--count", consume->count, "Stop after this many messages")
+    command->add_option("TOPIC", consume->topics, "Names")->required();
+    command->add_flag("-r,--regex", consume->topics_are_patterns,
+                      "Each TOPIC is a regular expression for whole names");
+    each_once(command->add_option("-p,--partition", consume->partitions,
+                                  "Only this one, any number of times"))
+        ->check(at_least(0));
+    command
+        ->add_option("--from", consume->from,
+                     std::string(position_help) +
+                         " (default: beginning; a group resumes at its committed offsets)")
+        ->type_name("POSITION");
+    command
+        ->add_option("--until", consume->until, "Stop before this position, or at the present end")
+        ->type_name("POSITION");
+    command->add_flag("-e,--exit", consume->exit_at_end, "Stop at the end of the topic");
+    command
+        ->add_option("-n,--count", consume->limits.count, "Stop after printing this many messages")
         ->check(at_least(1));
-    command->add_option("--from", consume->from,
-                        "beginning, end, OFFSET or @MILLISECONDS (default: beginning; a group "
-                        "resumes at its committed offsets)");
-    command->add_option("-p,--partition", consume->partitions, "Only this one, any number of times")
-        ->check(at_least(0))
-        ->expected(1)
-        ->take_all();
+    add_record_filter_options(*command, consume->filter);
     command->add_option("-g,--group", consume->group,
                         "Consumer group to join; its offsets are committed");
+    command
+        ->add_option("--isolation", consume->isolation,
+                     "read_uncommitted includes open and aborted transactions")
+        ->check(CLI::IsMember({"read_committed", "read_uncommitted"}))
+        ->capture_default_str();
     command->add_option("-f,--format", consume->format, std::string(record_format_help))
         ->capture_default_str();
-    command->add_flag("-e,--exit", consume->exit_at_end, "Stop at the end of the topic");
-    constexpr double a_day_seconds = 86400;
-    command
-        ->add_option("--timeout", consume->idle_seconds,
-                     "Seconds without a message after which to give up with exit code 4")
-        ->check(CLI::Range(0.001, a_day_seconds));
+    add_timeout_option(*command, consume->common,
+                       "Seconds without a message after which to give up with exit code 4");
+    // Unless it is given, the command waits for messages without a limit.
+    command->get_option("--timeout")
+        ->default_str("")
+        ->each([options = consume.get()](const std::string&) { options->has_timeout = true; });
 }
 
 }  // namespace cli

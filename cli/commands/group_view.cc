@@ -1,184 +1,146 @@
 #include "cli/commands/group_view.h"
 
-#include <algorithm>
 #include <cstdio>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
 
-#include "cli/cluster/offsets.h"
+#include "cli/cluster/groups.h"
+#include "cli/cluster/lag.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 #include "kafka/consumer_assignment.h"
-#include "kafka/messages/describe_groups.h"
-#include "kafka/messages/list_groups.h"
-#include "kafka/messages/offset_fetch.h"
 
 namespace cli {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using Group = kafka::DescribeGroupsResponse::DescribedGroup;
-using Member = kafka::DescribeGroupsResponse::DescribedGroupMember;
-using Place = std::pair<std::string, base::PartitionIndex>;
+using Owners = std::map<TopicPartition, std::string>;  // member ids
 
-base::Result<Group> find_group(KafkaClient& client, const std::string& name) {
-    kafka::DescribeGroupsRequest request;
-    request.groups.push_back(name);
-    ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(name));
-    ASSIGN_OR_RETURN(auto answer,
-                     coordinator->call<kafka::DescribeGroupsResponse>(request, client.deadline()));
-    if (answer.groups.size() != 1)
-        return base::internal("the coordinator did not answer for the group '" + name + "'");
-    Group& group = answer.groups.front();
-    const base::Status unknown =
-        base::not_found("there is no group '" + name + "'\nTo see all: moldau group list");
-    if (group.error_code == kafka::ErrorCode::group_id_not_found) return unknown;
-    if (group.error_code != kafka::ErrorCode::none)
-        return failure(group.error_code, group.error_message, "group '" + name + "'");
-    // Up to version 5 a group that isn't there is answered as a dead one.
-    if (group.group_state == "Dead") return unknown;
-    return std::move(group);
-}
-
-base::Result<std::map<Place, base::Offset>> find_commits(KafkaClient& client,
-                                                         const std::string& group) {
-    kafka::OffsetFetchRequest request;
-    request.group_id = group;
-    request.topics.reset();
-    ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(group));
-    constexpr kafka::Version one_group = 7;  // later versions ask for many at once
-    ASSIGN_OR_RETURN(const auto answer, coordinator->call<kafka::OffsetFetchResponse>(
-                                            request, client.deadline(), one_group));
-    const std::string what = "can't read what the group '" + group + "' has committed";
-    if (answer.error_code != kafka::ErrorCode::none)
-        return failure(answer.error_code, std::nullopt, what);
-    std::map<Place, base::Offset> out;
-    for (const auto& topic : answer.topics)
-        for (const auto& p : topic.partitions) {
-            if (p.error_code != kafka::ErrorCode::none)
-                return failure(p.error_code, std::nullopt, what);
-            if (p.committed_offset >= 0) out[{topic.name, p.partition_index}] = p.committed_offset;
-        }
-    return out;
-}
-
-/// The ends of all partitions of these topics; those of deleted topics are left out.
-base::Result<std::map<Place, base::Offset>> find_ends(KafkaClient& client,
-                                                      const std::set<std::string>& topics) {
-    std::map<Place, base::Offset> out;
-    for (const std::string& topic : topics) {
-        const auto found = client.topic(topic);
-        if (absl::IsNotFound(found.status())) continue;
-        if (!found.ok()) return found.status();
-        const auto ends =
-            find_offsets(client, topic, all_partitions(*found), {Position::Kind::end});
-        if (!ends.ok()) return ends.status();
-        for (const auto& [partition, offset] : *ends) out[{topic, partition}] = offset;
-    }
-    return out;
-}
-
-struct Row {
-    Place place;
-    std::optional<base::Offset> committed;
-    std::optional<base::Offset> end;
-    std::string member;
-
-    std::optional<int64_t> lag() const {
-        return committed && end ? std::optional(*end - *committed) : std::nullopt;
-    }
-};
-
-base::Result<std::vector<Row>> find_rows(KafkaClient& client, const Group& group) {
-    ASSIGN_OR_RETURN(const auto commits,
-                     client.retry([&] { return find_commits(client, group.group_id); }));
-    std::map<Place, Row> rows;
-    for (const auto& [place, offset] : commits) rows[place].committed = offset;
-    for (const Member& member : group.members)
-        for (const Place& place : kafka::assigned_partitions(member.member_assignment))
-            rows[place].member = member.member_id;
-    std::set<std::string> topics;
-    for (const auto& [place, row] : rows) topics.insert(place.first);
-    ASSIGN_OR_RETURN(const auto ends, find_ends(client, topics));
-    // Partitions of these topics that the group has not read yet are part of what lies before it.
-    for (const auto& [place, end] : ends) rows[place].end = end;
-    std::vector<Row> out;
-    for (auto& [place, row] : rows) {
-        row.place = place;
-        out.push_back(row);
-    }
-    return out;
+/// Of all partitions of these topics, except deleted ones. Call it after fetch_commits(), so that
+/// no commit is newer than the end.
+base::Result<OffsetListing> list_ends(KafkaClient& client, const std::set<std::string>& names) {
+    ASSIGN_OR_RETURN(const auto topics, existing_topics(client, names));
+    OffsetQuery query;
+    ASSIGN_OR_RETURN(query.partitions, select_partitions(topics));
+    ASSIGN_OR_RETURN(OffsetListing listing, list_available_offsets(client, std::move(query)));
+    if (!listing.errors.empty())
+        print_warning("the lag is unknown for " + errors_text(listing.errors));
+    return listing;
 }
 
 Json number_or_null(const std::optional<int64_t>& n) { return n ? Json(*n) : Json(); }
 std::string number_or_dash(const std::optional<int64_t>& n) { return n ? std::to_string(*n) : "-"; }
+std::string text_or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
-Json group_json(const Group& group, const std::vector<Row>& rows, int64_t lag) {
-    auto partitions = Json::array();
-    for (const Row& row : rows)
-        partitions.push_back({{"topic", row.place.first},
-                              {"partition", row.place.second},
-                              {"committed", number_or_null(row.committed)},
-                              {"end", number_or_null(row.end)},
-                              {"lag", number_or_null(row.lag())},
-                              {"member", row.member.empty() ? Json() : Json(row.member)}});
-    auto members = Json::array();
-    for (const Member& m : group.members)
-        members.push_back({{"member", m.member_id},
-                           {"instance", m.group_instance_id ? Json(*m.group_instance_id) : Json()},
-                           {"client", m.client_id},
-                           {"host", m.client_host}});
-    return {{"group", group.group_id},
-            {"state", group.group_state},
-            {"protocol", group.protocol_data},
-            {"lag", lag},
-            {"members", members},
-            {"partitions", partitions}};
+std::optional<int64_t> end_offset_of(const PartitionLag& partition) {
+    return partition.range ? std::optional(partition.range->end) : std::nullopt;
 }
 
-void print_group(const Group& group, const std::vector<Row>& rows, int64_t lag) {
-    std::printf("%s  %s  members %zu  lag %lld\n", displayable(group.group_id).c_str(),
-                group.group_state.c_str(), group.members.size(), static_cast<long long>(lag));
+std::string owner_of(const Owners& owners, const TopicPartition& partition) {
+    const auto found = owners.find(partition);
+    return found == owners.end() ? "" : found->second;
+}
+
+/// `lag` is null if the committed offsets are unknown.
+void add_lag_fields(Json& to, const GroupLag* lag) {
+    to["lag"] = lag == nullptr || lag->end_unknown ? Json() : Json(lag->sum);
+    to["min_lag"] = lag == nullptr ? 0 : lag->sum;
+    to["lag_is_exact"] = lag != nullptr && lag->uncounted == 0;
+}
+
+Json group_json(const DescribedGroup& group, const GroupLag& lag, const Owners& owners) {
+    Json out{
+        {"group", group.group_id}, {"state", group.group_state}, {"protocol", group.protocol_data}};
+    add_lag_fields(out, &lag);
+    out["members"] = Json::array();
+    for (const auto& m : group.members)
+        out["members"].push_back(
+            {{"member", m.member_id},
+             {"instance", m.group_instance_id ? Json(*m.group_instance_id) : Json()},
+             {"client", m.client_id},
+             {"host", m.client_host}});
+    out["partitions"] = Json::array();
+    for (const auto& [partition, row] : lag.partitions) {
+        const std::string owner = owner_of(owners, partition);
+        Json one{{"topic", partition.first},
+                 {"partition", partition.second},
+                 {"committed", number_or_null(row.committed)},
+                 {"end", number_or_null(end_offset_of(row))},
+                 {"lag", number_or_null(row.lag())},
+                 {"member", owner.empty() ? Json() : Json(owner)}};
+        if (!row.error.empty()) one["error"] = row.error;
+        out["partitions"].push_back(std::move(one));
+    }
+    return out;
+}
+
+void print_group(const DescribedGroup& group, const GroupLag& lag, const Owners& owners) {
+    std::printf("%s  %s  members %zu  lag %s\n", displayable(group.group_id).c_str(),
+                group.group_state.c_str(), group.members.size(), lag.text().c_str());
     Table table({"TOPIC", "P", "COMMITTED", "END", "LAG", "MEMBER"});
-    for (const Row& row : rows)
-        table.add({row.place.first, std::to_string(row.place.second), number_or_dash(row.committed),
-                   number_or_dash(row.end), number_or_dash(row.lag()),
-                   row.member.empty() ? "-" : row.member});
+    for (const auto& [partition, row] : lag.partitions)
+        table.add({partition.first, std::to_string(partition.second), number_or_dash(row.committed),
+                   number_or_dash(end_offset_of(row)), number_or_dash(row.lag()),
+                   text_or_dash(owner_of(owners, partition))});
     table.print();
 }
 
-base::Result<std::vector<kafka::ListGroupsResponse::ListedGroup>> list_all(KafkaClient& client) {
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
-    std::vector<kafka::ListGroupsResponse::ListedGroup> out;
-    for (const auto& broker : metadata.brokers) {
-        ASSIGN_OR_RETURN(Connection * connection, client.broker(broker.node_id));
-        ASSIGN_OR_RETURN(auto answer, connection->call<kafka::ListGroupsResponse>(
-                                          kafka::ListGroupsRequest{}, client.deadline()));
-        if (answer.error_code != kafka::ErrorCode::none)
-            return failure(answer.error_code, std::nullopt,
-                           "can't list the groups of broker " + std::to_string(broker.node_id));
-        for (auto& group : answer.groups) out.push_back(std::move(group));
+/// A group whose commits can't be read is left out, with one warning for all of them.
+std::map<std::string, TopicOffsets> fetch_all_commits(KafkaClient& client,
+                                                      const std::vector<ListedGroup>& groups) {
+    std::map<std::string, TopicOffsets> out;
+    base::Status first_error;
+    for (const ListedGroup& group : groups) {
+        auto commits = fetch_commits(client, group.group_id);
+        if (commits.ok()) out[group.group_id] = *std::move(commits);
+        else if (!absl::IsFailedPrecondition(commits.status())) client.disconnect();
+        first_error.Update(commits.status());
     }
-    std::sort(out.begin(), out.end(),
-              [](const auto& a, const auto& b) { return a.group_id < b.group_id; });
+    if (!first_error.ok()) {
+        const std::string why = base::message(first_error);
+        print_warning("the lag is unknown for " +
+                      counted(std::ssize(groups) - std::ssize(out), "group") + ": " +
+                      why.substr(0, why.find('\n')));
+    }
     return out;
+}
+
+/// No broker lists the groups that are stored in an offline partition.
+void warn_of_unlisted_groups(KafkaClient& client) {
+    // Listing all topics needs no right, and a denial would appear in the audit trail.
+    auto metadata = client.metadata(std::nullopt);
+    if (!metadata.ok()) return;
+    std::erase_if(metadata->topics, [](const Topic& t) { return t.name != "__consumer_offsets"; });
+    if (const PartitionErrors offline = offline_partitions(metadata->topics); !offline.empty())
+        print_warning("groups may be missing: " + errors_text(offline));
 }
 
 }  // namespace
 
 base::Status GroupList::run() const {
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-    ASSIGN_OR_RETURN(const auto groups, client.retry([&] { return list_all(client); }));
-    Table table({"GROUP", "STATE", "PROTOCOL"});
+    ASSIGN_OR_RETURN(const auto groups, client.retry([&] { return list_groups(client); }));
+    warn_of_unlisted_groups(client);
+    const auto commits = fetch_all_commits(client, groups);
+    std::set<std::string> topics;
+    for (const auto& [group, offsets] : commits) topics.merge(topics_of(offsets));
+    ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
+    Table table({"GROUP", "STATE", "PROTOCOL", "LAG"});
     auto json = Json::array();
     for (const auto& group : groups) {
-        table.add({group.group_id, group.group_state.empty() ? "-" : group.group_state,
-                   group.protocol_type.empty() ? "-" : group.protocol_type});
+        std::optional<GroupLag> lag;
+        if (const auto found = commits.find(group.group_id); found != commits.end())
+            lag = group_lag(found->second, topics_of(found->second), ends);
+        table.add({group.group_id, text_or_dash(group.group_state),
+                   text_or_dash(group.protocol_type), lag ? lag->text() : "unknown"});
         json.push_back({{"group", group.group_id},
                         {"state", group.group_state},
                         {"protocol_type", group.protocol_type},
                         {"type", group.group_type}});
+        // Without commits, nothing says which topics the group reads.
+        add_lag_fields(json.back(), lag && !lag->partitions.empty() ? &*lag : nullptr);
     }
     if (common.format == Format::json) print_json(json);
     else table.print();
@@ -198,12 +160,18 @@ base::Status GroupDescribe::run() const {
 
 base::Status GroupDescribe::describe(KafkaClient& client, const std::string& name,
                                      Json& all) const {
-    ASSIGN_OR_RETURN(const Group group, client.retry([&] { return find_group(client, name); }));
-    ASSIGN_OR_RETURN(const auto rows, find_rows(client, group));
-    int64_t lag = 0;
-    for (const Row& row : rows) lag += row.lag().value_or(0);
-    if (common.format == Format::json) all.push_back(group_json(group, rows, lag));
-    else print_group(group, rows, lag);
+    ASSIGN_OR_RETURN(const auto group, client.retry([&] { return describe_group(client, name); }));
+    ASSIGN_OR_RETURN(const auto commits, client.retry([&] { return fetch_commits(client, name); }));
+    Owners owners;
+    for (const auto& member : group.members)
+        for (const auto& partition : kafka::assigned_partitions(member.member_assignment))
+            owners[partition] = member.member_id;
+    std::set<std::string> topics = topics_of(commits);
+    topics.merge(topics_of(owners));
+    ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
+    const GroupLag lag = group_lag(commits, topics, ends);
+    if (common.format == Format::json) all.push_back(group_json(group, lag, owners));
+    else print_group(group, lag, owners);
     return base::ok();
 }
 

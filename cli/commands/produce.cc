@@ -1,85 +1,182 @@
+#include <unistd.h>
+
 #include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <iostream>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "base/text_file.h"
 #include "cli/client/kafka_client.h"
-#include "cli/client/rdkafka.h"
+#include "cli/cluster/topics.h"
+#include "cli/records/record_sender.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/progress.h"
+#include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
 
-struct Header {
-    std::string name;
-    std::string value;
-};
-
-/// What became of the messages so far; librdkafka's delivery reports add to it.
-struct Deliveries {
-    int64_t produced = 0;
-    int64_t failed = 0;
-    std::map<int32_t, int64_t> by_partition;
-    rd_kafka_resp_err_t first_error = RD_KAFKA_RESP_ERR_NO_ERROR;
-
-    void add(const rd_kafka_message_t& message) {
-        if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
-            ++produced;
-            ++by_partition[message.partition];
-            return;
-        }
-        if (failed++ == 0) first_error = message.err;
-    }
-};
-
 struct Produce {
     Common common;
     std::string topic;
+    std::string input = "lines";
+    std::vector<std::string> ignored;  // fields of JSON records
     std::optional<std::string> key;
     std::string key_separator;
     std::vector<std::string> header_texts;
-    int32_t partition = RD_KAFKA_PARTITION_UA;
+    std::optional<int32_t> partition;
     std::string acks = "all";
     std::string compression = "none";
     std::optional<int32_t> batch;
 
-    base::Status run() const;
+    base::Status run();
 
   private:
-    base::Result<RdKafka> producer(Deliveries& deliveries) const;
-    base::Status send_lines(rd_kafka_t* producer, const std::vector<Header>& headers) const;
-    base::Status send(rd_kafka_t* producer, const std::vector<Header>& headers,
-                      const std::string& line, int64_t number) const;
+    base::Status parse_options();
+    base::Status find_limits();
+    RdConfig config() const;
+    base::Status send_lines(RecordSender& sender);
+    base::Status send_line(RecordSender& sender, std::string line);
+    base::Result<InputRecord> text_record(std::string line) const;
+    base::Result<InputRecord> json_record(const std::string& line);
+    void warn_of_format(const std::string& first_line) const;
     base::Status not_acknowledged(const Deliveries& deliveries) const;
     void print(const Deliveries& deliveries) const;
+
+    std::vector<InputRecord::Header> headers_;
+    TopicLimits limits_;
+    int64_t zero_timestamps_ = 0;
 };
 
-base::Result<std::vector<Header>> parse_headers(const std::vector<std::string>& texts) {
-    std::vector<Header> out;
-    for (const std::string& text : texts) {
+base::Status Produce::run() {
+    RETURN_IF_ERROR(parse_options());
+    RETURN_IF_ERROR(find_limits());
+    RecordSender sender(topic);
+    RETURN_IF_ERROR(sender.open(config()));
+    const base::Status sent = send_lines(sender);
+    sender.flush();
+    print(sender.deliveries());
+    if (zero_timestamps_ > 0)
+        print_warning(counted(zero_timestamps_, "message") +
+                      " with timestamp 0 got the current time: librdkafka can't send 0");
+    RETURN_IF_ERROR(sent);
+    return sender.deliveries().failed == 0 ? base::ok() : not_acknowledged(sender.deliveries());
+}
+
+base::Status Produce::parse_options() {
+    if (input == "json" && !key_separator.empty())
+        return base::invalid("JSON records have their own keys\nLeave out --key-separator.");
+    if (input != "json" && !ignored.empty())
+        return base::invalid("--ignore names fields of JSON records\nAdd --input json.");
+    for (const std::string& text : header_texts) {
         const size_t equals = text.find('=');
         if (equals == std::string::npos)
             return base::invalid("'" + text + "' is not a header: NAME=VALUE");
-        out.push_back({text.substr(0, equals), text.substr(equals + 1)});
+        headers_.push_back({text.substr(0, equals), text.substr(equals + 1)});
     }
+    return base::ok();
+}
+
+/// Also fails at once without a broker, where librdkafka would retry until the timeout.
+base::Status Produce::find_limits() {
+    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+    ASSIGN_OR_RETURN(limits_, client.retry([&] { return topic_limits(client, topic); }));
+    if (partition && limits_.partitions > 0 && *partition >= limits_.partitions)
+        return no_such_partition(topic, *partition, limits_.partitions);
+    return base::ok();
+}
+
+RdConfig Produce::config() const {
+    RdConfig out(common);
+    const std::string timeout_ms = std::to_string(common.timeout().count());
+    out.set("acks", acks)
+        .set("compression.type", compression)
+        .set("message.timeout.ms", timeout_ms)
+        .set("topic.metadata.propagation.max.ms", timeout_ms)
+        .set("linger.ms", "5");
+    // Retries must not make duplicates or change the order.
+    if (acks == "all") out.set("enable.idempotence", "true");
+    if (batch) out.set("batch.num.messages", std::to_string(*batch));
+    // The topic's limit applies to batches, and librdkafka doesn't split one that is rejected.
+    // Its batch.size leaves out the batch header, and compression may add bytes.
+    constexpr int64_t default_batch_bytes = 1'000'000, overhead_bytes = 256;
+    if (limits_.max_message_bytes)
+        out.set("batch.size",
+                std::to_string(std::clamp<int64_t>(*limits_.max_message_bytes - overhead_bytes, 1,
+                                                   default_batch_bytes)));
     return out;
 }
 
-base::Status Produce::run() const {
-    ASSIGN_OR_RETURN(const auto headers, parse_headers(header_texts));
-    // Asked first: without a broker librdkafka would try on until the time-out.
-    RETURN_IF_ERROR(KafkaClient::connect(common).status());
-    Deliveries deliveries;
-    ASSIGN_OR_RETURN(const RdKafka client, producer(deliveries));
-    const base::Status sent = send_lines(client.get(), headers);
-    constexpr int forever = -1;  // every message has its own time-out
-    rd_kafka_flush(client.get(), forever);
-    print(deliveries);
-    RETURN_IF_ERROR(sent);
-    return deliveries.failed == 0 ? base::ok() : not_acknowledged(deliveries);
+base::Status Produce::send_lines(RecordSender& sender) {
+    using std::chrono::steady_clock;
+    std::ios::sync_with_stdio(false);
+    LineReader lines(std::cin, RecordSender::max_record_bytes);
+    Progress progress;
+    const bool shows_progress = isatty(STDERR_FILENO) == 1 && isatty(STDIN_FILENO) != 1;
+    auto next_progress = steady_clock::now() + std::chrono::seconds(2);
+    while (true) {
+        ASSIGN_OR_RETURN(std::optional<std::string> line, lines.next());
+        if (!line) return base::ok();
+        if (lines.number() == 1) warn_of_format(*line);
+        if (const base::Status sent = send_line(sender, *std::move(line)); !sent.ok())
+            return {sent.code(),
+                    "line " + std::to_string(lines.number()) + ": " + base::message(sent)};
+        if (!shows_progress || steady_clock::now() < next_progress) continue;
+        next_progress = steady_clock::now() + std::chrono::milliseconds(200);
+        progress.tell("produced " + counted(sender.deliveries().produced, "message"), std::nullopt);
+    }
+}
+
+base::Status Produce::send_line(RecordSender& sender, std::string line) {
+    const bool is_json = input == "json";
+    if (is_json && base::trimmed(line).empty()) return base::ok();
+    ASSIGN_OR_RETURN(InputRecord record,
+                     is_json ? json_record(line) : text_record(std::move(line)));
+    if (key) record.key = key;
+    if (partition) record.partition = partition;
+    record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
+    return sender.send(record);
+}
+
+base::Result<InputRecord> Produce::text_record(std::string line) const {
+    if (key_separator.empty()) return InputRecord{.value = std::move(line)};
+    const size_t at = line.find(key_separator);
+    if (at == std::string::npos)
+        return base::precondition("no '" + key_separator + "' between key and value");
+    return InputRecord{.key = line.substr(0, at), .value = line.substr(at + key_separator.size())};
+}
+
+base::Result<InputRecord> Produce::json_record(const std::string& line) {
+    auto record = parse_record_json(line);
+    if (!record.ok())
+        return base::precondition(
+            base::message(record.status()) +
+            "\n--input json reads what moldau consume -o json writes. To send each line as a "
+            "value, leave it out.");
+    const auto ignores = [&](const char* field) { return std::ranges::count(ignored, field) > 0; };
+    if (ignores("timestamp")) record->timestamp.reset();
+    if (record->timestamp == 0) ++zero_timestamps_;
+    if (ignores("partition") || partition || limits_.partitions == 1) record->partition.reset();
+    if (!record->partition || *record->partition < limits_.partitions) return record;
+    return base::not_found(
+        "the message is from partition " + std::to_string(*record->partition) + ", but " +
+        (limits_.partitions == 0
+             ? "there is no topic '" + topic + "'"
+             : "'" + topic + "' has only " + counted(limits_.partitions, "partition")) +
+        "\nUse a topic with as many partitions as the source (moldau topic create --partitions), "
+        "or partition by key: --ignore partition");
+}
+
+void Produce::warn_of_format(const std::string& first_line) const {
+    if (first_line.starts_with("\xFF\xFE") || first_line.starts_with("\xFE\xFF"))
+        print_warning(
+            "the input looks like UTF-16, and is not converted; iconv -f UTF-16 does that");
+    if (input != "json" && first_line.starts_with(R"({"topic":)") &&
+        parse_record_json(first_line).ok())
+        print_warning("each line becomes a value; to copy keys and headers, add --input json");
 }
 
 base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
@@ -87,82 +184,23 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
                              (deliveries.failed == 1 ? " was" : " were") +
                              " not acknowledged by '" + topic + "'";
     // librdkafka's batches are valid, so nothing else can be wrong with a record of theirs.
-    const bool has_keys = key || !key_separator.empty();
-    if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD && !has_keys)
+    if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD &&
+        !deliveries.first_failure_has_key)
         return base::precondition(
             what +
             ": this topic is compacted, and each message needs a key\n"
             "One for all lines: --key KEY. One in each line, as in key:value: --key-separator :");
     const base::Status why = rd_failure(deliveries.first_error, what);
-    return {why.code(), base::message(why) +
-                            "\nWhether its partitions have leaders, and replicas in sync: moldau "
-                            "topic describe " +
-                            topic};
-}
-
-base::Result<RdKafka> Produce::producer(Deliveries& deliveries) const {
-    RdConfig config(common);
-    const std::string timeout_ms = std::to_string(common.timeout().count());
-    config.set("acks", acks)
-        .set("compression.type", compression)
-        .set("message.timeout.ms", timeout_ms)
-        .set("topic.metadata.propagation.max.ms", timeout_ms)
-        .set("linger.ms", "5");
-    // Retries must not make duplicates or change the order.
-    if (acks == "all") config.set("enable.idempotence", "true");
-    if (batch) config.set("batch.num.messages", std::to_string(*batch));
-    rd_kafka_conf_set_opaque(config.raw(), &deliveries);
-    rd_kafka_conf_set_dr_msg_cb(config.raw(),
-                                [](rd_kafka_t*, const rd_kafka_message_t* message, void* opaque) {
-                                    static_cast<Deliveries*>(opaque)->add(*message);
-                                });
-    return std::move(config).make(RD_KAFKA_PRODUCER);
-}
-
-base::Status Produce::send_lines(rd_kafka_t* producer, const std::vector<Header>& headers) const {
-    std::ios::sync_with_stdio(false);
-    int64_t number = 0;
-    for (std::string line; std::getline(std::cin, line);) {
-        RETURN_IF_ERROR(send(producer, headers, line, ++number));
-        rd_kafka_poll(producer, 0);
-    }
-    return base::ok();
-}
-
-base::Status Produce::send(rd_kafka_t* producer, const std::vector<Header>& headers,
-                           const std::string& line, int64_t number) const {
-    std::string_view value = line;
-    std::optional<std::string_view> this_key;
-    if (key) this_key = *key;
-    if (!key_separator.empty()) {
-        const size_t at = line.find(key_separator);
-        if (at == std::string::npos)
-            return base::precondition("line " + std::to_string(number) + " has no '" +
-                                      key_separator + "' between key and value");
-        this_key = value.substr(0, at);
-        value.remove_prefix(at + key_separator.size());
-    }
-    const char* const key_data = this_key ? this_key->data() : nullptr;
-    const size_t key_size = this_key ? this_key->size() : 0;
-    for (;;) {
-        RdHeaders built(headers.empty() ? nullptr : rd_kafka_headers_new(headers.size()));
-        for (const Header& h : headers)
-            rd_kafka_header_add(built.get(), h.name.data(), static_cast<ssize_t>(h.name.size()),
-                                h.value.data(), static_cast<ssize_t>(h.value.size()));
-        const rd_kafka_resp_err_t error = rd_kafka_producev(
-            producer, RD_KAFKA_V_TOPIC(topic.c_str()), RD_KAFKA_V_PARTITION(partition),
-            RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
-            RD_KAFKA_V_VALUE(const_cast<char*>(value.data()), value.size()),
-            RD_KAFKA_V_KEY(key_data, key_size), RD_KAFKA_V_HEADERS(built.get()), RD_KAFKA_V_END);
-        if (error == RD_KAFKA_RESP_ERR_NO_ERROR) {
-            static_cast<void>(built.release());  // the message took them over
-            return base::ok();
-        }
-        if (error != RD_KAFKA_RESP_ERR__QUEUE_FULL)
-            return rd_failure(error, "can't send line " + std::to_string(number));
-        constexpr int pause_ms = 100;
-        rd_kafka_poll(producer, pause_ms);
-    }
+    std::string advice =
+        "Whether its partitions have leaders, and replicas in sync: moldau topic describe " + topic;
+    if (deliveries.first_error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
+        advice =
+            "To raise the limit" +
+            (limits_.max_message_bytes ? " of " + bytes_text(*limits_.max_message_bytes) : "") +
+            ": moldau topic alter " + topic + " --set max.message.bytes=BYTES";
+    if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP)
+        advice = "To give them the current time: --ignore timestamp";
+    return {why.code(), base::message(why) + "\n" + advice};
 }
 
 void Produce::print(const Deliveries& deliveries) const {
@@ -187,6 +225,14 @@ void add_produce(CLI::App& app, Chosen& chosen) {
         app, chosen, "produce", "Send the lines of standard input, one message each");
     add_common_options(*command, produce->common);
     command->add_option("TOPIC", produce->topic, "Name")->required();
+    command
+        ->add_option("--input", produce->input,
+                     "What a line is: a value, or a message as consume -o json writes it")
+        ->check(CLI::IsMember({"lines", "json"}))
+        ->capture_default_str();
+    each_once(command->add_option("--ignore", produce->ignored,
+                                  "Don't copy this field of JSON input; any number of times"))
+        ->check(CLI::IsMember({"partition", "timestamp"}));
     auto* key = command->add_option("-k,--key", produce->key, "The key of every message");
     command
         ->add_option("-K,--key-separator", produce->key_separator,
@@ -209,9 +255,9 @@ void add_produce(CLI::App& app, Chosen& chosen) {
     command->add_option("--compression", produce->compression, "Compression of batches")
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}))
         ->capture_default_str();
-    constexpr int most_messages = 1'000'000;
+    constexpr int max_messages = 1'000'000;
     command->add_option("--batch", produce->batch, "Most messages in a batch")
-        ->check(CLI::Range(1, most_messages));
+        ->check(CLI::Range(1, max_messages));
 }
 
 }  // namespace cli

@@ -4,6 +4,7 @@
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/topics.h"
+#include "cli/commands/topic_trim.h"
 #include "cli/commands/topic_view.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -181,6 +182,8 @@ void add_topic(CLI::App& app, Chosen& chosen) {
                      "KEY back to its default, any number of times")
         ->expected(1)
         ->take_all();
+
+    add_topic_trim(*topic, chosen);
 
     auto [remove, remove_options] = add_command<Delete>(*topic, chosen, "delete", "Delete topics");
     add_common_options(*remove, remove_options->common);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "cli/cluster/describe.h"
 #include "cli/cluster/offsets.h"
@@ -25,88 +24,51 @@ base::Result<std::vector<Config>> find_configs(KafkaClient& client, const std::s
     return out;
 }
 
-/// What the leaders that answer tell of a topic's partitions; the others' are missing.
-struct Held {
-    PartitionOffsets starts;
-    PartitionOffsets ends;
-    Sizes sizes;  // bytes on the leaders' disks
-};
-
-base::Status add_sizes(Connection& leader, const std::string& topic,
-                       const std::vector<base::PartitionIndex>& partitions, Deadline deadline,
-                       Sizes& out) {
+base::Status add_sizes(KafkaClient& client, int32_t id,
+                       const std::vector<TopicPartition>& partitions, Sizes& out) {
     kafka::DescribeLogDirsRequest request;
-    auto& asked = request.topics.emplace().emplace_back();
-    asked.topic = topic;
-    asked.partitions = partitions;
-    ASSIGN_OR_RETURN(const auto answer,
-                     leader.call<kafka::DescribeLogDirsResponse>(request, deadline));
-    for (const auto& directory : answer.results)
+    auto& wanted = request.topics.emplace().emplace_back();
+    wanted.topic = partitions.front().first;
+    for (const auto& [topic, index] : partitions) wanted.partitions.push_back(index);
+    constexpr std::chrono::seconds timeout{2};
+    const Deadline soon = std::min(client.deadline(), std::chrono::steady_clock::now() + timeout);
+    ASSIGN_OR_RETURN(Connection * leader, client.broker(id, soon));
+    ASSIGN_OR_RETURN(const auto response,
+                     leader->call<kafka::DescribeLogDirsResponse>(request, soon));
+    for (const auto& directory : response.results)
         for (const auto& found : directory.topics)
             for (const auto& p : found.partitions)
                 if (!p.is_future_key) out[p.partition_index] = p.partition_size;
     return base::ok();
 }
 
-base::Status ask_leader(KafkaClient& client, int32_t id, const std::string& topic,
-                        const std::vector<base::PartitionIndex>& partitions, Held& out) {
-    // One that is silent keeps the others from nothing.
-    constexpr std::chrono::seconds patience{1};
-    const Deadline soon = std::min(client.deadline(), std::chrono::steady_clock::now() + patience);
-    ASSIGN_OR_RETURN(Connection * leader, client.broker(id, soon));
-    RETURN_IF_ERROR(
-        ask_leader(*leader, topic, partitions, {Position::Kind::beginning}, soon, out.starts));
-    RETURN_IF_ERROR(ask_leader(*leader, topic, partitions, {Position::Kind::end}, soon, out.ends));
-    return add_sizes(*leader, topic, partitions, soon, out.sizes);
+/// Bytes on the leaders' disks, of the partitions whose leaders have just responded.
+base::Result<Sizes> find_sizes(KafkaClient& client, const OffsetListing& listing) {
+    std::set<TopicPartition> partitions;
+    for (const auto& [partition, found] : listing.resolved) partitions.insert(partition);
+    Sizes out;
+    const auto request_to = [&](int32_t leader, const std::vector<TopicPartition>& led) {
+        return add_sizes(client, leader, led, out);
+    };
+    RETURN_IF_ERROR(for_each_leader(client, partitions, request_to).status());
+    return out;
 }
 
-/// Whether all leaders that there are have answered.
-bool ask_leaders(KafkaClient& client, const Topic& topic, Held& out) {
-    std::map<int32_t, std::vector<base::PartitionIndex>> by_leader;
-    for (const auto& p : topic.partitions)
-        if (p.leader_id >= 0) by_leader[p.leader_id].push_back(p.partition_index);
-    bool all = true;
-    for (const auto& [leader, partitions] : by_leader) {
-        if (ask_leader(client, leader, topic.name.value_or(""), partitions, out).ok()) continue;
-        client.disconnect();
-        all = false;
-    }
-    return all;
-}
-
-/// The topic, and what its leaders tell. Those that are gone are waited for as long as it takes
-/// others to lead in their place, usually.
-base::Result<Topic> look_at(KafkaClient& client, const std::string& name, Held& held) {
-    constexpr std::chrono::seconds patience{3};
-    constexpr std::chrono::milliseconds pause{200};
-    const Deadline last = std::min(client.deadline(), std::chrono::steady_clock::now() + patience);
-    while (true) {
-        ASSIGN_OR_RETURN(Topic topic, client.topic(name));
-        held = {};
-        if (ask_leaders(client, topic, held) || std::chrono::steady_clock::now() + pause >= last)
-            return topic;
-        std::this_thread::sleep_for(pause);
-    }
-}
-
-/// Null: its leader did not tell.
-Json number(const std::map<base::PartitionIndex, int64_t>& of, base::PartitionIndex index) {
-    const auto found = of.find(index);
-    return found == of.end() ? Json() : Json(found->second);
-}
-
-Json partitions_json(const Topic& topic, const Held& held) {
+/// What no leader has reported is null.
+Json partitions_json(const Topic& topic, const OffsetListing& listing, const Sizes& sizes) {
     auto out = Json::array();
     for (const auto& p : topic.partitions) {
-        const base::PartitionIndex index = p.partition_index;
-        out.push_back({{"partition", index},
+        const auto found = listing.resolved.find({topic.name.value_or(""), p.partition_index});
+        const bool known = found != listing.resolved.end();
+        const auto size = sizes.find(p.partition_index);
+        out.push_back({{"partition", p.partition_index},
                        {"leader", p.leader_id},
                        {"epoch", p.leader_epoch},
                        {"isr", p.isr_nodes},
                        {"replicas", p.replica_nodes},
-                       {"start", number(held.starts, index)},
-                       {"high_watermark", number(held.ends, index)},
-                       {"bytes", number(held.sizes, index)}});
+                       {"start", known ? Json(found->second.range.start) : Json()},
+                       {"high_watermark", known ? Json(found->second.high_watermark) : Json()},
+                       {"bytes", size == sizes.end() ? Json() : Json(size->second)}});
     }
     return out;
 }
@@ -173,10 +135,15 @@ base::Status TopicDescribe::run() const {
 
 base::Status TopicDescribe::describe(KafkaClient& client, const std::string& name,
                                      Json& all) const {
-    Held held;
-    ASSIGN_OR_RETURN(const Topic topic, look_at(client, name, held));
+    ASSIGN_OR_RETURN(const auto before, find_topics(client, {name}));
+    OffsetQuery query{.partitions = {}, .leader_timeout = std::chrono::seconds(1)};
+    ASSIGN_OR_RETURN(query.partitions, select_partitions(before));
+    ASSIGN_OR_RETURN(const auto listing, list_available_offsets(client, std::move(query)));
+    ASSIGN_OR_RETURN(const Sizes sizes, find_sizes(client, listing));
+    // Again, as leaders may have changed while their offsets were awaited.
+    ASSIGN_OR_RETURN(const Topic topic, client.topic(name));
     ASSIGN_OR_RETURN(const auto configs, client.retry([&] { return find_configs(client, name); }));
-    const Json rows = partitions_json(topic, held);
+    const Json rows = partitions_json(topic, listing, sizes);
     if (common.format == Format::table) {
         print_topic(topic, rows, configs);
         return base::ok();

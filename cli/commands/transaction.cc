@@ -108,9 +108,9 @@ struct TransactionList {
 
     /// Who finds nothing in a list that lacks some would look no further.
     static base::Status whether_all_are_shown(const std::vector<OpenTransaction>& in_doubt,
-                                              const Untold& untold) {
+                                              const PartitionErrors& untold) {
         std::string text;
-        if (!untold.empty()) text += "\nNot asked about " + untold_text(untold);
+        if (!untold.empty()) text += "\nNot asked about " + errors_text(untold);
         if (!in_doubt.empty())
             text += "\n" + counted(static_cast<int64_t>(in_doubt.size()), "open transaction") +
                     may_be_coordinated;
@@ -139,7 +139,7 @@ struct TransactionDescribe {
             else print(found, partitions);
             if (!open.untold.empty())
                 std::fprintf(stderr, "note: not asked about %s\n",
-                             untold_text(open.untold).c_str());
+                             errors_text(open.untold).c_str());
         }
         if (common.format == Format::json) print_json(all);
         return base::ok();
@@ -260,7 +260,7 @@ struct TransactionAbort {
         if (found == hanging.found.end()) {
             if (!hanging.untold.empty())
                 return base::precondition("can't look for hanging transactions in " +
-                                          untold_text(hanging.untold));
+                                          errors_text(hanging.untold));
             if (std::ranges::any_of(hanging.in_doubt, is_meant))
                 return base::precondition("the transaction of " + producer + may_be_coordinated);
             return base::not_found(producer + " has no hanging transaction in " +

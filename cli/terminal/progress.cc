@@ -15,8 +15,11 @@ bool on_terminal() { return ::isatty(STDERR_FILENO) == 1; }
 
 }  // namespace
 
-Progress::~Progress() {
+Progress::~Progress() { clear(); }
+
+void Progress::clear() {
     if (!last_.empty() && on_terminal()) std::fputs(kNewLine, stderr);
+    last_.clear();
 }
 
 void Progress::tell(const std::string& what, std::optional<int> percent) {

@@ -16,6 +16,8 @@ class Progress {
 
     /// `percent`: of the way, where that is known.
     void tell(const std::string& what, std::optional<int> percent);
+    /// Erases the line from a terminal, so that other output can take its place.
+    void clear();
 
   private:
     using Clock = std::chrono::steady_clock;

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/escaping.h"
+#include "cli/terminal/output.h"
 #include "kafka/utf8.h"
 
 namespace cli {
@@ -63,6 +64,17 @@ std::string escaped(char letter) {
     }
 }
 
+std::string displayable_lines(std::string_view text) {
+    std::string out;
+    while (true) {
+        const size_t end = text.find_first_of("\n\t");
+        out += displayable(text.substr(0, end));
+        if (end == std::string_view::npos) return out;
+        out += text[end];
+        text.remove_prefix(end + 1);
+    }
+}
+
 }  // namespace
 
 std::string record_json(const RecordView& record) {
@@ -75,6 +87,7 @@ std::string record_json(const RecordView& record) {
     Json headers = Json::array();
     for (const RecordView::Header& h : record.headers) {
         Json one{{"name", std::string(h.name)}};
+        if (!kafka::valid_utf8(h.name)) put(one, "name", h.name);
         put(one, "value", h.value);
         headers.push_back(std::move(one));
     }
@@ -82,11 +95,14 @@ std::string record_json(const RecordView& record) {
     return out.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-std::string record_text(const RecordView& record, std::string_view format) {
+std::string record_text(const RecordView& record, std::string_view format, bool for_terminal) {
+    const auto shown = [&](char letter) {
+        return for_terminal ? displayable_lines(field(record, letter)) : field(record, letter);
+    };
     std::string out;
     for (size_t i = 0; i < format.size(); ++i) {
         const bool last = i + 1 == format.size();
-        if (format[i] == '%' && !last) out += field(record, format[++i]);
+        if (format[i] == '%' && !last) out += shown(format[++i]);
         else if (format[i] == '\\' && !last) out += escaped(format[++i]);
         else out += format[i];
     }

@@ -25,12 +25,14 @@ struct RecordView {
 };
 
 /// One line of JSON with its newline. What isn't UTF-8 comes base64-coded, under "key_base64",
-/// "value_base64".
+/// "value_base64" and, for a header, "name_base64".
 std::string record_json(const RecordView& record);
 
 /// Fills a format of kcat's kind: %t topic, %p partition, %o offset, %T timestamp, %k key,
 /// %s value, %h headers (a=1,b=2), %% percent, \n, \t, \\.
-std::string record_text(const RecordView& record, std::string_view format);
+/// `for_terminal` escapes the control characters in fields, other than newlines and tabs.
+std::string record_text(const RecordView& record, std::string_view format,
+                        bool for_terminal = false);
 
 inline constexpr std::string_view record_format_help =
     "%t topic, %p partition, %o offset, %T timestamp, %k key, %s value, %h headers";

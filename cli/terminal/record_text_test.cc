@@ -28,6 +28,13 @@ TEST(RecordText, LeavesWhatItDoesNotKnow) {
     EXPECT_EQ(record_text(record(), "%q \\q %"), "%q \\q %");
 }
 
+TEST(RecordText, EscapesControlCharactersOfFieldsForATerminal) {
+    RecordView r = record();
+    r.value = "a\033[2J\tb\nc";
+    EXPECT_EQ(record_text(r, "\033[1m%s", true), "\033[1ma\\033[2J\tb\nc");
+    EXPECT_EQ(record_text(r, "%s"), *r.value);
+}
+
 TEST(RecordJson, IsOneLine) {
     const std::string text = record_json(record());
     EXPECT_EQ(text.find('\n'), text.size() - 1);

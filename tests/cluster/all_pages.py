@@ -10,6 +10,7 @@ WITH_ACLS = cluster("--set authorizer.class.name=org.apache.kafka.metadata.autho
 PAGES = {
     "local-cluster": [],
     "command-line": [*WITH_ACLS, *ORDERS],
+    "records": [*cluster(), *ORDERS],
     "client": [*cluster(), *ORDERS],
     "python": [*cluster(), *ORDERS],
     "console": [*cluster(), *ORDERS],

@@ -64,6 +64,7 @@ def test_partitions(running):
     assert running("consume", "parts", "-e", "-p", 0, "-p", 2, "-n", 2).out.split() == ["p0", "p2"]
     assert sorted(running.consume("parts")) == ["p0", "p1", "p2"]
     assert "no partition 9" in running("consume", "parts", "-p", 9, code=ERROR).err
+    assert "no partition 9" in running("produce", "parts", "-p", 9, stdin="x", code=ERROR).err
 
 
 def test_positions(running):

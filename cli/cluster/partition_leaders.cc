@@ -1,0 +1,53 @@
+#include "cli/cluster/partition_leaders.h"
+
+namespace cli {
+
+std::string partition_text(const TopicPartition& partition) {
+    return partition.first + "-" + std::to_string(partition.second);
+}
+
+std::string errors_text(const PartitionErrors& errors) {
+    constexpr size_t max_named = 10;
+    std::map<std::string, std::vector<std::string>> by_reason;
+    for (const auto& [partition, why] : errors) by_reason[why].push_back(partition_text(partition));
+    std::string out;
+    for (const auto& [why, names] : by_reason) {
+        if (!out.empty()) out += "; ";
+        for (size_t i = 0; i < std::min(names.size(), max_named); ++i)
+            out += (i > 0 ? ", " : "") + names[i];
+        if (names.size() > max_named)
+            out += " and " + std::to_string(names.size() - max_named) + " more";
+        out += ": " + why;
+    }
+    return out;
+}
+
+Leaders leaders_of(const std::set<TopicPartition>& partitions,
+                   const kafka::MetadataResponse& metadata) {
+    std::map<TopicPartition, int32_t> known;
+    std::map<std::string, kafka::ErrorCode> refused;
+    for (const auto& topic : metadata.topics) {
+        const std::string name = topic.name.value_or("");
+        if (topic.error_code != kafka::ErrorCode::none) refused[name] = topic.error_code;
+        for (const auto& p : topic.partitions) known[{name, p.partition_index}] = p.leader_id;
+    }
+    Leaders out;
+    for (const TopicPartition& one : partitions) {
+        const auto leader = known.find(one);
+        const auto error = refused.find(one.first);
+        const bool gone =
+            error == refused.end() || error->second == kafka::ErrorCode::unknown_topic_or_partition;
+        if (leader == known.end())
+            out.errors[one] = gone ? was_deleted : std::string(kafka::name(error->second));
+        else if (leader->second < 0) out.errors[one] = without_leader;
+        else out.partitions[leader->second].push_back(one);
+    }
+    return out;
+}
+
+base::Result<kafka::MetadataResponse> metadata_of(KafkaClient& client,
+                                                  const std::set<std::string>& topics) {
+    return client.retry([&] { return client.metadata(std::vector(topics.begin(), topics.end())); });
+}
+
+}  // namespace cli

@@ -1,0 +1,135 @@
+#include <algorithm>
+#include <chrono>
+
+#include "cli/records/scan.h"
+#include "cli/records/source.h"
+
+namespace cli {
+namespace {
+
+PartitionScan::Stop stop_of(const ReadRange& range) {
+    if (range.until) return PartitionScan::Stop::at_offset;
+    return range.exit_at_end ? PartitionScan::Stop::at_log_end : PartitionScan::Stop::never;
+}
+
+/// Once it is connected, librdkafka looks up the leaders of new topics only once a second. That
+/// also covers a failure here.
+void refresh_leaders(rd_kafka_t* consumer) {
+    constexpr int timeout_ms = 1000;
+    const rd_kafka_metadata_t* metadata = nullptr;
+    if (rd_kafka_metadata(consumer, 0, nullptr, &metadata, timeout_ms) ==
+        RD_KAFKA_RESP_ERR_NO_ERROR)
+        rd_kafka_metadata_destroy(metadata);
+}
+
+class AssignedSource final : public RecordSource {
+  public:
+    AssignedSource(rd_kafka_t* consumer, RecordPrinter& printer, const Common& common,
+                   const ReadRange& range)
+        : consumer_(consumer),
+          printer_(printer),
+          common_(common),
+          pending_{.partitions = range.partitions,
+                   .positions = {range.from, range.until.value_or(Position{})},
+                   .read_committed = range.read_committed},
+          scan_(stop_of(range)),
+          has_end_(range.until || range.exit_at_end),
+          deadline_(common.deadline()) {}
+
+    base::Status maintain() override;
+    bool on_record(const TopicPartition& partition, base::Offset offset) override;
+    void on_log_end(const TopicPartition& partition, base::Offset /*end*/) override {
+        scan_.on_log_end(partition);
+        pause_if_finished(partition);
+    }
+    bool is_finished() const override { return scan_.is_finished() && pending_.partitions.empty(); }
+    std::optional<int> percent() const override { return scan_.percent(); }
+
+  private:
+    base::Result<OffsetListing> list_pending() const;
+    base::Status assign(const OffsetListing& listing);
+    void pause_if_finished(const TopicPartition& partition);
+
+    rd_kafka_t* consumer_;
+    RecordPrinter& printer_;
+    Common common_;
+    OffsetQuery pending_;  // the partitions that are not assigned yet
+    PartitionScan scan_;
+    bool has_end_;
+    Deadline deadline_;  // for the pending partitions
+    Deadline next_attempt_{};
+    bool warned_ = false;
+};
+
+base::Status AssignedSource::maintain() {
+    using std::chrono::steady_clock;
+    if (pending_.partitions.empty() || steady_clock::now() < next_attempt_) return base::ok();
+    const auto began = steady_clock::now();
+    const auto listing = list_pending();
+    if (listing.ok()) RETURN_IF_ERROR(assign(*listing));
+    else if (!absl::IsUnavailable(listing.status()) && !absl::IsDeadlineExceeded(listing.status()))
+        return listing.status();
+    if (pending_.partitions.empty()) return base::ok();
+
+    const std::string why =
+        listing.ok() ? errors_text(listing->errors) : base::message(listing.status());
+    const auto now = steady_clock::now();
+    if (scan_.is_finished() && now >= deadline_)
+        return absl::DeadlineExceededError("the output is incomplete: can't read " + why);
+    if (!warned_) printer_.warn("waiting for " + why);
+    warned_ = true;
+    // The leader may only be slow, as in a lookup by time on a busy disk.
+    constexpr std::chrono::milliseconds max_leader_timeout{16'000};
+    if (now - began >= pending_.leader_timeout)
+        pending_.leader_timeout = std::min(pending_.leader_timeout * 2, max_leader_timeout);
+    next_attempt_ = now + std::chrono::milliseconds(500);
+    return base::ok();
+}
+
+base::Result<OffsetListing> AssignedSource::list_pending() const {
+    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common_));
+    return list_offsets_once(client, pending_);
+}
+
+base::Status AssignedSource::assign(const OffsetListing& listing) {
+    const RdPartitions list(rd_kafka_topic_partition_list_new(0));
+    PartitionErrors held_back;
+    for (const auto& [partition, found] : listing.resolved) {
+        pending_.partitions.erase(partition);
+        const OffsetRange range{found.offsets[0], found.offsets[1]};
+        if (scan_.add(partition, range)) rd_add(list, partition, range.start);
+        if (has_end_ && range.end == found.range.end && range.end < found.high_watermark)
+            held_back[partition] = "an open transaction hides the newest messages";
+    }
+    if (!held_back.empty())
+        printer_.warn(errors_text(held_back) + "; --isolation read_uncommitted shows them");
+    if (list->cnt == 0) return base::ok();
+    const std::unique_ptr<rd_kafka_error_t, Destroy<rd_kafka_error_destroy>> error(
+        rd_kafka_incremental_assign(consumer_, list.get()));
+    if (error) return rd_failure(rd_kafka_error_code(error.get()), "can't assign the partitions");
+    refresh_leaders(consumer_);
+    return base::ok();
+}
+
+bool AssignedSource::on_record(const TopicPartition& partition, base::Offset offset) {
+    const bool wanted = scan_.on_record(partition, offset);
+    pause_if_finished(partition);
+    return wanted;
+}
+
+/// Otherwise the rest of a large partition would be fetched while the others are read.
+void AssignedSource::pause_if_finished(const TopicPartition& partition) {
+    if (!scan_.is_finished(partition)) return;
+    const RdPartitions list(rd_kafka_topic_partition_list_new(1));
+    rd_add(list, partition, RD_KAFKA_OFFSET_INVALID);
+    rd_kafka_pause_partitions(consumer_, list.get());
+}
+
+}  // namespace
+
+std::unique_ptr<RecordSource> assigned_source(rd_kafka_t* consumer, RecordPrinter& printer,
+                                              const Common& common, const ReadRange& range) {
+    return std::make_unique<AssignedSource>(consumer, printer, common, range);
+}
+
+}  // namespace cli

@@ -1,0 +1,46 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/status.h"
+#include "cli/cluster/offsets.h"
+#include "cli/terminal/record_text.h"
+
+namespace re2 {
+class RE2;
+}
+
+// Selects the topics and records that `moldau consume` prints. Pure.
+namespace cli {
+
+/// A record must meet all conditions that are set.
+struct FilterOptions {
+    std::optional<std::string> key{};    // equals the key
+    std::vector<std::string> headers{};  // NAME is present, or NAME=VALUE equals a header
+    std::optional<std::string> value{};  // a pattern, searched in the value
+    std::optional<std::string> grep{};   // a pattern, searched in key, value and headers
+    bool ignore_case = false;            // applies to the patterns
+    bool fixed_strings = false;          // the patterns are not regular expressions
+};
+
+class RecordFilter {
+  public:
+    /// kInvalidArgument: a pattern is not a regular expression.
+    static base::Result<RecordFilter> compile(const FilterOptions& options);
+
+    bool has_conditions() const;
+    bool matches(const RecordView& record) const;
+
+  private:
+    FilterOptions options_;
+    std::shared_ptr<const re2::RE2> value_, grep_;  // null: not set
+};
+
+/// The topics whose whole name matches one of the regular expressions, except internal ones.
+/// kNotFound: none does.
+base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,
+                                                 const std::vector<std::string>& patterns);
+
+}  // namespace cli

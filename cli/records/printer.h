@@ -1,0 +1,48 @@
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/status.h"
+#include "cli/records/filter.h"
+#include "cli/terminal/common.h"
+#include "cli/terminal/progress.h"
+
+namespace cli {
+
+/// Writes the records that pass a filter to standard output, and shows the progress of a search on
+/// a terminal. It buffers by itself, so that the caller knows which records have been written.
+class RecordPrinter {
+  public:
+    /// `text_format`: as record_text() takes it; unused for JSON.
+    RecordPrinter(RecordFilter filter, Format format, std::string text_format);
+
+    void add(const RecordView& record);
+    int64_t matched() const { return matched_; }
+    bool is_full() const;
+    /// kCancelled: the reading end of the pipe is closed, even if nothing is buffered.
+    base::Status flush();
+
+    /// `percent`: empty while waiting for new records.
+    void show_progress(std::optional<int> percent);
+    void warn(const std::string& text);
+    /// Reports the result of a search, on a terminal or if nothing was found.
+    void finish();
+
+  private:
+    std::string search_text() const;
+
+    RecordFilter filter_;
+    Format format_;
+    std::string text_format_;
+    bool to_terminal_;
+    bool shows_progress_;
+    std::string buffer_;
+    int64_t scanned_ = 0;
+    int64_t matched_ = 0;
+    Progress progress_;
+    std::chrono::steady_clock::time_point next_progress_;
+};
+
+}  // namespace cli

@@ -1,0 +1,71 @@
+#include "cli/records/record_sender.h"
+
+namespace cli {
+namespace {
+
+void count_delivery(rd_kafka_t* /*producer*/, const rd_kafka_message_t* message, void* opaque) {
+    Deliveries& deliveries = *static_cast<Deliveries*>(opaque);
+    if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        ++deliveries.produced;
+        ++deliveries.by_partition[message->partition];
+    } else if (deliveries.failed++ == 0) {
+        deliveries.first_error = message->err;
+        deliveries.first_failure_has_key = message->key != nullptr;
+    }
+}
+
+const char* data_or_null(const std::optional<std::string>& bytes) {
+    return bytes ? bytes->data() : nullptr;
+}
+
+size_t size_or_zero(const std::optional<std::string>& bytes) { return bytes ? bytes->size() : 0; }
+
+}  // namespace
+
+base::Status RecordSender::open(RdConfig config) {
+    constexpr size_t max_bytes = max_record_bytes + (1 << 20);  // with room for the framing
+    config.set("partitioner", "murmur2_random")
+        .set("message.max.bytes", std::to_string(max_bytes))
+        .set("queue.buffering.max.kbytes", std::to_string(max_bytes >> 10));
+    rd_kafka_conf_set_opaque(config.raw(), &deliveries_);
+    rd_kafka_conf_set_dr_msg_cb(config.raw(), count_delivery);
+    ASSIGN_OR_RETURN(producer_, std::move(config).make(RD_KAFKA_PRODUCER));
+    return base::ok();
+}
+
+base::Status RecordSender::send(const InputRecord& record) {
+    constexpr int pause_ms = 100;
+    while (true) {
+        const rd_kafka_resp_err_t error = enqueue(record);
+        const bool full = error == RD_KAFKA_RESP_ERR__QUEUE_FULL;
+        rd_kafka_poll(producer_.get(), full ? pause_ms : 0);
+        if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return base::ok();
+        if (!full) return rd_failure(error, "can't send it");
+    }
+}
+
+void RecordSender::flush() { rd_kafka_flush(producer_.get(), -1); }
+
+rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record) {
+    RdHeaders headers(record.headers.empty() ? nullptr
+                                             : rd_kafka_headers_new(record.headers.size()));
+    for (const auto& [name, value] : record.headers)
+        rd_kafka_header_add(headers.get(), name.data(), static_cast<ssize_t>(name.size()),
+                            data_or_null(value), static_cast<ssize_t>(size_or_zero(value)));
+    const int32_t partition = record.partition.value_or(RD_KAFKA_PARTITION_UA);
+    const int64_t timestamp = record.timestamp.value_or(0);  // 0: now
+    char* const value = const_cast<char*>(data_or_null(record.value));
+    const size_t value_size = size_or_zero(record.value);
+    const char* const key = data_or_null(record.key);
+    const size_t key_size = size_or_zero(record.key);
+    const rd_kafka_resp_err_t error = rd_kafka_producev(
+        producer_.get(), RD_KAFKA_V_TOPIC(topic_.c_str()), RD_KAFKA_V_PARTITION(partition),
+        RD_KAFKA_V_TIMESTAMP(timestamp), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
+        RD_KAFKA_V_VALUE(value, value_size), RD_KAFKA_V_KEY(key, key_size),
+        RD_KAFKA_V_HEADERS(headers.get()), RD_KAFKA_V_END);
+    // The message owns them now.
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) static_cast<void>(headers.release());
+    return error;
+}
+
+}  // namespace cli

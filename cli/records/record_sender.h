@@ -1,0 +1,45 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "cli/client/rdkafka.h"
+#include "cli/records/input.h"
+
+namespace cli {
+
+/// The outcome of the records that have been sent.
+struct Deliveries {
+    int64_t produced = 0;
+    int64_t failed = 0;
+    std::map<int32_t, int64_t> by_partition;
+    rd_kafka_resp_err_t first_error = RD_KAFKA_RESP_ERR_NO_ERROR;
+    bool first_failure_has_key = false;
+};
+
+/// Produces to one topic through a bounded queue. It partitions keys as Java's producer does, and
+/// leaves the limit on a record's size to the broker.
+class RecordSender {
+  public:
+    static constexpr size_t max_record_bytes = size_t{256} << 20;
+
+    explicit RecordSender(std::string topic) : topic_(std::move(topic)) {}
+    RecordSender(const RecordSender&) = delete;
+    RecordSender& operator=(const RecordSender&) = delete;
+
+    base::Status open(RdConfig config);
+    /// Blocks while the queue is full.
+    base::Status send(const InputRecord& record);
+    /// Waits until each record is acknowledged or has failed, as it does at message.timeout.ms.
+    void flush();
+    const Deliveries& deliveries() const { return deliveries_; }
+
+  private:
+    rd_kafka_resp_err_t enqueue(const InputRecord& record);
+
+    std::string topic_;
+    Deliveries deliveries_;  // outlives the producer, whose callback updates it
+    RdKafka producer_;
+};
+
+}  // namespace cli

@@ -1,0 +1,14 @@
+#pragma once
+#include <optional>
+#include <string_view>
+
+#include "base/time.h"
+
+namespace cli {
+
+/// A time as users write it: an age before `now` ("90s", "1h30m"; units ms, s, m, h, d, w), a date
+/// ("2026-03-01"), or a date and time ("2026-03-01 14:30", RFC 3339). Without a zone it is UTC, as
+/// in Kafka's tools. A time before 1970 yields 0. Empty if `text` has none of these forms.
+std::optional<base::TimestampMs> parse_time(std::string_view text, base::TimestampMs now);
+
+}  // namespace cli
