@@ -5,9 +5,11 @@
 
 #include "broker/handlers/handlers.h"
 #include "broker/requests/append.h"
+#include "broker/requests/auditing.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
+#include "broker/shard/internal_topics.h"
 #include "kafka/records/batch.h"
 #include "spdlog/spdlog.h"
 
@@ -159,7 +161,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
             for (const auto& record : done.records)
                 out.record_errors.push_back({record.index, record.message});
             failed_ = true;
-            log_refusal(request_.topic_data[t], done.error, out.index);
+            record_refusal(request_.topic_data[t], done.error, out.index);
         }
         if (out.error_code == ErrorCode::not_leader_or_follower) {
             out.current_leader = {done.leader.value, done.leader_epoch};
@@ -168,13 +170,14 @@ class Produce : public std::enable_shared_from_this<Produce> {
         done_one();
     }
 
-    void log_refusal(const Request::TopicProduceData& topic, const kafka::Error& why,
-                     int32_t partition) const {
-        if (!spdlog::should_log(spdlog::level::debug)) return;
+    void record_refusal(const Request::TopicProduceData& topic, const kafka::Error& why,
+                        int32_t partition) const {
         const auto known = call_->local.image->topic(topic.topic_id);
-        spdlog::debug("[{}-{}] produce of client {} at {} rejected: {} {}",
-                      known ? known->name : topic.name, partition, call_->client_id,
-                      call_->client_host, kafka::name(why.code), why.message);
+        const std::string& name = known ? known->name : topic.name;
+        if (why.code == ErrorCode::invalid_topic_exception && name == audit_topic)
+            audit_refused_forgery(*call_);
+        spdlog::debug("[{}-{}] produce of client {} at {} rejected: {} {}", name, partition,
+                      call_->client_id, call_->client_host, kafka::name(why.code), why.message);
     }
 
     void done_one() {

@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "broker/audit/changes.h"
 #include "broker/audit/trail.h"
+#include "broker/shard/internal_topics.h"
 
 namespace broker {
 
@@ -34,6 +35,16 @@ void audit_denial(const Call& call, const kafka::Right& right, std::string_view 
          .outcome = audit::Outcome::denied,
          .error = right.refusal,
          .details = {{"required", std::string(rights::name(right.operation))}}});
+}
+
+void audit_refused_forgery(const Call& call) {
+    record_audit_event(call.local,
+                       {.client = audit_client(call),
+                        .operation = std::string(kafka::api_of(kafka::ApiKey::produce).name),
+                        .resource_type = "topic",
+                        .resource = std::string(audit_topic),
+                        .outcome = audit::Outcome::denied,
+                        .error = kafka::ErrorCode::invalid_topic_exception});
 }
 
 }  // namespace broker

@@ -9,6 +9,7 @@
 #include "broker/handlers/auto_create_topics.h"
 #include "broker/peers/forwarder.h"
 #include "broker/requests/append.h"
+#include "broker/requests/auditing.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/rights.h"
 #include "broker/rpc/replies.h"
@@ -152,10 +153,10 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
     auto why =
         broker::why_refused(*call_, to_write, topic == nullptr ? ask_.topic.name : topic->name);
     // Here, because the leader would take the forwarded call for one of this broker's own.
-    if (!why && to_audit)
-        why = kafka::Error{ErrorCode::invalid_topic_exception,
-                           "clients can't write to internal topics"};
-    return why;
+    if (why || !to_audit) return why;
+    audit_refused_forgery(*call_);
+    return kafka::Error{ErrorCode::invalid_topic_exception,
+                        "clients can't write to internal topics"};
 }
 
 /// A listener that accepts connections without TLS can't tell nodes from clients.

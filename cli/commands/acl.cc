@@ -5,6 +5,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
+#include "broker/shard/internal_topics.h"
 #include "cli/cluster/acls.h"
 #include "cli/cluster/describe.h"
 #include "cli/terminal/command.h"
@@ -268,6 +269,11 @@ struct AclExplain {
             return base::invalid("--host " + host +
                                  " is a range\nGive the address of one client, such as 10.0.0.7.");
         const Pattern& on = patterns.front();
+        if (on.type == rights::ResourceType::topic && broker::internal_topic(on.name) &&
+            rights::operation(operation) == rights::Operation::write)
+            return ending_with(Exit::unmet,
+                               base::precondition("no client may write to the internal topic " +
+                                                  on.name + ", whatever its ACLs"));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const auto settings, client.retry([&] { return settings_of(client); }));
         ASSIGN_OR_RETURN(auto acls, client.retry([&] { return find_acls(client, {}); }));

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "broker/shard/internal_topics.h"
 #include "cli/client/kafka_client.h"
 #include "cli/client/rdkafka.h"
@@ -130,7 +131,24 @@ base::Status AuditReader::run(const PartitionOffsets& begin, const PartitionOffs
     }
 }
 
+/// A filter that can match nothing would read as "nothing happened".
+base::Status check_audit_operation(const std::string& operation) {
+    std::vector<std::string> known{"Login", "Http", "Forward"};
+    for (const kafka::Api& api : kafka::apis) known.emplace_back(api.name);
+    std::string similar;
+    for (const std::string& name : known) {
+        if (absl::EqualsIgnoreCase(name, operation)) return base::ok();
+        if (absl::StartsWithIgnoreCase(name, operation.substr(0, 4)))
+            similar += (similar.empty() ? "" : ", ") + name;
+    }
+    return ending_with(Exit::usage,
+                       base::invalid("there is no operation '" + displayable(operation) +
+                                     "'\nGive Login, Http, or the name of a Kafka API such as " +
+                                     (similar.empty() ? "DeleteTopics" : similar) + "."));
+}
+
 base::Status Audit::run() {
+    if (!filter.operation.empty()) RETURN_IF_ERROR(check_audit_operation(filter.operation));
     const auto now = io::wall_clock();
     if (!since.empty()) {
         ASSIGN_OR_RETURN(filter.since, parse_audit_time(since, now));

@@ -109,8 +109,10 @@ int Session::refuse_revoked(int verified, X509_STORE_CTX* check) {
     if (verified != 1) return verified;
     const auto* ssl =
         static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
-    const auto list = static_cast<Session*>(SSL_get_app_data(ssl))->revocations_->load();
-    if (!list->contains(*X509_STORE_CTX_get_current_cert(check))) return 1;
+    auto& session = *static_cast<Session*>(SSL_get_app_data(ssl));
+    const identity::Certificate current = identity::share(*X509_STORE_CTX_get_current_cert(check));
+    session.revoked_ = session.revocations_->load()->check({&current, 1});
+    if (session.revoked_.ok()) return 1;
     X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
     return 0;
 }
@@ -153,6 +155,7 @@ base::Status Session::failure() const {
     const unsigned long error = ERR_peek_error();
     const long verified = SSL_get_verify_result(ssl_.get());
     ERR_clear_error();
+    if (!revoked_.ok()) return base::unavailable("TLS: " + base::message(revoked_));
     if (ERR_GET_REASON(error) == SSL_R_CERTIFICATE_VERIFY_FAILED)
         return base::unavailable("TLS: the peer's certificate is refused: " +
                                  std::string(X509_verify_cert_error_string(verified)));

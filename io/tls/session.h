@@ -74,6 +74,7 @@ class Session {
     size_t next_input_ = kLeastInput;
     std::shared_ptr<const Revocations> revocations_;         // null: there is no list
     std::weak_ptr<const identity::RevocationList> checked_;  // the last that the peer has passed
+    base::Status revoked_;  // why the handshake refused the peer, if by the list
     std::unique_ptr<SSL, Free> ssl_;
 };
 

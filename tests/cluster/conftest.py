@@ -23,6 +23,7 @@ PORTS = range(FIRST_PORT, FIRST_PORT + 80)
 PATIENCE_SECONDS = 120  # what nothing here takes, even on a machine that is busy with other tests
 
 OK, ERROR, USAGE, UNAVAILABLE, TIMEOUT = 0, 1, 2, 3, 4
+UNMET = UNAVAILABLE  # the exit code of a condition that does not hold
 
 
 def free_port(count=1):

@@ -15,7 +15,7 @@ import pytest
 import test_grpc
 import web
 from batches import batch
-from conftest import BINARY, ERROR, PATIENCE_SECONDS, USAGE, Cluster, environment, moldau, wait_until
+from conftest import BINARY, ERROR, PATIENCE_SECONDS, UNMET, USAGE, Cluster, environment, moldau, wait_until
 from ports import controller_port
 from test_security_doc import login_of
 from wire import Body, Connection, request
@@ -166,8 +166,10 @@ def test_grpc_clients_are_recorded_and_cannot_write_the_trail(secured: Cluster, 
         assert (produce(AUDIT), produce(AUDIT, forwarded=True)) == (INVALID_TOPIC, INVALID_TOPIC)
         assert produce("first") == NO_TOPIC
         assert eve.CreateTopic(moldau_pb.CreateTopicRequest(name="hers"), timeout=PATIENCE_SECONDS).error_code == 0
-    assert set(fields(recorded(secured, 2, "--user", "CN=eve"), "listener", "operation", "outcome")) == {
-        ("gRPC", "Produce", "denied"), ("gRPC", "CreateTopics", "succeeded")}
+    records = recorded(secured, 3, "--user", "CN=eve")
+    assert set(fields(records, "listener", "operation", "outcome", "resource")) == {
+        ("gRPC", "Produce", "denied", AUDIT), ("gRPC", "Produce", "denied", "first"),
+        ("gRPC", "CreateTopics", "succeeded", "hers")}
 
 
 def test_not_even_a_super_user_can_change_the_trail(secured: Cluster) -> None:
@@ -181,7 +183,15 @@ def test_not_even_a_super_user_can_change_the_trail(secured: Cluster) -> None:
     assert "audit trail" in secured("cluster", "features", "downgrade", "-f", "metadata.version=7", code=ERROR).err
     assert fields(recorded(secured, 5, "--resource", AUDIT, "--outcome", "failed"), "operation") == [
         ("DeleteRecords",), ("AlterConfigs",), ("DeleteTopics",), ("CreatePartitions",), ("IncrementalAlterConfigs",)]
+    assert fields(recorded(secured, 1, "--resource", AUDIT, "--user", "admin", "--outcome", "denied"),
+                  "operation") == [("Produce",)]
     assert recorded(secured, 1, "--resource", "first")[0]["operation"] == "CreateTopics"
+    assert "internal" in secured("acl", "explain", "admin", "write", "--topic", AUDIT, code=UNMET).err
+
+
+def test_a_misspelled_operation_is_not_an_empty_trail(secured: Cluster) -> None:
+    assert "CreateTopics" in secured("audit", "--operation", "CreateTopic", code=USAGE).err
+    assert "first" in secured("audit", "--operation", "createtopics").out
 
 
 def test_follow_prints_new_events(secured: Cluster) -> None:

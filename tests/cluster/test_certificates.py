@@ -11,14 +11,13 @@ import grpc
 import pytest
 from calls import metadata
 from cluster_state import ALL
-from conftest import BINARY, OK, PATIENCE_SECONDS, ROOT, Cluster, environment, moldau, wait_until
+from conftest import BINARY, OK, PATIENCE_SECONDS, ROOT, UNMET, Cluster, environment, moldau, wait_until
 from ports import controller_port, http_port
 from test_secure_running import started, without_errors
 from test_security_doc import NO_TOPIC, Certificate, certify, node, settings
 from web import Metrics
 from wire import Connection
 
-UNMET = 3
 LOOPBACK = "DNS:localhost,IP:127.0.0.1,IP:::1"
 BY_CERTIFICATE = {"listeners": "SSL://:9092,CONTROLLER://:19092", "ssl.client.auth": "required",
                   "listener.security.protocol.map": "SSL:SSL,CONTROLLER:SSL"}
@@ -119,6 +118,9 @@ def test_a_revocation_ends_connections_at_every_port(tmp_path: Path) -> None:
 
         with pytest.raises(OSError), Connection(port, login=ann) as again:
             metadata(again, "orders")
+        named = rb"TLS: the certificate with serial number \S+ is revoked"
+        wait_until(lambda: re.search(named, (tmp_path / "log").read_bytes()),
+                   "the refusal names the certificate")
         with pytest.raises(OSError):
             web()
         wait_until(lambda: "is revoked" in refusal(client, CREATE_TOPIC).details(), "gRPC has reconnected")

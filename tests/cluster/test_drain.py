@@ -9,13 +9,12 @@ import threading
 import pytest
 from calls import in_sync
 from cluster_state import ALL
-from conftest import (BINARY, ERROR, OK, TIMEOUT, UNAVAILABLE, USAGE, Cluster, environment, moldau,
+from conftest import (BINARY, ERROR, OK, TIMEOUT, UNMET, USAGE, Cluster, environment, moldau,
                       wait_until)
 from ports import controller_port
 from wire import Connection
 from workload import Workload
 
-UNMET = UNAVAILABLE  # exit code 3: it is not so
 TOPIC = "triples"
 
 
