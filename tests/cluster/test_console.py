@@ -101,7 +101,8 @@ def test_the_keyboard_is_enough(console):
 def submit(browser, opener, **values):
     """Opens the dialog of that title, types the values and presses its first button."""
     wait_until(lambda: browser.run("""
-        const button = [...document.querySelectorAll('main:not([aria-busy]) button')].find((b) => b.ariaLabel === arguments[0]);
+        const button = [...document.querySelectorAll('main:not([aria-busy]) button')]
+            .find((b) => b.ariaLabel === arguments[0]);
         button?.click();
         return Boolean(button)""", opener), f"there is a button '{opener}'")
     for name, value in values.items():
