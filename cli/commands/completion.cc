@@ -9,9 +9,9 @@
 #include "absl/strings/numbers.h"
 #include "cli/client/kafka_client.h"
 #include "cli/client/profile.h"
+#include "cli/cluster/groups.h"
 #include "cli/commands/shell.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/list_groups.h"
 #include "lab/scenario/scenario.h"
 #include "metadata/broker_options.h"
 #include "metadata/topic_options.h"
@@ -67,20 +67,11 @@ base::Result<Words> topic_names(const help::Completion& line) {
     return out;
 }
 
-/// Of the brokers that respond.
 base::Result<Words> group_names(const help::Completion& line) {
     ASSIGN_OR_RETURN(KafkaClient client, connect_for_completion(line));
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(Words{}));
+    ASSIGN_OR_RETURN(const auto groups, list_groups(client));
     Words out;
-    for (const auto& broker : metadata.brokers) {
-        const auto connection = client.broker(broker.node_id);
-        if (!connection.ok()) continue;
-        const auto response =
-            (*connection)
-                ->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{}, client.deadline());
-        if (!response.ok()) continue;
-        for (const auto& group : response->groups) out.push_back(group.group_id);
-    }
+    for (const auto& group : groups) out.push_back(group.group_id);
     return out;
 }
 

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from conftest import BINARY, PATIENCE_SECONDS, ROOT, environment
 
-PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until): (?P<argument>.*?) -->$"
+PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
                    r"|^```(?P<language>\w*)\n(?P<fenced>(?s:.*?))^```$"
                    r"|(?<=\n\n)(?P<indented> {4}.*\n(?:\n* {4}.*\n)*)", re.MULTILINE)
 # A line that tells a block of commands from one of settings or output.
@@ -60,20 +60,22 @@ def steps_of(page):
 
 
 def parse(text, name):
-    runs = True
+    mark = None  # of the next block
     for part in PARTS.finditer(text):
         line = text.count("\n", 0, part.start()) + 1
-        if part["directive"] == "not run":
-            runs = False
+        if part["directive"] in ("not run", ENDLESS):
+            mark = part["directive"]
             continue
+        runs = mark != "not run"
         if part["directive"]:
             yield Step(f"{name}:{line}", f"eventually {shlex.quote(part['argument'])}")
         elif part["language"] == "python":
-            yield Step(f"{name}:{line}", f"python3 - <<'PROGRAM'\n{part['fenced']}PROGRAM", runs)
+            comment = f"  # {ENDLESS}" if mark == ENDLESS else ""
+            yield Step(f"{name}:{line}", f"python3 - <<'PROGRAM'{comment}\n{part['fenced']}PROGRAM", runs)
         elif part["language"] == "sh" or COMMAND.search(part["indented"] or ""):
             for offset, command in shell_commands(part["indented"] or part["fenced"]):
                 yield Step(f"{name}:{line + offset + bool(part['fenced'])}", command, runs)
-        runs = True
+        mark = None
 
 
 def moldau_arguments(command):
