@@ -164,6 +164,9 @@ def test_the_bad_order_is_found_copied_and_skipped(console, browser, orders, tmp
 
     by_command = console("consume", "orders", "-p", 37, "-e", "-o", "json").json_lines
     assert download(browser, tmp_path, "Download") == [by_command[25]]
+    console("produce", "rejected", "--input", "json", stdin=next(tmp_path.glob("*.jsonl")).read_text(encoding="utf-8"))
+    again = first_message(console, "check", TopicPartition("rejected", 0, 1))
+    assert {"key": again.key(), "value": again.value(), "headers": again.headers()} == BAD_ORDER
     browser.driver.execute_cdp_cmd("Browser.grantPermissions",
                                    {"permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"]})
     press(browser, "Copy value")
@@ -206,6 +209,15 @@ def test_pages_have_each_message_once(console, browser, tmp_path):
     browser.await_text("Matches 1 to 50")
     saved = download(browser, tmp_path, "Download this page")
     assert [line["value"] for line in saved] == values(browser)[::-1]
+
+
+def test_paging_continues_after_old_messages_were_deleted(console, browser):
+    create(console, "trimmed", 1)
+    produce(console, "trimmed", [{"value": str(i)} for i in range(300)])
+    visit(browser, console, "topic/trimmed", "Messages 1 to 50")
+    console("topic", "trim", "trimmed", "--to", 170, "--yes")
+    assert all_pages(browser, "Older") == [str(i) for i in range(299, 169, -1)]
+    assert "Incomplete" not in browser.text()
 
 
 def test_only_committed_messages_are_shown_unless_asked(console, browser):
