@@ -232,7 +232,13 @@ base::Result<Connection*> KafkaClient::coordinator(const std::string& key, Coord
                        std::string("no coordinator for ") +
                            (what == Coordinated::group ? "group '" : "transactional id '") + key +
                            "'");
-    return connection(Endpoint{answer.host, static_cast<uint16_t>(answer.port)}, deadline_);
+    // An unresponsive coordinator is soon fenced; a retry then finds its successor.
+    constexpr std::chrono::seconds connect_timeout{5};
+    const Deadline soon = std::min(deadline_, std::chrono::steady_clock::now() + connect_timeout);
+    auto found = connection(Endpoint{answer.host, static_cast<uint16_t>(answer.port)}, soon);
+    if (absl::IsDeadlineExceeded(found.status()) && soon < deadline_)
+        return absl::AbortedError(found.status().message());
+    return found;
 }
 
 base::Status KafkaClient::gave_up(const base::Status& last) const {

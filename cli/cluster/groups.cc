@@ -11,8 +11,8 @@ namespace {
 
 base::Result<kafka::ListGroupsResponse> list_groups_of(KafkaClient& client, int32_t broker) {
     // An unresponsive broker is soon fenced; the next attempt finds its groups on the others.
-    const Deadline soon = std::chrono::steady_clock::now() +
-                          std::chrono::milliseconds(client.request_timeout_ms() / 6);
+    constexpr std::chrono::seconds timeout{5};
+    const Deadline soon = std::min(client.deadline(), std::chrono::steady_clock::now() + timeout);
     ASSIGN_OR_RETURN(Connection * connection, client.broker(broker, soon));
     return connection->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{}, soon);
 }

@@ -275,3 +275,17 @@ def test_an_offline_partition_does_not_hide_the_others(three):
         assert consumer.communicate(timeout=PATIENCE_SECONDS)[0] == f"{lost}\n"
     finally:
         consumer.kill()
+
+
+def test_a_frozen_coordinator_is_left_for_its_successor(three):
+    three.start()
+    three.produce("frozen", ["a"])
+    three("group", "seek", "a", "frozen", "--to", "beginning")
+    partitions = three("topic", "describe", "__consumer_offsets", "-o", "json").json[0]["partitions"]
+    coordinator = partitions[ord("a") % len(partitions)]["leader"]  # by Java's hash code of the name
+    three.local("pause", coordinator)
+    try:
+        [group] = three("group", "describe", "a", "-o", "json", to=(coordinator + 1) % 3).json
+        assert group["partitions"][0]["committed"] == 0
+    finally:
+        three.local("resume", coordinator)
