@@ -54,6 +54,11 @@ bool Position::comes_after(Position other) const {
     return kind == Kind::before_end ? value < other.value : value > other.value;
 }
 
+bool Position::resembles_unix_time() const {
+    constexpr int64_t min_seconds = 1'000'000'000;  // 2001
+    return kind == Kind::offset && value >= min_seconds;
+}
+
 base::Offset offset_in(OffsetRange range, Position position, base::Offset offset_for_time) {
     base::Offset offset = range.end;
     if (position.kind == Position::Kind::beginning) offset = range.start;

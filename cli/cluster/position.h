@@ -19,6 +19,8 @@ struct Position {
     static base::Result<Position> parse(const std::string& text, base::TimestampMs now);
     /// False also if the order depends on the partition.
     bool comes_after(Position other) const;
+    /// Whether it is an offset that may have been meant as Unix seconds or milliseconds.
+    bool resembles_unix_time() const;
     bool operator==(const Position&) const = default;
 };
 

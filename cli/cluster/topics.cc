@@ -127,12 +127,14 @@ base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& n
     // Checked first, because a denied request would appear in the audit trail.
     constexpr int32_t may_describe_configs = 1 << 10;
     if ((topic.topic_authorized_operations & may_describe_configs) == 0) return out;
-    const auto configs =
-        describe_configs(*connection, ConfigOf::topic, {name},
-                         std::vector<std::string>{"max.message.bytes"}, client.deadline());
-    if (int64_t bytes = 0;
-        configs.ok() && !configs->empty() && absl::SimpleAtoi(configs->front().value, &bytes))
-        out.max_message_bytes = bytes;
+    const auto configs = describe_configs(
+        *connection, ConfigOf::topic, {name},
+        std::vector<std::string>{"max.message.bytes", "cleanup.policy"}, client.deadline());
+    for (const Config& one : configs.value_or(std::vector<Config>{})) {
+        if (one.name == "cleanup.policy") out.only_compacted = one.value == "compact";
+        else if (int64_t bytes = 0; absl::SimpleAtoi(one.value, &bytes))
+            out.max_message_bytes = bytes;
+    }
     return out;
 }
 

@@ -1,5 +1,6 @@
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "cli/client/kafka_client.h"
 #include "cli/client/rdkafka.h"
@@ -21,6 +22,7 @@ struct Consume {
     std::vector<int32_t> partitions;
     std::string from;
     std::optional<std::string> until;
+    bool by_timestamp = false;
     bool exit_at_end = false;
     std::string group;
     std::string isolation = "read_committed";
@@ -34,6 +36,7 @@ struct Consume {
   private:
     /// Leaves the partitions empty.
     base::Result<ReadRange> parse_range() const;
+    base::Status filter_by_timestamp(ReadRange& range);
     base::Result<std::set<TopicPartition>> find_partitions() const;
     base::Result<RdKafka> make_consumer(const ReadRange& range) const;
     base::Status read(rd_kafka_t* consumer, const ReadRange& range, RecordPrinter& printer,
@@ -61,6 +64,16 @@ base::Result<ReadRange> Consume::parse_range() const {
             "a consumer group resumes at its committed offsets\nTo reset them: moldau group seek " +
             group + " " + (topics_are_patterns ? "TOPIC" : topics.front()) + " --to " + from);
     return range;
+}
+
+/// No message before the offset of --from is that recent, but older ones may follow that of
+/// --until.
+base::Status Consume::filter_by_timestamp(ReadRange& range) {
+    if (range.from.kind == Position::Kind::time) filter.since = range.from.value;
+    if (range.until && range.until->kind == Position::Kind::time)
+        filter.before = std::exchange(*range.until, Position{}).value;
+    if (filter.since || filter.before) return base::ok();
+    return base::invalid("--by-timestamp needs a time in --from or --until");
 }
 
 base::Result<std::set<TopicPartition>> Consume::find_partitions() const {
@@ -110,6 +123,7 @@ base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordP
 base::Status Consume::run() {
     if (has_timeout) limits.idle_seconds = common.timeout_seconds;
     ASSIGN_OR_RETURN(ReadRange range, parse_range());
+    if (by_timestamp) RETURN_IF_ERROR(filter_by_timestamp(range));
     ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
     ASSIGN_OR_RETURN(range.partitions, find_partitions());
     ignore_closed_pipes();  // `| head` must not keep it from leaving its group
@@ -166,6 +180,9 @@ void add_consume(CLI::App& app, Chosen& chosen) {
     command
         ->add_option("--until", consume->until, "Stop before this position, or at the present end")
         ->type_name("POSITION");
+    command->add_flag(
+        "--by-timestamp", consume->by_timestamp,
+        "Check each message's timestamp against --from and --until; reads to the end");
     command->add_flag("-e,--exit", consume->exit_at_end, "Stop at the end of the topic");
     command
         ->add_option("-n,--count", consume->limits.count, "Stop after printing this many messages")

@@ -28,6 +28,16 @@ struct GroupSeek {
     void report_limits(const OffsetListing& listing, Position position) const;
 };
 
+/// Taken as an offset, it would make the group skip everything.
+base::Status reject_unix_time(const OffsetListing& listing, Position position) {
+    if (!position.resembles_unix_time()) return base::ok();
+    for (const auto& [partition, found] : listing.resolved)
+        if (position.value <= found.range.end) return base::ok();
+    const std::string number = std::to_string(position.value);
+    return base::invalid("offset " + number + " is beyond the end, and looks like a time\nFor " +
+                         "that time: --to @" + number + ". To skip all messages: --to end");
+}
+
 base::Status GroupSeek::run() const {
     ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, wall_clock()));
     if (topics.empty() && (position.kind == Position::Kind::offset || !change.partitions.empty()))
@@ -42,6 +52,7 @@ base::Status GroupSeek::run() const {
     }
     ASSIGN_OR_RETURN(const auto found, selected_topics(client, commits));
     ASSIGN_OR_RETURN(const OffsetListing listing, change.resolve(client, found, position));
+    RETURN_IF_ERROR(reject_unix_time(listing, position));
     if (!change.dry_run) {
         if (!exists && !change.yes && is_interactive()) {
             RETURN_IF_ERROR(confirm("There is no group '" + group + "'. Create it?"));

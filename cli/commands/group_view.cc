@@ -85,6 +85,11 @@ void print_group(const DescribedGroup& group, const GroupLag& lag, const Owners&
                    number_or_dash(end_offset_of(row)), number_or_dash(row.lag()),
                    text_or_dash(owner_of(owners, partition))});
     table.print();
+    PartitionErrors missed;
+    for (const auto& [partition, row] : lag.partitions)
+        if (row.committed && row.range && *row.committed < row.range->start)
+            missed[partition] = "the lag includes messages that were deleted unread";
+    if (!missed.empty()) print_warning(errors_text(missed));
 }
 
 /// A group whose commits can't be read is left out, with one warning for all of them.

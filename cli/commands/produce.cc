@@ -26,6 +26,7 @@ struct Produce {
     std::vector<std::string> ignored;  // fields of JSON records
     std::optional<std::string> key;
     std::string key_separator;
+    bool empty_as_null = false;
     std::vector<std::string> header_texts;
     std::optional<int32_t> partition;
     std::string acks = "all";
@@ -39,7 +40,7 @@ struct Produce {
     base::Status find_limits();
     RdConfig config() const;
     base::Status send_lines(RecordSender& sender);
-    base::Status send_line(RecordSender& sender, std::string line);
+    base::Status send_line(RecordSender& sender, std::string line, int64_t number);
     base::Result<InputRecord> text_record(std::string line) const;
     base::Result<InputRecord> json_record(const std::string& line);
     void warn_of_format(const std::string& first_line) const;
@@ -59,6 +60,8 @@ base::Status Produce::run() {
     const base::Status sent = send_lines(sender);
     sender.flush();
     print(sender.deliveries());
+    if (limits_.partitions == 0 && sender.deliveries().produced > 0)
+        print_note("there was no topic '" + topic + "'; it has been created");
     if (zero_timestamps_ > 0)
         print_warning(counted(zero_timestamps_, "message") +
                       " with timestamp 0 got the current time: librdkafka can't send 0");
@@ -121,7 +124,8 @@ base::Status Produce::send_lines(RecordSender& sender) {
         ASSIGN_OR_RETURN(std::optional<std::string> line, lines.next());
         if (!line) return base::ok();
         if (lines.number() == 1) warn_of_format(*line);
-        if (const base::Status sent = send_line(sender, *std::move(line)); !sent.ok())
+        if (const base::Status sent = send_line(sender, *std::move(line), lines.number());
+            !sent.ok())
             return {sent.code(),
                     "line " + std::to_string(lines.number()) + ": " + base::message(sent)};
         if (!shows_progress || steady_clock::now() < next_progress) continue;
@@ -130,7 +134,7 @@ base::Status Produce::send_lines(RecordSender& sender) {
     }
 }
 
-base::Status Produce::send_line(RecordSender& sender, std::string line) {
+base::Status Produce::send_line(RecordSender& sender, std::string line, int64_t number) {
     const bool is_json = input == "json";
     if (is_json && base::trimmed(line).empty()) return base::ok();
     ASSIGN_OR_RETURN(InputRecord record,
@@ -138,15 +142,19 @@ base::Status Produce::send_line(RecordSender& sender, std::string line) {
     if (key) record.key = key;
     if (partition) record.partition = partition;
     record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
-    return sender.send(record);
+    if (empty_as_null && record.value == "") record.value.reset();
+    return sender.send(record, number);
 }
 
 base::Result<InputRecord> Produce::text_record(std::string line) const {
     if (key_separator.empty()) return InputRecord{.value = std::move(line)};
-    const size_t at = line.find(key_separator);
+    std::string_view separator = key_separator;
+    // As in kcat. A line that has the two characters themselves is split at those.
+    if (separator == "\\t" && line.find(separator) == std::string::npos) separator = "\t";
+    const size_t at = line.find(separator);
     if (at == std::string::npos)
         return base::precondition("no '" + key_separator + "' between key and value");
-    return InputRecord{.key = line.substr(0, at), .value = line.substr(at + key_separator.size())};
+    return InputRecord{.key = line.substr(0, at), .value = line.substr(at + separator.size())};
 }
 
 base::Result<InputRecord> Produce::json_record(const std::string& line) {
@@ -180,9 +188,10 @@ void Produce::warn_of_format(const std::string& first_line) const {
 }
 
 base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
-    const std::string what = counted(deliveries.failed, "message") +
-                             (deliveries.failed == 1 ? " was" : " were") +
-                             " not acknowledged by '" + topic + "'";
+    const std::string what =
+        counted(deliveries.failed, "message") + (deliveries.failed == 1 ? " was" : " were") +
+        " not acknowledged by '" + topic + "' (" + (deliveries.failed == 1 ? "" : "the first is ") +
+        "line " + std::to_string(deliveries.first_failed_line) + ")";
     // librdkafka's batches are valid, so nothing else can be wrong with a record of theirs.
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD &&
         !deliveries.first_failure_has_key)
@@ -238,6 +247,8 @@ void add_produce(CLI::App& app, Chosen& chosen) {
         ->add_option("-K,--key-separator", produce->key_separator,
                      "Separator between key and value in each line")
         ->excludes(key);
+    command->add_flag("-Z,--tombstone", produce->empty_as_null,
+                      "Send an empty value as null, which deletes its key in a compacted topic");
     command
         ->add_option("-H,--header", produce->header_texts,
                      "NAME=VALUE on every message, any number of times")
@@ -256,7 +267,7 @@ void add_produce(CLI::App& app, Chosen& chosen) {
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}))
         ->capture_default_str();
     constexpr int max_messages = 1'000'000;
-    command->add_option("--batch", produce->batch, "Most messages in a batch")
+    command->add_option("--batch", produce->batch, "Maximum number of messages in a batch")
         ->check(CLI::Range(1, max_messages));
 }
 

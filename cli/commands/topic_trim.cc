@@ -11,6 +11,9 @@
 namespace cli {
 namespace {
 
+constexpr const char* kTrimPolicyAdvice =
+    "\nOnly topics whose cleanup.policy includes delete can be trimmed.";
+
 struct TopicTrim {
     Common common;
     std::string topic;
@@ -38,15 +41,17 @@ base::Status TopicTrim::run() const {
     if (failed.empty()) return base::ok();
     const bool compacted =
         failed.begin()->second == kafka::name(kafka::ErrorCode::policy_violation);
-    return base::precondition(
-        "can't trim " + errors_text(failed) +
-        (compacted ? "\nOnly topics whose cleanup.policy includes delete can be trimmed." : ""));
+    return base::precondition("can't trim " + errors_text(failed) +
+                              (compacted ? kTrimPolicyAdvice : ""));
 }
 
 base::Result<OffsetListing> TopicTrim::plan() const {
     ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, wall_clock()));
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     ASSIGN_OR_RETURN(const auto topics, find_topics(client, {topic}));
+    ASSIGN_OR_RETURN(const auto limits, client.retry([&] { return topic_limits(client, topic); }));
+    if (limits.only_compacted)
+        return base::precondition("'" + topic + "' is compacted" + kTrimPolicyAdvice);
     ASSIGN_OR_RETURN(OffsetListing listing, change.resolve(client, topics, position));
     // Not taken as the end: the offset of another partition, or a Unix time, would delete all.
     for (const auto& [partition, found] : listing.resolved)

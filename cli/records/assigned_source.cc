@@ -1,8 +1,10 @@
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "cli/records/scan.h"
 #include "cli/records/source.h"
+#include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
@@ -48,6 +50,8 @@ class AssignedSource final : public RecordSource {
   private:
     base::Result<OffsetListing> list_pending() const;
     base::Status assign(const OffsetListing& listing);
+    void warn_of_limits(const OffsetListing& listing);
+    void warn_of_stall();
     void pause_if_finished(const TopicPartition& partition);
 
     rd_kafka_t* consumer_;
@@ -59,10 +63,14 @@ class AssignedSource final : public RecordSource {
     Deadline deadline_;  // for the pending partitions
     Deadline next_attempt_{};
     bool warned_ = false;
+    bool has_read_ = false;               // since the last maintain()
+    std::optional<Deadline> last_event_;  // empty: the stall has been reported
 };
 
 base::Status AssignedSource::maintain() {
     using std::chrono::steady_clock;
+    if (std::exchange(has_read_, false)) last_event_ = steady_clock::now();
+    warn_of_stall();
     if (pending_.partitions.empty() || steady_clock::now() < next_attempt_) return base::ok();
     const auto began = steady_clock::now();
     const auto listing = list_pending();
@@ -93,16 +101,13 @@ base::Result<OffsetListing> AssignedSource::list_pending() const {
 
 base::Status AssignedSource::assign(const OffsetListing& listing) {
     const RdPartitions list(rd_kafka_topic_partition_list_new(0));
-    PartitionErrors held_back;
     for (const auto& [partition, found] : listing.resolved) {
         pending_.partitions.erase(partition);
         const OffsetRange range{found.offsets[0], found.offsets[1]};
         if (scan_.add(partition, range)) rd_add(list, partition, range.start);
-        if (has_end_ && range.end == found.range.end && range.end < found.high_watermark)
-            held_back[partition] = "an open transaction hides the newest messages";
     }
-    if (!held_back.empty())
-        printer_.warn(errors_text(held_back) + "; --isolation read_uncommitted shows them");
+    warn_of_limits(listing);
+    last_event_ = std::chrono::steady_clock::now();
     if (list->cnt == 0) return base::ok();
     const std::unique_ptr<rd_kafka_error_t, Destroy<rd_kafka_error_destroy>> error(
         rd_kafka_incremental_assign(consumer_, list.get()));
@@ -111,7 +116,43 @@ base::Status AssignedSource::assign(const OffsetListing& listing) {
     return base::ok();
 }
 
+/// The range may be other than the user expects.
+void AssignedSource::warn_of_limits(const OffsetListing& listing) {
+    const Position from = pending_.positions[0], until = pending_.positions[1];
+    PartitionErrors held_back, too_short;
+    bool stops_at_time = false;
+    for (const auto& [partition, found] : listing.resolved) {
+        const base::Offset stop = found.offsets[1];
+        if (has_end_ && stop == found.range.end && stop < found.high_watermark)
+            held_back[partition] = "an open transaction hides the newest messages";
+        if (from.kind == Position::Kind::offset && from.value > found.high_watermark)
+            too_short[partition] = "offset " + std::to_string(from.value) + " is beyond the end";
+        stops_at_time |= until.kind == Position::Kind::time && stop < found.range.end;
+    }
+    if (!held_back.empty())
+        printer_.warn(errors_text(held_back) + "; --isolation read_uncommitted shows them");
+    if (!too_short.empty())
+        printer_.warn(errors_text(too_short) +
+                      (from.resembles_unix_time() ? "; a Unix time begins with @" : ""));
+    if (stops_at_time)
+        print_note(
+            "each partition is read up to its first message from --until on; if timestamps may be "
+            "out of order, add --by-timestamp");
+}
+
+/// librdkafka waits silently for a leader that was lost after the assignment.
+void AssignedSource::warn_of_stall() {
+    constexpr std::chrono::seconds max_silence{10};
+    if (!has_end_ || !last_event_ || std::chrono::steady_clock::now() < *last_event_ + max_silence)
+        return;
+    last_event_.reset();
+    PartitionErrors stalled;
+    for (const TopicPartition& partition : scan_.unfinished()) stalled[partition] = "no response";
+    if (!stalled.empty()) printer_.warn("waiting for " + errors_text(stalled));
+}
+
 bool AssignedSource::on_record(const TopicPartition& partition, base::Offset offset) {
+    has_read_ = true;
     const bool wanted = scan_.on_record(partition, offset);
     pause_if_finished(partition);
     return wanted;

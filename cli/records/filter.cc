@@ -57,12 +57,15 @@ base::Result<RecordFilter> RecordFilter::compile(const FilterOptions& options) {
 }
 
 bool RecordFilter::has_conditions() const {
-    return options_.key || !options_.headers.empty() || value_ || grep_;
+    return options_.key || !options_.headers.empty() || value_ || grep_ || options_.since ||
+           options_.before;
 }
 
 bool RecordFilter::matches(const RecordView& record) const {
     const auto is_present = [&](const std::string& header) { return has_header(record, header); };
-    return (!options_.key || record.key == std::string_view(*options_.key)) &&
+    return (!options_.since || record.timestamp >= *options_.since) &&
+           (!options_.before || record.timestamp < *options_.before) &&
+           (!options_.key || record.key == std::string_view(*options_.key)) &&
            std::ranges::all_of(options_.headers, is_present) &&
            (!value_ || occurs_in(record.value, *value_)) &&
            (!grep_ || occurs_in_record(record, *grep_));

@@ -17,12 +17,14 @@ namespace cli {
 
 /// A record must meet all conditions that are set.
 struct FilterOptions {
-    std::optional<std::string> key{};    // equals the key
-    std::vector<std::string> headers{};  // NAME is present, or NAME=VALUE equals a header
-    std::optional<std::string> value{};  // a pattern, searched in the value
-    std::optional<std::string> grep{};   // a pattern, searched in key, value and headers
-    bool ignore_case = false;            // applies to the patterns
-    bool fixed_strings = false;          // the patterns are not regular expressions
+    std::optional<std::string> key{};           // equals the key
+    std::vector<std::string> headers{};         // NAME is present, or NAME=VALUE equals a header
+    std::optional<std::string> value{};         // a pattern, searched in the value
+    std::optional<std::string> grep{};          // a pattern, searched in key, value and headers
+    bool ignore_case = false;                   // applies to the patterns
+    bool fixed_strings = false;                 // the patterns are not regular expressions
+    std::optional<base::TimestampMs> since{};   // the timestamp is this or later
+    std::optional<base::TimestampMs> before{};  // the timestamp is earlier
 };
 
 class RecordFilter {

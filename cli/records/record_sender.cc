@@ -11,6 +11,7 @@ void count_delivery(rd_kafka_t* /*producer*/, const rd_kafka_message_t* message,
     } else if (deliveries.failed++ == 0) {
         deliveries.first_error = message->err;
         deliveries.first_failure_has_key = message->key != nullptr;
+        deliveries.first_failed_line = reinterpret_cast<intptr_t>(message->_private);
     }
 }
 
@@ -33,10 +34,10 @@ base::Status RecordSender::open(RdConfig config) {
     return base::ok();
 }
 
-base::Status RecordSender::send(const InputRecord& record) {
+base::Status RecordSender::send(const InputRecord& record, int64_t line) {
     constexpr int pause_ms = 100;
     while (true) {
-        const rd_kafka_resp_err_t error = enqueue(record);
+        const rd_kafka_resp_err_t error = enqueue(record, line);
         const bool full = error == RD_KAFKA_RESP_ERR__QUEUE_FULL;
         rd_kafka_poll(producer_.get(), full ? pause_ms : 0);
         if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return base::ok();
@@ -46,7 +47,7 @@ base::Status RecordSender::send(const InputRecord& record) {
 
 void RecordSender::flush() { rd_kafka_flush(producer_.get(), -1); }
 
-rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record) {
+rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record, int64_t line) {
     RdHeaders headers(record.headers.empty() ? nullptr
                                              : rd_kafka_headers_new(record.headers.size()));
     for (const auto& [name, value] : record.headers)
@@ -58,11 +59,12 @@ rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record) {
     const size_t value_size = size_or_zero(record.value);
     const char* const key = data_or_null(record.key);
     const size_t key_size = size_or_zero(record.key);
+    void* const opaque = reinterpret_cast<void*>(line);  // NOLINT(performance-no-int-to-ptr)
     const rd_kafka_resp_err_t error = rd_kafka_producev(
         producer_.get(), RD_KAFKA_V_TOPIC(topic_.c_str()), RD_KAFKA_V_PARTITION(partition),
         RD_KAFKA_V_TIMESTAMP(timestamp), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
         RD_KAFKA_V_VALUE(value, value_size), RD_KAFKA_V_KEY(key, key_size),
-        RD_KAFKA_V_HEADERS(headers.get()), RD_KAFKA_V_END);
+        RD_KAFKA_V_HEADERS(headers.get()), RD_KAFKA_V_OPAQUE(opaque), RD_KAFKA_V_END);
     // The message owns them now.
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) static_cast<void>(headers.release());
     return error;

@@ -15,6 +15,7 @@ struct Deliveries {
     std::map<int32_t, int64_t> by_partition;
     rd_kafka_resp_err_t first_error = RD_KAFKA_RESP_ERR_NO_ERROR;
     bool first_failure_has_key = false;
+    int64_t first_failed_line = 0;
 };
 
 /// Produces to one topic through a bounded queue. It partitions keys as Java's producer does, and
@@ -29,13 +30,13 @@ class RecordSender {
 
     base::Status open(RdConfig config);
     /// Blocks while the queue is full.
-    base::Status send(const InputRecord& record);
+    base::Status send(const InputRecord& record, int64_t line);
     /// Waits until each record is acknowledged or has failed, as it does at message.timeout.ms.
     void flush();
     const Deliveries& deliveries() const { return deliveries_; }
 
   private:
-    rd_kafka_resp_err_t enqueue(const InputRecord& record);
+    rd_kafka_resp_err_t enqueue(const InputRecord& record, int64_t line);
 
     std::string topic_;
     Deliveries deliveries_;  // outlives the producer, whose callback updates it

@@ -34,6 +34,13 @@ bool PartitionScan::is_finished(const TopicPartition& partition) const {
     return found == cursors_.end() || found->second.finished;
 }
 
+std::vector<TopicPartition> PartitionScan::unfinished() const {
+    std::vector<TopicPartition> out;
+    for (const auto& [partition, cursor] : cursors_)
+        if (!cursor.finished) out.push_back(partition);
+    return out;
+}
+
 std::optional<int> PartitionScan::percent() const {
     if (read_offsets_ >= total_offsets_) return std::nullopt;
     return static_cast<int>(100.0 * static_cast<double>(read_offsets_) /

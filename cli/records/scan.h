@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "cli/cluster/offsets.h"
 
@@ -25,6 +26,7 @@ class PartitionScan {
 
     bool is_finished(const TopicPartition& partition) const;
     bool is_finished() const { return unfinished_ == 0 && stop_ != Stop::never; }
+    std::vector<TopicPartition> unfinished() const;
     /// Of the ranges; empty once all of them are read.
     std::optional<int> percent() const;
 

@@ -4,6 +4,7 @@ import json
 import os
 import pty
 import subprocess
+import threading
 import time
 
 import pytest
@@ -107,7 +108,24 @@ def test_the_topic_decides_how_large_a_message_may_be(running):
     assert running.consume("large") == ["x" * 2_000_000]
     running("topic", "create", "small", "-c", "max.message.bytes=2000")
     running.produce("small", ["x" * 100] * 200)
-    assert "max.message.bytes" in running("produce", "small", stdin="x" * 3000, code=ERROR).err
+    refused = running("produce", "small", stdin="a\n" + "x" * 3000 + "\nb\n", code=ERROR).err
+    assert "max.message.bytes" in refused and "(line 2)" in refused
+
+
+def test_tabs_and_tombstones_as_in_kcat(running):
+    assert "has been created" in running("produce", "tabs", "-K", "\\t", "-Z", stdin="a\t1\nb\t\n").err
+    assert [(r["key"], r["value"]) for r in records_of(running, "tabs")] == [("a", "1"), ("b", None)]
+
+
+def test_timestamps_out_of_order(running):
+    now = now_ms()
+    produce_json(running, "mixed", [{"value": str(age), "timestamp": now - age * HOUR_MS} for age in (9, 1, 8, 4, 7)])
+    hours = ("consume", "mixed", "-f", "%s", "--from", "-7h30m", "--until", "-2h")
+    assert "--by-timestamp" in running(*hours).err
+    assert running(*hours, "--by-timestamp").out == "47"
+    seconds = now // 1000
+    assert "begins with @" in running("consume", "mixed", "--from", seconds, "-e").err
+    assert f"@{seconds}" in running("group", "seek", "mixed", "mixed", "--to", seconds, code=USAGE).err
 
 
 def test_a_pipe_copies_a_topic_exactly(running):
@@ -236,10 +254,12 @@ def test_trim(running):
     assert "6 messages in 2 partitions" in running("topic", "trim", "trimmed", "--to", "-1", code=USAGE).err
     assert on_terminal(running, "topic", "trim", "trimmed", "--to", "end", typed="n\n")[0] == ERROR
     assert "beyond the end" in running("topic", "trim", "trimmed", "--to", 500, "--yes", code=ERROR).err
+    running("group", "seek", "late", "trimmed", "--to", "beginning")
     running("topic", "trim", "trimmed", "-p", 1, "--to", 2, "--yes")
     assert sorted(running.consume("trimmed", "--from", 0)) == ["00", "01", "02", "03", "12", "13"]
+    assert "trimmed-1: the lag includes messages that were deleted" in running("group", "describe", "late").err
     running("topic", "create", "kept", "-c", "cleanup.policy=compact")
-    assert "cleanup.policy" in running("topic", "trim", "kept", "--to", "end", "--yes", code=ERROR).err
+    assert "cleanup.policy" in running("topic", "trim", "kept", "--to", "end", "--dry-run", code=ERROR).err
 
 
 def test_an_offline_partition_does_not_hide_the_others(three):
@@ -275,6 +295,22 @@ def test_an_offline_partition_does_not_hide_the_others(three):
         assert consumer.communicate(timeout=PATIENCE_SECONDS)[0] == f"{lost}\n"
     finally:
         consumer.kill()
+
+
+def test_a_leader_that_is_lost_midway_is_named(cluster):
+    cluster.start()
+    cluster("topic", "create", "long")
+    cluster.produce("long", ["x" * 100_000] * 1000)  # more than a consumer fetches ahead
+    consumer = start(cluster, "consume", "long", "-e", "--timeout", 60, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                     text=True)
+    try:
+        consumer.stdout.readline()
+        cluster.local("kill", 0)
+        threading.Thread(target=consumer.stdout.read, daemon=True).start()
+        assert any("waiting for long-0" in line for line in consumer.stderr)
+    finally:
+        consumer.kill()
+        consumer.wait()
 
 
 def test_a_frozen_coordinator_is_left_for_its_successor(three):
