@@ -1,6 +1,7 @@
 #include "broker/console/groups.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -98,6 +99,17 @@ base::Result<GroupState> with_commits(GroupState group, const OffsetFetchRespons
     return group;
 }
 
+/// They count towards the lag. Only of topics with a committed offset, which the user may describe.
+void add_unread_partitions(GroupState& group, const metadata::Image& image) {
+    std::set<std::string> names;
+    for (const auto& [place, partition] : group.partitions)
+        if (partition.committed) names.insert(place.first);
+    for (const std::string& name : names)
+        if (const auto topic = image.topic(name))
+            for (const auto& partition : topic->partitions)
+                group.partitions.try_emplace({name, partition->index});
+}
+
 void load_commits(const Session& session, GroupState group, GroupLoaded done) {
     kafka::OffsetFetchRequest request;
     request.group_id = group.description.group_id;
@@ -108,7 +120,10 @@ void load_commits(const Session& session, GroupState group, GroupLoaded done) {
         [group = std::move(group)](const OffsetFetchResponse& response) mutable {
             return with_commits(std::move(group), response);
         },
-        std::move(done));
+        [session, done = std::move(done)](base::Result<GroupState> loaded) mutable {
+            if (loaded.ok()) add_unread_partitions(*loaded, session.image());
+            done(std::move(loaded));
+        });
 }
 
 Json group_partition_json(const Place& place, const GroupState::Partition& partition,

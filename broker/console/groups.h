@@ -17,7 +17,7 @@ struct GroupState {
         std::string member;  // empty: not assigned
     };
     kafka::DescribeGroupsResponse::DescribedGroup description;
-    std::map<Place, Partition> partitions;  // assigned, or with a committed offset
+    std::map<Place, Partition> partitions;  // assigned, or of a topic with a committed offset
 };
 
 /// kNotFound if there is no such group.

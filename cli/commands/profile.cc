@@ -24,7 +24,7 @@ namespace {
 bool is_public_property(std::string_view key) {
     constexpr auto endings = std::to_array<std::string_view>(
         {".location", ".type", ".protocol", ".protocols", ".mechanism", ".mechanisms", ".username",
-         ".algorithm", ".suites", ".servers"});
+         ".algorithm", ".suites", ".servers", "client.id"});
     return std::ranges::any_of(endings, [key](std::string_view end) { return key.ends_with(end); });
 }
 

@@ -302,6 +302,13 @@ def test_a_reset_commits_what_was_previewed_or_nothing(console):
     assert committed(console, "workers", "jobs", 1) == [7]
 
 
+def test_partitions_that_a_group_has_not_begun_make_its_lag_a_lower_bound(console, browser):
+    create(console, "begun", 2)
+    produce(console, "begun", [{"value": "x", "partition": i} for i in range(2)])
+    commit(console, "starters", "begun", [0])
+    visit(browser, console, "group/starters", "Lag: at least 1", "no offset for 1 of its partitions")
+
+
 def test_a_partition_without_a_leader_is_named(console, browser):
     create(console, "fragile", 3, "-r", 1)
     produce(console, "fragile", [{"value": f"in-{i}", "partition": i} for i in range(3)])
