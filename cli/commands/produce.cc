@@ -50,6 +50,7 @@ struct Produce {
     std::vector<InputRecord::Header> headers_;
     TopicLimits limits_;
     int64_t zero_timestamps_ = 0;
+    bool has_timestamp_in_seconds_ = false;
 };
 
 base::Status Produce::run() {
@@ -65,6 +66,10 @@ base::Status Produce::run() {
     if (zero_timestamps_ > 0)
         print_warning(counted(zero_timestamps_, "message") +
                       " with timestamp 0 got the current time: librdkafka can't send 0");
+    if (has_timestamp_in_seconds_)
+        print_warning(
+            "a timestamp looks like seconds; as milliseconds it is in 1970, so retention may "
+            "delete its message");
     RETURN_IF_ERROR(sent);
     return sender.deliveries().failed == 0 ? base::ok() : not_acknowledged(sender.deliveries());
 }
@@ -167,6 +172,9 @@ base::Result<InputRecord> Produce::json_record(const std::string& line) {
     const auto ignores = [&](const char* field) { return std::ranges::count(ignored, field) > 0; };
     if (ignores("timestamp")) record->timestamp.reset();
     if (record->timestamp == 0) ++zero_timestamps_;
+    constexpr base::TimestampMs min_seconds = 1'000'000'000, max_seconds = 10 * min_seconds;
+    has_timestamp_in_seconds_ |=
+        record->timestamp >= min_seconds && record->timestamp < max_seconds;
     if (ignores("partition") || partition || limits_.partitions == 1) record->partition.reset();
     if (!record->partition || *record->partition < limits_.partitions) return record;
     return base::not_found(

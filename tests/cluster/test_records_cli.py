@@ -124,6 +124,7 @@ def test_timestamps_out_of_order(running):
     assert "--by-timestamp" in running(*hours).err
     assert running(*hours, "--by-timestamp").out == "47"
     seconds = now // 1000
+    assert "looks like seconds" in produce_json(running, "ancient", [{"value": "x", "timestamp": seconds}]).err
     assert "begins with @" in running("consume", "mixed", "--from", seconds, "-e").err
     assert f"@{seconds}" in running("group", "seek", "mixed", "mixed", "--to", seconds, code=USAGE).err
 

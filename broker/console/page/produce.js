@@ -13,7 +13,8 @@ export function produceForm(topic, written) {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const headers = form.get("headers").split("\n").filter((line) => line.trim())
-      .map((line) => ({ key: line.split(":")[0].trim(), value: base64Of(line.split(":").slice(1).join(":").trim()) }));
+      .map((line) => line.split(line.includes(":") ? /:(.*)/s : /=(.*)/s))
+      .map(([name, value = ""]) => ({ key: name.trim(), value: base64Of(value.trim()) }));
     try {
       const { partition, offset } = await post("produce", {
         topic, headers,
