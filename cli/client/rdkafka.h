@@ -24,6 +24,7 @@ using RdKafka = std::unique_ptr<rd_kafka_t, Destroy<rd_kafka_destroy>>;
 using RdMessage = std::unique_ptr<rd_kafka_message_t, Destroy<rd_kafka_message_destroy>>;
 using RdPartitions = std::unique_ptr<rd_kafka_topic_partition_list_t,
                                      Destroy<rd_kafka_topic_partition_list_destroy>>;
+using RdTopic = std::unique_ptr<rd_kafka_topic_t, Destroy<rd_kafka_topic_destroy>>;
 using RdHeaders = std::unique_ptr<rd_kafka_headers_t, Destroy<rd_kafka_headers_destroy>>;
 
 /// librdkafka's configuration, set up for one client. Its own log lines are dropped: what matters

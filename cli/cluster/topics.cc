@@ -5,6 +5,7 @@
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/delete_records.h"
 #include "kafka/messages/delete_topics.h"
+#include "security/rights/acl.h"
 
 namespace cli {
 namespace {
@@ -124,9 +125,15 @@ base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& n
     if (topic.error_code != kafka::ErrorCode::none)
         return failure(topic.error_code, std::nullopt, "topic '" + name + "'");
     TopicLimits out{.partitions = static_cast<int32_t>(topic.partitions.size())};
+    const int32_t operations = topic.topic_authorized_operations;
+    if (operations == INT32_MIN) return out;  // the broker doesn't report them
+    const auto may = [operations](rights::Operation operation) {
+        return (operations & (1 << static_cast<int>(operation))) != 0;
+    };
+    out.may_write = may(rights::Operation::write);
+    out.may_delete = may(rights::Operation::remove);
     // Checked first, because a denied request would appear in the audit trail.
-    constexpr int32_t may_describe_configs = 1 << 10;
-    if ((topic.topic_authorized_operations & may_describe_configs) == 0) return out;
+    if (!may(rights::Operation::describe_configs)) return out;
     const auto configs = describe_configs(
         *connection, ConfigOf::topic, {name},
         std::vector<std::string>{"max.message.bytes", "cleanup.policy"}, client.deadline());

@@ -35,6 +35,7 @@ struct TopicLimits {
     int32_t partitions = 0;                      // 0: the topic doesn't exist yet
     std::optional<int64_t> max_message_bytes{};  // empty also if the user may not read it
     bool only_compacted = false;                 // by cleanup.policy, if the user may read it
+    bool may_write = true, may_delete = true;    // by the user's ACLs
 };
 base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& name);
 

@@ -54,7 +54,7 @@ class AuditReader {
     void report_gaps();
 
     const Audit& options_;
-    std::unique_ptr<rd_kafka_topic_t, Destroy<rd_kafka_topic_destroy>> topic_;
+    RdTopic topic_;
     std::vector<Cursor> cursors_;
     std::map<std::string, uint64_t> next_sequence_;  // by writer: a retried batch repeats records
     uint64_t dropped_ = 0, unreadable_ = 0;

@@ -94,19 +94,16 @@ base::Result<std::set<TopicPartition>> Consume::find_partitions() const {
 
 base::Result<RdKafka> Consume::make_consumer(const ReadRange& range) const {
     RdConfig config(common);
-    // Without a group nothing is committed, but librdkafka requires a name all the same.
-    config.set("group.id", group.empty() ? "moldau-consume" : group)
-        .set("enable.auto.commit", group.empty() ? "false" : "true")
-        .set("enable.auto.offset.store", "false")
+    if (group.empty()) config.set("auto.commit.enable", "false");
+    else config.set("group.id", group);
+    config.set("enable.auto.offset.store", "false")
         .set("enable.partition.eof", "true")
         .set("auto.offset.reset", range.from.kind == Position::Kind::end ? "latest" : "earliest")
         .set("isolation.level", isolation)
         .set("check.crcs", "true");
     // The end of a partition is only reported after an empty fetch.
     if (exit_at_end || until) config.set("fetch.wait.max.ms", "50");
-    ASSIGN_OR_RETURN(RdKafka out, std::move(config).make(RD_KAFKA_CONSUMER));
-    rd_kafka_poll_set_consumer(out.get());
-    return out;
+    return std::move(config).make(RD_KAFKA_CONSUMER);
 }
 
 base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordPrinter& printer,
@@ -117,7 +114,7 @@ base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordP
     } else {
         ASSIGN_OR_RETURN(source, group_source(consumer, topics_of(range.partitions), exit_at_end));
     }
-    return consume_records(consumer, *source, printer, signals, limits);
+    return consume_records(*source, printer, signals, limits);
 }
 
 base::Status Consume::run() {
@@ -131,6 +128,7 @@ base::Status Consume::run() {
     ASSIGN_OR_RETURN(const RdKafka consumer, make_consumer(range));
     RecordPrinter printer(std::move(compiled), common.format, format);
     base::Status status = read(consumer.get(), range, printer, signals);
+    if (group.empty()) return status;
     const rd_kafka_resp_err_t error = rd_kafka_consumer_close(consumer.get());  // commits
     if (status.ok() && error != RD_KAFKA_RESP_ERR_NO_ERROR)
         return rd_failure(error, "can't commit what was read");

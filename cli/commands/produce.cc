@@ -200,6 +200,9 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
         counted(deliveries.failed, "message") + (deliveries.failed == 1 ? " was" : " were") +
         " not acknowledged by '" + topic + "' (" + (deliveries.failed == 1 ? "" : "the first is ") +
         "line " + std::to_string(deliveries.first_failed_line) + ")";
+    // Without a producer id, librdkafka only reports that it has purged its queue.
+    if (!limits_.may_write)
+        return failure(kafka::ErrorCode::topic_authorization_failed, "writing needs WRITE", what);
     // librdkafka's batches are valid, so nothing else can be wrong with a record of theirs.
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD &&
         !deliveries.first_failure_has_key)

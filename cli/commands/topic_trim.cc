@@ -50,6 +50,10 @@ base::Result<OffsetListing> TopicTrim::plan() const {
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     ASSIGN_OR_RETURN(const auto topics, find_topics(client, {topic}));
     ASSIGN_OR_RETURN(const auto limits, client.retry([&] { return topic_limits(client, topic); }));
+    // A real run sends its request, so that the audit trail has the attempt.
+    if (change.dry_run && !limits.may_delete)
+        return failure(kafka::ErrorCode::topic_authorization_failed, "trimming needs DELETE",
+                       "topic '" + topic + "'");
     if (limits.only_compacted)
         return base::precondition("'" + topic + "' is compacted" + kTrimPolicyAdvice);
     ASSIGN_OR_RETURN(OffsetListing listing, change.resolve(client, topics, position));

@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "cli/records/scan.h"
 #include "cli/records/source.h"
@@ -36,9 +38,16 @@ class AssignedSource final : public RecordSource {
                    .read_committed = range.read_committed},
           scan_(stop_of(range)),
           has_end_(range.until || range.exit_at_end),
-          deadline_(common.deadline()) {}
+          deadline_(common.deadline()),
+          queue_(rd_kafka_queue_new(consumer)) {}
+    ~AssignedSource() override {
+        for (const auto& [topic, index] : started_) rd_kafka_consume_stop(handle_of(topic), index);
+    }
 
     base::Status maintain() override;
+    RdMessage poll(int timeout_ms) override {
+        return RdMessage(rd_kafka_consume_queue(queue_.get(), timeout_ms));
+    }
     bool on_record(const TopicPartition& partition, base::Offset offset) override;
     void on_log_end(const TopicPartition& partition, base::Offset /*end*/) override {
         scan_.on_log_end(partition);
@@ -52,6 +61,7 @@ class AssignedSource final : public RecordSource {
     base::Status assign(const OffsetListing& listing);
     void warn_of_limits(const OffsetListing& listing);
     void warn_of_stall();
+    rd_kafka_topic_t* handle_of(const std::string& topic);
     void pause_if_finished(const TopicPartition& partition);
 
     rd_kafka_t* consumer_;
@@ -65,11 +75,15 @@ class AssignedSource final : public RecordSource {
     bool warned_ = false;
     bool has_read_ = false;               // since the last maintain()
     std::optional<Deadline> last_event_;  // empty: the stall has been reported
+    std::unique_ptr<rd_kafka_queue_t, Destroy<rd_kafka_queue_destroy>> queue_;
+    std::map<std::string, RdTopic> topics_;
+    std::vector<TopicPartition> started_;
 };
 
 base::Status AssignedSource::maintain() {
     using std::chrono::steady_clock;
     if (std::exchange(has_read_, false)) last_event_ = steady_clock::now();
+    rd_kafka_poll(consumer_, 0);  // drops connection errors, after which librdkafka reconnects
     warn_of_stall();
     if (pending_.partitions.empty() || steady_clock::now() < next_attempt_) return base::ok();
     const auto began = steady_clock::now();
@@ -99,19 +113,26 @@ base::Result<OffsetListing> AssignedSource::list_pending() const {
     return list_offsets_once(client, pending_);
 }
 
+rd_kafka_topic_t* AssignedSource::handle_of(const std::string& topic) {
+    RdTopic& handle = topics_[topic];
+    if (!handle) handle.reset(rd_kafka_topic_new(consumer_, topic.c_str(), nullptr));
+    return handle.get();
+}
+
 base::Status AssignedSource::assign(const OffsetListing& listing) {
-    const RdPartitions list(rd_kafka_topic_partition_list_new(0));
+    warn_of_limits(listing);
+    const size_t started_before = started_.size();
     for (const auto& [partition, found] : listing.resolved) {
         pending_.partitions.erase(partition);
         const OffsetRange range{found.offsets[0], found.offsets[1]};
-        if (scan_.add(partition, range)) rd_add(list, partition, range.start);
+        if (!scan_.add(partition, range)) continue;
+        if (rd_kafka_consume_start_queue(handle_of(partition.first), partition.second, range.start,
+                                         queue_.get()) != 0)
+            return rd_failure(rd_kafka_last_error(), "can't read " + partition_text(partition));
+        started_.push_back(partition);
     }
-    warn_of_limits(listing);
+    if (started_.size() == started_before) return base::ok();
     last_event_ = std::chrono::steady_clock::now();
-    if (list->cnt == 0) return base::ok();
-    const std::unique_ptr<rd_kafka_error_t, Destroy<rd_kafka_error_destroy>> error(
-        rd_kafka_incremental_assign(consumer_, list.get()));
-    if (error) return rd_failure(rd_kafka_error_code(error.get()), "can't assign the partitions");
     refresh_leaders(consumer_);
     return base::ok();
 }

@@ -5,9 +5,8 @@ namespace {
 
 class ConsumeLoop {
   public:
-    ConsumeLoop(rd_kafka_t* consumer, RecordSource& source, RecordPrinter& printer,
-                const ConsumeLimits& limits)
-        : consumer_(consumer), source_(source), printer_(printer), limits_(limits) {}
+    ConsumeLoop(RecordSource& source, RecordPrinter& printer, const ConsumeLimits& limits)
+        : source_(source), printer_(printer), limits_(limits) {}
 
     base::Status run(Signals& signals);
 
@@ -19,7 +18,6 @@ class ConsumeLoop {
     base::Status poll_batch();
     base::Status handle(const rd_kafka_message_t& message);
 
-    rd_kafka_t* consumer_;
     RecordSource& source_;
     RecordPrinter& printer_;
     const ConsumeLimits& limits_;
@@ -49,7 +47,7 @@ base::Status ConsumeLoop::poll_batch() {
     constexpr int wait_ms = 100, max_events = 1024;
     received_ = false;
     for (int i = 0; i < max_events && !printer_.is_full() && !has_printed_enough(); ++i) {
-        const RdMessage message(rd_kafka_consumer_poll(consumer_, i == 0 ? wait_ms : 0));
+        const RdMessage message = source_.poll(i == 0 ? wait_ms : 0);
         if (!message) break;
         RETURN_IF_ERROR(handle(*message));
     }
@@ -75,9 +73,9 @@ base::Status ConsumeLoop::handle(const rd_kafka_message_t& message) {
 
 }  // namespace
 
-base::Status consume_records(rd_kafka_t* consumer, RecordSource& source, RecordPrinter& printer,
-                             Signals& signals, const ConsumeLimits& limits) {
-    const base::Status status = ConsumeLoop(consumer, source, printer, limits).run(signals);
+base::Status consume_records(RecordSource& source, RecordPrinter& printer, Signals& signals,
+                             const ConsumeLimits& limits) {
+    const base::Status status = ConsumeLoop(source, printer, limits).run(signals);
     printer.finish();
     return absl::IsCancelled(status) ? base::ok() : status;
 }

@@ -16,7 +16,7 @@ struct ConsumeLimits {
 
 /// Polls and prints until the source is finished, a limit is reached, a signal arrives, or standard
 /// output is closed. The last two are not failures.
-base::Status consume_records(rd_kafka_t* consumer, RecordSource& source, RecordPrinter& printer,
-                             Signals& signals, const ConsumeLimits& limits);
+base::Status consume_records(RecordSource& source, RecordPrinter& printer, Signals& signals,
+                             const ConsumeLimits& limits);
 
 }  // namespace cli

@@ -9,6 +9,9 @@ class GroupSource final : public RecordSource {
         : consumer_(consumer), exit_at_end_(exit_at_end) {}
 
     base::Status maintain() override;
+    RdMessage poll(int timeout_ms) override {
+        return RdMessage(rd_kafka_consumer_poll(consumer_, timeout_ms));
+    }
     bool on_record(const TopicPartition& partition, base::Offset offset) override {
         caught_up_.erase(partition);
         unstored_[partition] = offset + 1;
@@ -54,6 +57,7 @@ bool GroupSource::is_finished() const {
 base::Result<std::unique_ptr<RecordSource>> group_source(rd_kafka_t* consumer,
                                                          const std::set<std::string>& topics,
                                                          bool exit_at_end) {
+    rd_kafka_poll_set_consumer(consumer);
     const RdPartitions list(rd_kafka_topic_partition_list_new(0));
     for (const std::string& topic : topics)
         rd_add(list, {topic, RD_KAFKA_PARTITION_UA}, RD_KAFKA_OFFSET_INVALID);

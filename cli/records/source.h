@@ -19,6 +19,8 @@ class RecordSource {
     /// Called before the first poll, and then regularly, each time after all records so far have
     /// been written.
     virtual base::Status maintain() = 0;
+    /// The next record or event; null if none comes in time.
+    virtual RdMessage poll(int timeout_ms) = 0;
     /// Returns whether the record is to be printed.
     virtual bool on_record(const TopicPartition& partition, base::Offset offset) = 0;
     virtual void on_log_end(const TopicPartition& partition, base::Offset end) = 0;
@@ -35,9 +37,10 @@ struct ReadRange {
     bool read_committed = true;
 };
 
-/// Reads without a group. A partition whose leader is unavailable doesn't delay the others: it is
-/// added once it can be. If the range has an end, maintain() fails with kDeadlineExceeded when only
-/// such partitions are left and the timeout of `common` has passed.
+/// Reads by librdkafka's simple consumer, which needs no right to a group. A partition whose leader
+/// is unavailable doesn't delay the others: it is added once it can be. If the range has an end,
+/// maintain() fails with kDeadlineExceeded when only such partitions are left and the timeout of
+/// `common` has passed.
 std::unique_ptr<RecordSource> assigned_source(rd_kafka_t* consumer, RecordPrinter& printer,
                                               const Common& common, const ReadRange& range);
 

@@ -9,7 +9,8 @@ import time
 
 import pytest
 from confluent_kafka import Producer
-from conftest import BINARY, ERROR, OK, PATIENCE_SECONDS, TIMEOUT, USAGE, environment, wait_until
+from conftest import BINARY, ERROR, OK, PATIENCE_SECONDS, TIMEOUT, USAGE, Cluster, environment, moldau, wait_until
+from test_security_doc import login_of
 
 HOUR_MS = 3_600_000
 
@@ -296,6 +297,26 @@ def test_an_offline_partition_does_not_hide_the_others(three):
         assert consumer.communicate(timeout=PATIENCE_SECONDS)[0] == f"{lost}\n"
     finally:
         consumer.kill()
+
+
+def test_a_user_who_may_only_read_a_topic(tmp_path):
+    secured = Cluster(tmp_path / "secured", secure=True)
+    secured.start()
+    try:
+        secured("topic", "create", "orders")
+        secured.produce("orders", ["one"])
+        login_of(secured, tmp_path, "ann")
+        secured("acl", "allow", "ann", "--operation", "read", "--topic", "orders")
+
+        def as_ann(*arguments, **how):
+            return moldau(*arguments, "-b", secured.address(), "--command-config", tmp_path / "client.properties", **how)
+
+        read = as_ann("consume", "orders", "-e")
+        assert (read.code, read.out) == (OK, "one\n"), read
+        assert "needs WRITE" in as_ann("produce", "orders", stdin="two\n").err
+        assert "needs DELETE" in as_ann("topic", "trim", "orders", "--to", "end", "--dry-run").err
+    finally:
+        secured.close()
 
 
 def test_a_leader_that_is_lost_midway_is_named(cluster):
