@@ -95,7 +95,7 @@ def test_the_time_line_zooms_by_mouse_and_keyboard(tmp_path):
         browser.find("[data-zoom='0']").click()
 
         mouse.move_to_element(browser.find(".track .outage")).perform()
-        assert browser.find(".tip").text == "lab-1 stood still for 0.35 s, from 10.0 s on"
+        assert browser.find(".tip").text == "lab-1 stood still for 0.35 s, from 10.0 s on: caused by a fault"
         assert browser.complaints("") == []
 
 
