@@ -309,7 +309,8 @@ def test_a_user_who_may_only_read_a_topic(tmp_path):
         secured("acl", "allow", "ann", "--operation", "read", "--topic", "orders")
 
         def as_ann(*arguments, **how):
-            return moldau(*arguments, "-b", secured.address(), "--command-config", tmp_path / "client.properties", **how)
+            login = ("--command-config", tmp_path / "client.properties")
+            return moldau(*arguments, "-b", secured.address(), *login, **how)
 
         read = as_ann("consume", "orders", "-e")
         assert (read.code, read.out) == (OK, "one\n"), read
