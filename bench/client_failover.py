@@ -19,9 +19,9 @@ from typing import Any
 
 import arguments
 from brokers import ROOT
-from failover import MOST_SECONDS, figures
+from failover import MAX_RUN_SECONDS, figures
 from failover_report import lost, seconds
-from report import CLIENT_FAILOVER, tell_failures
+from report import CLIENT_FAILOVER, machine_line, tell_failures
 from run import machine
 
 from controller import progress, write_docs, write_json
@@ -43,7 +43,8 @@ def run_lab(program: pathlib.Path, client: str, scenario: pathlib.Path, report: 
     # The lab starts the python3 of PATH: this one, with the package of this checkout.
     python = {"PATH": f"{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}", "PYTHONPATH": str(ROOT / "python")}
     done = subprocess.run([program, "lab", "run", "--client", client, "--scenario", scenario, "--report", report],
-                          capture_output=True, text=True, check=False, timeout=MOST_SECONDS, env=os.environ | python)
+                          capture_output=True, text=True, check=False, timeout=MAX_RUN_SECONDS,
+                          env=os.environ | python)
     if not (report / "report.json").exists():
         raise RuntimeError(done.stderr.strip())
     found = figures(json.loads((report / "report.json").read_text(encoding="utf-8")))
@@ -92,14 +93,13 @@ def table(result: Result) -> Iterator[str]:
 
 
 def section(result: Result) -> str:
-    about = result["machine"]
     return "\n".join([
         CLIENT_FAILOVER, "",
         f"The [lab](lab.md) cuts off or freezes the one of three brokers that leads most partitions, for "
         f"{result['fault_seconds']} seconds. An outage is the longest time without an acknowledgement in a partition: "
         f"the median of {result['rounds']} runs, with the lowest and highest. Raw figures: "
         "[bench/results/client_failover.json](../bench/results/client_failover.json).", "",
-        f"- Machine: {about['cores']} cores ({about['cpu']}), {about['memory_gb']} GB.",
+        f"{machine_line(result['machine'])}.",
         *(f"- {note}" for note in result["notes"]), "", "    ./dev bench client_failover", "", *table(result)])
 
 

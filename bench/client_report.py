@@ -4,7 +4,7 @@ import statistics
 from collections.abc import Iterator
 from typing import Any
 
-from report import CLIENT, number, spread
+from report import CLIENT, machine_line, number, spread
 
 Result = dict[str, Any]
 
@@ -79,7 +79,7 @@ def section(result: Result) -> str:
         f"{result['version']}, in turns, with the same load generator (`moldau_load`). A cell is the median, with the "
         "lowest and highest of the rounds in brackets; a ratio is taken within a round and says how many times better "
         "Moldau's own client is. Raw figures: [bench/results/client.json](../bench/results/client.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
+        f"{machine_line(machine)}, "
         f"Linux {machine['kernel']}. Client and node share the cores.",
         f"- Rounds: {len(result['rounds'])}."
         f"{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",

@@ -32,7 +32,7 @@ PORT = 22290
 SCENARIOS = ("leader-killed", "controller-killed", "rolling-restart", "network-cut", "slow-disk", "disk-full",
              "power-loss")
 OF_DISKS = ("slow-disk", "disk-full", "power-loss")
-MOST_SECONDS = 420  # that a run may take: a broker that does not come back is waited for
+MAX_RUN_SECONDS = 420  # that a run may take: a broker that does not come back is waited for
 
 
 def figures(told: dict[str, Any]) -> dict[str, Any]:
@@ -83,7 +83,7 @@ class Bench:
         with open(self.reports / f"{name}.log", "wb") as log:
             subprocess.run([moldau, "wait", "isr", "-b", nodes.addresses()], stdout=log, stderr=log, check=True)
             subprocess.run([moldau, "lab", "run", "--against", nodes.addresses(), "--scenario",
-                            file, "--report", report], stdout=log, stderr=log, check=False, timeout=MOST_SECONDS)
+                            file, "--report", report], stdout=log, stderr=log, check=False, timeout=MAX_RUN_SECONDS)
         if not (report / "report.json").exists():
             raise RuntimeError(f"there is no report; see {self.reports / name}.log")
         told: dict[str, Any] = json.loads((report / "report.json").read_text(encoding="utf-8"))

@@ -22,7 +22,7 @@ import arguments
 import nodes
 from at_rest import start
 from brokers import ROOT
-from report import PYTHON_PRODUCER
+from report import PYTHON_PRODUCER, machine_line
 from run import machine
 
 from controller import progress, write_docs, write_json
@@ -71,13 +71,12 @@ def table(runs: list[dict[str, Any]]) -> str:
 
 
 def section(result: dict[str, Any]) -> str:
-    about = result["machine"]
     return "\n".join([
         PYTHON_PRODUCER, "",
         "CPU time of all threads of a process that sends records with distinct keys through [the Python "
         f"client](python.md) to three replicas: the median of {result['rounds']} runs, with the lowest and highest. "
         "Raw figures: [bench/results/python_producer.json](../bench/results/python_producer.json).", "",
-        f"- Machine: {about['cores']} cores ({about['cpu']}), {about['memory_gb']} GB, shared with the brokers.",
+        f"{machine_line(result['machine'])}, shared with the brokers.",
         *(f"- {note}" for note in result["notes"]), "", "    ./dev bench python_producer", "", table(result["runs"])])
 
 

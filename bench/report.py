@@ -34,6 +34,11 @@ TABLES = {
 }
 
 
+def machine_line(machine: dict[str, object]) -> str:
+    """How a section's line about the machine begins."""
+    return f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB"
+
+
 def number(value):
     if value >= 1000:
         return f"{value:,.0f}"
@@ -85,7 +90,7 @@ def markdown(result, command):
         "median, with the lowest and highest of the rounds in brackets. A ratio is taken within a "
         "round and says how many times better Moldau is: above 1 it is ahead, below 1 Kafka is.",
         "", LIMITS, "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
+        f"{machine_line(machine)}, "
         f"Linux {machine['kernel']}, TCP {machine['congestion_control']}. Client and broker share "
         "the cores.",
         "- Kafka: one node in KRaft mode, the JVM settings of its own start script "

@@ -34,7 +34,7 @@ constexpr auto kSynonyms = std::to_array<std::pair<std::string_view, std::string
 });
 
 /// The best of `names`: a synonym, a typo, or a name of which `word` has less or more.
-std::string most_similar(const std::string& typed, const std::vector<std::string>& names) {
+std::string closest_name(const std::string& typed, const std::vector<std::string>& names) {
     const std::string word = absl::AsciiStrToLower(typed);
     for (const auto& [foreign, own] : kSynonyms)
         if (foreign == word && std::find(names.begin(), names.end(), own) != names.end())
@@ -68,7 +68,7 @@ std::vector<std::string> similar_commands(const Command& root, const Command& pa
     if (word == "version") return {root.path + " --version"};
     std::vector<std::string> names;
     for (const Command& one : parent.commands) names.push_back(one.name);
-    const std::string similar = most_similar(word, names);
+    const std::string similar = closest_name(word, names);
     if (!similar.empty()) return {parent.command(similar)->path};
     std::vector<std::string> elsewhere;
     collect_named(root, word, elsewhere);
@@ -81,7 +81,7 @@ std::string similar_option(const Command& command, const std::string& word) {
         for (const std::string& name : option.names)
             if (name.starts_with("--")) names.push_back(name.substr(2));
     const std::string bare = word.substr(std::min(word.find_first_not_of('-'), word.size()));
-    const std::string similar = bare.size() < 2 ? "" : most_similar(bare, names);
+    const std::string similar = bare.size() < 2 ? "" : closest_name(bare, names);
     return similar.empty() ? "" : "--" + similar;
 }
 
