@@ -91,10 +91,11 @@ endif()
 # those that do not include what they use.
 option(MOLDAU_TOGETHER "Compile several files at once" ON)
 # With a sanitizer more of them: nobody waits for one changed file there, but for all.
-set(MOLDAU_BATCH 20)
+set(batch 20)
 if(MOLDAU_SANITIZE)
-    set(MOLDAU_BATCH 40)
+    set(batch 40)
 endif()
+set(MOLDAU_BATCH ${batch} CACHE STRING "Max files that are compiled as one")
 
 # moldau_together(TARGET [FILE...] [THEN FILE...]): but for these files, which have private names that others
 # have, too, or properties of their own. Those after THEN can be compiled with each other.

@@ -16,7 +16,8 @@ checked() {
     present "$@" | grep -vxFf tools/unlinted.txt || true
 }
 
-mapfile -t sources < <(checked '*.h' '*.cc')
+# The older C++ files were formatted from the start, but for these.
+mapfile -t sources < <(present '*.h' '*.cc' ':!replication/partition.cc' ':!storage/store/store.h')
 note "clang-format on ${#sources[@]} files"
 clang-format --dry-run -Werror "${sources[@]}" || failed=1
 
