@@ -30,9 +30,8 @@ moldau_test(storage_test
 
 moldau_test(log_sim
     SOURCES
-        journal/sim_test.cc log_model.cc log_sim.cc log_sim_checks.cc log_sim_journal.cc
-        log_sim_test.cc log_sim_transactions.cc
-        sim_faults.cc
+        sim/checks.cc sim/faults.cc sim/journal.cc sim/journal_sim_test.cc sim/log_sim.cc sim/log_sim_test.cc
+        sim/model.cc sim/transactions.cc
     DEPS storage sim_tests
     LABELS sim)
 

@@ -3,5 +3,5 @@ moldau_library(replica
     DEPS base)
 
 moldau_test(replica_test
-    SOURCES replica_test.cc report_test.cc returning_replica_test.cc unfit_replica_test.cc
+    SOURCES replica_test.cc report_test.cc returning_replica_test.cc unhealthy_replica_test.cc
     DEPS replica)

@@ -10,7 +10,7 @@
 #include "storage/cleaner/pass.h"
 #include "storage/cleaner/sim_workload.h"
 #include "storage/cleaner/table_reader.h"
-#include "storage/journal/prepared.h"
+#include "storage/journal/testing.h"
 #include "storage/partition_log.h"
 #include "storage/store/memory_store.h"
 

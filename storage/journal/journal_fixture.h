@@ -1,7 +1,7 @@
 #pragma once
 #include <memory>
 
-#include "storage/journal/prepared.h"
+#include "storage/journal/testing.h"
 #include "storage/log_fixture.h"
 #include "storage/lost_records.h"
 

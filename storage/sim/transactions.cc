@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "kafka/records/markers.h"
-#include "storage/log_sim.h"
+#include "storage/sim/log_sim.h"
 
 namespace storage {
 

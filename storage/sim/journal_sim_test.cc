@@ -15,8 +15,8 @@
 #include "io/disk_view.h"
 #include "kafka/records/builder.h"
 #include "storage/destroy.h"
-#include "storage/journal/prepared.h"
-#include "storage/log_sim.h"
+#include "storage/journal/testing.h"
+#include "storage/sim/log_sim.h"
 
 namespace storage {
 namespace {

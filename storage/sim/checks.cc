@@ -2,8 +2,8 @@
 
 #include "kafka/records/builder.h"
 #include "storage/checkpoint.h"
-#include "storage/log_sim.h"
 #include "storage/segment.h"
+#include "storage/sim/log_sim.h"
 
 namespace storage {
 

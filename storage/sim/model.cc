@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <map>
 
-#include "storage/log_sim.h"
+#include "storage/sim/log_sim.h"
 #include "storage/transactions.h"
 
 namespace storage {

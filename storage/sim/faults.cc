@@ -1,4 +1,4 @@
-#include "storage/sim_faults.h"
+#include "storage/sim/faults.h"
 
 #include "io/disk_view.h"
 #include "storage/checkpoint.h"

@@ -1,7 +1,7 @@
 #pragma once
 #include <memory>
 
-#include "storage/log_sim.h"
+#include "storage/sim/log_sim.h"
 
 namespace storage {
 

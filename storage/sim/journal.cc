@@ -1,5 +1,5 @@
 // What the simulated process has to do with its journal, and with the disk as a whole.
-#include "storage/log_sim.h"
+#include "storage/sim/log_sim.h"
 
 namespace storage {
 

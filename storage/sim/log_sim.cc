@@ -1,10 +1,10 @@
-#include "storage/log_sim.h"
+#include "storage/sim/log_sim.h"
 
 #include <algorithm>
 
 #include "base/check.h"
 #include "kafka/records/builder.h"
-#include "storage/sim_faults.h"
+#include "storage/sim/faults.h"
 
 namespace storage {
 

@@ -9,7 +9,7 @@
 #include "io/memory_disk.h"
 #include "kafka/records/markers.h"
 #include "storage/claims.h"
-#include "storage/journal/prepared.h"
+#include "storage/journal/testing.h"
 #include "storage/lineage.h"
 #include "storage/log.h"
 #include "storage/store/memory_store.h"

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/sim/seed_tests.h"
-#include "storage/log_sim.h"
+#include "storage/sim/log_sim.h"
 
 namespace storage {
 namespace {
