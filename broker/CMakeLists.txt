@@ -4,7 +4,7 @@ moldau_embed(console_files broker::console
     console/page/console.html console/page/console.js console/page/decode.js console/page/dom.js
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
     console/page/charts.js console/page/forms.js console/page/security.js console/page/status.js
-    console/page/topic_figures.js
+    console/page/topic_stats.js
     ${CMAKE_SOURCE_DIR}/base/look/look.css)
 
 moldau_library(broker
@@ -40,12 +40,12 @@ moldau_library(broker
         replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc
         requests/append.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc requests/leader_watch.cc
         requests/known_leaders.cc requests/leader_view.cc requests/lost_leaders.cc requests/markers.cc
-        requests/nearer_replicas.cc requests/produce_routing.cc requests/quotas.cc requests/refused_batches.cc
+        requests/read_replicas.cc requests/produce_routing.cc requests/quotas.cc requests/refused_batches.cc
         requests/relay.cc requests/resolve.cc requests/rights.cc requests/transaction_gate.cc requests/transaction_links.cc
         requests/quota_wait.cc requests/tunnel.cc
         rpc/add_to_transaction.cc rpc/call_handle.cc rpc/client.cc rpc/fetch_stream.cc rpc/group_member.cc
         rpc/group_stream.cc rpc/kafka_call.cc
-        rpc/kafka_questions.cc rpc/markers_stream.cc
+        rpc/kafka_translation.cc rpc/markers_stream.cc
         rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc
         rpc/replies.cc rpc/service.cc rpc/unary.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
@@ -63,7 +63,7 @@ moldau_library(broker
         console/timeline.cc
         console/body.cc
         console/acls.cc console/charts.cc console/sampler.cc console/topic_admin.cc
-        console/topic_figures.cc console/topics.cc console/users.cc
+        console/topic_stats.cc console/topics.cc console/users.cc
         audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
         network/audited.cc requests/auditing.cc rpc/audit_writer.cc
     APART
@@ -94,7 +94,7 @@ moldau_test(broker_test
         requests/produce_routing_test.cc requests/refused_batches_test.cc
         requests/transaction_gate_test.cc requests/transaction_links_test.cc
         requests/tunnel_test.cc
-        rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_questions_test.cc
+        rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_translation_test.cc
         rpc/message_test.cc rpc/replies_test.cc
         shard/client_usage_test.cc shard/decisions_test.cc shard/departures_test.cc shard/fetch_session_test.cc
         shard/repeated_test.cc shard/shared_question_test.cc shard/topic_waits_test.cc

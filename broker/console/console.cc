@@ -13,7 +13,7 @@
 #include "broker/console/reset.h"
 #include "broker/console/safety.h"
 #include "broker/console/topic_admin.h"
-#include "broker/console/topic_figures.h"
+#include "broker/console/topic_stats.h"
 #include "broker/console/users.h"
 #include "broker/services.h"
 #include "io/host.h"
@@ -23,7 +23,7 @@ namespace broker::console {
 // The files of page/ and of base/look/, as CMake compiles them in.
 extern const std::string_view api_js, charts_js, cluster_js, configs_js, console_css, console_html,
     console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, look_css, message_js, messages_js,
-    produce_js, reader_js, reset_js, security_js, status_js, topic_figures_js, topics_js;
+    produce_js, reader_js, reset_js, security_js, status_js, topic_stats_js, topics_js;
 
 namespace {
 
@@ -60,7 +60,7 @@ constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
                            {"/console/reset.js", reset_js, kScript},
                            {"/console/security.js", security_js, kScript},
                            {"/console/status.js", status_js, kScript},
-                           {"/console/topic_figures.js", topic_figures_js, kScript},
+                           {"/console/topic_stats.js", topic_stats_js, kScript},
                            {"/console/topics.js", topics_js, kScript}};
 
 http::Response response(const File& file) {

@@ -4,8 +4,8 @@
 
 #include "broker/handlers/handlers.h"
 #include "broker/replicas/assignments.h"
-#include "broker/requests/nearer_replicas.h"
 #include "broker/requests/quotas.h"
+#include "broker/requests/read_replicas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "io/shard.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/rpc/kafka_questions.h"
+#include "broker/rpc/kafka_translation.h"
 #include "controller/names.h"
 #include "kafka/consumer_assignment.h"
 #include "kafka/consumer_protocol.h"

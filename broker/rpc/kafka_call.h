@@ -4,7 +4,7 @@
 
 #include "broker/network/kafka_client.h"
 #include "broker/rpc/calls.h"
-#include "broker/rpc/kafka_questions.h"
+#include "broker/rpc/kafka_translation.h"
 #include "broker/rpc/message.h"
 #include "broker/rpc/operation.h"
 #include "broker/rpc/reply_memory.h"

@@ -5,7 +5,7 @@ import { badge, check, el, field, figure, link, named, number, panel, table, upd
 import { changeButton, input, reload } from "./forms.js";
 import { messages } from "./messages.js";
 import { keepFresh } from "./status.js";
-import { TopicFigures } from "./topic_figures.js";
+import { TopicFigures } from "./topic_stats.js";
 
 /** How partitions do, by counts of what is wrong. */
 function health({ offline, under_min_isr: under, under_replicated: behind }) {

@@ -1,4 +1,4 @@
-#include "broker/requests/nearer_replicas.h"
+#include "broker/requests/read_replicas.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "broker/rpc/kafka_questions.h"
+#include "broker/rpc/kafka_translation.h"
 
 #include <array>
 #include <limits>

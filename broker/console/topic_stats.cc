@@ -1,4 +1,4 @@
-#include "broker/console/topic_figures.h"
+#include "broker/console/topic_stats.h"
 
 #include <algorithm>
 #include <cstdlib>
