@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "base/function.h"
-#include "coordination/journal.h"
+#include "coordination/coordinator_log.h"
 #include "coordination/partition_of.h"
 #include "io/shard.h"
 

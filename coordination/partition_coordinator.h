@@ -12,8 +12,8 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "coordination/excerpt.h"
-#include "coordination/journal.h"
+#include "coordination/coordinator_log.h"
+#include "coordination/replay_buffer.h"
 #include "io/shard.h"
 #include "kafka/errors.h"
 

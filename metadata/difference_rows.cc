@@ -99,7 +99,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Metadata answers error 17 instead of 3 for a topic that can't be auto-created "
              "because its name is reserved or collides with another",
      .why = "The client fails at once instead of retrying until its timeout",
-     .test = "controller/topics_test.cc::CollideInDotsAndUnderscores"},
+     .test = "controller/decisions/topics_test.cc::CollideInDotsAndUnderscores"},
     {.name = "repeated-topic",
      .what = "A topic or resource that a request names several times is answered once",
      .why = "A small request could ask for a huge response",
@@ -154,7 +154,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "names are error 40. [Options](options.md) of absent features have no effect, or are "
              "rejected if they would switch the feature on",
      .why = "There are no plug-ins, and renewed key files are reloaded automatically",
-     .test = "controller/configs_test.cc::RefusesEachForItsReason"},
+     .test = "controller/decisions/configs_test.cc::RefusesEachForItsReason"},
     {.name = "described-configs",
      .what = "DescribeConfigs and CreateTopics show normalized values, and the value in effect "
              "where Kafka has null, as for `log.retention.ms`. Some synonyms, types and limits are "
@@ -206,7 +206,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
          "checked it too. ACLs compare addresses by value, and `Group:` principals apply to the "
          "groups of an OAUTHBEARER token",
      .why = "Rights hold beside controllers of older releases, and need no plug-in",
-     .test = "controller/service_test.cc::TheBrokersSettingsApply"},
+     .test = "controller/service/service_test.cc::TheBrokersSettingsApply"},
     {.name = "key-file-types",
      .what = "Key files are recognized by their content, whatever `ssl.keystore.type` says",
      .why = "PEM, PKCS #12 and JKS work without further options",

@@ -26,6 +26,13 @@ ROOMS = {
     "security": [
         ("identity", "rights"),
     ],
+    "controller": [
+        ("decisions", "raft"),
+        ("wire",),
+        ("quorum", "rpc"),
+        ("service",),
+        ("sim",),
+    ],
     "broker": [
         ("settings",),
         ("access",),
@@ -63,10 +70,8 @@ OUTSIDE = ("bench", "examples", "tests")
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
     r"base/throttle",
-    r"controller/(topics|brokers|partitions|elections\w*|placement|configs|producer_ids|features)",
-    r"controller/(acls|access_events|client_quotas|mutation_quotas|requester|scram_users|security|tokens)",
-    r"controller/(authorization|denial|refusals)",
-    r"controller/(liveness|log_election|log_reports|reassignments|names|decision|entry|events|controller)",
+    r"controller/decisions/\w+",
+    r"controller/service/(access_events|authorization|denial|events|refusals)",
     r"controller/raft/\w+",
     r"controller/quorum/(roster|send_queue|wire)",
     r"controller/rpc/wire",

@@ -41,7 +41,7 @@ def test_includes_that_are_in_order(tmp_path):
         "base/varint.h": "#pragma once\n",
         "storage/log.h": '#include "base/varint.h"\n#include "kafka/records/batch.h"\n'
                          '#include "storage/store/store.h"\n#include <vector>\n',
-        "broker/node.cc": '#include "groups/group.h"\n#include "controller/topics.h"\n',
+        "broker/node.cc": '#include "groups/group.h"\n#include "controller/decisions/topics.h"\n',
         "bench/crc.cc": '#include "broker/node.h"\n',
     }) == []
 
@@ -52,7 +52,7 @@ def test_includes_that_are_in_order(tmp_path):
     ("io/a.cc", '#include "kafka/wire.h"'),
     ("kafka/records/a.h", '#include "metadata/image.h"'),
     ("storage/store/a.cc", '#include "broker/node.h"'),
-    ("controller/a.cc", '#include "replication/replica/replica.h"'),
+    ("controller/service/a.cc", '#include "replication/replica/replica.h"'),
     ("groups/a.cc", '  #  include "broker/node.h"'),
     ("broker/services.h", '#include "cli/terminal/command.h"'),
     ("broker/services.h", '#include "bench/load.h"'),
@@ -107,7 +107,7 @@ def test_where_grpc_may_be_used(tmp_path):
     "struct S { const absl::flat_hash_map<int, int>& rows() const; };\n"
     "void f(S& s) { for (auto& row : s.rows()) { g(row); } }\n",
 ])
-@pytest.mark.parametrize("file", ["controller/topics.cc", "replication/replica/replica.h",
+@pytest.mark.parametrize("file", ["controller/decisions/topics.cc", "replication/replica/replica.h",
                                   "groups/group.cc", "metadata/image.cc", "storage/retention.cc"])
 def test_an_impure_core_is_found(tmp_path, file, text):
     assert len(check(tmp_path, {file: text})) == 1

@@ -11,7 +11,7 @@
 #include "coordination/partition_coordinator.h"
 #include "io/shard.h"
 #include "transactions/config.h"
-#include "transactions/outside.h"
+#include "transactions/environment.h"
 #include "transactions/requests.h"
 #include "transactions/transactions.h"
 

@@ -13,7 +13,7 @@
 #include "transactions/config.h"
 #include "transactions/coordinator.h"
 #include "transactions/effects.h"
-#include "transactions/outside.h"
+#include "transactions/environment.h"
 #include "transactions/transactions.h"
 
 namespace replication {

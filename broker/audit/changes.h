@@ -4,7 +4,7 @@
 #include <string>
 
 #include "broker/audit/event.h"
-#include "controller/requests.h"
+#include "controller/service/requests.h"
 #include "kafka/api.h"
 #include "kafka/messages/alter_replica_log_dirs.h"
 #include "kafka/messages/delete_groups.h"

@@ -9,7 +9,7 @@
 #include "broker/console/body.h"
 #include "broker/console/kafka_status.h"
 #include "broker/console/scan.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 #include "io/shard.h"
 #include "kafka/messages/produce.h"
 #include "kafka/records/builder.h"

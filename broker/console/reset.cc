@@ -11,7 +11,7 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 #include "kafka/messages/offset_commit.h"
 #include "spdlog/fmt/fmt.h"
 

@@ -7,9 +7,9 @@
 
 #include "base/function.h"
 #include "broker/requests/call.h"
-#include "controller/any_request.h"
-#include "controller/authorization.h"
-#include "controller/refusals.h"
+#include "controller/service/any_request.h"
+#include "controller/service/authorization.h"
+#include "controller/service/refusals.h"
 
 namespace broker::handlers {
 

@@ -4,7 +4,7 @@
 
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
-#include "controller/refusals.h"
+#include "controller/service/refusals.h"
 #include "security/rights/quotas.h"
 
 namespace broker::handlers {

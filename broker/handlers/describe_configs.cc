@@ -9,7 +9,7 @@
 #include "broker/access/access.h"
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 #include "metadata/certificate_warnings.h"
 #include "metadata/described_config.h"
 

@@ -7,7 +7,7 @@
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 
 namespace broker::handlers {
 

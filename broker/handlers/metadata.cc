@@ -10,7 +10,7 @@
 #include "broker/requests/known_leaders.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 
 namespace broker::handlers {
 

@@ -4,7 +4,7 @@
 
 #include "base/function.h"
 #include "base/ids.h"
-#include "controller/producer_ids.h"
+#include "controller/decisions/producer_ids.h"
 #include "kafka/errors.h"
 
 namespace io {

@@ -4,7 +4,7 @@
 #include "broker/handlers/controlled.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
-#include "controller/security.h"
+#include "controller/decisions/security.h"
 #include "kafka/messages/describe_acls.h"
 #include "kafka/messages/describe_user_scram_credentials.h"
 #include "metadata/scram_user.h"

@@ -14,7 +14,7 @@
 #include "broker/replicas/testing.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/shard/client_usage.h"
-#include "controller/service_testing.h"
+#include "controller/service/testing.h"
 #include "groups/coordinators.h"
 #include "io/fake_shards.h"
 #include "io/memory_disk.h"

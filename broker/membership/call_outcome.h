@@ -3,7 +3,7 @@
 
 #include "base/status.h"
 #include "controller/rpc/messages.h"
-#include "controller/service.h"
+#include "controller/service/service.h"
 #include "kafka/errors.h"
 
 /// How the active controller's answer comes through another node: as it would come from one in this

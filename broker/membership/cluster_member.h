@@ -14,7 +14,7 @@
 #include "controller/quorum/peers.h"
 #include "controller/rpc/client.h"
 #include "controller/rpc/endpoint.h"
-#include "controller/service.h"
+#include "controller/service/service.h"
 #include "io/shard.h"
 #include "io/transport/server.h"
 

@@ -12,9 +12,9 @@
 #include "base/function.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "controller/any_request.h"
 #include "controller/rpc/client.h"
-#include "controller/service.h"
+#include "controller/service/any_request.h"
+#include "controller/service/service.h"
 #include "io/shard.h"
 
 namespace broker {

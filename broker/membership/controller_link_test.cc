@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "broker/membership/registration.h"
-#include "controller/service_testing.h"
+#include "controller/service/testing.h"
 #include "io/run_on.h"
 #include "storage/store/memory_store.h"
 

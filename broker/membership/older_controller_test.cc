@@ -6,7 +6,7 @@
 #include "base/bytes.h"
 #include "broker/membership/controller_link.h"
 #include "controller/rpc/fixture.h"
-#include "controller/service_testing.h"
+#include "controller/service/testing.h"
 #include "io/run_on.h"
 #include "storage/store/memory_store.h"
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "broker/services.h"
-#include "controller/service.h"
+#include "controller/service/service.h"
 #include "groups/coordinators.h"
 #include "io/process.h"
 #include "io/shard.h"

@@ -7,7 +7,7 @@
 #include "base/status.h"
 #include "broker/monitor/probes.h"
 #include "broker/settings.h"
-#include "controller/service.h"
+#include "controller/service/service.h"
 
 namespace http {
 class Server;

@@ -5,7 +5,7 @@
 #include <future>
 
 #include "broker/access/access.h"
-#include "controller/service_testing.h"
+#include "controller/service/testing.h"
 #include "io/run_on.h"
 #include "io/socket_fixture.h"
 #include "storage/store/memory_store.h"

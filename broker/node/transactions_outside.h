@@ -6,7 +6,7 @@
 #include "broker/requests/transaction_links.h"
 #include "broker/shard/local.h"
 #include "metadata/features.h"
-#include "transactions/outside.h"
+#include "transactions/environment.h"
 
 namespace broker {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "groups/topics.h"
-#include "transactions/outside.h"
+#include "transactions/environment.h"
 
 /// Of a broker in tests that has no others around it.
 namespace broker {

@@ -1,7 +1,7 @@
 #include "broker/requests/rights.h"
 
 #include "broker/requests/auditing.h"
-#include "controller/denial.h"
+#include "controller/service/denial.h"
 #include "io/shard.h"
 #include "spdlog/spdlog.h"
 

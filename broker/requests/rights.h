@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "broker/requests/call.h"
-#include "controller/requester.h"
+#include "controller/decisions/requester.h"
 #include "kafka/rights.h"
 
 /// Whether the client of a call has the right to a resource. Without an authorizer everybody has

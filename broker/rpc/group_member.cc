@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/rpc/kafka_translation.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 #include "kafka/consumer_assignment.h"
 #include "kafka/consumer_protocol.h"
 #include "kafka/header.h"

@@ -13,7 +13,7 @@
 #include "broker/requests/quotas.h"
 #include "broker/requests/rights.h"
 #include "broker/rpc/replies.h"
-#include "controller/names.h"
+#include "controller/decisions/names.h"
 #include "io/transport/connection.h"
 #include "io/transport/convert.h"
 #include "io/transport/security.h"

@@ -10,7 +10,7 @@
 #include "cli/cluster/describe.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "controller/denial.h"
+#include "controller/service/denial.h"
 #include "security/rights/address.h"
 #include "security/rights/authorizer.h"
 

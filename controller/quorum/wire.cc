@@ -11,7 +11,7 @@
 #include <variant>
 
 #include "base/check.h"
-#include "controller/raft/newer.h"
+#include "controller/raft/configuration_format.h"
 #include "controller/wire/features.h"
 #include "controller/wire/ids.h"
 #include "proto/raft.pb.h"

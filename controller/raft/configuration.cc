@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/varint.h"
-#include "controller/raft/newer.h"
+#include "controller/raft/configuration_format.h"
 
 namespace raft {
 

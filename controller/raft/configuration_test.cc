@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
-#include "controller/raft/newer.h"
+#include "controller/raft/configuration_format.h"
 
 namespace raft {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "controller/raft/newer.h"
+#include "controller/raft/configuration_format.h"
 
 namespace raft {
 

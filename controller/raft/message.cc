@@ -1,6 +1,6 @@
 #include "controller/raft/message.h"
 
-#include "controller/raft/newer.h"
+#include "controller/raft/configuration_format.h"
 
 namespace raft {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "base/ids.h"
+#include "controller/decisions/requester.h"
 #include "controller/raft/types.h"
-#include "controller/requester.h"
 #include "metadata/features.h"
 
 /// What nodes ask of each other apart from Raft's own messages: see proto/controller.proto.

@@ -314,7 +314,7 @@ def test_a_broker_with_stale_metadata(direct: Walk) -> None:
     routes = [row._replace(needs=row.needs.split(", ")[0]) for row in console_rows(topic) if "topic" in row.needs]
     assert wrong_console_responses(direct, stale, routes) == []
 
-    forwarded = set(re.findall(r"X\((\w+)\)", source("controller/requests.h")))
+    forwarded = set(re.findall(r"X\((\w+)\)", source("controller/service/requests.h")))
     waiting = []
     for row in kafka_rows(topic):
         for need, refusal in row.refusals():

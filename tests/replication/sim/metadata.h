@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "controller/brokers.h"
-#include "controller/controller.h"
-#include "controller/decision.h"
-#include "controller/liveness.h"
+#include "controller/decisions/brokers.h"
+#include "controller/decisions/controller.h"
+#include "controller/decisions/decision.h"
+#include "controller/decisions/liveness.h"
 #include "replication/replica/replica.h"
 
 namespace replica::sim {

@@ -1,0 +1,17 @@
+moldau_library(decisions
+    SOURCES
+        acls.cc brokers.cc controller.cc elections.cc features.cc liveness.cc log_reports.cc mutation_quotas.cc
+        names.cc partitions.cc placement.cc rebalance.cc scram_users.cc security.cc tokens.cc topics.cc
+    APART client_quotas.cc configs.cc elections_request.cc log_election.cc reassignments.cc
+    DEPS base identity proto kafka metadata rights)
+
+moldau_test(controller_test
+    SOURCES
+        brokers_test.cc configs_test.cc drains_test.cc elections_test.cc features_test.cc liveness_test.cc
+        log_election_test.cc log_reports_test.cc mutation_quotas_test.cc partitions_test.cc placement_test.cc
+        reassignments_test.cc rebalance_test.cc security_test.cc tokens_test.cc topics_test.cc
+    DEPS decisions)
+
+add_executable(decisions_bench decisions_bench.cc)
+target_link_libraries(decisions_bench PRIVATE moldau_decisions benchmark::benchmark)
+set_target_properties(decisions_bench PROPERTIES EXCLUDE_FROM_ALL TRUE)

@@ -1,0 +1,118 @@
+#include <algorithm>
+#include <set>
+
+#include "controller/decisions/security.h"
+#include "metadata/features.h"
+#include "metadata/records.h"
+#include "security/rights/acls.h"
+
+namespace controller {
+
+namespace {
+
+using kafka::Error;
+using kafka::ErrorCode;
+using Filter = kafka::DeleteAclsRequest::DeleteAclsFilter;
+using FilterResult = kafka::DeleteAclsResponse::DeleteAclsFilterResult;
+
+rights::Acl acl_to_create(const kafka::CreateAclsRequest::AclCreation& in) {
+    return {{static_cast<rights::ResourceType>(in.resource_type), in.resource_name,
+             static_cast<rights::PatternType>(in.resource_pattern_type)},
+            in.principal,
+            in.host,
+            static_cast<rights::Operation>(in.operation),
+            static_cast<rights::Permission>(in.permission_type)};
+}
+
+rights::AclFilter filter_of(const Filter& in) {
+    return {static_cast<rights::ResourceType>(in.resource_type_filter),
+            in.resource_name_filter,
+            static_cast<rights::PatternType>(in.pattern_type_filter),
+            in.principal_filter,
+            in.host_filter,
+            static_cast<rights::Operation>(in.operation),
+            static_cast<rights::Permission>(in.permission_type)};
+}
+
+FilterResult::DeleteAclsMatchingAcl told_of(const rights::Acl& acl) {
+    return {ErrorCode::none,
+            std::nullopt,
+            static_cast<int8_t>(acl.pattern.type),
+            acl.pattern.name,
+            static_cast<int8_t>(acl.pattern.kind),
+            acl.principal,
+            acl.host,
+            static_cast<int8_t>(acl.operation),
+            static_cast<int8_t>(acl.permission)};
+}
+
+}  // namespace
+
+std::optional<Error> newer_acl_refusal(const metadata::Image& image,
+                                       const kafka::CreateAclsRequest& request) {
+    const auto is_newer = [](const auto& creation) {
+        return rights::names_range_or_group(acl_to_create(creation));
+    };
+    if (metadata::audit_served(image) || std::ranges::none_of(request.creations, is_newer))
+        return std::nullopt;
+    return Error{ErrorCode::unsupported_version,
+                 "ACLs for address ranges and groups need metadata.version 8: once every node runs "
+                 "this version of Moldau, raise it with 'moldau cluster features upgrade'"};
+}
+
+Decision<kafka::CreateAclsResponse> create_acls(const State& state,
+                                                const kafka::CreateAclsRequest& request) {
+    Decision<kafka::CreateAclsResponse> d;
+    std::set<rights::Acl> added;
+    for (const auto& creation : request.creations) {
+        auto acl = acl_to_create(creation);
+        if (auto why = rights::why_not_creatable(acl); !why.empty()) {
+            d.response.results.push_back({ErrorCode::invalid_request, std::move(why)});
+            continue;
+        }
+        d.response.results.push_back({ErrorCode::none, std::nullopt});
+        if (!state.image.acls()->contains(acl)) added.insert(std::move(acl));
+    }
+    auto refusal = level_refusal(state.image);
+    if (!refusal) refusal = newer_acl_refusal(state.image, request);
+    if (!refusal && added.size() > kMostChanges) refusal = too_many_changes();
+    if (refusal) {
+        d.response.results.assign(request.creations.size(), {refusal->code, refusal->message});
+        return d;
+    }
+    for (const auto& acl : added) d.records.push_back(metadata::acl_record(acl));
+    return d;
+}
+
+Decision<kafka::DeleteAclsResponse> delete_acls(const State& state,
+                                                const kafka::DeleteAclsRequest& request) {
+    Decision<kafka::DeleteAclsResponse> d;
+    const auto refuse = [&](const Error& error) {
+        d.response.filter_results.assign(request.filters.size(), {error.code, error.message, {}});
+        return d;
+    };
+    if (const auto error = level_refusal(state.image)) return refuse(*error);
+    std::set<rights::Acl> removed;
+    size_t matches = 0;
+    for (const auto& in : request.filters) {
+        const auto filter = filter_of(in);
+        if (auto why = rights::why_invalid(filter); !why.empty()) {
+            d.response.filter_results.push_back({ErrorCode::invalid_request, std::move(why), {}});
+            continue;
+        }
+        auto& out = d.response.filter_results.emplace_back();
+        out.error_message.reset();
+        for (auto& acl : state.image.acls()->matching(filter)) {
+            if (++matches > kMostChanges)
+                return refuse({ErrorCode::invalid_request,
+                               "Cannot remove more than " + std::to_string(kMostChanges) +
+                                   " acls in a single delete operation."});
+            out.matching_acls.push_back(told_of(acl));
+            removed.insert(std::move(acl));
+        }
+    }
+    for (const auto& acl : removed) d.records.push_back(metadata::acl_record(acl, true));
+    return d;
+}
+
+}  // namespace controller

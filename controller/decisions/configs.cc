@@ -1,0 +1,304 @@
+#include "controller/decisions/configs.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <set>
+
+#include "base/option_text.h"
+#include "controller/decisions/elections.h"
+#include "controller/decisions/rebalance.h"
+#include "controller/decisions/security.h"
+#include "metadata/broker_options.h"
+#include "metadata/drained.h"
+#include "metadata/features.h"
+#include "metadata/group_options.h"
+#include "metadata/option_rules.h"
+#include "metadata/records.h"
+#include "metadata/topic_options.h"
+
+namespace controller {
+
+namespace {
+
+using kafka::Error;
+using kafka::ErrorCode;
+using metadata::Configs;
+
+constexpr int8_t kTopicResource = 2;
+constexpr int8_t kBrokerResource = 4;
+constexpr int8_t kGroupResource = 32;
+constexpr size_t kLongestValue = 32 * 1024;
+
+enum class Operation : int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
+
+/// One change of one config, in the form that both requests have in common.
+struct Change {
+    std::string name;
+    int8_t operation;
+    std::optional<std::string> value;
+};
+
+/// A resource that may have configs, and what is set of it.
+struct Resource {
+    int8_t type = 0;
+    std::string name;
+    base::BrokerId broker = metadata::kNoBroker;  // of that type
+    Configs now;
+};
+
+Error invalid_config(std::string why) { return {ErrorCode::invalid_config, std::move(why)}; }
+Error invalid_request(std::string why) { return {ErrorCode::invalid_request, std::move(why)}; }
+
+/// Groups need not be there: what is set of one holds once it is.
+kafka::Outcome<Resource> find_group(const State& state, const std::string& name) {
+    if (name.empty()) return invalid_request("no group is named");
+    if (!metadata::group_configs_served(state.image))
+        return Error{ErrorCode::unsupported_version,
+                     "Configs of groups need metadata.version 6: once every node runs this version "
+                     "of Moldau, raise it with 'moldau cluster features upgrade'"};
+    return Resource{kGroupResource, name, metadata::kNoBroker, state.image.group_configs(name)};
+}
+
+kafka::Outcome<Resource> find(const State& state, int8_t type, const std::string& name) {
+    if (type == kTopicResource) {
+        if (!state.image.topic(name))
+            return Error{ErrorCode::unknown_topic_or_partition, "there is no topic " + name};
+        return Resource{type, name, metadata::kNoBroker, state.image.topic_configs(name)};
+    }
+    if (type == kGroupResource) return find_group(state, name);
+    if (type != kBrokerResource)
+        return invalid_request("configs of resource type " + std::to_string(type) +
+                               " can't be changed");
+    if (name.empty())
+        return Resource{type, name, metadata::kNoBroker, state.image.cluster_configs()};
+    int32_t id = -1;
+    auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), id);
+    if (error != std::errc{} || end != name.data() + name.size() || id < 0)
+        return invalid_request("a broker is named by its number, not " + name);
+    if (!state.image.broker(base::BrokerId{id}))
+        return Error{ErrorCode::broker_id_not_registered, "broker " + name + " is not registered"};
+    return Resource{type, name, base::BrokerId{id}, state.image.broker_configs(base::BrokerId{id})};
+}
+
+/// What the option would be if nothing were said of this resource, for lists that grow from there.
+std::string in_force(const State& state, const Resource& r, const std::string& name) {
+    if (auto it = r.now.find(name); it != r.now.end()) return it->second;
+    if (r.type == kGroupResource)
+        return metadata::group_options().find(name)->fallback.value_or("");
+    auto view = state.configs();
+    auto entry = r.type == kTopicResource ? view.topic(Configs{}, name) : view.broker(name);
+    return entry.value.value_or("");
+}
+
+std::string joined(const std::vector<std::string>& words) {
+    std::string out;
+    for (const auto& w : words) out += (out.empty() ? "" : ",") + w;
+    return out;
+}
+
+/// The value as it is to be stored.
+kafka::Outcome<std::string> checked(const base::Option& option, const std::string& value) {
+    if (value.size() > kLongestValue)
+        return invalid_config(option.name + " is longer than " + std::to_string(kLongestValue));
+    if (const auto taken = metadata::check_value(option, value); !taken.ok())
+        return invalid_config(base::message(taken));
+    return normalized(option, value);
+}
+
+/// As Kafka words it, which some clients look at. `of`: "topic ".
+Error unknown_config(const std::string& of, const base::OptionTable& known,
+                     const std::string& name) {
+    const auto nearest = known.nearest(name);
+    return invalid_config("Unknown " + of + "config name: " + name.substr(0, 100) +
+                          (nearest.empty() ? "" : "; did you mean " + nearest + "?"));
+}
+
+kafka::Outcome<const base::Option*> option_in(const std::string& of, const base::OptionTable& known,
+                                              const std::string& name) {
+    const base::Option* option = known.find(name);
+    if (option == nullptr) return unknown_config(of, known, name);
+    return option;
+}
+
+kafka::Outcome<const base::Option*> topic_option(const std::string& name) {
+    return option_in("topic ", metadata::topic_options(), name);
+}
+
+/// What Kafka takes at run time is taken, with or without effect. `all`: for all brokers.
+kafka::Outcome<const base::Option*> broker_option(const std::string& name, bool all) {
+    const base::Option* option = metadata::find_broker_option(name);
+    if (option == nullptr) {
+        const auto foreign = metadata::foreign_key(name);
+        if (foreign.answer == metadata::Foreign::Answer::unknown)
+            return unknown_config("", metadata::broker_options(), name);
+        if (foreign.answer == metadata::Foreign::Answer::refused)
+            return invalid_request(name + " is not supported: " + foreign.why);
+    }
+    if (option == nullptr || option->scope == base::OptionScope::fixed)
+        return invalid_request(name + " can only be changed by a restart");
+    if (all && option->scope != base::OptionScope::cluster)
+        return invalid_request(name + " can only be changed for one broker at a time");
+    return option;
+}
+
+kafka::Outcome<const base::Option*> option_of(const Resource& r, const std::string& name) {
+    if (r.type == kTopicResource) return topic_option(name);
+    if (r.type == kGroupResource) return option_in("group ", metadata::group_options(), name);
+    return broker_option(name, r.broker == metadata::kNoBroker);
+}
+
+/// Applies one change to `next`.
+std::optional<Error> apply(const State& state, const Resource& r, const Change& c, Configs& next) {
+    const auto operation = static_cast<Operation>(c.operation);
+    if (c.operation < 0 || c.operation > 3)
+        return invalid_request("there is no config operation " + std::to_string(c.operation));
+    if (operation == Operation::remove) {
+        next.erase(c.name);
+        return std::nullopt;
+    }
+    const auto option = option_of(r, c.name);
+    if (!option) return option.error();
+    if (!c.value) return invalid_request(c.name + " has no value");
+    std::string value = *c.value;
+    if (operation != Operation::set) {
+        if ((*option)->type != base::OptionType::list)
+            return invalid_config(std::string("Can't ") +
+                                  (operation == Operation::append ? "APPEND" : "SUBTRACT") +
+                                  " to key " + c.name + " because its type is not LIST.");
+        auto words = base::split_list(in_force(state, r, c.name));
+        for (const auto& word : base::split_list(*c.value)) {
+            std::erase(words, word);
+            if (operation == Operation::append) words.push_back(word);
+        }
+        value = joined(words);
+    }
+    auto stored = checked(**option, value);
+    if (!stored) return stored.error();
+    next.insert_or_assign(c.name, *std::move(stored));
+    return std::nullopt;
+}
+
+/// The topic's own value, or the default: also where only another version can read it.
+int64_t int_or(const Configs& configs, const std::string& name) {
+    const base::Option& option = *metadata::topic_options().find(name);
+    const auto it = configs.find(name);
+    if (it != configs.end())
+        if (const auto own = parse(option, it->second); own.ok()) return std::get<int64_t>(*own);
+    return std::get<int64_t>(*parse(option, *option.fallback));
+}
+
+/// Whether a topic's configs go together.
+std::optional<Error> check_together(const Configs& configs) {
+    if (int_or(configs, "min.compaction.lag.ms") > int_or(configs, "max.compaction.lag.ms"))
+        return invalid_config("min.compaction.lag.ms is larger than max.compaction.lag.ms");
+    return std::nullopt;
+}
+
+v1::Record record_of(const Resource& r, const std::string& key,
+                     const std::optional<std::string>& value) {
+    if (r.type == kTopicResource) return metadata::topic_config_record(r.name, key, value);
+    if (r.type == kGroupResource) return metadata::group_config_record(r.name, key, value);
+    return metadata::broker_config_record(r.broker, key, value);
+}
+
+/// The records for one resource; `replace`: what the changes don't name is removed.
+kafka::Outcome<Records> changed(const State& state, int8_t type, const std::string& name,
+                                const std::vector<Change>& changes, bool replace) {
+    auto resource = find(state, type, name);
+    if (!resource) return resource.error();
+    Configs next = replace ? Configs{} : resource->now;
+    std::set<std::string_view> seen;
+    for (const auto& c : changes) {
+        if (!seen.insert(c.name).second) return invalid_request("duplicate config " + c.name);
+        if (auto e = apply(state, *resource, c, next)) return *e;
+    }
+    if (resource->type == kTopicResource)
+        if (auto e = check_together(next)) return *e;
+
+    Records records;
+    for (const auto& [key, value] : next)
+        if (auto it = resource->now.find(key); it == resource->now.end() || it->second != value)
+            records.push_back(record_of(*resource, key, value));
+    for (const auto& [key, value] : resource->now)
+        if (!next.contains(key)) records.push_back(record_of(*resource, key, std::nullopt));
+    return records;
+}
+
+std::vector<Change> changes_of(const kafka::AlterConfigsRequest::AlterConfigsResource& r) {
+    std::vector<Change> out;
+    for (const auto& c : r.configs) out.push_back({c.name, 0, c.value});
+    return out;
+}
+std::vector<Change> changes_of(
+    const kafka::IncrementalAlterConfigsRequest::AlterConfigsResource& r) {
+    std::vector<Change> out;
+    for (const auto& c : r.configs) out.push_back({c.name, c.config_operation, c.value});
+    return out;
+}
+
+template <class Response, class Request>
+Decision<Response> decide(const State& state, const Request& request, bool replace) {
+    Decision<Response> d;
+    std::map<std::pair<int8_t, std::string>, int> count;
+    for (const auto& r : request.resources) ++count[{r.resource_type, r.resource_name}];
+    // Groups need not be there, so that a request could name any number of them.
+    const bool too_many = std::ranges::count_if(count, [](const auto& named) {
+                              return named.first.first == kGroupResource;
+                          }) > static_cast<ptrdiff_t>(kMostChanges);
+    std::set<std::pair<int8_t, std::string>> answered;
+    for (const auto& r : request.resources) {
+        if (!answered.emplace(r.resource_type, r.resource_name).second) continue;
+        auto& row = d.response.responses.emplace_back();
+        row.resource_type = r.resource_type;
+        row.resource_name = r.resource_name;
+        row.error_message.reset();
+        kafka::Outcome<Records> records =
+            count[{r.resource_type, r.resource_name}] > 1
+                ? invalid_request("duplicate resource in the request")
+            : too_many && r.resource_type == kGroupResource
+                ? too_many_changes()
+                : changed(state, r.resource_type, r.resource_name, changes_of(r), replace);
+        if (!records) {
+            row.error_code = records.error().code;
+            row.error_message = records.error().message;
+            continue;
+        }
+        if (request.validate_only) continue;
+        for (auto& record : *records) d.records.push_back(std::move(record));
+    }
+    const auto changes = [&](std::string_view option) {
+        return std::ranges::any_of(
+            d.records, [&](const v1::Record& r) { return r.config().name() == option; });
+    };
+    if (changes("min.insync.replicas") || changes("unclean.leader.election.enable"))
+        review_partitions(state, d.records);
+    if (changes(metadata::kDrained)) follow_drains(state, d.records);
+    return d;
+}
+
+}  // namespace
+
+Decision<kafka::AlterConfigsResponse> alter_configs(const State& state,
+                                                    const kafka::AlterConfigsRequest& request) {
+    return decide<kafka::AlterConfigsResponse>(state, request, true);
+}
+
+Decision<kafka::IncrementalAlterConfigsResponse> incremental_alter_configs(
+    const State& state, const kafka::IncrementalAlterConfigsRequest& request) {
+    return decide<kafka::IncrementalAlterConfigsResponse>(state, request, false);
+}
+
+kafka::Outcome<Configs> new_topic_configs(Configs configs) {
+    for (auto& [name, value] : configs) {
+        const auto option = topic_option(name);
+        if (!option) return option.error();
+        auto stored = checked(**option, value);
+        if (!stored) return stored.error();
+        value = *std::move(stored);
+    }
+    if (auto e = check_together(configs)) return *e;
+    return configs;
+}
+
+}  // namespace controller

@@ -1,0 +1,172 @@
+#include "controller/decisions/features.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include "metadata/records.h"
+#include "security/rights/acls.h"
+#include "security/rights/quotas.h"
+
+namespace controller {
+
+namespace {
+
+using kafka::Error;
+using kafka::ErrorCode;
+using Update = kafka::UpdateFeaturesRequest::FeatureUpdateKey;
+
+enum Kind : int8_t { upgrade = 1, safe_downgrade = 2, unsafe_downgrade = 3 };
+
+/// Version 0 says it otherwise.
+int8_t kind_of(const Update& update) {
+    return update.allow_downgrade ? int8_t{safe_downgrade} : update.upgrade_type;
+}
+
+Error refused(std::string why) { return {ErrorCode::invalid_update_version, std::move(why)}; }
+
+/// Why nodes that know no higher level of metadata.version than this could not take part in the
+/// cluster as it is; empty: they could.
+std::string needs_more_than(int16_t level, const State& state) {
+    const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
+        state.image.topic("__moldau_audit"))
+        return "the cluster has an audit trail, which" + at + " neither writes nor protects";
+    if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
+        std::ranges::any_of(state.image.acls()->matching({}), rights::names_range_or_group))
+        return "there are ACLs for address ranges or groups, which nodes of" + at +
+               " would ignore: delete them";
+    if (level < metadata::kLevelWithGroupConfigs && !state.image.all_group_configs().empty())
+        return "there are configs of groups, which" + at + " can't record: delete them";
+    if (level < metadata::kLevelWithTokens && !state.image.delegation_tokens().empty())
+        return "there are delegation tokens, which" + at + " can't record: expire them";
+    if (level < metadata::kLevelWithSecurity &&
+        (!state.image.scram_users().empty() || state.image.acls()->size() > 0 ||
+         !state.image.quotas()->empty()))
+        return "there are SCRAM users, ACLs or quotas, which" + at + " can't record: delete them";
+    // A follower of theirs can't go on within the offsets that a leader's empty batch spans. Such
+    // batches outlive the cleanup.policy that they come from.
+    const bool compacted =
+        level < metadata::kLevelWithTransactions && metadata::transactions_served(state.image);
+    for (const auto& [name, topic] : state.image.topics()) {
+        if (level < metadata::kLevelWithLogReports && metadata::log_reports_served(state.image) &&
+            std::ranges::any_of(topic->partitions, [](const auto& p) {
+                return !p->offline_replicas.empty() || !p->corrupt_replicas.empty() ||
+                       !p->log_reports.empty() || !p->last_known_elr.empty();
+            }))
+            return "topic " + name +
+                   " has replicas that are offline, corrupt or recovering from a crash, which" +
+                   at + " can't record";
+        if (level < metadata::kLevelWithRecovery &&
+            std::ranges::any_of(topic->partitions, [](const auto& p) { return p->recovering; }))
+            return "some partitions still recover from an unclean election, which" + at +
+                   " can't record";
+        if (compacted)
+            return "topic " + name + " may have been compacted, now or under an earlier " +
+                   "cleanup.policy, which nodes of" + at + " can't copy";
+    }
+    return {};
+}
+
+/// Why a node that supports `features` keeps the update from being made.
+std::optional<Error> too_old(const std::string& node, const metadata::Features& features,
+                             const Update& update) {
+    const auto range = features.find(update.feature);
+    const int16_t level = update.max_version_level;
+    if (range != features.end() && level >= range->second.least && level <= range->second.most)
+        return std::nullopt;
+    return refused(node + " supports " + update.feature + " " +
+                   metadata::levels_text(features, update.feature) + ", not " +
+                   std::to_string(level));
+}
+
+/// A member that is a broker, too, may be down: its registration tells what it supports.
+std::optional<Error> too_old(const State& state, const QuorumMember& member, const Update& update) {
+    const std::string node = "node " + std::to_string(member.id);
+    if (member.features) return too_old(node, *member.features, update);
+    if (state.image.broker(base::BrokerId{member.id}) != nullptr) return std::nullopt;
+    return refused(node + " is not connected, so which levels of " + update.feature +
+                   " it supports is unknown: start it, or remove it from the controllers");
+}
+
+std::optional<Error> refused_update(const State& state, const std::vector<QuorumMember>& members,
+                                    const Update& update) {
+    const int8_t kind = kind_of(update);
+    const int16_t level = update.max_version_level;
+    const auto& known = metadata::supported_features();
+    if (!known.contains(update.feature))
+        return refused("there is no feature " + update.feature.substr(0, 100));
+    if (kind < upgrade || kind > unsafe_downgrade)
+        return Error{ErrorCode::invalid_request, "unknown upgrade type"};
+    if (auto error = too_old("node " + std::to_string(state.self.value), known, update))
+        return error;
+    for (const auto& [id, broker] : state.image.brokers())
+        if (auto error =
+                too_old("node " + std::to_string(id.value), metadata::features_of(*broker), update))
+            return error;
+    for (const auto& member : members)
+        if (auto error = too_old(state, member, update)) return error;
+    const auto now = state.image.features().find(update.feature);
+    if (now == state.image.features().end() || level >= now->second) return std::nullopt;
+    if (kind == upgrade)
+        return refused(update.feature + " is " + std::to_string(now->second) +
+                       ": a lower level needs a downgrade");
+    if (kind == unsafe_downgrade) return refused("unsafe downgrades are not supported");
+    if (update.feature != metadata::kMetadataVersion) return std::nullopt;
+    if (auto why = needs_more_than(level, state); !why.empty()) return refused(std::move(why));
+    return std::nullopt;
+}
+
+/// Adds what follows from the new levels, or says why they don't go together.
+std::optional<Error> settle_transaction_version(const State& state,
+                                                const kafka::UpdateFeaturesRequest& request,
+                                                Records& records) {
+    const auto after = [&](const std::string& feature) {
+        const auto update = std::ranges::find(request.feature_updates, feature, &Update::feature);
+        return update != request.feature_updates.end() ? update->max_version_level
+                                                       : metadata::level_of(state.image, feature);
+    };
+    const auto wanted = after(metadata::kTransactionVersion);
+    if (wanted == 0 || after(metadata::kMetadataVersion) >= metadata::kLevelWithTransactions)
+        return std::nullopt;
+    if (std::ranges::find(request.feature_updates, metadata::kTransactionVersion,
+                          &Update::feature) != request.feature_updates.end())
+        return refused(metadata::kTransactionVersion + " " + std::to_string(wanted) + " needs " +
+                       metadata::kMetadataVersion + " " +
+                       std::to_string(metadata::kLevelWithTransactions) + ": raise that, too");
+    records.push_back(metadata::feature_record(metadata::kTransactionVersion, 0));
+    return std::nullopt;
+}
+
+}  // namespace
+
+Decision<kafka::UpdateFeaturesResponse> update_features(
+    const State& state, const std::vector<QuorumMember>& members,
+    const kafka::UpdateFeaturesRequest& request) {
+    Decision<kafka::UpdateFeaturesResponse> d;
+    d.response.error_message.reset();
+    std::set<std::string> seen;
+    const auto refuse = [&d](const Error& error) {
+        d.records.clear();
+        d.response.results.clear();
+        d.response.error_code = error.code;
+        d.response.error_message = error.message;
+        return d;
+    };
+    for (const auto& update : request.feature_updates) {
+        auto error = refused_update(state, members, update);
+        if (!seen.insert(update.feature).second)
+            error = Error{ErrorCode::invalid_request,
+                          "duplicate feature " + update.feature.substr(0, 100)};
+        if (error) return refuse(*error);
+        d.response.results.push_back({update.feature, ErrorCode::none, std::nullopt});
+        if (metadata::level_of(state.image, update.feature) != update.max_version_level)
+            d.records.push_back(metadata::feature_record(update.feature, update.max_version_level));
+    }
+    if (const auto error = settle_transaction_version(state, request, d.records))
+        return refuse(*error);
+    if (request.validate_only) d.records.clear();
+    return d;
+}
+
+}  // namespace controller

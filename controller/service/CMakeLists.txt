@@ -1,0 +1,10 @@
+moldau_library(controller
+    SOURCES
+        access_events.cc any_request.cc authorization.cc core.cc decide.cc denial.cc events.cc quorum.cc service.cc
+        voters.cc
+    DEPS base proto io kafka metadata store decisions quorum absl::random_random spdlog::spdlog)
+
+moldau_test(controller_service_test
+    SOURCES access_events_test.cc denial_test.cc events_test.cc service_test.cc voters_test.cc
+    DEPS controller
+    THREADS)

@@ -1,0 +1,137 @@
+#include "controller/service/any_request.h"
+
+#include <algorithm>
+#include <optional>
+#include <type_traits>
+
+#include "base/bytes.h"
+#include "controller/decisions/mutation_quotas.h"
+#include "controller/service/authorization.h"
+#include "controller/service/core.h"
+#include "controller/service/decide.h"
+#include "controller/service/refusals.h"
+#include "spdlog/spdlog.h"
+
+namespace controller {
+
+namespace {
+
+std::string body_of(const kafka::Encoded& message) {
+    return std::string(base::as_text(message.bytes));
+}
+
+/// A decision within the quota of who asks.
+template <class Request>
+auto decide_for(Service::Core& core, const Request& request, const Requester& client,
+                [[maybe_unused]] kafka::Version version) {
+    if constexpr (CountedMutation<Request>)
+        if (auto* quota = core.mutation_quota(client))
+            return decide_within(*quota, core.state(), request, version, core.now(),
+                                 [&](const Request& one) { return decide(core, one); });
+    if constexpr (requires { decide(core, request, client); }) return decide(core, request, client);
+    else return decide(core, request);
+}
+
+/// The settings for a request from a broker of 0.2.0. That broker has checked everything by its own
+/// settings, which may differ from this node's, except for topic ids that it did not know.
+template <class Request>
+std::optional<rights::Authorizer::Settings> fallback_settings(
+    [[maybe_unused]] const Service::Core& core, [[maybe_unused]] const Request& request) {
+    if constexpr (std::is_same_v<Request, kafka::DeleteTopicsRequest>) {
+        if (std::ranges::any_of(request.topics, [](const auto& topic) { return !topic.name; }))
+            return core.authorizer_settings();
+    }
+    return std::nullopt;
+}
+
+/// Decides on as much of a request as the client has the right to.
+template <class Request, class Response = typename ResponseTo<Request>::type>
+Decided<Response> decide_authorized(Service::Core& core, RightsCheck& check, const Request& request,
+                                    const Requester& client, kafka::Version version) {
+    if constexpr (AuthorizedPerResource<Request>) {
+        Request allowed = request;
+        auto refusals = take_refused(check, allowed);
+        auto out = decide_for(core, allowed, client, version);
+        add_results(out.response, std::move(refusals));
+        return out;
+    } else {
+        if (const auto why = why_unauthorized(check, request))
+            return {{}, controller::refused(request, *why)};
+        return decide_for(core, request, client, version);
+    }
+}
+
+/// All that the kinds differ in.
+template <class Request>
+class RequestOfKind final : public KnownRequest<Request> {
+  public:
+    using KnownRequest<Request>::KnownRequest;
+
+    const kafka::Api& api() const override { return Request::api; }
+    std::string encoded(kafka::Version version) const override {
+        return body_of(kafka::encode(this->request, version));
+    }
+    bool same_as(std::string_view body, kafka::Version version) const override {
+        const auto read = kafka::decode<Request>(base::as_bytes(body), version);
+        return read.ok() && *read == this->request;
+    }
+    Verdict decide(Service::Core& core, const Requester& client, kafka::Version version) override {
+        ControllerCheck check(core.state().image, client, fallback_settings(core, this->request));
+        auto decided = decide_authorized(core, check, this->request, client, version);
+        if (!check.first_denial().empty())
+            spdlog::info("authorization failed, {}", check.first_denial());
+        this->response = std::move(decided.response);
+        return Verdict(std::move(decided));
+    }
+    std::string encoded_response(kafka::Version version) const override {
+        return body_of(kafka::encode(this->response, version));
+    }
+    base::Status read_response(std::string_view body, kafka::Version version) override {
+        ASSIGN_OR_RETURN(this->response, kafka::decode<typename ResponseTo<Request>::type>(
+                                             base::as_bytes(body), version));
+        return base::ok();
+    }
+};
+
+template <class Request>
+kafka::Outcome<std::shared_ptr<AnyRequest>> read_as(std::string_view body, kafka::Version version) {
+    auto request = kafka::decode<Request>(base::as_bytes(body), version);
+    if (!request.ok())
+        return kafka::Error{kafka::ErrorCode::invalid_request, base::message(request.status())};
+    return std::shared_ptr<AnyRequest>(any_request(*std::move(request)));
+}
+
+struct ReadableKind {
+    const kafka::Api& api;
+    kafka::Outcome<std::shared_ptr<AnyRequest>> (*read)(std::string_view, kafka::Version);
+};
+constexpr ReadableKind kReadable[] = {
+#define MOLDAU_READABLE(Name) {kafka::Name##Request::api, read_as<kafka::Name##Request>},
+    MOLDAU_CONTROLLER_REQUESTS(MOLDAU_READABLE)
+#undef MOLDAU_READABLE
+};
+
+}  // namespace
+
+template <class Request>
+std::shared_ptr<KnownRequest<Request>> any_request(Request request) {
+    std::unique_ptr<AnyRequest> one = std::make_unique<RequestOfKind<Request>>(std::move(request));
+    // Shared as what all of them are, which needs no code of each kind.
+    return std::static_pointer_cast<KnownRequest<Request>>(
+        std::shared_ptr<AnyRequest>(std::move(one)));
+}
+
+#define MOLDAU_KIND(Name) \
+    template std::shared_ptr<KnownRequest<kafka::Name##Request>> any_request(kafka::Name##Request);
+MOLDAU_CONTROLLER_REQUESTS(MOLDAU_KIND)
+#undef MOLDAU_KIND
+
+kafka::Outcome<std::shared_ptr<AnyRequest>> read_request(kafka::ApiKey key, kafka::Version version,
+                                                         std::string_view body) {
+    for (const auto& kind : kReadable)
+        if (kind.api.key == key && kind.api.versions.has(version)) return kind.read(body, version);
+    return kafka::Error{kafka::ErrorCode::unsupported_version,
+                        "controllers do not support this request in this version"};
+}
+
+}  // namespace controller

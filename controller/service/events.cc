@@ -1,0 +1,191 @@
+#include "controller/service/events.h"
+
+#include "base/broker_list.h"
+#include "controller/decisions/broker_ids.h"
+#include "metadata/drained.h"
+#include "metadata/partition_state.h"
+#include "spdlog/fmt/fmt.h"
+
+namespace controller {
+
+namespace {
+
+using metadata::Partition;
+using metadata::Topic;
+
+std::string name(base::BrokerId id) {
+    return id == metadata::kNoBroker ? "none" : std::to_string(id.value);
+}
+
+std::string after_colon(const std::string& cause) { return cause.empty() ? "" : ": " + cause; }
+
+void add_broker_events(const metadata::Broker* old, const metadata::Broker* now,
+                       const std::string& cause, Events& out) {
+    const int32_t id = (now ? now : old)->id.value;
+    if (!now) {
+        out.push_back({Event::info, fmt::format("broker {} unregistered", id)});
+        return;
+    }
+    if (!old || old->epoch != now->epoch) {
+        out.push_back(
+            {Event::info, fmt::format("broker {} registered with epoch {}", id, now->epoch)});
+        return;
+    }
+    if (now->in_controlled_shutdown && !old->in_controlled_shutdown)
+        out.push_back({Event::info, fmt::format("broker {} started controlled shutdown", id)});
+    if (now->fenced && !old->fenced)
+        out.push_back({old->in_controlled_shutdown ? Event::info : Event::warning,
+                       fmt::format("broker {} fenced{}", id, after_colon(cause))});
+    if (!now->fenced && old->fenced)
+        out.push_back({Event::info, fmt::format("broker {} unfenced{}", id, after_colon(cause))});
+}
+
+void add_drains(const metadata::Delta& delta, const metadata::Image& after, Events& out) {
+    for (const auto id : delta.broker_configs()) {
+        const bool drained = metadata::drained(after, id);
+        if (drained != metadata::drained(*delta.base(), id))
+            out.push_back({Event::info, fmt::format("broker {} {}", id.value,
+                                                    drained ? "drained" : "no longer drained")});
+    }
+}
+
+std::optional<Event> election(const Partition& old, const Partition& now, const std::string& label,
+                              const std::string& cause) {
+    if (now.leader == old.leader) return std::nullopt;
+    if (now.leader == metadata::kNoBroker)
+        return Event{Event::warning,
+                     fmt::format("{} partition offline, no eligible leader in service, start one "
+                                 "of brokers {}{}",
+                                 label, base::broker_list(metadata::awaited_replicas(now)),
+                                 after_colon(cause))};
+    if (metadata::is_unclean_election(old, now))
+        return Event{Event::warning,
+                     fmt::format("{} unclean leader election: elected leader {} (was {}), "
+                                 "acknowledged records may be lost{}",
+                                 label, now.leader.value, name(old.leader), after_colon(cause))};
+    if (now.last_recovery != old.last_recovery)
+        return Event{Event::info,
+                     fmt::format("{} elected leader {} by its log, which has every acknowledged "
+                                 "record{}",
+                                 label, now.leader.value, after_colon(cause))};
+    return Event{Event::info,
+                 fmt::format("{} elected leader {} (was {}), ISR {}{}", label, now.leader.value,
+                             name(old.leader), base::broker_list(now.isr), after_colon(cause))};
+}
+
+/// When the last running replica has reported, and that is not enough.
+std::optional<Event> waiting(const metadata::Image& image, const Topic& topic, const Partition& old,
+                             const Partition& now, const std::string& label) {
+    const bool more_to_come = std::ranges::any_of(now.replicas, [&](base::BrokerId id) {
+        const auto* broker = image.broker(id);
+        const bool runs = image.active(id) || (broker != nullptr && broker->starting);
+        return runs && now.log_report(id) == nullptr && !now.is_offline(id);
+    });
+    const bool news = now.log_reports.size() > old.log_reports.size() ||
+                      now.offline_replicas.size() > old.offline_replicas.size();
+    if (now.log_reports.empty() || !news || more_to_come) return std::nullopt;
+    const auto awaited = metadata::awaited_replicas(now);
+    const auto why = awaited.empty()
+                         ? "those that were last in sync have lost their disks"
+                         : fmt::format("waiting for brokers {}", base::broker_list(awaited));
+    return Event{Event::warning,
+                 fmt::format("{} the running replicas may lack acknowledged records: {}. To go on "
+                             "with the longest log: moldau partition elect {} --unclean",
+                             label, why, topic.name)};
+}
+
+void add_offline_replicas(const Partition& old, const Partition& now, const std::string& label,
+                          Events& out) {
+    for (const auto id : without(now.offline_replicas, old.offline_replicas))
+        out.push_back({Event::warning,
+                       fmt::format("{} replica on broker {} is offline, that broker's log has the "
+                                   "cause",
+                                   label, id.value)});
+    for (const auto id : without(old.offline_replicas, now.offline_replicas))
+        if (contains(now.replicas, id))
+            out.push_back({Event::info, fmt::format("{} replica on broker {} is online again",
+                                                    label, id.value)});
+}
+
+std::optional<Event> reassignment(const Partition& old, const Partition& now,
+                                  const std::string& label) {
+    const auto moves = [](const Partition& p) {
+        return !p.adding_replicas.empty() || !p.removing_replicas.empty();
+    };
+    if (moves(now) && (now.adding_replicas != old.adding_replicas ||
+                       now.removing_replicas != old.removing_replicas))
+        return Event{Event::info,
+                     fmt::format("{} reassignment started, adding replicas [{}], removing [{}]",
+                                 label, base::broker_list(now.adding_replicas),
+                                 base::broker_list(now.removing_replicas))};
+    if (moves(old) && !moves(now))
+        return Event{Event::info, fmt::format("{} reassignment ended, replicas {}", label,
+                                              base::broker_list(now.replicas))};
+    return std::nullopt;
+}
+
+void add_partition_events(const metadata::Image& image, const Topic& old, const Topic& now,
+                          const metadata::Delta::TopicChange& c, const std::string& cause,
+                          Events& out) {
+    if (now.partitions.size() > old.partitions.size())
+        out.push_back({Event::info, fmt::format("[{}] partitions increased from {} to {}", now.name,
+                                                old.partitions.size(), now.partitions.size())});
+    for (const auto index : c.partitions) {
+        const Partition* before = old.partition(index);
+        const Partition* p = now.partition(index);
+        if (!before || !p) continue;
+        const auto label = fmt::format("[{}-{} epoch {}]", now.name, index, p->leader_epoch);
+        if (auto event = reassignment(*before, *p, label)) out.push_back(*std::move(event));
+        add_offline_replicas(*before, *p, label, out);
+        if (auto event = election(*before, *p, label, cause)) out.push_back(*std::move(event));
+        if (auto event = waiting(image, now, *before, *p, label)) out.push_back(*std::move(event));
+    }
+}
+
+}  // namespace
+
+Events events_of(const metadata::Delta& delta, const metadata::Image& after,
+                 const std::string& cause) {
+    Events out;
+    for (const auto id : delta.brokers())
+        add_broker_events(delta.base()->broker(id), after.broker(id), cause, out);
+    add_drains(delta, after, out);
+    // Each election tells whole why it was held: its line may be all that is looked for.
+    const std::string why = out.empty() ? cause : out.back().text;
+    const std::string by = cause.empty() ? "" : ": " + cause;
+    for (const auto& [id, change] : delta.topics()) {
+        const auto now = after.topic(id);
+        const auto old = delta.base()->topic(id);
+        if (old && now) add_partition_events(after, *old, *now, change, why, out);
+        else if (now)
+            out.push_back(
+                {Event::info, fmt::format("[{}] topic created with {} partitions, ID {}{}",
+                                          now->name, now->partitions.size(), id.to_string(), by)});
+    }
+    for (const auto& [id, topic] : delta.removed_topics())
+        out.push_back({Event::info, fmt::format("[{}] topic deleted, ID {}{}", topic->name,
+                                                id.to_string(), by)});
+    return out;
+}
+
+Events events_of(const raft::Configuration& before, const raft::Configuration& after) {
+    Events out;
+    const auto tell = [&](std::string text) { out.push_back({Event::info, std::move(text)}); };
+    for (const auto& [member, address] : before.members())
+        if (!after.has_id(member.id))
+            tell(fmt::format("node {} removed from the {}", member.id,
+                             before.has_voter(member) ? "voters" : "learners"));
+    for (const auto& [member, address] : after.members()) {
+        const auto old = before.find_id(member.id);
+        if (!old) tell(fmt::format("node {} added as learner at {}", member.id, address));
+        else if (*old != member)
+            tell(fmt::format("node {} replaced after a disk change, added as learner", member.id));
+        else if (after.has_voter(member) && !before.has_voter(member))
+            tell(fmt::format("node {} promoted to voter", member.id));
+        else if (before.address(member) != address)
+            tell(fmt::format("node {} moved to {}", member.id, address));
+    }
+    return out;
+}
+
+}  // namespace controller
