@@ -12,12 +12,12 @@ set(common
 list(TRANSFORM common PREPEND ${CMAKE_SOURCE_DIR}/)
 
 add_library(moldau_client_parts OBJECT
-    cluster/addresses.cc cluster/ask.cc cluster/bell.cc cluster/buffers.cc cluster/clock.cc cluster/cluster.cc
+    cluster/addresses.cc cluster/request.cc cluster/notifier.cc cluster/buffers.cc cluster/clock.cc cluster/cluster.cc
     cluster/errors.cc cluster/fork.cc cluster/freed_memory.cc cluster/links.cc cluster/liveness.cc
     cluster/loop.cc cluster/watchdog.cc
     consumer/consumer.cc consumer/fetched.cc consumer/membership.cc consumer/reader.cc consumer/reader_positions.cc
     consumer/reader_start.cc consumer/record_cursor.cc consumer/released_abi.cc consumer/reply_stream.cc consumer/topics.cc
-    producer/batch.cc producer/coordinator.cc producer/lane.cc producer/outbox.cc producer/produce_stream.cc
+    producer/batch.cc producer/coordinator.cc producer/send_queue.cc producer/outbox.cc producer/produce_stream.cc
     producer/producer.cc producer/record_buffer.cc producer/sender.cc producer/transaction.cc
     wire/fields.cc wire/messages.cc)
 moldau_together(moldau_client_parts)
@@ -53,7 +53,7 @@ endif()
 moldau_test(client_test
     SOURCES
         cluster/addresses_test.cc cluster/errors_test.cc cluster/liveness_test.cc cluster/topic_id_test.cc
-        consumer/fetched_test.cc producer/batch_test.cc producer/lane_test.cc wire/messages_test.cc
+        consumer/fetched_test.cc producer/batch_test.cc producer/send_queue_test.cc wire/messages_test.cc
     THEN
         cluster/cluster_test.cc consumer/consumer_test.cc producer/producer_test.cc producer/transaction_test.cc
         failover_test.cc

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/text_file.h"
-#include "client/cluster/ask.h"
 #include "client/cluster/errors.h"
 #include "client/cluster/fork.h"
+#include "client/cluster/request.h"
 #include "client/wire/messages.h"
 #include "client/wire/methods.h"
 #include "security/identity/keys.h"

@@ -9,9 +9,9 @@
 #include <future>
 #include <memory>
 
-#include "client/cluster/ask.h"
 #include "client/cluster/fake_cluster.h"
 #include "client/cluster/links.h"
+#include "client/cluster/request.h"
 #include "client/wire/methods.h"
 #include "io/silent_port.h"
 #include "moldau/client.h"

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/time.h"
-#include "client/cluster/bell.h"
 #include "client/cluster/links.h"
+#include "client/cluster/notifier.h"
 
 namespace client {
 

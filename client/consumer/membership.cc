@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
-#include "client/cluster/ask.h"
 #include "client/cluster/errors.h"
+#include "client/cluster/request.h"
 #include "client/consumer/pause.h"
 #include "client/wire/methods.h"
 

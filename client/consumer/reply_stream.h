@@ -5,9 +5,9 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
-#include "client/cluster/bell.h"
 #include "client/cluster/buffers.h"
 #include "client/cluster/links.h"
+#include "client/cluster/notifier.h"
 
 namespace client {
 

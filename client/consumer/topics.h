@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster/ask.h"
+#include "client/cluster/request.h"
 #include "client/cluster/topic_id.h"
 #include "client/wire/messages.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <limits>
 
-#include "client/cluster/ask.h"
 #include "client/cluster/errors.h"
+#include "client/cluster/request.h"
 #include "client/wire/methods.h"
 
 namespace client {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "client/cluster/ask.h"
 #include "client/cluster/errors.h"
+#include "client/cluster/request.h"
 #include "client/wire/methods.h"
 #include "kafka/records/partitioner.h"
 

@@ -9,7 +9,7 @@
 #include "base/time.h"
 #include "client/cluster/topic_id.h"
 #include "client/producer/batch.h"
-#include "client/producer/lane.h"
+#include "client/producer/send_queue.h"
 #include "client/wire/messages.h"
 
 namespace client {

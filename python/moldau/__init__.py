@@ -10,9 +10,9 @@ What the cluster can't do raises moldau.Error, whose text says what to do.
 """
 
 from moldau.admin import create_topic
+from moldau.calls import NEWEST, OLDEST
 from moldau.consumer import Consumer
 from moldau.errors import Error
-from moldau.lines import NEWEST, OLDEST
 from moldau.producer import Position, Producer
 from moldau.serialization import DeserializationError, Record
 from moldau.tls import Tls

@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Generic
 
 from moldau import errors
+from moldau.calls import NEWEST, OLDEST, Member, Place, Source, positions_of
 from moldau.cluster import Cluster, Topic
 from moldau.errors import Error
-from moldau.lines import NEWEST, OLDEST, Member, Place, Source, positions_of
 from moldau.links import Closed
 from moldau.reader import Reader
 from moldau.serialization import Key, Record, Value, check_callable, deserialize

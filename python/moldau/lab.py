@@ -29,7 +29,7 @@ from concurrent.futures import Future
 
 import moldau
 from moldau import errors
-from moldau.lines import Place
+from moldau.calls import Place
 
 _BATCH_BYTES = 16384  # the lab's segments are small
 _TIMEOUT_SECONDS = 30.0  # as the lab's C++ clients have

@@ -12,9 +12,9 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from moldau import errors
+from moldau.calls import NEWEST, OLDEST, Arrivals, GroupPositions, Line, Member, Place, Search, Source
 from moldau.cluster import Cluster
 from moldau.errors import Error
-from moldau.lines import NEWEST, OLDEST, Arrivals, GroupPositions, Line, Member, Place, Search, Source
 from moldau.links import LOG
 from moldau.serialization import DeserializationError, Record
 

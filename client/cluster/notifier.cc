@@ -1,4 +1,4 @@
-#include "client/cluster/bell.h"
+#include "client/cluster/notifier.h"
 
 #include "client/cluster/clock.h"
 

@@ -1,4 +1,4 @@
-#include "client/producer/lane.h"
+#include "client/producer/send_queue.h"
 
 #include <algorithm>
 #include <limits>

@@ -9,9 +9,9 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "base/time.h"
-#include "client/cluster/bell.h"
 #include "client/cluster/clock.h"
 #include "client/cluster/links.h"
+#include "client/cluster/notifier.h"
 #include "client/cluster/watchdog.h"
 #include "kafka/errors.h"
 

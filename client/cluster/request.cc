@@ -1,4 +1,4 @@
-#include "client/cluster/ask.h"
+#include "client/cluster/request.h"
 
 #include <algorithm>
 #include <mutex>
