@@ -1,0 +1,103 @@
+"""The Python client's producer: callbacks, signals, worker threads and interpreter shutdown."""
+
+import concurrent.futures
+import contextlib
+import sys
+import threading
+
+import pytest
+import python_producer_fixtures
+from python_client_fakes import Leader, run
+
+connect = python_producer_fixtures.connect
+
+
+def test_functions_that_are_told_of_a_record_may_do_anything(connect):
+    """Those that add_done_callback() is given. They run in the thread that would make room and send what follows."""
+    leader = Leader()
+    held, found = concurrent.futures.Future(), concurrent.futures.Future()
+    leader.refuse = lambda records: held.result()
+    with connect(leader, buffer_bytes=1) as producer:
+        def told(report):
+            producer.send("topic", b"two")
+            producer.send("topic", b"three")
+            for wait in (producer.flush, producer.close):
+                with pytest.raises(RuntimeError, match="wait for themselves"):
+                    wait()
+            found.set_result(None)
+            sys.exit()
+
+        producer.deliver("topic", b"one").add_done_callback(told)
+        held.set_result(0)
+        found.result(60)
+        producer.flush()
+    assert leader.log == [b"one", b"two", b"three"]
+
+
+@pytest.mark.parametrize("step", ["_schedule.add", "_wake_worker", "_start_worker"])
+@pytest.mark.parametrize("handler", ["raises", "sends"])
+def test_a_signal_may_interrupt_send_anywhere(connect, monkeypatch, step, handler):
+    """Here before one of its steps."""
+    leader = Leader()
+    with connect(leader) as producer:
+        *path, step = step.split(".")
+        owner = getattr(producer, *path) if path else producer
+        go_on = getattr(owner, step)
+
+        def interrupted(*arguments):
+            monkeypatch.setattr(owner, step, go_on)
+            if handler == "raises":
+                raise KeyboardInterrupt
+            producer.send("topic", b"two")
+            producer.flush()
+            return go_on(*arguments)
+
+        monkeypatch.setattr(owner, step, interrupted)
+        with contextlib.suppress(KeyboardInterrupt):
+            producer.send("topic", b"one")
+        producer.flush()
+        producer.send("topic", b"three")
+    assert leader.log == ([b"one", b"two", b"three"] if handler == "sends" else [b"one", b"three"])
+
+
+def test_who_sends_does_the_work_if_there_can_be_no_more_threads(connect, monkeypatch):
+    def refuse(thread):
+        raise RuntimeError("can't start new thread")
+
+    leader = Leader()
+    with connect(leader) as producer:
+        monkeypatch.setattr(threading.Thread, "start", refuse)
+        producer.send("topic", b"one")
+        assert leader.log == [b"one"]
+
+
+LATE = """
+import atexit, threading
+import grpc, moldau
+from python_client_fakes import Leader
+
+leader = Leader(partitions=2)
+grpc.insecure_channel = lambda *_: leader
+producer = moldau.Producer("leader:1", batch_bytes=0)
+
+def late():
+    threading.main_thread().join()
+    for _ in range(3):
+        producer.deliver("topic", b"thread").result()
+        producer.send("topic", b"thread")
+    producer.flush()
+
+def last():
+    producer.deliver("topic", b"exit").result()
+    producer.send("topic", b"exit")
+    producer.close()
+    print(b" ".join(leader.log).decode())
+
+atexit.register(last)
+threading.Thread(target=late).start()
+"""
+
+
+def test_records_may_be_sent_until_the_program_has_ended():
+    """By a thread that outlives the main one, and by functions of atexit."""
+    assert run(LATE).split() == ["thread"] * 6 + ["exit"] * 2
