@@ -20,7 +20,7 @@ moldau_library(cli_shell
     APART ${help_texts}
     DEPS cli_survey absl::strings)
 
-# The libraries hold all that unit tests link; the commands, which take long to compile, are the program's.
+# The libraries hold all that unit tests link; the commands, which take long to compile, are in cli_commands.
 moldau_library(cli
     SOURCES
         client/rdkafka.cc
@@ -31,78 +31,53 @@ moldau_library(cli
         node/certificates.cc node/configuration.cc node/image_sources.cc node/image_tls.cc node/image_users.cc
         node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc
-        terminal/live_view.cc terminal/password.cc terminal/progress.cc terminal/record_text.cc
+        terminal/password.cc terminal/progress.cc terminal/record_text.cc
         terminal/secret_arguments.cc terminal/signals.cc
-    APART partitions/reassign.cc terminal/exhaustion.cc terminal/live_picture.cc
+    APART partitions/reassign.cc terminal/exhaustion.cc
     THEN cluster/audit.cc cluster/lag.cc cluster/partition_leaders.cc cluster/position.cc
         partitions/set_aside_records.cc
         records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
         records/printer.cc records/record_sender.cc records/scan.cc
         terminal/prompt.cc terminal/time_text.cc
-    DEPS cli_shell cli_survey lab lab_report metadata replication absl::status absl::strings absl::time
+    DEPS cli_shell cli_survey metadata replication absl::status absl::strings absl::time
         PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog)
-
-# The clients of the failover lab.
-moldau_library(cli_load
-    SOURCES
-        load/churn.cc load/consume.cc load/load.cc load/membership.cc load/native.cc load/produce.cc load/rd_sender.cc
-        load/sender.cc load/shared.cc load/take_part.cc load/tally.cc load/transact.cc load/transactor.cc
-        load/line_process.cc load/python.cc load/transform.cc
-    DEPS cli client_parts identity kafka records transport)
-
-moldau_library(cli_lab
-    SOURCES
-        lab/account.cc lab/bulk.cc lab/conductor.cc lab/controllers.cc lab/damage.cc lab/drawn.cc lab/drawn_compound.cc
-        lab/errand.cc lab/folder.cc lab/foreign_cluster.cc lab/healing.cc lab/judge.cc
-        lab/large_requests.cc lab/leaders.cc lab/local_cluster.cc lab/local_damage.cc lab/local_outage.cc
-        lab/machine_monitor.cc lab/meaning.cc lab/packets.cc
-        lab/platform.cc lab/reassignment.cc lab/recorder.cc lab/replicas.cc lab/risks.cc lab/runner.cc lab/setup.cc
-        lab/silence.cc lab/target.cc lab/traces.cc lab/wall_clock.cc lab/watch.cc lab/whom.cc
-    DEPS cli_load lab_report)
 
 moldau_test(cli_test
     SOURCES
         client/socket_test.cc
         cluster/features_test.cc cluster/health_test.cc cluster/position_test.cc cluster/quorum_test.cc
         cluster/restart_test.cc cluster/transactions_test.cc
-        lab/account_test.cc lab/damage_test.cc lab/drawn_test.cc lab/errand_test.cc
-        lab/judge_test.cc lab/leaders_test.cc lab/machine_monitor_test.cc
-        lab/platform_test.cc lab/reassignment_test.cc lab/risks_test.cc lab/setup_test.cc lab/silence_test.cc
-        load/tally_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc
         node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc
         node/own_node_test.cc node/service_manager_test.cc
         partitions/moves_test.cc
-        terminal/live_picture_test.cc terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc
+        terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc
         terminal/secret_arguments_test.cc
     THEN cluster/lag_test.cc partitions/set_aside_records_test.cc
         records/filter_test.cc records/input_test.cc records/scan_test.cc
-    DEPS cli cli_lab)
+    DEPS cli)
 # Against a broker in this process, or none. The thread sanitizer would have to compile all of the CLI for it, though
 # the only threads are those of the broker and of librdkafka.
 if(NOT MOLDAU_SANITIZE STREQUAL "thread")
     moldau_test(cli_broker_test
-        SOURCES client/access_test.cc cluster/hanging_test.cc cluster/topics_test.cc lab/controllers_test.cc
-            lab/traces_test.cc load/load_test.cc
+        SOURCES client/access_test.cc cluster/hanging_test.cc cluster/topics_test.cc
         APART terminal/exhaustion_test.cc
-        DEPS cli cli_lab
+        DEPS cli
         THREADS)
 endif()
 
-set(apart commands/audit.cc commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
-          commands/config_migrate.cc commands/group_seek.cc commands/group_view.cc commands/offset_changes.cc
-          commands/partition.cc commands/partition_set_aside.cc commands/topic_trim.cc)
-add_executable(moldau main.cc node/exposure.cc terminal/command.cc
-    commands/acl.cc commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc
-    commands/cluster.cc commands/consume.cc
-    commands/controller.cc commands/controller_transfer.cc commands/group.cc commands/lab.cc
-    commands/lab_compare.cc commands/lab_load.cc commands/lab_run.cc
-    commands/local.cc commands/local_links.cc commands/local_status.cc commands/metrics.cc commands/options.cc
-    commands/partition_moves.cc commands/produce.cc commands/quota.cc commands/serve.cc
-    commands/steady.cc commands/token.cc commands/topic.cc commands/topic_view.cc commands/transaction.cc
-    commands/user.cc commands/wait.cc
-    commands/completion.cc commands/profile.cc commands/usage.cc ${apart})
-moldau_use_headers(moldau moldau_headers)
-moldau_together(moldau THEN ${apart})
-add_dependencies(moldau moldau_disk_shim moldau_clock_shim)
-target_link_libraries(moldau PRIVATE moldau_cli_lab moldau_broker moldau_controller_rpc CLI11::CLI11 spdlog::spdlog)
+moldau_library(cli_commands
+    SOURCES
+        commands/acl.cc commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc
+        commands/cluster.cc commands/consume.cc
+        commands/controller.cc commands/controller_transfer.cc commands/group.cc
+        commands/local.cc commands/local_links.cc commands/local_status.cc commands/metrics.cc commands/options.cc
+        commands/partition_moves.cc commands/produce.cc commands/quota.cc commands/serve.cc
+        commands/token.cc commands/topic.cc commands/topic_view.cc commands/transaction.cc
+        commands/user.cc commands/wait.cc
+        commands/completion.cc commands/profile.cc commands/usage.cc
+        node/exposure.cc terminal/command.cc
+    THEN commands/audit.cc commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
+        commands/config_migrate.cc commands/group_seek.cc commands/group_view.cc commands/offset_changes.cc
+        commands/partition.cc commands/partition_set_aside.cc commands/topic_trim.cc
+    DEPS cli broker controller_rpc CLI11::CLI11 spdlog::spdlog)

@@ -82,8 +82,8 @@ moldau_headers(moldau_unit_headers OPTIONS -O0 DEPS GTest::gmock HEADERS <gmock/
 set(MOLDAU_UNOPTIMIZED "")
 if(MOLDAU_SANITIZE)
     moldau_headers(moldau_unoptimized_headers OPTIONS -O0)
-    set(MOLDAU_UNOPTIMIZED broker cli cli_lab cli_load cli_survey coordination controller_rpc controller_wire http identity kafka proto
-        proto_services quorum replication_streams rights transport)
+    set(MOLDAU_UNOPTIMIZED broker cli cli_survey coordination controller_rpc controller_wire http identity kafka
+        lab_load lab_run proto proto_services quorum replication_streams rights transport)
 endif()
 
 # Several files of a target are compiled as one, which takes less than half the time: most of it goes

@@ -1,41 +1,88 @@
-moldau_library(lab
-    SOURCES anomaly.cc checker.cc finals.cc group_checks.cc history.cc history_files.cc imitation.cc
-            key_checks.cc outcome.cc payload.cc reads.cc replica_checks.cc replica_hash.cc sends.cc shims/power_loss.cc
-            trace.cc transaction_checks.cc
+# lab_checker and lab_load handle every record of a run; the speed of the other libraries does not matter.
+moldau_library(lab_checker
+    SOURCES
+        checker/anomaly.cc checker/checker.cc checker/finals.cc checker/group_checks.cc checker/history.cc
+        checker/history_files.cc checker/imitation.cc checker/key_checks.cc checker/outcome.cc checker/payload.cc
+        checker/reads.cc checker/replica_checks.cc checker/replica_hash.cc checker/sends.cc checker/trace.cc
+        checker/transaction_checks.cc
     DEPS base io storage absl::flat_hash_map)
 
-# What people write for a run of the lab, and what they read of it.
+moldau_library(lab_load
+    SOURCES
+        load/churn.cc load/consume.cc load/consume_in_group.cc load/line_process.cc load/load.cc load/membership.cc
+        load/native.cc load/produce.cc load/python.cc load/rd_sender.cc load/sender.cc load/shared.cc load/tally.cc
+        load/transact.cc load/transactor.cc load/transform.cc
+    DEPS lab_checker cli client_parts identity kafka records transport)
+
+# Scenarios and reports, which need no cluster.
 moldau_embed(lab_texts lab
     ../base/look/look.css report/page.html report/report.css report/report.js
     scenario/ready/controller-killed.lab scenario/ready/disk-full.lab scenario/ready/leader-killed.lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
     scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab)
 moldau_library(lab_report
-    SOURCES report/compare.cc report/figures.cc report/html.cc report/json.cc report/junit.cc report/outages.cc
-            report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc report/write.cc
-            scenario/judge.cc scenario/parse.cc scenario/ready.cc scenario/words.cc ${lab_texts}
+    SOURCES
+        report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
+        report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
+        report/write.cc scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc
+        scenario/random_scenario.cc scenario/ready.cc scenario/words.cc ${lab_texts}
     DEPS base identity io kafka metadata nlohmann_json::nlohmann_json)
 
-# Runs that were never run, and ways in which they go wrong.
+moldau_library(lab_run
+    SOURCES
+        cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
+        cluster/watch.cc faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc
+        faults/large_requests.cc faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc
+        faults/manual_step.cc faults/packets.cc faults/platform.cc faults/silence.cc faults/target.cc
+        faults/wall_clock.cc live/live_view.cc live/picture.cc run/conductor.cc run/healing.cc run/judge.cc
+        run/machine_monitor.cc run/recorder.cc run/replicas.cc run/results.cc run/runner.cc run/setup.cc
+        run/target_selection.cc run/temporary_folder.cc shims/power_loss.cc
+    DEPS lab_load lab_report)
+
+moldau_library(lab_commands
+    SOURCES
+        commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
+    DEPS lab_run cli_commands)
+
+# Generated histories, and corruptions of them that the checker must detect.
 moldau_library(lab_sim
-    SOURCES sim/corruptions.cc sim/edits.cc sim/fake_run.cc sim/fake_transactions.cc
-            sim/transaction_corruptions.cc
-    DEPS lab)
+    SOURCES
+        sim/corruptions.cc sim/edits.cc sim/fake_run.cc sim/fake_transactions.cc sim/transaction_corruptions.cc
+    DEPS lab_checker)
 
 moldau_test(lab_test
-    SOURCES checker_test.cc history_test.cc imitation_test.cc replica_hash_test.cc transaction_checks_test.cc
-    DEPS lab lab_sim)
+    SOURCES
+        checker/checker_test.cc checker/history_test.cc checker/imitation_test.cc checker/replica_hash_test.cc
+        checker/transaction_checks_test.cc
+    DEPS lab_checker lab_sim)
 
 moldau_test(lab_report_test
-    SOURCES report/outages_test.cc report/report_test.cc scenario/scenario_test.cc
+    SOURCES
+        report/outages_test.cc report/report_test.cc scenario/random_scenario_test.cc scenario/scenario_test.cc
     DEPS lab_report)
 
+moldau_test(lab_run_test
+    SOURCES
+        cluster/leaders_test.cc cluster/reassignment_test.cc cluster/risks_test.cc faults/damage_test.cc
+        faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
+        load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
+    DEPS lab_run)
+
+# Tests with a fake broker in the process. The thread sanitizer skips them: it would have to compile all of the CLI,
+# although the only threads are those of the fake broker and of librdkafka.
+if(NOT MOLDAU_SANITIZE STREQUAL "thread")
+    moldau_test(lab_broker_test
+        SOURCES cluster/cleanup_test.cc cluster/controllers_test.cc load/load_test.cc
+        DEPS lab_run
+        THREADS)
+endif()
+
 moldau_test(checker_sim
-    SOURCES checker_sim_test.cc
+    SOURCES checker/checker_sim_test.cc
     DEPS lab_sim sim_tests
     LABELS sim)
 
-# Preloaded into brokers: faults of disks and clocks. No sanitizer: it runs before theirs are set up.
+# Preloaded into brokers to inject disk and clock faults. They run before a sanitizer is initialized, so they use none.
 foreach(shim disk_shim clock_shim)
     add_library(moldau_${shim} SHARED shims/${shim}.cc)
     set_target_properties(moldau_${shim} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -18,8 +18,10 @@ LAYERS = [
     ("controller", "replication"),
     ("coordination",),
     ("groups", "transactions"),
-    ("broker", "client", "lab"),
+    ("broker", "client"),
     ("cli",),
+    ("lab",),
+    ("app",),
 ]
 # The same for the rooms in a folder. A file that lies in none is a room by its own name.
 ROOMS = {
@@ -57,10 +59,14 @@ ROOMS = {
         ("client",),
         ("cluster", "node"),
         ("partitions", "local", "records"),
-        ("load",),
-        ("lab",),
         ("commands",),
-        ("main",),
+    ],
+    "lab": [
+        ("checker", "report", "shims"),
+        ("cluster", "live", "load", "scenario", "sim"),
+        ("faults",),
+        ("run",),
+        ("commands",),
     ],
 }
 # Beside the layers: these may include anything, and nothing includes them.
@@ -91,7 +97,7 @@ PURE = [
     r"broker/(requests/produce_window|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
     r"cli/(cluster/(lag|position)|records/(filter|scan)|terminal/time_text)",
-    r"lab/(checker|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
+    r"lab/checker/(checker|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
 ]
 IMPURE = [
     (re.compile(r"#include <(thread|mutex|shared_mutex|condition_variable|random|chrono|fstream)>"),

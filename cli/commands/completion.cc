@@ -12,7 +12,6 @@
 #include "cli/cluster/groups.h"
 #include "cli/commands/shell.h"
 #include "cli/terminal/output.h"
-#include "lab/scenario/scenario.h"
 #include "metadata/broker_options.h"
 #include "metadata/topic_options.h"
 
@@ -88,7 +87,7 @@ Words config_keys(const help::Completion& line) {
     return out;
 }
 
-Words values_for(const help::Completion& line) {
+Words values_for(const help::Completion& line, const Words& scenarios) {
     const std::string& value = line.value;
     Words out;
     if (value == "TOPIC" && line.command->name != "create") out = topic_names(line).value_or(out);
@@ -96,8 +95,7 @@ Words values_for(const help::Completion& line) {
     if (value == "PROFILE") out = Profiles().names();
     if (value == "POSITION") out = {"beginning", "end"};
     if (value == "KEY" || value == "KEY=VALUE") out = config_keys(line);
-    if (value == "SCENARIO")
-        for (const auto& scenario : lab::ready_scenarios()) out.emplace_back(scenario.name);
+    if (value == "SCENARIO") out = scenarios;
     std::ranges::sort(out);
     return out;
 }
@@ -120,10 +118,12 @@ void add_completion(CLI::App& app, Chosen& chosen) {
         ->check(CLI::IsMember({"bash", "zsh", "fish"}));
 }
 
-void print_completions(const CLI::App& app, const std::vector<std::string>& words) {
+void print_completions(const CLI::App& app, const std::vector<std::string>& words,
+                       const std::vector<std::string>& scenarios) {
     const help::Command root = describe_command(app);
     help::Completion line = help::complete(root, words);
-    for (std::string& value : values_for(line)) line.candidates.push_back({std::move(value), ""});
+    for (std::string& value : values_for(line, scenarios))
+        line.candidates.push_back({std::move(value), ""});
     std::printf("%s\n", fallback_for(line.value));
     for (const auto& [text, description] : line.candidates)
         // Any client can name a group, and a control character would steer the terminal.

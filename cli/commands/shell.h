@@ -21,6 +21,8 @@ base::Status apply_profile(CLI::App& app);
 
 void add_completion(CLI::App& app, Chosen& chosen);
 /// Answers a completion script; see help::completion_script.
-void print_completions(const CLI::App& app, const std::vector<std::string>& words);
+/// `scenarios` are the candidates for a SCENARIO argument.
+void print_completions(const CLI::App& app, const std::vector<std::string>& words,
+                       const std::vector<std::string>& scenarios);
 
 }  // namespace cli

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "lab/report/figures.h"
+#include "lab/report/numbers.h"
 #include "lab/report/page.h"
 #include "lab/report/sections.h"
 #include "lab/report/verdict.h"

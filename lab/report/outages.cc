@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "lab/report/figures.h"
+#include "lab/report/numbers.h"
 
 namespace lab {
 namespace {

@@ -6,10 +6,10 @@
 #include <fstream>
 
 #include "lab/report/compare.h"
-#include "lab/report/figures.h"
 #include "lab/report/html.h"
 #include "lab/report/json.h"
 #include "lab/report/junit.h"
+#include "lab/report/numbers.h"
 #include "lab/report/outages.h"
 #include "lab/report/page.h"
 #include "lab/report/scale.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "lab/report/figures.h"
+#include "lab/report/numbers.h"
 #include "lab/report/outages.h"
 #include "lab/report/summary.h"
 #include "lab/report/timeline.h"

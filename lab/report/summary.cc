@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-#include "lab/report/figures.h"
+#include "lab/report/numbers.h"
 #include "lab/report/outages.h"
 
 namespace lab {

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <functional>
 
-#include "lab/report/figures.h"
+#include "lab/report/numbers.h"
 #include "lab/report/outages.h"
 #include "lab/report/scale.h"
 #include "lab/report/verdict.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "lab/report/figures.h"
+#include "lab/report/numbers.h"
 
 namespace lab {
 namespace {

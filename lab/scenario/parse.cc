@@ -3,7 +3,7 @@
 #include <charconv>
 #include <set>
 
-#include "lab/scenario/deed.h"
+#include "lab/scenario/fault_action.h"
 #include "lab/scenario/scenario.h"
 #include "lab/scenario/words.h"
 

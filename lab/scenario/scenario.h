@@ -8,7 +8,7 @@
 
 #include "base/status.h"
 #include "lab/report/run.h"
-#include "lab/scenario/deed.h"
+#include "lab/scenario/fault_action.h"
 
 namespace lab {
 

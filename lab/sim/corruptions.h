@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "lab/anomaly.h"
-#include "lab/history.h"
+#include "lab/checker/anomaly.h"
+#include "lab/checker/history.h"
 
 namespace lab::sim {
 

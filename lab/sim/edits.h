@@ -3,7 +3,7 @@
 #include <random>
 #include <vector>
 
-#include "lab/history.h"
+#include "lab/checker/history.h"
 
 namespace lab::sim {
 

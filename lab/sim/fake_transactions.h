@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "lab/history.h"
+#include "lab/checker/history.h"
 
 namespace lab::sim {
 

@@ -1,0 +1,54 @@
+#include "lab/cluster/controllers.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "cli/cluster/quorum.h"
+
+namespace cli::trial {
+
+base::Result<int32_t> active_controller(KafkaClient& client) {
+    const base::Status none = absl::AbortedError("no controller is active");
+    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
+    ASSIGN_OR_RETURN(const Connection* const broker, client.any());
+    int32_t found = metadata.controller_id;
+    if (broker->serves(kafka::ApiKey::describe_quorum)) {
+        ASSIGN_OR_RETURN(const Quorum quorum, describe_quorum(client));
+        found = quorum.leader_id;
+    }
+    if (found < 0) return none;
+    return found;
+}
+
+base::Result<bool> is_controlled_by_broker(const Common& clients) {
+    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(clients));
+    const auto controller = client.retry([&] { return active_controller(client); });
+    if (absl::IsFailedPrecondition(controller.status())) return false;
+    RETURN_IF_ERROR(controller.status());
+    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
+    return std::ranges::any_of(metadata.brokers,
+                               [&](const auto& one) { return one.node_id == *controller; });
+}
+
+base::Result<KafkaClient> client_of_controller(KafkaClient& client, const Common& clients) {
+    ASSIGN_OR_RETURN(const Connection* const controller, client.controller());
+    Common there = clients;
+    there.bootstrap = controller->peer().text();
+    return KafkaClient::connect(there, client.deadline());
+}
+
+std::string unseen_of_controllers(KafkaClient& client) {
+    constexpr auto update_metadata = static_cast<kafka::ApiKey>(6);  // it went with ZooKeeper
+    const auto broker = client.any();
+    if (broker.ok() && (*broker)->serves(update_metadata))
+        return "this cluster keeps its metadata in ZooKeeper, which the lab can't see: check that "
+               "all of ZooKeeper serves before a machine fails that it runs on";
+    const auto quorum = client.retry([&] { return describe_quorum(client); });
+    if (!absl::IsFailedPrecondition(quorum.status())) return "";
+    const std::string why = base::message(quorum.status());
+    return "the lab can't see whether all controllers are in contact; check that before a machine "
+           "fails that one runs on: " +
+           why.substr(0, why.find('\n'));
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,62 @@
+#include "lab/cluster/controllers.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <vector>
+
+#include "cli/client/fake_broker.h"
+#include "kafka/messages/elect_leaders.h"
+#include "kafka/messages/metadata.h"
+#include "lab/cluster/reassignment.h"
+
+namespace cli::trial {
+namespace {
+
+using kafka::ApiKey;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+/// Two brokers of Kafka 2.8 to 3.9 with ZooKeeper: they serve no DescribeQuorum, UpdateMetadata
+/// instead, and only the controller changes anything. It is the second one.
+class ZooKeeperTest : public testing::Test {
+  protected:
+    static constexpr int32_t controller = 2;
+
+    kafka::Encoded answer(const kafka::Request& request, int32_t broker) {
+        if (request.api->key == ApiKey::elect_leaders) {
+            elected_by_.push_back(broker);
+            return FakeBroker::to(request, kafka::ElectLeadersResponse{});
+        }
+        kafka::MetadataResponse out;
+        out.controller_id = controller;
+        for (const auto& [id, one] : {std::pair{1, &first_}, std::pair{controller, &second_}})
+            out.brokers.push_back(
+                {.node_id = id, .host = one->endpoint().host, .port = one->endpoint().port});
+        return FakeBroker::to(request, out);
+    }
+
+    const std::vector<ApiKey> apis_{ApiKey::metadata, ApiKey::elect_leaders,
+                                    static_cast<ApiKey>(6)};
+    std::vector<int32_t> elected_by_;
+    FakeBroker first_{apis_, [this](const kafka::Request& one) { return answer(one, 1); }};
+    FakeBroker second_{apis_, [this](const kafka::Request& one) { return answer(one, 2); }};
+    const Common clients_{.bootstrap = first_.endpoint().text()};
+};
+
+TEST_F(ZooKeeperTest, TheControllerIsTheBrokerThatMetadataNames) {
+    auto client = KafkaClient::connect(clients_);
+    ASSERT_TRUE(client.ok()) << client.status();
+    EXPECT_EQ(active_controller(*client).value_or(-1), controller);
+    EXPECT_TRUE(is_controlled_by_broker(clients_).value_or(false));
+    EXPECT_THAT(unseen_of_controllers(*client), HasSubstr("ZooKeeper"));
+}
+
+TEST_F(ZooKeeperTest, ChangesAreAskedOfTheController) {
+    const Reassignment reassignment(clients_, "t");
+    EXPECT_EQ(reassignment.elect_preferred(0), base::ok());
+    EXPECT_THAT(elected_by_, ElementsAre(controller));
+}
+
+}  // namespace
+}  // namespace cli::trial

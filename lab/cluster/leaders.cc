@@ -1,0 +1,101 @@
+#include "lab/cluster/leaders.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_join.h"
+
+namespace cli::trial {
+namespace {
+
+bool has(const std::vector<int32_t>& all, int32_t one) {
+    return std::ranges::find(all, one) != all.end();
+}
+
+/// One of these brokers, as its leader or from its ISR.
+bool has_lost(const std::vector<int32_t>& brokers, const Told& before, const Told& now) {
+    // Between two looks the leadership may have left it, and come back.
+    const int32_t changes = now.leader == before.leader ? 2 : 1;
+    if (now.epoch >= before.epoch + changes && has(brokers, before.leader)) return true;
+    return std::ranges::any_of(
+        brokers, [&](int32_t b) { return has(before.in_sync, b) && !has(now.in_sync, b); });
+}
+
+}  // namespace
+
+Told newest_of(const std::map<int32_t, const Told*>& by_broker) {
+    const Told* out = nullptr;
+    for (const auto& [broker, told] : by_broker)
+        if (out == nullptr || told->epoch > out->epoch ||
+            (told->epoch == out->epoch && told->leader == broker))
+            out = told;
+    return out == nullptr ? Told{} : *out;
+}
+
+bool all_in_sync(const std::vector<Told>& partitions) {
+    return std::ranges::all_of(partitions, [](const Told& p) {
+        return p.leader >= 0 && !p.replicas.empty() && p.in_sync.size() == p.replicas.size();
+    });
+}
+
+bool all_led(const std::vector<Told>& partitions) {
+    return std::ranges::all_of(partitions, [](const Told& p) { return p.leader >= 0; });
+}
+
+bool are_out(const std::vector<int32_t>& brokers, const std::vector<Told>& partitions) {
+    return std::ranges::all_of(partitions, [&](const Told& p) {
+        return p.leader < 0 ||
+               std::ranges::none_of(brokers, [&](int32_t b) { return has(p.in_sync, b); });
+    });
+}
+
+bool has_lost_any(const std::vector<int32_t>& brokers, const std::vector<Told>& before,
+                  const std::vector<Told>& now) {
+    for (size_t i = 0; i < std::min(before.size(), now.size()); ++i)
+        if (has_lost(brokers, before[i], now[i])) return true;
+    return false;
+}
+
+bool have_come_back(const std::vector<int32_t>& brokers, const std::vector<Told>& before,
+                    const std::vector<std::vector<Told>>& since) {
+    std::vector<Told> now = before;
+    bool lost = false;
+    for (size_t i = 0; i < std::min(before.size(), since.size()); ++i)
+        for (const Told& told : since[i]) {
+            lost = lost || has_lost(brokers, before[i], told);
+            now[i] = told;
+        }
+    return lost && all_in_sync(now);
+}
+
+std::map<int32_t, int> led_by_each(const std::vector<Told>& partitions) {
+    std::map<int32_t, int> out;
+    for (const Told& p : partitions) {
+        for (const int32_t replica : p.replicas) out.try_emplace(replica, 0);
+        if (p.leader >= 0) ++out[p.leader];
+    }
+    return out;
+}
+
+bool is_majority(const std::vector<int32_t>& some, const std::vector<int32_t>& all) {
+    return 2 * std::ranges::count_if(all, [&](int32_t one) { return has(some, one); }) >
+           std::ssize(all);
+}
+
+void LeaderlessTimer::observe(double now, const std::vector<Told>& partitions,
+                              const std::vector<int32_t>& sound,
+                              const std::vector<int32_t>& brokers) {
+    for (size_t i = 0; i < partitions.size(); ++i) {
+        const Told& partition = partitions[i];
+        if (partition.leader >= 0 || !is_majority(sound, brokers) ||
+            !is_majority(sound, partition.replicas)) {
+            since_.erase(i);
+        } else if (now - since_.try_emplace(i, now).first->second > max_seconds &&
+                   finding_.empty()) {
+            finding_ = "lab-" + std::to_string(i) + " for more than " +
+                       std::to_string(max_seconds) + " s, while brokers " +
+                       absl::StrJoin(sound, ", ") + " ran";
+        }
+    }
+}
+
+}  // namespace cli::trial

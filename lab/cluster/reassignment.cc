@@ -1,0 +1,62 @@
+#include "lab/cluster/reassignment.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/partitions/elect.h"
+#include "cli/partitions/reassign.h"
+#include "lab/cluster/controllers.h"
+
+namespace cli::trial {
+
+bool lies_on(const Told& told, std::vector<int32_t> replicas) {
+    std::vector<int32_t> now = told.replicas;
+    std::ranges::sort(now);
+    std::ranges::sort(replicas);
+    return now == replicas && told.in_sync == replicas;
+}
+
+base::Result<Visit> visit_of(int32_t broker, const std::vector<int32_t>& all,
+                             const std::vector<Told>& partitions) {
+    const auto has_replica = [&](const Told& p) {
+        return std::ranges::find(p.replicas, broker) != p.replicas.end();
+    };
+    auto found = std::ranges::find(partitions, broker, &Told::leader);
+    if (found == partitions.end()) found = std::ranges::find_if(partitions, has_replica);
+    if (found == partitions.end())
+        return base::precondition("broker " + std::to_string(broker) + " has no replica");
+    Visit out{.partition = static_cast<size_t>(found - partitions.begin()), .back = {broker}};
+    for (const int32_t one : found->replicas)
+        if (one != broker) out.away.push_back(one);
+    out.back.insert(out.back.end(), out.away.begin(), out.away.end());
+    // The only replica goes to any other broker.
+    for (const int32_t one : all)
+        if (out.away.empty() && one != broker) out.away.push_back(one);
+    if (out.away.empty()) return base::precondition("there is no other broker for its partition");
+    return out;
+}
+
+base::Status Reassignment::move(size_t partition, const std::vector<int32_t>& replicas) const {
+    return ask_controller([&](KafkaClient& controller) {
+        return alter_moves(controller, {{topic_, static_cast<int32_t>(partition), replicas}});
+    });
+}
+
+base::Status Reassignment::elect_preferred(size_t partition) const {
+    ElectedOf which(std::in_place);
+    which->push_back({topic_, {static_cast<int32_t>(partition)}});
+    return ask_controller([&](KafkaClient& controller) {
+        return elect_leaders(controller, which, Election::preferred).status();
+    });
+}
+
+/// Until it is done, as another one may become active meanwhile.
+base::Status Reassignment::ask_controller(base::Function<base::Status(KafkaClient&)> ask) const {
+    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(clients_));
+    return client.retry([&]() -> base::Status {
+        ASSIGN_OR_RETURN(KafkaClient controller, client_of_controller(client, clients_));
+        return ask(controller);
+    });
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,82 @@
+#include <nlohmann/json.hpp>
+
+#include "base/text_file.h"
+#include "cli/terminal/files.h"
+#include "cli/terminal/output.h"
+#include "lab/commands/lab.h"
+#include "lab/report/compare.h"
+#include "lab/report/json.h"
+#include "lab/report/verdict.h"
+
+namespace cli {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+base::Result<lab::Run> read_report(const std::string& path) {
+    ASSIGN_OR_RETURN(const std::string text, base::read_text_file(path));
+    auto run = lab::read_run(text);
+    if (!run.ok()) return base::invalid(path + ": " + base::message(run.status()));
+    return run;
+}
+
+void print_compared(const lab::Run& a, const lab::Run& b) {
+    Table table({"", a.scenario, b.scenario});
+    table.add({"cluster", a.cluster, b.cluster});
+    table.add({"verdict", std::string(lab::verdict_text(a.verdict)),
+               std::string(lab::verdict_text(b.verdict))});
+    for (const lab::Compared& one : lab::compare(a, b))
+        table.add({one.what, one.text(one.a), one.text(one.b)});
+    table.print();
+}
+
+Json json_of(const lab::Run& run) {
+    return {{"scenario", run.scenario},
+            {"cluster", run.cluster},
+            {"verdict", lab::verdict_text(run.verdict)}};
+}
+
+/// Null: it is not known.
+Json json_of(const lab::Compared& one, double value) {
+    if (value < 0) return nullptr;
+    if (one.is_time) return value;
+    return static_cast<uint64_t>(value);
+}
+
+Json json_of(const lab::Run& a, const lab::Run& b) {
+    Json figures = Json::array();
+    for (const lab::Compared& one : lab::compare(a, b))
+        figures.push_back({{"what", one.what},
+                           {"unit", one.is_time ? "seconds" : "records"},
+                           {"a", json_of(one, one.a)},
+                           {"b", json_of(one, one.b)}});
+    return {{"a", json_of(a)}, {"b", json_of(b)}, {"figures", figures}};
+}
+
+struct Compare {
+    Common common;
+    std::string a, b, page;
+
+    base::Status run() const {
+        ASSIGN_OR_RETURN(const lab::Run one, read_report(a));
+        ASSIGN_OR_RETURN(const lab::Run other, read_report(b));
+        if (!page.empty()) RETURN_IF_ERROR(write_file(page, lab::compare_page(one, other)));
+        if (common.format == Format::json) print_json(json_of(one, other));
+        else print_compared(one, other);
+        return base::ok();
+    }
+};
+
+}  // namespace
+
+void add_lab_compare(CLI::App& lab, Chosen& chosen) {
+    auto [compare, options] =
+        add_command<Compare>(lab, chosen, "compare", "Set two runs of the lab side by side");
+    add_format_option(*compare, options->common);
+    compare->add_option("A", options->a, "The report.json of a run")->required();
+    compare->add_option("B", options->b, "That of another")->required();
+    compare->add_option("--report", options->page,
+                        "Write a page with both time lines to this file");
+}
+
+}  // namespace cli

@@ -1,0 +1,235 @@
+#include <cstdio>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <random>
+
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "base/text_file.h"
+#include "cli/terminal/output.h"
+#include "lab/cluster/controllers.h"
+#include "lab/commands/lab.h"
+#include "lab/faults/packets.h"
+#include "lab/report/json.h"
+#include "lab/report/summary.h"
+#include "lab/report/verdict.h"
+#include "lab/report/write.h"
+#include "lab/run/runner.h"
+#include "lab/scenario/random_scenario.h"
+
+namespace cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string ready_names() {
+    std::string out;
+    for (const lab::ReadyScenario& ready : lab::ready_scenarios())
+        out += (out.empty() ? "" : ", ") + std::string(ready.name);
+    return out;
+}
+
+/// A file, or the name of a ready one.
+base::Result<lab::Scenario> read_scenario(const std::string& name) {
+    for (const lab::ReadyScenario& ready : lab::ready_scenarios())
+        if (ready.name == name) return lab::parse_scenario(name, ready.text);
+    const auto text = base::read_text_file(name);
+    if (!text.ok())
+        return base::invalid(base::message(text.status()) + "\nReady scenarios: " + ready_names() +
+                             ".");
+    auto scenario = lab::parse_scenario(fs::path(name).stem().string(), *text);
+    if (!scenario.ok()) return base::invalid(name + ", " + base::message(scenario.status()));
+    return scenario;
+}
+
+/// For a shell.
+std::string quoted(const std::string& word) {
+    constexpr std::string_view plain =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:,=@%+";
+    if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
+    return "'" + absl::StrReplaceAll(word, {{"'", "'\\''"}}) + "'";
+}
+
+constexpr const char* native_client = "native";
+constexpr const char* python_client = "python";
+
+struct LabRun {
+    Common common;
+    std::string scenario = "leader-killed";
+    double minutes = 0;
+    std::optional<uint64_t> seed;
+    std::optional<int> rate;
+    std::vector<std::string> faults, with;
+    std::string keep;
+    std::string against;
+    std::string on;
+    std::string client = "librdkafka";
+    std::string report;
+
+    /// A run says nothing of the cluster's promises if it could not be made.
+    base::Status run() const {
+        const auto settings = this->settings();
+        if (!settings.ok()) return ending_with(Exit::usage, settings.status());
+        const std::string directory = report.empty() ? "lab-report/" + settings->scenario.name +
+                                                           "-" + std::to_string(settings->seed)
+                                                     : report;
+        const auto finished = finish(*settings, directory);
+        if (!finished.ok()) return ending_with(Exit::usage, finished.status());
+        return tell(*finished, directory);
+    }
+
+    base::Result<trial::Settings> settings() const {
+        constexpr uint32_t most = 1'000'000;  // short enough to be typed again
+        trial::Settings settings{.minutes = minutes,
+                                 .ends_on_time = !faults.empty() && minutes > 0,
+                                 .seed = seed.value_or(std::random_device{}() % most)};
+        if (!on.empty()) {
+            ASSIGN_OR_RETURN(settings.platform, trial::Platform::parse(on));
+        }
+        if (!against.empty() || !on.empty()) settings.against = common;
+        if (!against.empty()) settings.against->bootstrap = against;
+        settings.python = client == python_client;
+        settings.native = client == native_client || settings.python;
+        ASSIGN_OR_RETURN(settings.scenario, chosen(settings));
+        if (rate) settings.scenario.rate = *rate;
+        settings.command = command(settings.seed);
+        settings.keep = keep;
+        return settings;
+    }
+
+    static base::Result<trial::Finished> finish(const trial::Settings& settings,
+                                                const std::string& directory) {
+        RETURN_IF_ERROR(lab::prepare_report(directory));
+        auto finished = trial::run(settings);
+        std::error_code error;
+        if (!finished.ok()) fs::remove(directory, error);  // unless something is in it
+        return finished;
+    }
+
+    base::Result<lab::Scenario> chosen(const trial::Settings& settings) const {
+        const auto& platform = settings.platform;
+        if (faults.empty()) return read_scenario(scenario);
+        trial::Draw draw{.faults = faults,
+                         .settings = with,
+                         .minutes = minutes,
+                         .seed = settings.seed,
+                         .is_foreign = settings.against.has_value(),
+                         .drops_packets = trial::Packets::can_drop().ok(),
+                         .pauses = !platform || platform->command(lab::Deed::pause).ok()};
+        if (settings.against) {
+            ASSIGN_OR_RETURN(draw.controller_is_broker,
+                             trial::is_controlled_by_broker(*settings.against));
+        }
+        ASSIGN_OR_RETURN(const std::string text, trial::draw_scenario(draw));
+        return lab::parse_scenario("drawn", text);
+    }
+
+    /// That repeats it.
+    std::string command(uint64_t drawn) const {
+        std::string out = "moldau lab run";
+        const auto add = [&](const std::string& option, const std::string& value) {
+            if (!value.empty()) out += " " + option + " " + quoted(value);
+        };
+        add("--seed", std::to_string(drawn));
+        if (faults.empty()) add("--scenario", scenario);
+        add("--faults", absl::StrJoin(faults, ","));
+        for (const std::string& one : with) add("--with", one);
+        if (minutes > 0) add("--minutes", nlohmann::json(minutes).dump());
+        if (rate) add("--rate", std::to_string(*rate));
+        if (client == native_client || client == python_client) add("--client", client);
+        add("--on", on);
+        add("--against", against);
+        // `<(…)` is there no more.
+        std::error_code error;
+        const bool stays = fs::is_regular_file(common.command_config, error);
+        add("--command-config",
+            stays || common.command_config.empty() ? common.command_config : "FILE");
+        return out;
+    }
+
+    /// The verdict counts also where there is no space for the report.
+    base::Status tell(const trial::Finished& finished, const std::string& directory) const {
+        const lab::Run& run = finished.run;
+        base::Status written = lab::write_report(run, directory);
+        if (common.format == Format::json) {
+            std::fputs(lab::run_json(run).c_str(), stdout);
+        } else {
+            std::printf("%s\n", lab::headline(run).c_str());
+            for (const lab::RiskySetting& one : run.risky_settings)
+                std::printf("  cause   %s: %s\n", one.setting.c_str(), one.explanation.c_str());
+            for (const lab::Cause cause : {lab::Cause::unknown, lab::Cause::machine})
+                if (const std::string note = lab::outages_text(run, cause); !note.empty())
+                    std::printf("  note    %s\n", note.c_str());
+            std::error_code error;
+            if (written.ok())
+                std::printf(
+                    "  report  %s\n",
+                    (fs::absolute(directory, error) / "report.html").lexically_normal().c_str());
+            std::printf("  again   %s\n", run.command.c_str());
+            if (!finished.kept.empty()) std::printf("  logs    %s\n", finished.kept.c_str());
+        }
+        if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
+            written.Update(base::internal("the output could not be written"));
+        const auto ending = [&](Exit code, const std::string& why) {
+            const std::string lacks = written.ok() ? "" : "\n" + base::message(written);
+            return ending_with(code, base::precondition(why + lacks));
+        };
+        switch (run.verdict) {
+            case lab::Verdict::kept:
+                return written.ok() ? written : ending_with(Exit::usage, written);
+            case lab::Verdict::broken:
+                return ending(Exit::error, run.why);
+            case lab::Verdict::missed:
+                return ending(Exit::unmet, run.why);
+            case lab::Verdict::invalid:
+                break;
+        }
+        return ending(Exit::usage, "the run says nothing: " + run.why);
+    }
+};
+
+}  // namespace
+
+void add_lab_run(CLI::App& lab, Chosen& chosen) {
+    auto [command, run] = add_command<LabRun>(
+        lab, chosen, "run", "Start brokers, load them, break them, and report what clients saw");
+    auto* scenario = command
+                         ->add_option("scenario,--scenario", run->scenario,
+                                      "A file, or a ready scenario: " + ready_names())
+                         ->capture_default_str();
+    auto* faults = command
+                       ->add_option("--faults", run->faults,
+                                    "Instead of a scenario: kill, pause, cut, slow-disk and "
+                                    "others, as drawn; random for all")
+                       ->delimiter(',')
+                       ->excludes(scenario);
+    each_once(command->add_option("--with", run->with,
+                                  "A line that drawn faults begin with: 'acks 1', transactions"))
+        ->needs(faults);
+    command->add_option("--against", run->against,
+                        "HOST:PORT of a cluster that runs; its faults are up to you, or --on");
+    command->add_option("--on", run->on,
+                        "What runs the cluster (default: that at localhost:9092) and breaks it: "
+                        "docker, podman or kubernetes:NAMESPACE");
+    command
+        ->add_option("--client", run->client,
+                     "What sends, reads and commits without transactions: librdkafka, or Moldau's "
+                     "own client over gRPC, in C++ (native) or in Python")
+        ->check(CLI::IsMember({"librdkafka", native_client, python_client}))
+        ->capture_default_str();
+    command->add_option("--command-config", run->common.command_config,
+                        "For --against, properties of a client: security.protocol, ssl.*, sasl.*");
+    command->add_option("--minutes", run->minutes, "Repeat the scenario for so long")
+        ->check(CLI::Range(0.0, 7.0 * 24 * 60));
+    command->add_option("--seed", run->seed, "Of what is left to chance (default: drawn)");
+    command->add_option("--rate", run->rate, "Records a second (default: the scenario's)")
+        ->check(at_least(1));
+    command->add_option("--report", run->report,
+                        "The folder for report.html and report.json (default: "
+                        "lab-report/SCENARIO-SEED)");
+    command->add_option("--keep", run->keep,
+                        "A new folder for logs, data and histories, which stays in any case");
+    add_format_option(*command, run->common);
+}
+
+}  // namespace cli

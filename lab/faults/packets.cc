@@ -1,0 +1,128 @@
+#include "lab/faults/packets.h"
+
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+#include <vector>
+
+#include "absl/strings/str_split.h"
+#include "base/file.h"
+#include "cli/local/process.h"
+
+namespace cli::trial {
+namespace {
+
+/// What it prints; kFailedPrecondition, with that: it failed.
+base::Result<std::string> run_tool(const std::string& log_path, const std::string& tool,
+                                   const std::vector<std::string>& arguments) {
+    std::error_code ignored;  // there may be none yet
+    std::filesystem::remove(log_path, ignored);
+    local::Launch how{.arguments = {"/usr/bin/env", tool}, .log_path = log_path};
+    how.dies_with_parent = true;
+    how.arguments.insert(how.arguments.end(), arguments.begin(), arguments.end());
+    ASSIGN_OR_RETURN(const local::Process process, local::launch(how));
+    constexpr std::chrono::seconds longest_call{30};
+    const bool ended =
+        local::wait_until_gone(process, std::chrono::steady_clock::now() + longest_call);
+    const std::string printed = base::read_file(log_path).value_or("");
+    if (ended && local::exit_code_of_child(process) == 0) return printed;
+    return base::precondition(tool + " failed: " + printed);
+}
+
+base::Result<std::string> iptables(const std::string& log_path,
+                                   std::vector<std::string> arguments) {
+    arguments.insert(arguments.begin(), "-w");
+    return run_tool(log_path, "iptables", arguments);
+}
+
+base::Result<std::string> tc(const std::string& log_path, const std::string& arguments) {
+    return run_tool(log_path, "tc", absl::StrSplit(arguments, ' '));
+}
+
+/// Whether nothing else is up in this network.
+bool has_loopback_alone() {
+    ifaddrs* all = nullptr;
+    if (::getifaddrs(&all) != 0) return false;
+    bool alone = true;
+    for (const ifaddrs* one = all; one != nullptr; one = one->ifa_next)
+        alone = alone && ((one->ifa_flags & IFF_UP) == 0 || (one->ifa_flags & IFF_LOOPBACK) != 0);
+    ::freeifaddrs(all);
+    return alone;
+}
+
+std::vector<std::string> rule(const char* change, uint16_t port, Packets::Way way) {
+    const bool to = way == Packets::Way::to;
+    const char* const chain = to ? "INPUT" : "OUTPUT";
+    const char* const match = to ? "--dport" : "--sport";
+    return {change, chain, "-p", "tcp", match, std::to_string(port), "-j", "DROP"};
+}
+
+}  // namespace
+
+base::Status Packets::can_drop() {
+    if (::geteuid() == 0 && has_loopback_alone()) return base::ok();
+    return base::precondition(
+        "packets are dropped or delayed only by root, and in a network of loopback alone\nAs root: "
+        "unshare "
+        "--net sh -c 'ip link set lo up && moldau lab run ...'");
+}
+
+base::Status Packets::drop(uint16_t port, Way way) const {
+    RETURN_IF_ERROR(can_drop());
+    return iptables(log_path_, rule("-A", port, way)).status();
+}
+
+bool Packets::were_dropped(uint16_t port) const {
+    const auto listed = iptables(log_path_, {"-nvxL"});
+    std::istringstream lines(listed.value_or(""));
+    const std::string of_port = "pt:" + std::to_string(port);  // dpt: or spt:, at the line's end
+    for (std::string line; std::getline(lines, line);) {
+        line.erase(line.find_last_not_of(' ') + 1);
+        // The number of packets comes first.
+        if (line.ends_with(of_port) && std::strtoull(line.c_str(), nullptr, 10) > 0) return true;
+    }
+    return false;
+}
+
+base::Status Packets::pass(uint16_t port) const {
+    RETURN_IF_ERROR(can_drop());
+    for (const Way way : {Way::to, Way::from})
+        while (iptables(log_path_, rule("-D", port, way)).ok()) continue;  // until there is none
+    return base::ok();
+}
+
+base::Status Packets::throttle(const std::vector<uint16_t>& ports, int megabytes_per_second) const {
+    RETURN_IF_ERROR(can_drop());
+    std::vector<std::string> commands{
+        "qdisc add dev lo root handle 1: htb",
+        "class add dev lo parent 1: classid 1:1 htb quantum 65536 rate " +
+            std::to_string(megabytes_per_second) + "mbps",
+        // A queue of 100 ms, so that heartbeats still arrive in time.
+        "qdisc add dev lo parent 1:1 bfifo limit " +
+            std::to_string(megabytes_per_second * 100'000)};
+    for (const uint16_t port : ports)
+        for (const std::string end : {"sport ", "dport "})
+            commands.push_back("filter add dev lo parent 1: protocol ip u32 match ip " + end +
+                               std::to_string(port) + " 0xffff flowid 1:1");
+    for (const std::string& command : commands) RETURN_IF_ERROR(tc(log_path_, command).status());
+    return base::ok();
+}
+
+bool Packets::were_delayed() const {
+    constexpr std::string_view counter = "overlimits ";
+    const std::string shown = tc(log_path_, "-s qdisc show dev lo root").value_or("");
+    const size_t at = shown.find(counter);
+    return at != std::string::npos && shown[at + counter.size()] != '0';
+}
+
+base::Status Packets::unthrottle() const {
+    RETURN_IF_ERROR(can_drop());
+    return tc(log_path_, "qdisc del dev lo root").status();
+}
+
+}  // namespace cli::trial

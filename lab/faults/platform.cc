@@ -1,0 +1,290 @@
+#include "lab/faults/platform.h"
+
+#include <ifaddrs.h>
+#include <netdb.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "cli/client/socket.h"
+#include "io/host.h"
+
+namespace cli::trial {
+namespace {
+
+using Json = nlohmann::json;
+
+/// A container or a pod.
+struct Place {
+    std::string name;
+    std::vector<std::string> addresses{};  // of its own
+    std::vector<Endpoint> doors{};         // of the machine that it is on; they lead to it
+    bool comes_back = false;               // under this name, once it has ended
+};
+
+/// Packets between the two vanish, whoever sends them; clients come from other addresses. The rules
+/// are in a chain of their own, which goes without knowing whom it kept away.
+constexpr const char* rules =
+    "set -e; pid=$({program} inspect --format '{{.State.Pid}}' {name}); "
+    "rules() { nsenter --net=/proc/$pid/ns/net iptables --wait \"$@\"; }; ";
+constexpr const char* cut_link =
+    "rules --new-chain moldau-lab 2>/dev/null && rules --insert INPUT --jump moldau-lab && "
+    "rules --insert OUTPUT --jump moldau-lab; "
+    "for address in $({program} inspect --format "
+    "'{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}' {other_name}); do "
+    "rules --append moldau-lab --source $address --jump DROP; "
+    "rules --append moldau-lab --destination $address --jump DROP; done";
+/// Those of a container that was restarted are gone already, and one that is stopped has none.
+constexpr const char* join_links =
+    "[ $pid = 0 ] || ! rules --list-rules moldau-lab >/dev/null 2>&1 || { "
+    "rules --delete INPUT --jump moldau-lab; rules --delete OUTPUT --jump moldau-lab; "
+    "rules --flush moldau-lab; rules --delete-chain moldau-lab; }";
+
+std::string container_command(Deed deed) {
+    switch (deed) {
+        case Deed::start:
+            return "{program} start {name}";
+        case Deed::stop:
+            return "{program} stop -t 60 {name}";
+        case Deed::kill:
+            return "{program} kill --signal KILL {name}";
+        case Deed::pause:
+            return "{program} pause {name}";
+        case Deed::resume:
+            return "{program} unpause {name}";
+        case Deed::cut:
+            return std::string(rules) + cut_link;
+        case Deed::join:
+            return std::string(rules) + join_links;
+        default:
+            return "";
+    }
+}
+
+/// Kubernetes starts a new pod by itself. That may take minutes, if its disk comes from another
+/// machine: the lab waits for longer than a command may take until the broker serves. A pod has a
+/// disk of its own by a claim that ends with its name; others are shared. None is deleted by force:
+/// it could go on for a moment beside the new pod, and two brokers would have one identity.
+std::string pod_command(Deed deed) {
+    switch (deed) {
+        case Deed::start:
+            return "for second in $(seq 60); do [ \"$({program} get pod {name} "
+                   "--output jsonpath='{.status.phase}')\" = Running ] && break; sleep 1; done";
+        case Deed::stop:
+            return "{program} delete pod {name}";
+        case Deed::kill:
+            return "{program} delete pod {name} --now";
+        case Deed::lose_disk:
+            return "claims=$({program} get pod {name} --output "
+                   "jsonpath='{.spec.volumes[*].persistentVolumeClaim.claimName}' | "
+                   "tr ' ' '\\n' | grep -e '-{name}$') && "
+                   "{program} delete pvc $claims --wait=false && "
+                   "{program} delete pod {name} --now";
+        default:
+            return "";
+    }
+}
+
+/// Of what neither of the two has a command for.
+std::string why_not(Deed deed) {
+    switch (deed) {
+        case Deed::pause:
+        case Deed::resume:
+            return "Kubernetes can't pause a pod";
+        case Deed::cut:
+        case Deed::join:
+            return "a network policy of Kubernetes can't take away what another one allows";
+        case Deed::lose_power:
+            return "the machine goes on, and has what the broker did not sync";
+        case Deed::lose_disk:
+            return "a volume can't be removed while its container is there";
+        default:
+            return "it takes brokers that the lab starts itself";
+    }
+}
+
+/// By which this machine reaches itself.
+std::vector<std::string> hosts_here() {
+    std::array<char, NI_MAXHOST> text{};
+    std::vector<std::string> out{"localhost", io::host_name()};
+    ifaddrs* all = nullptr;
+    if (::getifaddrs(&all) != 0) return out;
+    for (const ifaddrs* one = all; one != nullptr; one = one->ifa_next) {
+        const int family = one->ifa_addr == nullptr ? AF_UNSPEC : one->ifa_addr->sa_family;
+        if (family != AF_INET && family != AF_INET6) continue;
+        const socklen_t size = family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
+        if (::getnameinfo(one->ifa_addr, size, text.data(), text.size(), nullptr, 0,
+                          NI_NUMERICHOST) == 0)
+            out.emplace_back(text.data());
+    }
+    ::freeifaddrs(all);
+    return out;
+}
+
+std::vector<Place> containers_in(const Json& all) {
+    const std::vector<std::string> here = hosts_here();
+    std::vector<Place> out;
+    for (const Json& one : all) {
+        Place place{.name = one.at("Name").get<std::string>()};
+        if (place.name.starts_with('/')) place.name.erase(0, 1);  // Docker's do
+        const Json& network = one.at("NetworkSettings");
+        for (const Json& published : network.at("Ports"))
+            for (const Json& port : published) {
+                uint32_t number = 0;
+                if (!absl::SimpleAtoi(port.at("HostPort").get<std::string>(), &number)) continue;
+                const std::string host = port.value("HostIp", "");
+                const bool any = host.empty() || host == "0.0.0.0" || host == "::";
+                for (const std::string& at : any ? here : std::vector{host})
+                    place.doors.push_back({at, static_cast<uint16_t>(number)});
+            }
+        for (const Json& end : network.value("Networks", Json::object()))
+            if (const std::string address = end.value("IPAddress", ""); !address.empty())
+                place.addresses.push_back(address);
+        // After --rm it is removed when it ends.
+        place.comes_back = !one.value("HostConfig", Json::object()).value("AutoRemove", false);
+        out.push_back(std::move(place));
+    }
+    return out;
+}
+
+bool selects(const Json& service, const Json& labels) {
+    const Json selector = service.at("spec").value("selector", Json::object());
+    for (const auto& [key, value] : selector.items())
+        if (labels.value(key, "") != value.get<std::string>()) return false;
+    return !selector.empty();
+}
+
+std::vector<Place> pods_in(const Json& all) {
+    std::vector<Place> out;
+    for (const Json& one : all.at("items")) {
+        if (one.at("kind") != "Pod") continue;
+        const Json& about = one.at("metadata");
+        const Json& status = one.at("status");
+        Place place{.name = about.at("name").get<std::string>()};
+        if (const std::string address = status.value("podIP", ""); !address.empty())
+            place.addresses.push_back(address);
+        const std::string machine = status.value("hostIP", "");
+        for (const Json& service : all.at("items"))
+            if (service.at("kind") == "Service" &&
+                selects(service, about.value("labels", Json::object())))
+                for (const Json& port : service.at("spec").value("ports", Json::array()))
+                    if (port.contains("nodePort"))
+                        place.doors.push_back({machine, port.at("nodePort").get<uint16_t>()});
+        for (const Json& owner : about.value("ownerReferences", Json::array())) {
+            const std::string kind = owner.at("kind");
+            place.comes_back |= kind == "StatefulSet" || kind == "StrimziPodSet";
+        }
+        out.push_back(std::move(place));
+    }
+    return out;
+}
+
+bool leads_to(const Endpoint& address, const Place& place) {
+    return std::ranges::any_of(place.addresses,
+                               [&](const std::string& own) {
+                                   return same_place(address, {own, address.port});
+                               }) ||
+           std::ranges::any_of(place.doors,
+                               [&](const Endpoint& door) { return same_place(address, door); });
+}
+
+/// The one place in which that broker is; `otherwise`: what to do if it is in none.
+base::Result<Place> place_of(const std::string& broker, const Endpoint& address,
+                             const std::vector<Place>& places, const std::string& otherwise) {
+    std::vector<Place> found;
+    std::ranges::copy_if(places, std::back_inserter(found),
+                         [&](const Place& one) { return leads_to(address, one); });
+    if (found.empty())
+        return base::precondition("no container or pod that is shown has the address of " + broker +
+                                  "\n" + otherwise);
+    if (found.size() > 1) {
+        const auto name = [](std::string* out, const Place& one) { *out += one.name; };
+        return base::precondition(broker + " may be any of " + absl::StrJoin(found, ", ", name));
+    }
+    const std::string& name = found.front().name;
+    if (!is_plain(name))
+        return base::precondition(broker + " is in '" + name + "', which is no name for a command");
+    if (!found.front().comes_back)
+        return base::precondition(broker + " is in " + name +
+                                  ", which does not come back once it has ended");
+    return found.front();
+}
+
+}  // namespace
+
+bool is_plain(std::string_view text) {
+    return !text.empty() && text.front() != '-' && std::ranges::all_of(text, [](char c) {
+        return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '.' || c == ':' ||
+               c == '-' || c == '_';
+    });
+}
+
+base::Result<Platform> Platform::parse(const std::string& text) {
+    Platform out;
+    out.text_ = text;
+    if (text == "docker" || text == "podman") {
+        out.program_ = text;
+        return out;
+    }
+    constexpr std::string_view kind = "kubernetes";
+    const std::string name_space = text == kind                      ? "moldau"
+                                   : text.starts_with("kubernetes:") ? text.substr(kind.size() + 1)
+                                                                     : "";
+    if (!is_plain(name_space))
+        return base::invalid("brokers can't be run by '" + text +
+                             "'\nSay docker, podman or kubernetes:NAMESPACE.");
+    out.pods_ = true;
+    out.program_ = "kubectl --namespace=" + name_space;
+    return out;
+}
+
+std::string Platform::question() const {
+    if (pods_) return program_ + " get pods,services --output=json";
+    return program_ + " inspect $(" + program_ + " ps --quiet)";
+}
+
+base::Result<Platform::Names> Platform::names(const std::vector<Watch::Broker>& brokers,
+                                              const std::string& answer) const {
+    std::vector<Place> places;
+    try {
+        const Json told = Json::parse(std::string_view(answer));
+        places = pods_ ? pods_in(told) : containers_in(told);
+    } catch (const Json::exception& error) {
+        return base::precondition("`" + question() + "` says what can't be read: " + error.what());
+    }
+    const std::string otherwise =
+        pods_ ? "From outside of Kubernetes the lab finds pods by ports of their machines, as the "
+                "component external-nodeport has them, and not through a tunnel."
+              : "Leave out --on, and name commands in the scenario: with kill: ssh {host} ...";
+    Names out;
+    std::set<std::string> taken;
+    for (const Watch::Broker& broker : brokers) {
+        const Endpoint address{broker.host, static_cast<uint16_t>(broker.port)};
+        const std::string who =
+            "broker " + std::to_string(broker.node_id) + " at " + address.text();
+        ASSIGN_OR_RETURN(const Place place, place_of(who, address, places, otherwise));
+        if (!taken.insert(place.name).second)
+            return base::precondition(who + " has the address of another broker, which is " +
+                                      place.name);
+        out[broker.node_id] = place.name;
+    }
+    return out;
+}
+
+base::Result<std::string> Platform::command(Deed deed) const {
+    const std::string text = pods_ ? pod_command(deed) : container_command(deed);
+    if (text.empty()) return not_possible(deed, why_not(deed));
+    const bool of_network = deed == Deed::cut || deed == Deed::join;
+    if (of_network && geteuid() != 0)
+        return not_possible(deed, "only root may change the network of containers");
+    return absl::StrReplaceAll(text, {{"{program}", program_}});
+}
+
+}  // namespace cli::trial

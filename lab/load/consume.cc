@@ -1,0 +1,212 @@
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <thread>
+
+#include "base/check.h"
+#include "lab/load/native.h"
+#include "lab/load/python.h"
+#include "lab/load/reader.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+namespace {
+
+constexpr int wait_ms = 100;
+
+enum class Isolation : uint8_t { committed, uncommitted };
+
+RdKafka made(Shared& shared, Isolation isolation = Isolation::committed) {
+    auto config = shared.config();
+    config.set("isolation.level",
+               isolation == Isolation::committed ? "read_committed" : "read_uncommitted");
+    config.set("enable.partition.eof", "true");
+    config.set("group.id", "none").set("enable.auto.commit", "false");
+    config.set("enable.auto.offset.store", "false").set("auto.offset.reset", "earliest");
+    auto out = std::move(config).make(RD_KAFKA_CONSUMER);
+    if (!out.ok()) shared.tell(base::message(out.status()));
+    CHECK(out.ok());
+    rd_kafka_poll_set_consumer(out->get());
+    return *std::move(out);
+}
+
+using Ends = std::vector<std::pair<int64_t, int64_t>>;
+
+class RdReader final : public Reader {
+  public:
+    /// What is at or past `limit` is not noted, if there is one.
+    RdReader(Shared& shared, uint32_t process, lab::Op op, const std::vector<int64_t>& from,
+             const Ends* limit = nullptr)
+        : shared_(shared),
+          process_(process),
+          op_(op),
+          limit_(limit),
+          client_(made(shared)),
+          positions_(from) {
+        const RdPartitions list(rd_kafka_topic_partition_list_new(static_cast<int>(from.size())));
+        for (uint32_t i = 0; i < from.size(); ++i) {
+            const Partition& p = shared_.partitions[i];
+            rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number)->offset =
+                from[i];
+        }
+        CHECK(rd_kafka_assign(client_.get(), list.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
+    }
+
+    void step() override {
+        const RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
+        if (!message || message->rkt == nullptr) return;
+        const uint32_t number =
+            shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
+        if (number == positions_.size()) return;
+        // Behind the last message there may be offsets without one, as of markers.
+        if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) positions_[number] = message->offset;
+        if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+        if (limit_ != nullptr && message->offset >= (*limit_)[number].second) return;
+        note_message(shared_, process_, op_, read_message(number, *message));
+        positions_[number] = message->offset + 1;
+    }
+    int64_t position(uint32_t partition) const override { return positions_[partition]; }
+
+  private:
+    Shared& shared_;
+    uint32_t process_;
+    lab::Op op_;
+    const Ends* limit_;
+    RdKafka client_;
+    std::vector<int64_t> positions_;
+};
+
+std::unique_ptr<Reader> make_reader(Shared& shared, uint32_t process,
+                                    const std::vector<int64_t>& from) {
+    if (shared.options.python) return python_reader(shared, process);
+    if (shared.options.native) return native_reader(shared, process);
+    return std::make_unique<RdReader>(shared, process, lab::Op::poll, from);
+}
+
+void note_assigned(Shared& shared, uint32_t process, const std::vector<int64_t>& from) {
+    for (uint32_t i = 0; i < from.size(); ++i)
+        shared.history.add(
+            {.op = lab::Op::assign, .process = process, .partition = i, .offset = from[i]});
+}
+
+bool has_read(const Reader& reader, const Ends& ends) {
+    for (uint32_t i = 0; i < ends.size(); ++i)
+        if (reader.position(i) < ends[i].second) return false;
+    return true;
+}
+
+/// `end`: RD_KAFKA_OFFSET_BEGINNING, or _END, which is where the client reads up to by its
+/// isolation level. rd_kafka_query_watermark_offsets() tells both, but waits for ever for a broker
+/// that died.
+rd_kafka_resp_err_t ask_for(int64_t end, const RdKafka& client, const Partition& p, int patience_ms,
+                            int64_t& offset) {
+    const RdPartitions list(rd_kafka_topic_partition_list_new(1));
+    auto* const one = rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number);
+    one->offset = end;
+    auto error = rd_kafka_offsets_for_times(client.get(), list.get(), patience_ms);
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) error = one->err;
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) offset = one->offset;
+    return error;
+}
+
+/// The ends of what can be read of a partition, once no transaction is open there.
+bool find_ends(const RdKafka& committed, const RdKafka& uncommitted, const Partition& p,
+               int patience_ms, std::pair<int64_t, int64_t>& ends) {
+    constexpr auto ok = RD_KAFKA_RESP_ERR_NO_ERROR;
+    int64_t all = -1;
+    return ask_for(RD_KAFKA_OFFSET_END, uncommitted, p, patience_ms, all) == ok &&
+           ask_for(RD_KAFKA_OFFSET_BEGINNING, committed, p, patience_ms, ends.first) == ok &&
+           ask_for(RD_KAFKA_OFFSET_END, committed, p, patience_ms, ends.second) == ok &&
+           ends.second >= all;
+}
+
+}  // namespace
+
+void consume(Shared& shared, uint32_t process) {
+    const std::vector<int64_t> from(shared.partitions.size(), 0);
+    note_assigned(shared, process, from);
+    const std::unique_ptr<Reader> reader = make_reader(shared, process, from);
+    while (!shared.read_all) reader->step();
+    const auto until = shared.deadline();
+    // Who gives up may have done so before there were `ends`.
+    while (shared.given_up || !has_read(*reader, shared.ends)) {
+        reader->step();
+        if (!shared.is_over(until)) continue;
+        if (shared.options.native) ++shared.stuck;
+        return;
+    }
+    for (uint32_t i = 0; i < shared.partitions.size(); ++i)
+        shared.history.add({.op = lab::Op::finished,
+                            .process = process,
+                            .partition = i,
+                            .offset = reader->position(i)});
+}
+
+bool drain(Shared& shared, uint32_t process) {
+    std::vector<int64_t> from;
+    for (const auto& [start, end] : shared.ends) from.push_back(std::max<int64_t>(start, 0));
+    note_assigned(shared, process, from);
+    RdReader reader(shared, process, lab::Op::drain, from, &shared.ends);
+    const auto until = shared.deadline();
+    while (!has_read(reader, shared.ends) && !shared.is_over(until)) reader.step();
+    bool all = true;
+    for (uint32_t i = 0; i < shared.partitions.size(); ++i) {
+        if (shared.ends[i].second < 0 || reader.position(i) < shared.ends[i].second) {
+            all = false;
+            continue;
+        }
+        if (shared.options.removal)
+            shared.history.add({.op = lab::Op::removed,
+                                .process = process,
+                                .partition = i,
+                                .offset = shared.ends[i].first});
+        shared.history.add({.op = lab::Op::drained,
+                            .process = process,
+                            .partition = i,
+                            .offset = shared.ends[i].first,
+                            .until = shared.ends[i].second});
+    }
+    return all;
+}
+
+Ends ends_of_all(Shared& shared) {
+    const RdKafka committed = made(shared);
+    const RdKafka uncommitted = made(shared, Isolation::uncommitted);
+    Ends out;
+    const auto until = shared.deadline();
+    for (const Partition& p : shared.partitions) {
+        const int patience_ms = shared.given_up ? 0 : shared.is_over(until) ? 500 : 5000;
+        std::pair<int64_t, int64_t> ends{-1, -1};
+        // What a client has left open ends by its timeout.
+        while (!find_ends(committed, uncommitted, p, patience_ms, ends)) {
+            if (shared.is_over(until)) break;
+            std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
+        }
+        out.push_back(ends.second < 0 ? std::pair<int64_t, int64_t>{-1, -1} : ends);
+    }
+    return out;
+}
+
+void watch_ends(Shared& shared, uint32_t process) {
+    const RdKafka committed = made(shared);
+    const RdKafka uncommitted = made(shared, Isolation::uncommitted);
+    for (uint32_t turn = 0; !shared.end; ++turn) {
+        const auto number = static_cast<uint32_t>(turn / 2 % shared.partitions.size());
+        const Partition& p = shared.partitions[number];
+        const bool stable = turn % 2 == 0;
+        lab::Event event{.op = stable ? lab::Op::list_stable_end : lab::Op::list_end,
+                         .phase = lab::Phase::invoke,
+                         .process = process,
+                         .partition = number};
+        shared.history.add(event);
+        constexpr int patience_ms = 2000;
+        const auto error = ask_for(RD_KAFKA_OFFSET_END, stable ? committed : uncommitted, p,
+                                   patience_ms, event.offset);
+        event.phase = error == RD_KAFKA_RESP_ERR_NO_ERROR ? lab::Phase::ok : lab::Phase::info;
+        event.code = static_cast<int16_t>(error);
+        shared.history.add(event);
+        std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
+    }
+}
+
+}  // namespace cli::load

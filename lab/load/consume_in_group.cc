@@ -1,0 +1,67 @@
+#include <chrono>
+#include <memory>
+
+#include "lab/load/membership.h"
+#include "lab/load/native.h"
+#include "lab/load/python.h"
+#include "lab/load/reader.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+namespace {
+
+class RdMember final : public Member {
+  public:
+    RdMember(Shared& shared, uint32_t process)
+        : membership_(shared, process, "group", shared.options.topics) {
+        // Those that were lost are another's already, and the commit is refused.
+        membership_.before_revocation = [this] { RdMember::commit(); };
+    }
+
+    void step() override {
+        constexpr int wait_ms = 50;
+        membership_.poll(wait_ms);
+    }
+    /// Itself and at once.
+    void commit() override {
+        if (membership_.positions().empty()) return;
+        membership_.commit([this](rd_kafka_topic_partition_list_t* offsets) {
+            return rd_kafka_commit(membership_.client(), offsets, 0);
+        });
+    }
+
+  private:
+    Membership membership_;
+};
+
+std::unique_ptr<Member> make_member(Shared& shared, uint32_t process) {
+    if (shared.options.python) return python_member(shared, process);
+    if (shared.options.native) return native_member(shared, process);
+    return std::make_unique<RdMember>(shared, process);
+}
+
+}  // namespace
+
+void take_part(Shared& shared, uint32_t process) {
+    using Clock = std::chrono::steady_clock;
+    constexpr std::chrono::milliseconds between_commits{300};
+    const std::unique_ptr<Member> member = make_member(shared, process);
+    auto next_commit = Clock::now();
+    const auto go_on = [&] {
+        member->step();
+        if (Clock::now() < next_commit) return;
+        member->commit();
+        next_commit = Clock::now() + between_commits;
+    };
+    while (!shared.end) go_on();
+    const auto until = shared.deadline();
+    bool done = false;
+    while (!done && !shared.is_over(until)) {
+        go_on();
+        done = member->is_done();
+    }
+    if (!done) ++shared.stuck;
+    member->commit();
+}
+
+}  // namespace cli::load

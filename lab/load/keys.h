@@ -1,0 +1,36 @@
+#pragma once
+#include <cstdint>
+#include <random>
+#include <vector>
+
+#include "lab/load/sender.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+
+/// The keys that one process changes in the compacted topics; no other does. It changes a few at a
+/// time and then leaves them for good, so that there are last values of any age.
+class Keys {
+  public:
+    Keys(const Shared& shared, uint32_t process)
+        : partitions_(shared.partitions_for(Use::compacted)), process_(process) {}
+
+    bool none() const { return partitions_.empty(); }
+    void change_one(Sender& sender, std::mt19937_64& random) {
+        constexpr uint64_t in_use = 16;
+        constexpr uint64_t changes_of_each = 6;
+        const uint64_t number = changes_++ / changes_of_each + random() % in_use;
+        const auto key = static_cast<uint32_t>(number * most_processes + process_);
+        sender.send(partitions_[number % partitions_.size()],
+                    KeyChange{.key = key, .deletes = random() % 4 == 0});
+    }
+
+  private:
+    static constexpr uint64_t most_processes = 64;
+
+    std::vector<uint32_t> partitions_;
+    uint32_t process_;
+    uint64_t changes_ = 0;
+};
+
+}  // namespace cli::load

@@ -1,0 +1,178 @@
+#include "lab/load/load.h"
+
+#include <chrono>
+#include <map>
+#include <span>
+#include <thread>
+
+#include "lab/load/python.h"
+
+namespace cli::load {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+/// What some of the processes of the history do.
+struct Role {
+    enum class Part : uint8_t { sends, transforms, consumes, goes_on };
+    const char* name;
+    uint32_t count;
+    void (*run)(Shared&, uint32_t process);
+    Part part;
+    uint8_t flags = 0;
+    uint32_t group = 0;
+};
+using Part = Role::Part;
+
+std::vector<Role> roles_of(const Shared& shared) {
+    const Options& o = shared.options;
+    constexpr uint8_t transactional = lab::flag::idempotent | lab::flag::transactional;
+    const uint8_t plain = shared.idempotent() ? lab::flag::idempotent : 0;
+    const auto if_any = [](const std::vector<std::string>& topics, uint32_t count) {
+        return topics.empty() ? 0 : count;
+    };
+    return {
+        // The first numbers, so that there are keys that look like those of markers.
+        {"writer", if_any(o.compacted_topics, 1), write_keys, Part::sends, plain},
+        {"transactional", if_any(o.transactional_topics, o.transactional_producers), transact,
+         Part::sends, transactional},
+        {"producer", o.producers, produce, Part::sends, plain},
+        {"transformer", if_any(o.transformed_topics, o.transformers), transform, Part::transforms,
+         transactional, 2},
+        {"consumer", o.consumers, consume, Part::consumes},
+        {"member", o.members, take_part, Part::goes_on, 0, 1},
+        {"watcher", o.watch_ends ? 1U : 0U, watch_ends, Part::goes_on},
+    };
+}
+
+/// Numbers the processes by the order of their roles; the next number.
+uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
+    for (uint32_t i = 0; i < shared.partitions.size(); ++i) {
+        const Partition& p = shared.partitions[i];
+        shared.history.add({.op = lab::Op::name_partition,
+                            .flags = p.use == Use::compacted ? lab::flag::compacted : uint8_t{0},
+                            .partition = i,
+                            .name = p.topic + "/" + std::to_string(p.number)});
+    }
+    for (const auto& [number, name] : {std::pair{1U, "group"}, std::pair{2U, "transformers"}})
+        shared.history.add({.op = lab::Op::name_group, .group = number, .name = name});
+    uint32_t next = 0;
+    for (const Role& role : roles)
+        for (uint32_t i = 0; i < role.count; ++i)
+            shared.history.add({.op = lab::Op::name_process,
+                                .flags = role.flags,
+                                .process = next++,
+                                .group = role.group,
+                                .name = std::string(role.name) + "-" + std::to_string(i)});
+    shared.history.add({.op = lab::Op::name_process, .process = next, .name = "last reader"});
+    return next;
+}
+
+std::map<std::string, int32_t> numbers_in(const rd_kafka_metadata_t& metadata) {
+    std::map<std::string, int32_t> out;
+    for (const auto& topic : std::span(metadata.topics, static_cast<size_t>(metadata.topic_cnt)))
+        out[topic.topic] = topic.partition_cnt;
+    return out;
+}
+
+/// All partitions of the topics, by how many each has; empty if one is not there yet.
+std::vector<Partition> partitions_in(const std::map<std::string, int32_t>& numbers,
+                                     const Options& options) {
+    std::vector<Partition> out;
+    for (const Use use : {Use::plain, Use::transactional, Use::transformed, Use::compacted})
+        for (const std::string& topic : options.topics_for(use)) {
+            const auto found = numbers.find(topic);
+            if (found == numbers.end() || found->second == 0) return {};
+            for (int32_t p = 0; p < found->second; ++p) out.push_back({topic, p, use});
+        }
+    return out;
+}
+
+/// kDeadlineExceeded if nobody tells in time.
+base::Result<std::vector<Partition>> find_partitions(const Options& options) {
+    // Also tells what librdkafka refuses, before the clients of the load need it.
+    ASSIGN_OR_RETURN(const RdKafka client, RdConfig(options.common).make(RD_KAFKA_PRODUCER));
+    if (!options.partitions.empty()) return partitions_in(options.partitions, options);
+    const auto until = Clock::now() + std::chrono::duration<double>(options.patience_seconds);
+    while (Clock::now() < until) {
+        const rd_kafka_metadata_t* metadata = nullptr;
+        constexpr int patience_ms = 5000;
+        std::vector<Partition> out;
+        if (rd_kafka_metadata(client.get(), 1, nullptr, &metadata, patience_ms) ==
+            RD_KAFKA_RESP_ERR_NO_ERROR) {
+            out = partitions_in(numbers_in(*metadata), options);
+            rd_kafka_metadata_destroy(metadata);
+        }
+        if (!out.empty()) return out;
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    }
+    return absl::DeadlineExceededError("nobody tells of the topics");
+}
+
+}  // namespace
+
+/// The threads of all processes.
+class Load::Processes {
+  public:
+    Processes(Shared& shared, const std::vector<Role>& roles) {
+        uint32_t next = 0;
+        for (const Role& role : roles)
+            for (uint32_t i = 0; i < role.count; ++i)
+                threads_[role.part].emplace_back(role.run, std::ref(shared), next++);
+        if (shared.options.churn) threads_[Part::goes_on].emplace_back(churn, std::ref(shared));
+    }
+    void join(Part part) {
+        for (std::thread& thread : threads_[part]) thread.join();
+        threads_[part].clear();
+    }
+
+  private:
+    std::map<Part, std::vector<std::thread>> threads_;
+};
+
+Load::Load(std::unique_ptr<lab::HistoryFile> history, const Options& options,
+           std::vector<Partition> partitions)
+    : history_(std::move(history)), shared_(new Shared{.options = options, .history = *history_}) {
+    shared_->tallies = std::vector<Tally>(partitions.size());
+    shared_->partitions = std::move(partitions);
+    const std::vector<Role> roles = roles_of(*shared_);
+    last_reader_ = name_all(*shared_, roles);
+    processes_ = std::make_unique<Processes>(*shared_, roles);
+}
+
+base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
+    if (options.python) RETURN_IF_ERROR(check_python(options));
+    ASSIGN_OR_RETURN(auto history, lab::HistoryFile::create(options.history, options.run));
+    ASSIGN_OR_RETURN(auto partitions, find_partitions(options));
+    return std::unique_ptr<Load>(new Load(std::move(history), options, std::move(partitions)));
+}
+
+Load::~Load() {
+    shared_->given_up = true;  // first: who is told to read up to `ends` sees that there are none
+    shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = true;
+    for (const Part part : {Part::sends, Part::transforms, Part::consumes, Part::goes_on})
+        processes_->join(part);
+}
+
+base::Result<bool> Load::end(base::Function<void(const char*)> done) {
+    shared_->no_more_sends = true;
+    processes_->join(Part::sends);
+    done("answered");
+    if (!shared_->options.transformed_topics.empty()) shared_->ends = ends_of_all(*shared_);
+    shared_->no_more_input = true;
+    processes_->join(Part::transforms);
+    done("transformed");
+    shared_->ends = ends_of_all(*shared_);
+    shared_->read_all = true;
+    processes_->join(Part::consumes);
+    shared_->end = true;
+    processes_->join(Part::goes_on);
+    done("consumed");
+    // Where nobody waited for open transactions, `ends` may be too low, and the rest seem lost.
+    const bool drained = !shared_->given_up && drain(*shared_, last_reader_);
+    done(drained ? "drained" : "not drained");
+    RETURN_IF_ERROR(history_->flush());
+    return drained;
+}
+
+}  // namespace cli::load

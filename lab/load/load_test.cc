@@ -1,0 +1,97 @@
+#include "lab/load/load.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "io/silent_port.h"
+
+namespace cli::load {
+namespace {
+
+using testing::AllOf;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::Field;
+using testing::Not;
+
+/// Loads of a cluster that is gone, without clients but for those that a test adds.
+class LoadTest : public testing::Test {
+  protected:
+    LoadTest() {
+        options_.common.bootstrap = gone_.text();
+        options_.topics = {"lab"};
+        options_.partitions = {{"lab", 2}};
+        options_.history = testing::TempDir() + "moldau-load-" + std::to_string(::getpid());
+        options_.patience_seconds = 0;
+        options_.producers = options_.consumers = options_.members = 0;
+        options_.transactional_producers = options_.transformers = 0;
+        options_.watch_ends = options_.talks = false;
+    }
+    ~LoadTest() override { std::remove(options_.history.c_str()); }
+
+    std::unique_ptr<Load> start() const {
+        auto load = Load::start(options_);
+        EXPECT_TRUE(load.ok()) << load.status();
+        return load.ok() ? *std::move(load) : nullptr;
+    }
+    /// All that a load wrote down, once it is gone.
+    std::vector<lab::Op> noted() const {
+        std::vector<lab::Op> out;
+        const base::Status read =
+            lab::read_histories({options_.history}, [&](const lab::Event& event) {
+                out.push_back(event.op);
+                return base::ok();
+            });
+        EXPECT_TRUE(read.ok()) << read;
+        return out;
+    }
+
+    const io::SilentPort gone_;
+    Options options_;
+};
+
+/// The lab knows what it has made. Signals would not be heard while it asked for it.
+TEST_F(LoadTest, WaitsForNobodyWhereThePartitionsAreKnown) {
+    const auto load = start();
+    ASSERT_NE(load, nullptr);
+    EXPECT_THAT(load->seen().partitions,
+                ElementsAre(Field(&Partition::number, 0), Field(&Partition::number, 1)));
+}
+
+/// A signal ends a load before anybody has asked for the ends of partitions, up to which
+/// transformers go on otherwise.
+TEST_F(LoadTest, TransformersEndThoughNobodyKnowsTheEnds) {
+    options_.transactional_topics = {"in"};
+    options_.transformed_topics = {"out"};
+    options_.partitions = {{"lab", 2}, {"in", 1}, {"out", 1}};
+    options_.transformers = 1;
+    start().reset();
+    EXPECT_THAT(noted(), Contains(lab::Op::name_partition).Times(4));
+}
+
+TEST_F(LoadTest, NobodyHasReadEverythingWhereNobodyKnowsTheEnds) {
+    options_.consumers = 1;
+    start().reset();
+    EXPECT_THAT(noted(), AllOf(Contains(lab::Op::assign), Not(Contains(lab::Op::finished))));
+}
+
+TEST_F(LoadTest, NobodyReadsEverythingOnceMoreAfterItIsGivenUp) {
+    auto load = start();
+    ASSERT_NE(load, nullptr);
+    load->give_up();
+    const auto read = load->end([](const char*) {});
+    ASSERT_TRUE(read.ok()) << read.status();
+    EXPECT_FALSE(*read);
+    load.reset();
+    EXPECT_THAT(noted(), Not(Contains(lab::Op::assign)));
+}
+
+}  // namespace
+}  // namespace cli::load

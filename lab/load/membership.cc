@@ -1,0 +1,186 @@
+#include "lab/load/membership.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstring>
+#include <string_view>
+#include <thread>
+
+#include "base/check.h"
+
+namespace cli::load {
+
+Membership::Membership(Shared& shared, uint32_t process, const std::string& group,
+                       const std::vector<std::string>& topics)
+    : shared_(shared), process_(process) {
+    auto config = shared_.config();
+    config.set("group.id", shared.options.group(group));
+    config.set("enable.auto.commit", "false").set("auto.offset.reset", "earliest");
+    config.set("enable.partition.eof", "true");
+    rd_kafka_conf_set_opaque(config.raw(), this);
+    rd_kafka_conf_set_rebalance_cb(
+        config.raw(),
+        [](rd_kafka_t*, rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* partitions,
+           void* self) { static_cast<Membership*>(self)->rebalance(what, partitions); });
+    auto made = std::move(config).make(RD_KAFKA_CONSUMER);
+    if (!made.ok()) shared_.tell(base::message(made.status()));
+    CHECK(made.ok());
+    client_ = *std::move(made);
+    rd_kafka_poll_set_consumer(client_.get());
+    const RdPartitions wanted(rd_kafka_topic_partition_list_new(1));
+    for (const std::string& topic : topics)
+        rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    CHECK(rd_kafka_subscribe(client_.get(), wanted.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
+}
+
+Membership::~Membership() { rd_kafka_consumer_close(client_.get()); }
+
+RdMessage Membership::poll(int wait_ms) {
+    RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
+    if (!message || message->rkt == nullptr) return nullptr;
+    const bool ends = message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+    if (!ends && message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return nullptr;
+    const uint32_t number =
+        shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
+    if (number == shared_.partitions.size()) return nullptr;
+    // At the end there may be offsets without a message, as of markers.
+    positions_[number] = message->offset + (ends ? 0 : 1);
+    if (ends) return nullptr;
+    note_message(shared_, process_, lab::Op::poll, read_message(number, *message));
+    return message;
+}
+
+void Membership::rebalance(rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* list) {
+    if (what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
+        assign(list);
+        return;
+    }
+    if (before_revocation) before_revocation();
+    each(list, [&](uint32_t number, const rd_kafka_topic_partition_t&) {
+        note(lab::Op::revoke, lab::Phase::ok, number, -1, -1);
+    });
+    positions_.clear();
+    rd_kafka_assign(client_.get(), nullptr);
+}
+
+void Membership::assign(rd_kafka_topic_partition_list_t* list) {
+    // librdkafka never begins with a partition whose committed offset it was refused once.
+    const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+    while (!fetch_committed(list) && !shared_.is_over(until))
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    const int32_t generation = this->generation();
+    each(list, [&](uint32_t number, const rd_kafka_topic_partition_t& one) {
+        note(lab::Op::assign, lab::Phase::ok, number, one.offset, generation);
+    });
+    rd_kafka_assign(client_.get(), list);
+}
+
+void Membership::rewind() {
+    positions_.clear();
+    rd_kafka_topic_partition_list_t* list = nullptr;
+    if (rd_kafka_assignment(client_.get(), &list) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+    const RdPartitions assigned(list);
+    if (list->cnt > 0) assign(list);
+}
+
+/// Sets the offsets of the list to where to begin. False if that is not known of all.
+bool Membership::fetch_committed(rd_kafka_topic_partition_list_t* list) {
+    each(list, [&](uint32_t number, const rd_kafka_topic_partition_t&) {
+        note(lab::Op::fetch_committed, lab::Phase::invoke, number, -1, -1);
+    });
+    constexpr int patience_ms = 10'000;
+    const auto error = rd_kafka_committed(client_.get(), list, patience_ms);
+    bool knows_all = true;
+    for (int i = 0; i < list->cnt; ++i) {
+        rd_kafka_topic_partition_t& one = list->elems[i];
+        const uint32_t number = shared_.number_of(one.topic, one.partition);
+        const bool told =
+            error == RD_KAFKA_RESP_ERR_NO_ERROR && one.err == RD_KAFKA_RESP_ERR_NO_ERROR;
+        const bool known = told && one.offset >= 0;
+        knows_all &= told;
+        note(lab::Op::fetch_committed, told ? lab::Phase::ok : lab::Phase::info, number,
+             known ? one.offset : -1, -1);
+        one.offset = known ? one.offset : told ? 0 : RD_KAFKA_OFFSET_STORED;
+    }
+    return knows_all;
+}
+
+bool Membership::has_committed(const std::map<uint32_t, int64_t>& offsets) {
+    const RdPartitions list(rd_kafka_topic_partition_list_new(static_cast<int>(offsets.size())));
+    for (const auto& [number, offset] : offsets) {
+        const Partition& p = shared_.partitions[number];
+        rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number);
+    }
+    fetch_committed(list.get());
+    bool out = true;
+    each(list.get(), [&](uint32_t number, const rd_kafka_topic_partition_t& one) {
+        out &= one.offset >= offsets.at(number);
+    });
+    return out;
+}
+
+bool Membership::commit(CarryOut carry_out) {
+    const RdPartitions list(rd_kafka_topic_partition_list_new(static_cast<int>(positions_.size())));
+    const int32_t before = generation();
+    for (const auto& [number, offset] : positions_) {
+        const Partition& p = shared_.partitions[number];
+        rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number)->offset = offset;
+        note(lab::Op::commit, lab::Phase::invoke, number, offset, before);
+    }
+    const auto error = carry_out(list.get());
+    // It may have gone out in a newer generation than that in which it was asked for.
+    const int32_t after = generation();
+    const int32_t generation = before < 0 || after < 0 ? -1 : std::max(before, after);
+    each(list.get(), [&](uint32_t number, const rd_kafka_topic_partition_t& one) {
+        const bool taken =
+            error == RD_KAFKA_RESP_ERR_NO_ERROR && one.err == RD_KAFKA_RESP_ERR_NO_ERROR;
+        note(lab::Op::commit, taken ? lab::Phase::ok : lab::Phase::info, number, one.offset,
+             generation, taken ? 0 : error);
+    });
+    return error == RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+/// The generation that this member is in; -1: none, or not known. librdkafka tells it only in what
+/// it writes of a group's metadata: "CGMDv2:", then a 32-bit number.
+int32_t Membership::generation() {
+    rd_kafka_consumer_group_metadata_t* const metadata =
+        rd_kafka_consumer_group_metadata(client_.get());
+    if (metadata == nullptr) return -1;
+    constexpr std::string_view magic = "CGMDv2:";
+    void* bytes = nullptr;
+    size_t size = 0;
+    int32_t out = -1;
+    rd_kafka_error_t* const error = rd_kafka_consumer_group_metadata_write(metadata, &bytes, &size);
+    if (error == nullptr) {
+        const std::string_view text(static_cast<const char*>(bytes), size);
+        if (text.starts_with(magic) && size >= magic.size() + sizeof out)
+            std::memcpy(&out, text.data() + magic.size(), sizeof out);
+        rd_kafka_mem_free(client_.get(), bytes);
+    } else {
+        rd_kafka_error_destroy(error);
+    }
+    rd_kafka_consumer_group_metadata_destroy(metadata);
+    return out;
+}
+
+template <class Each>
+void Membership::each(const rd_kafka_topic_partition_list_t* list, Each what) {
+    for (int i = 0; i < list->cnt; ++i) {
+        const rd_kafka_topic_partition_t& one = list->elems[i];
+        const uint32_t number = shared_.number_of(one.topic, one.partition);
+        if (number < shared_.partitions.size()) what(number, one);
+    }
+}
+
+void Membership::note(lab::Op op, lab::Phase phase, uint32_t number, int64_t offset,
+                      int32_t generation, int code) {
+    shared_.history.add({.op = op,
+                         .phase = phase,
+                         .code = static_cast<int16_t>(code),
+                         .process = process_,
+                         .partition = number,
+                         .epoch = generation,
+                         .offset = offset});
+}
+
+}  // namespace cli::load

@@ -1,0 +1,54 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/function.h"
+#include "cli/client/rdkafka.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+
+/// A consumer in a group. It notes what it is assigned, what it gets and what it commits.
+class Membership {
+  public:
+    Membership(Shared&, uint32_t process, const std::string& group,
+               const std::vector<std::string>& topics);
+    ~Membership();
+    Membership(const Membership&) = delete;
+
+    /// Called before partitions are given up, within poll().
+    base::Function<void()> before_revocation;
+
+    /// The next message; null: none within that time.
+    RdMessage poll(int wait_ms);
+    /// By partition: where to go on after all that was polled since it was assigned.
+    const std::map<uint32_t, int64_t>& positions() const { return positions_; }
+
+    /// Commits the positions, in the way that `carry_out` does it.
+    using CarryOut = base::Function<rd_kafka_resp_err_t(rd_kafka_topic_partition_list_t*)>;
+    bool commit(CarryOut carry_out);
+    /// Goes on from what is committed.
+    void rewind();
+    /// Whether the group has committed these offsets, or more.
+    bool has_committed(const std::map<uint32_t, int64_t>& offsets);
+    rd_kafka_t* client() { return client_.get(); }
+
+  private:
+    void rebalance(rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* list);
+    void assign(rd_kafka_topic_partition_list_t* list);
+    bool fetch_committed(rd_kafka_topic_partition_list_t* list);
+    int32_t generation();
+    template <class Each>
+    void each(const rd_kafka_topic_partition_list_t* list, Each what);
+    void note(lab::Op op, lab::Phase phase, uint32_t number, int64_t offset, int32_t generation,
+              int code = 0);
+
+    Shared& shared_;
+    uint32_t process_;
+    RdKafka client_;
+    std::map<uint32_t, int64_t> positions_;
+};
+
+}  // namespace cli::load

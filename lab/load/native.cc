@@ -1,0 +1,236 @@
+#include "lab/load/native.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "moldau/client.h"
+
+namespace cli::load {
+namespace {
+
+using std::chrono::milliseconds;
+
+moldau::Cluster connect_to(const GrpcAccess& access) {
+    if (access.trusted.empty()) return moldau::Cluster(access.brokers);
+    return {access.brokers,
+            {.ca = access.trusted, .certificate = access.identity, .key = access.identity}};
+}
+
+/// None if it is empty.
+std::optional<std::string_view> text_of(const base::Bytes& bytes) {
+    return bytes.empty() ? std::nullopt : std::optional(base::as_text(bytes));
+}
+std::optional<base::View> bytes_of(const std::optional<std::string_view>& text) {
+    return text ? std::optional(base::as_bytes(*text)) : std::nullopt;
+}
+
+class NativeSender final : public Sender {
+  public:
+    NativeSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& counter)
+        : Sender(shared, process, counts, counter),
+          producer_(connect_to(*shared.options.native), {.batch_bytes = most_batch_bytes,
+                                                         .max_block = patience,
+                                                         .delivery_timeout = patience}) {}
+
+    /// Answers come by themselves.
+    void poll(int wait_ms) override { std::this_thread::sleep_for(milliseconds(wait_ms)); }
+
+  private:
+    /// Nobody can end a producer before, also where the run is given up.
+    static constexpr std::chrono::seconds patience{30};
+
+    void produce(Ticket* ticket, const Partition& to, base::Bytes key, base::Bytes value) override {
+        const auto report = [this, ticket](const moldau::Delivery& delivery) {
+            if (delivery.error == nullptr) ended(ticket, lab::Phase::ok, delivery.offset, 0);
+            else ended(ticket, lab::Phase::info, -1, delivery.error->code());
+        };
+        try {
+            producer_.send(to.topic,
+                           {.key = text_of(key), .value = text_of(value), .partition = to.number},
+                           report);
+        } catch (const moldau::Error& why) {
+            ended(ticket, lab::Phase::fail, -1, why.code());  // it was not taken
+        }
+    }
+
+    moldau::Producer producer_;
+};
+
+/// A consumer, and what it got of each partition.
+class NativeConsumer {
+  public:
+    NativeConsumer(Shared& shared, uint32_t process, const std::string& group)
+        : shared_(shared),
+          process_(process),
+          is_member_(!group.empty()),
+          consumer_(connect_to(*shared.options.native), {.group = group}),
+          next_(shared.partitions.size(), is_member_ ? unknown : 0) {}
+
+    moldau::Consumer& consumer() { return consumer_; }
+
+    void step() {
+        constexpr milliseconds wait{100};
+        try {
+            moldau::Records records = consumer_.poll(wait);
+            if (records.empty()) return;
+            const uint32_t partition = shared_.number_of(records.topic(), records.partition());
+            for (const moldau::Record& record : records) take(partition, record);
+        } catch (const moldau::Error& why) {
+            shared_.tell("process " + std::to_string(process_) + ": " + why.what());
+            if (why.code() == moldau::Error::offset_out_of_range && shared_.options.removal)
+                begin_again();
+        }
+    }
+
+    /// Where it goes on; below 0: where the log begins. Nothing: another member reads that one.
+    std::optional<int64_t> position(uint32_t partition) const {
+        const Partition& p = shared_.partitions[partition];
+        try {
+            return consumer_.position(p.topic, p.number);
+        } catch (const moldau::Error&) {
+            return std::nullopt;
+        }
+    }
+
+  private:
+    static constexpr int64_t unknown = -1;
+
+    void take(uint32_t partition, const moldau::Record& record) {
+        int64_t& next = next_[partition];
+        // A member is not told when partitions come and go. If it goes on elsewhere than it was, it
+        // was assigned this one anew.
+        if (next == unknown || (is_member_ && next != record.offset))
+            shared_.history.add({.op = lab::Op::assign,
+                                 .process = process_,
+                                 .partition = partition,
+                                 .offset = record.offset});
+        note_message(shared_, process_, lab::Op::poll,
+                     {.partition = partition,
+                      .offset = record.offset,
+                      .key = bytes_of(record.key),
+                      .value = bytes_of(record.value)});
+        next = record.offset + 1;
+    }
+
+    /// Retention was quicker. In which partition, only the text of the error tells.
+    void begin_again() {
+        for (uint32_t i = 0; i < next_.size(); ++i) {
+            if (!position(i)) continue;
+            const Partition& p = shared_.partitions[i];
+            consumer_.seek(p.topic, p.number, moldau::oldest);
+            next_[i] = unknown;
+        }
+    }
+
+    Shared& shared_;
+    const uint32_t process_;
+    const bool is_member_;
+    moldau::Consumer consumer_;
+    std::vector<int64_t> next_;  // after the last message; unknown: it begins with the next one
+};
+
+class NativeReader final : public Reader {
+  public:
+    NativeReader(Shared& shared, uint32_t process) : consumer_(shared, process, "") {
+        for (const Partition& p : shared.partitions)
+            consumer_.consumer().assign(p.topic, p.number, 0);
+    }
+
+    void step() override { consumer_.step(); }
+    int64_t position(uint32_t partition) const override {
+        return std::max<int64_t>(0, consumer_.position(partition).value_or(0));
+    }
+
+  private:
+    NativeConsumer consumer_;
+};
+
+class NativeMember final : public Member {
+  public:
+    NativeMember(Shared& shared, uint32_t process)
+        : shared_(shared),
+          process_(process),
+          partitions_(shared.partitions_for(Use::plain)),
+          group_(shared.options.group("group")),
+          consumer_(shared, process, group_) {
+        consumer_.consumer().subscribe(shared.options.topics);
+    }
+
+    void step() override { consumer_.step(); }
+    void commit() override {
+        std::vector<std::pair<uint32_t, int64_t>> offsets;
+        for (const uint32_t partition : partitions_)
+            if (const int64_t offset = consumer_.position(partition).value_or(-1); offset >= 0)
+                offsets.emplace_back(partition, offset);
+        if (offsets.empty()) return;
+        note(offsets, lab::Phase::invoke, 0);
+        try {
+            const bool done = consumer_.consumer().commit();
+            note(offsets, done ? lab::Phase::ok : lab::Phase::info, 0);
+        } catch (const moldau::Error& why) {
+            note(offsets, lab::Phase::info, why.code());
+        }
+    }
+
+    /// The group has committed everything: also what another member had, which may be stuck.
+    bool is_done() override {
+        constexpr std::chrono::milliseconds between_looks{500};
+        const auto now = std::chrono::steady_clock::now();
+        if (now < next_look_) return false;
+        next_look_ = now + between_looks;
+        try {
+            // Who assigns itself a topic goes on where the group has committed.
+            moldau::Consumer look(connect_to(*shared_.options.native), {.group = group_});
+            for (const std::string& topic : shared_.options.topics) look.assign(topic);
+            return std::ranges::all_of(partitions_, [&](uint32_t partition) {
+                const Partition& p = shared_.partitions[partition];
+                return std::max<int64_t>(0, look.position(p.topic, p.number)) >=
+                       shared_.ends[partition].second;
+            });
+        } catch (const moldau::Error& why) {
+            shared_.tell("process " + std::to_string(process_) + ": " + why.what());
+            return false;
+        }
+    }
+
+  private:
+    void note(const std::vector<std::pair<uint32_t, int64_t>>& offsets, lab::Phase phase,
+              int code) {
+        for (const auto& [partition, offset] : offsets)
+            shared_.history.add({.op = lab::Op::commit,
+                                 .phase = phase,
+                                 .code = static_cast<int16_t>(code),
+                                 .process = process_,
+                                 .partition = partition,
+                                 .offset = offset});
+    }
+
+    Shared& shared_;
+    const uint32_t process_;
+    const std::vector<uint32_t> partitions_;
+    const std::string group_;
+    NativeConsumer consumer_;
+    std::chrono::steady_clock::time_point next_look_;
+};
+
+}  // namespace
+
+std::unique_ptr<Sender> native_sender(Shared& shared, uint32_t process, Counts& counts,
+                                      uint64_t& counter) {
+    return std::make_unique<NativeSender>(shared, process, counts, counter);
+}
+
+std::unique_ptr<Reader> native_reader(Shared& shared, uint32_t process) {
+    return std::make_unique<NativeReader>(shared, process);
+}
+
+std::unique_ptr<Member> native_member(Shared& shared, uint32_t process) {
+    return std::make_unique<NativeMember>(shared, process);
+}
+
+}  // namespace cli::load

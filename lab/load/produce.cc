@@ -1,0 +1,28 @@
+#include "lab/load/sender.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+
+void produce(Shared& shared, uint32_t process) {
+    constexpr uint64_t most_pending = 2000;
+    constexpr int wait_ms = 2;
+    const std::vector<uint32_t> partitions = shared.partitions_for(Use::plain);
+    Pace pace(static_cast<double>(shared.options.rate) / shared.options.producers);
+    uint64_t counter = 0;
+    while (!shared.no_more_sends) {
+        const auto sender = make_sender(shared, process, shared.plain, counter);
+        while (!shared.no_more_sends && !sender->broken()) {
+            if (sender->pending() >= most_pending || pace.is_ahead()) {
+                sender->poll(wait_ms);
+                continue;
+            }
+            // Runs of some values to one partition make batches of more than one.
+            constexpr uint64_t run_length = 5;
+            sender->send(partitions[(process + counter / run_length) % partitions.size()]);
+            pace.count_one();
+            sender->poll(0);
+        }
+    }
+}
+
+}  // namespace cli::load

@@ -1,0 +1,82 @@
+#include "lab/load/rd_sender.h"
+
+#include <array>
+
+#include "base/check.h"
+#include "lab/checker/outcome.h"
+
+namespace cli::load {
+namespace {
+
+/// So that what a client has left open does not hide what follows for long.
+constexpr auto transaction_timeout_ms = "20000";
+
+}  // namespace
+
+RdSender::RdSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& counter,
+                   const std::string& transactional_id)
+    : Sender(shared, process, counts, counter), transactional_(!transactional_id.empty()) {
+    auto config = shared_.config();
+    config.set("acks", shared_.options.acks);
+    config.set("enable.idempotence", shared_.idempotent() ? "true" : "false");
+    // After a refusal librdkafka takes a new epoch and sends again, under new sequence numbers,
+    // also what may have been appended: values would be doubled, by the client.
+    config.set("batch.size", std::to_string(most_batch_bytes));
+    if (transactional_) {
+        config.set("transactional.id", transactional_id);
+        config.set("transaction.timeout.ms", transaction_timeout_ms);
+        config.set("message.timeout.ms", transaction_timeout_ms);  // it may not be longer
+    }
+    rd_kafka_conf_set_opaque(config.raw(), this);
+    rd_kafka_conf_set_dr_msg_cb(config.raw(),
+                                [](rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
+                                    static_cast<RdSender*>(self)->answered(*message);
+                                });
+    auto made = std::move(config).make(RD_KAFKA_PRODUCER);
+    if (!made.ok()) shared_.tell(base::message(made.status()));
+    CHECK(made.ok());
+    client_ = *std::move(made);
+}
+
+RdSender::~RdSender() {
+    const auto until = shared_.deadline();
+    constexpr int wait_ms = 100;
+    while (pending() > 0 && !transactional_ && !shared_.is_over(until) &&
+           rd_kafka_fatal_error(client_.get(), nullptr, 0) == RD_KAFKA_RESP_ERR_NO_ERROR)
+        rd_kafka_flush(client_.get(), wait_ms);
+    rd_kafka_purge(client_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+    while (pending() > 0) rd_kafka_poll(client_.get(), wait_ms);
+}
+
+bool RdSender::broken() const {
+    std::array<char, 256> why{};
+    const auto error = rd_kafka_fatal_error(client_.get(), why.data(), why.size());
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return false;
+    shared_.tell("process " + std::to_string(process_) + " begins again: " + why.data());
+    ++shared_.fatal;
+    return true;
+}
+
+void RdSender::produce(Ticket* ticket, const Partition& to, base::Bytes key, base::Bytes value) {
+    void* const value_at = value.empty() ? nullptr : value.data();
+    void* const key_at = key.empty() ? nullptr : key.data();
+    // NOLINTBEGIN: librdkafka's variadic interface
+    const auto error = rd_kafka_producev(
+        client_.get(), RD_KAFKA_V_TOPIC(to.topic.c_str()), RD_KAFKA_V_PARTITION(to.number),
+        RD_KAFKA_V_KEY(key_at, key.size()), RD_KAFKA_V_VALUE(value_at, value.size()),
+        RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_OPAQUE(ticket), RD_KAFKA_V_END);
+    // NOLINTEND
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) ended(ticket, lab::Phase::fail, -1, error);
+}
+
+void RdSender::answered(const rd_kafka_message_t& message) {
+    auto* const ticket = static_cast<Ticket*>(message._private);
+    if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        ended(ticket, lab::Phase::ok, message.offset, 0);
+        return;
+    }
+    const bool never = rd_kafka_message_status(&message) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
+    ended(ticket, lab::failed_send(message.err, never), -1, message.err);
+}
+
+}  // namespace cli::load

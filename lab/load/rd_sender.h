@@ -1,0 +1,32 @@
+#pragma once
+#include <cstdint>
+#include <string>
+
+#include "cli/client/rdkafka.h"
+#include "lab/load/sender.h"
+
+namespace cli::load {
+
+/// One librdkafka producer.
+class RdSender final : public Sender {
+  public:
+    /// With a `transactional_id` values may only be sent in transactions.
+    RdSender(Shared&, uint32_t process, Counts&, uint64_t& counter,
+             const std::string& transactional_id = {});
+    /// Does not wait with a transactional id: there the commit decides.
+    ~RdSender() override;
+
+    void poll(int wait_ms) override { rd_kafka_poll(client_.get(), wait_ms); }
+    /// After a fatal error of librdkafka's.
+    bool broken() const override;
+    rd_kafka_t* client() { return client_.get(); }
+
+  private:
+    void produce(Ticket*, const Partition&, base::Bytes key, base::Bytes value) override;
+    void answered(const rd_kafka_message_t&);
+
+    const bool transactional_;
+    RdKafka client_;
+};
+
+}  // namespace cli::load

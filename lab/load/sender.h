@@ -1,0 +1,82 @@
+#pragma once
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "base/bytes.h"
+#include "lab/checker/history.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+
+/// What a value does in a compacted topic.
+struct KeyChange {
+    uint32_t key = 0;
+    bool deletes = false;
+};
+
+/// One producer, whatever the client. It notes each value that it sends, and what becomes of it.
+class Sender {
+  public:
+    /// `counter`: of the process's next value; it outlives the client.
+    Sender(Shared& shared, uint32_t process, Counts& counts, uint64_t& counter)
+        : shared_(shared), process_(process), counts_(counts), counter_(counter) {}
+    /// Waits for the answers that are due, as what has none is in doubt.
+    virtual ~Sender() = default;
+    Sender(const Sender&) = delete;
+
+    void send(uint32_t partition, std::optional<KeyChange> = {});
+    /// Takes answers.
+    virtual void poll(int wait_ms) = 0;
+    uint64_t pending() const { return pending_; }
+    /// Then another one has to go on.
+    virtual bool broken() const { return false; }
+
+  protected:
+    /// What the client hands back with the answer.
+    struct Ticket {
+        uint64_t counter = 0;
+        uint32_t partition = 0;
+        std::optional<KeyChange> change;
+        int64_t sent_ns = 0;
+    };
+
+    /// Gives it to the client. An empty key or value is none.
+    virtual void produce(Ticket*, const Partition&, base::Bytes key, base::Bytes value) = 0;
+    /// Called once for each ticket, from any thread.
+    void ended(Ticket*, lab::Phase, int64_t offset, int code);
+
+    Shared& shared_;
+    const uint32_t process_;
+
+  private:
+    void note(lab::Phase, const Ticket&, int64_t offset, int code);
+
+    Counts& counts_;
+    uint64_t& counter_;
+    std::atomic<uint64_t> pending_{0};
+};
+
+/// Without transactions, by the client that was asked for.
+std::unique_ptr<Sender> make_sender(Shared&, uint32_t process, Counts&, uint64_t& counter);
+
+/// A broker refuses a batch that is larger than a segment, which are small in these runs.
+inline constexpr size_t most_batch_bytes = 16384;
+
+/// A share of a rate. What could not be sent while brokers were away is not made up for.
+class Pace {
+  public:
+    explicit Pace(double a_second)
+        : a_second_(a_second), began_(std::chrono::steady_clock::now()) {}
+    bool is_ahead();
+    void count_one() { ++sent_; }
+
+  private:
+    double a_second_;
+    std::chrono::steady_clock::time_point began_;
+    double sent_ = 0;
+};
+
+}  // namespace cli::load

@@ -1,0 +1,111 @@
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+
+#include "base/endian.h"
+#include "lab/checker/payload.h"
+#include "lab/load/shared.h"
+
+namespace cli::load {
+
+const std::vector<std::string>& Options::topics_for(Use use) const {
+    switch (use) {
+        case Use::transactional:
+            return transactional_topics;
+        case Use::transformed:
+            return transformed_topics;
+        case Use::compacted:
+            return compacted_topics;
+        default:
+            return topics;
+    }
+}
+
+std::string Options::group(const std::string& kind) const {
+    return groups + kind + "-" + std::to_string(run);
+}
+
+uint32_t Shared::number_of(std::string_view topic, int32_t partition) const {
+    const auto found = std::ranges::find_if(
+        partitions, [&](const Partition& p) { return p.number == partition && p.topic == topic; });
+    return static_cast<uint32_t>(found - partitions.begin());
+}
+
+std::vector<uint32_t> Shared::partitions_for(Use use) const {
+    std::vector<uint32_t> out;
+    for (uint32_t i = 0; i < partitions.size(); ++i)
+        if (partitions[i].use == use) out.push_back(i);
+    return out;
+}
+
+namespace {
+
+/// One call, so that lines of many threads stay whole.
+void print_log(const rd_kafka_t* client, int /*level*/, const char* what, const char* message) {
+    const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
+    std::fprintf(stderr, "%.3f %s %s: %s\n", now.count(), rd_kafka_name(client), what, message);
+}
+
+std::optional<base::View> view_of(const void* data, size_t size) {
+    if (data == nullptr) return std::nullopt;
+    return base::View(static_cast<const std::byte*>(data), size);
+}
+
+uint32_t key_of(const ReadMessage& message) {
+    return message.key && message.key->size() == sizeof(uint32_t)
+               ? base::load_be<uint32_t>(message.key->data())
+               : UINT32_MAX;
+}
+
+}  // namespace
+
+std::chrono::steady_clock::time_point Shared::deadline() const {
+    using Clock = std::chrono::steady_clock;
+    return Clock::now() + std::chrono::duration_cast<Clock::duration>(
+                              std::chrono::duration<double>(options.patience_seconds));
+}
+
+bool Shared::is_over(std::chrono::steady_clock::time_point deadline) const {
+    return given_up || std::chrono::steady_clock::now() > deadline;
+}
+
+void Shared::tell(const std::string& line) const {
+    if (options.talks) std::fprintf(stderr, "%s\n", line.c_str());
+}
+
+RdConfig Shared::config() const {
+    RdConfig out(options.common);
+    out.set("client.id", "moldau-lab");
+    if (options.talks) rd_kafka_conf_set_log_cb(out.raw(), print_log);
+    for (const std::string& one : options.set) {
+        const size_t equals = one.find('=');
+        out.set(one.substr(0, equals), equals == std::string::npos ? "" : one.substr(equals + 1));
+    }
+    return out;
+}
+
+ReadMessage read_message(uint32_t partition, const rd_kafka_message_t& message) {
+    return {.partition = partition,
+            .offset = message.offset,
+            .key = view_of(message.key, message.key_len),
+            .value = view_of(message.payload, message.len)};
+}
+
+void note_message(Shared& shared, uint32_t process, lab::Op op, const ReadMessage& message) {
+    const Partition& partition = shared.partitions[message.partition];
+    const bool compacted = partition.use == Use::compacted;
+    lab::Received content{.flags = lab::flag::deletes};
+    if (!compacted || message.value)
+        content = lab::receive_payload(message.value.value_or(base::View()), shared.options.run,
+                                       partition.topic, partition.number);
+    shared.history.add({.op = op,
+                        .flags = content.flags,
+                        .process = process,
+                        .partition = message.partition,
+                        .offset = message.offset,
+                        .value = content.value,
+                        .hash = compacted ? key_of(message) : 0});
+    ++shared.polled;
+}
+
+}  // namespace cli::load

@@ -1,0 +1,311 @@
+#include "lab/run/conductor.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <functional>
+#include <limits>
+#include <utility>
+
+#include "cli/terminal/output.h"
+#include "lab/cluster/reassignment.h"
+#include "lab/faults/fault_table.h"
+#include "lab/report/numbers.h"
+
+namespace cli::trial {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using lab::Verb;
+
+constexpr double recovery_patience_seconds = 120;
+
+}  // namespace
+
+Conductor::Conductor(const lab::Scenario& scenario, Target& target,
+                     const std::vector<Watch::Broker>& brokers, const Watch& watch,
+                     const load::Shared& load, Recorder& recorder, Screen& screen, Signals& signals)
+    : scenario_(scenario),
+      target_(target),
+      brokers_(brokers),
+      watch_(watch),
+      load_(load),
+      recorder_(recorder),
+      screen_(screen),
+      signals_(signals) {}
+
+base::Status Conductor::can_all(const lab::Scenario& scenario, const Target& target) {
+    for (const lab::Instruction& one : scenario.instructions)
+        if (one.verb != Verb::load && one.verb < Verb::reassign) {
+            const Act act{meaning_of(one.verb).deed, {}};
+            RETURN_IF_ERROR(target.can(act.deed));
+            if (const auto back = opposite(act)) RETURN_IF_ERROR(target.can(back->deed));
+        }
+    return base::ok();
+}
+
+base::Status Conductor::run(double least_seconds, bool ends_on_time) {
+    const base::Status status = run_all(least_seconds, ends_on_time);
+    // Clients end soon where there are brokers, and a cluster of others is left as it was. A lost
+    // terminal sends several signals.
+    if (absl::IsCancelled(status)) {
+        signals_.ignore();
+        target_.hurry();
+        undo().IgnoreError();
+    }
+    tell_what_is_left();
+    return status;
+}
+
+/// What the lab has started ends with it.
+void Conductor::tell_what_is_left() {
+    if (!target_.is_foreign()) return;
+    for (const Open& open : open_)
+        if (const auto back = opposite(open.act))
+            screen_.note("still to be done: " + text_of(*back));
+}
+
+base::Status Conductor::run_all(double least_seconds, bool ends_on_time) {
+    const double most_seconds =
+        ends_on_time ? least_seconds : std::numeric_limits<double>::infinity();
+    base::Status status;
+    do status = recover(run_once(most_seconds));
+    while (status.ok() && recorder_.now() < least_seconds);
+    return status;
+}
+
+/// Also where the scenario leaves off with a fault: everything is read in the end, and what it does
+/// once more must not meet a cluster that can't spare a broker.
+base::Status Conductor::recover(base::Status status) {
+    if (absl::IsCancelled(status)) return status;
+    if (!open_.empty() || !target_.ended().empty()) {
+        const base::Status healed = carry_out({.verb = Verb::heal, .text = "heal"});
+        if (status.ok() || absl::IsCancelled(healed)) status = healed;
+        if (absl::IsCancelled(status)) return status;
+    }
+    const base::Status recovered = wait_in_sync(recovery_patience_seconds);
+    if (!recovered.ok() && failed_.empty()) failed_ = "wait until in sync";
+    return status.ok() || absl::IsCancelled(recovered) ? recovered : status;
+}
+
+base::Status Conductor::run_once(double most_seconds) {
+    for (const lab::Instruction& one : scenario_.instructions) {
+        if (open_.empty() && recorder_.now() >= most_seconds) break;
+        // Each fault that is done now would be for nothing.
+        if (signals_.wait({})) return absl::CancelledError("interrupted");
+        RETURN_IF_ERROR(carry_out(one));
+    }
+    return base::ok();
+}
+
+base::Status Conductor::carry_out(const lab::Instruction& line) {
+    recorder_.doing(line.text);
+    const size_t at = steps_.size();
+    using Kind = lab::Step::Kind;
+    const Kind kind = line.verb == Verb::load                               ? Kind::load
+                      : line.verb == Verb::heal || line.verb == Verb::start ? Kind::heal
+                      : line.verb >= Verb::wait_in_sync                     ? Kind::wait
+                                                                            : Kind::fault;
+    steps_.push_back({.kind = kind, .text = line.text, .from = recorder_.now()});
+    base::Status status;
+    switch (line.verb) {
+        case Verb::load:
+            status = wait(line.seconds);
+            break;
+        case Verb::heal:
+            status = heal();
+            break;
+        case Verb::wait_in_sync:
+            status = wait_in_sync(line.seconds);
+            break;
+        case Verb::wait_leaders:
+            status = wait_for_leaders(line.seconds);
+            break;
+        case Verb::wait_effects:
+            status = see_effects(line.seconds);
+            break;
+        case Verb::start:
+            status = start(line.who);
+            break;
+        case Verb::wait_progress:
+            status = wait_for_progress(line.seconds);
+            break;
+        default:
+            status = fault(line);
+    }
+    steps_[at].until = recorder_.now();
+    // What comes of a crash says less.
+    const base::Status crashed = target_.look_for_crashes();
+    if (!crashed.ok() && !absl::IsCancelled(status)) status = crashed;
+    if (!status.ok() && failed_.empty()) failed_ = line.text;
+    return status;
+}
+
+base::Status Conductor::wait(double seconds) {
+    const base::Status waited = wait_until([] { return false; }, seconds, "");
+    return absl::IsDeadlineExceeded(waited) ? base::ok() : waited;
+}
+
+base::Status Conductor::wait_until(base::Function<bool()> reached, double seconds,
+                                   const std::string& what) {
+    const auto until = Clock::now() + std::chrono::duration<double>(seconds);
+    // Only then does every majority of the replicas have all acknowledged records.
+    const bool must_be_led = !target_.is_foreign() && 2 * scenario_.min_isr > scenario_.replicas;
+    while (!reached()) {
+        if (must_be_led) leaderless_.observe(recorder_.now(), watch_.now(), sound_brokers(), all());
+        const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
+        if (left.count() <= 0)
+            return absl::DeadlineExceededError(what + " after " +
+                                               std::to_string(std::lround(seconds)) + " s");
+        constexpr std::chrono::milliseconds pause{50};
+        if (signals_.wait(std::min(left, pause))) return absl::CancelledError("interrupted");
+    }
+    return base::ok();
+}
+
+base::Status Conductor::wait_in_sync(double seconds) {
+    base::Status failed;  // of what brokers need for it
+    const auto settled = [&] {
+        const auto all_well = target_.is_settled(all_in_sync(watch_.now()));
+        failed = all_well.status();
+        return !failed.ok() || *all_well;
+    };
+    const base::Status waited = wait_until(settled, seconds, "not all replicas are in sync");
+    if (!failed.ok()) return failed;
+    // It may be a topic of somebody else.
+    const std::string reason = target_.unsettled();
+    if (!absl::IsDeadlineExceeded(waited) || reason.empty()) return waited;
+    return absl::DeadlineExceededError(base::message(waited) + ": " + reason);
+}
+
+base::Status Conductor::wait_for_leaders(double seconds) {
+    const auto led = [&] { return all_led(watch_.now()) && target_.is_led(); };
+    RETURN_IF_ERROR(wait_until(led, seconds, "not every partition has a leader"));
+    if (!last_start_) return base::ok();
+    const lab::Step& start = steps_[*last_start_];
+    steps_.back().detail = "every partition had a leader " +
+                           lab::time_text(recorder_.now() - start.until) + " after broker " +
+                           joined(start.brokers) + " was started";
+    screen_.note(steps_.back().detail);
+    return base::ok();
+}
+
+base::Status Conductor::wait_for_progress(double seconds) {
+    const auto counts = [&] {
+        std::vector<uint64_t> out;
+        for (const load::Tally& one : load_.tallies) out.push_back(one.acknowledged());
+        // What is acknowledged says nothing of commits.
+        if (scenario_.transactions) out.push_back(load_.committed);
+        return out;
+    };
+    const std::vector<uint64_t> before = counts();
+    const auto moved = [&] {
+        const std::vector<uint64_t> now = counts();
+        return std::ranges::equal(now, before, std::ranges::greater{});
+    };
+    return wait_until(moved, seconds, "not every partition acknowledges, or nothing is committed");
+}
+
+base::Status Conductor::fault(const lab::Instruction& line) {
+    recorder_.expect_fault();
+    lab::Step& step = steps_.back();
+    ASSIGN_OR_RETURN(step.brokers, find(line.who));
+    // A broker that is down can't get in sync.
+    if (needs_replicas(line.verb) && !are_down(step.brokers))
+        RETURN_IF_ERROR(wait_in_sync(recovery_patience_seconds));
+    leaderless_.reset();
+    const Meaning meaning = meaning_of(line.verb);
+    const int64_t since_ns = lab::monotonic_ns();
+    Open open{{meaning.deed, step.brokers}, steps_.size() - 1, watch_.now(), since_ns};
+    open.act.seconds = line.verb == Verb::clock_behind ? -line.seconds : line.seconds;
+    open.act.megabytes = line.megabytes;
+    open.act.damage = line.damage;
+    open.act.tell = [this, at = open.step](const std::string& what) {
+        steps_[at].detail += ": " + what;
+    };
+    open.act.topic = load_.options.topics.front();
+    if (line.verb == Verb::cut) {
+        ASSIGN_OR_RETURN(open.act.others, find(line.other));
+    }
+    // Without waiting for syncs, what was acknowledged last is lost: as much as in a bad moment.
+    if (line.verb == Verb::lose_power && !scenario_.acks_all) open.act.seconds = 1.5;
+    step.detail = described(step.brokers);
+    last_ = step.brokers;
+    const bool passes = line.verb == Verb::pause && line.seconds > 0;
+    if (line.verb == Verb::restart) return restart(step.brokers);
+    if (line.verb == Verb::reassign || passes) {
+        const base::Status done =
+            line.verb == Verb::reassign ? reassign(step.brokers) : pause(open.act);
+        steps_.back().healed = recorder_.now();
+        return done;
+    }
+    open.act.is_seen = [this, begun = open] { return shows(begun); };
+    const base::Status done = target_.carry_out(open.act);
+    // What was interrupted, or failed halfway, is undone as well.
+    open.done = done.ok();
+    if (line.verb == Verb::lose_power) mark_over(Deed::free_disk, step.brokers);
+    open_.push_back(std::move(open));
+    if (done.ok()) screen_.note(meaning.done + step.detail);
+    return done;
+}
+
+/// One after the other, as an upgrade does it. Recovery counts from the last start.
+base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
+    for (const int32_t one : brokers) {
+        recorder_.doing("restart broker " + std::to_string(one));
+        const std::string detail = described({one});
+        // Until it is back, so that a signal does not leave it stopped.
+        open_.push_back({{Deed::stop, {one}}, steps_.size() - 1, {}});
+        RETURN_IF_ERROR(target_.carry_out({Deed::stop, {one}}));
+        const double began = recorder_.now();
+        RETURN_IF_ERROR(target_.carry_out({Deed::start, {one}}));
+        open_.pop_back();
+        record_start(steps_.back(), began);
+        screen_.note("restarted " + detail);
+        RETURN_IF_ERROR(wait_in_sync(recovery_patience_seconds));
+    }
+    return base::ok();
+}
+
+/// For less than a session; nobody may be told anything wrong because of it.
+base::Status Conductor::pause(const Act& act) {
+    // Until they go on, so that a signal does not leave any as it is.
+    open_.push_back({act, steps_.size() - 1, {}});
+    RETURN_IF_ERROR(target_.carry_out(act));
+    screen_.note("paused broker " + joined(act.brokers));
+    RETURN_IF_ERROR(wait(act.seconds));
+    RETURN_IF_ERROR(target_.carry_out({Deed::resume, act.brokers}));
+    open_.pop_back();
+    return base::ok();
+}
+
+base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
+    const Interruption interruption([this] { return signals_.wait({}).has_value(); });
+    const Reassignment reassignment(target_.clients(), load_.options.topics.front());
+    const auto wait_for = [&](const std::string& what, auto reached) {
+        const base::Status seen =
+            wait_until([&] { return reached(watch_.now()); }, effect_patience_seconds, what);
+        return absl::IsDeadlineExceeded(seen) ? base::precondition(base::message(seen)) : seen;
+    };
+    for (const int32_t broker : brokers) {
+        ASSIGN_OR_RETURN(const Visit visit, visit_of(broker, all(), watch_.now()));
+        const auto are_at = [&](const std::vector<int32_t>& replicas) {
+            return [&visit, replicas](const std::vector<Told>& now) {
+                return lies_on(now[visit.partition], replicas);
+            };
+        };
+        RETURN_IF_ERROR(reassignment.move(visit.partition, visit.away));
+        RETURN_IF_ERROR(wait_for("a partition did not move away", are_at(visit.away)));
+        RETURN_IF_ERROR(reassignment.move(visit.partition, visit.back));
+        RETURN_IF_ERROR(wait_for("a partition did not move back", are_at(visit.back)));
+        RETURN_IF_ERROR(reassignment.elect_preferred(visit.partition));
+        RETURN_IF_ERROR(wait_for("it did not get its new leader", [&](const auto& now) {
+            return now[visit.partition].leader == broker;
+        }));
+        screen_.note("lab-" + std::to_string(visit.partition) + " left broker " +
+                     std::to_string(broker) + " and came back");
+    }
+    return base::ok();
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,98 @@
+#include "lab/run/judge.h"
+
+#include <algorithm>
+
+#include "cli/terminal/output.h"
+#include "lab/report/verdict.h"
+
+namespace cli::trial {
+namespace {
+
+/// Of the scenario: what a broker did not do is an anomaly, and what was waited for without success
+/// a missed expectation. Otherwise the run is not valid, and `why` says so. Nobody sees the
+/// processes of other people's brokers: there it was the lab that failed.
+void tell_failure(const Ending& ending, lab::Run& run) {
+    const std::string what = base::message(ending.status);
+    if (absl::IsInternal(ending.status) && !ending.is_foreign) {
+        ++run.anomaly_count;
+        run.anomalies.push_back(
+            {.anomaly = "not back",
+             .meaning = "a broker ended by itself, does not serve again, or has a damaged log",
+             .detail = what});
+    } else if (absl::IsOutOfRange(ending.status) && !ending.is_foreign) {
+        ++run.anomaly_count;
+        run.anomalies.push_back({.anomaly = "overrun",
+                                 .meaning = "a fast producer was not just slowed down",
+                                 .detail = what});
+    } else if (absl::IsDeadlineExceeded(ending.status)) {
+        run.expectations.push_back({.text = ending.failed, .measured = what});
+    } else {
+        run.why = what;
+    }
+}
+
+/// Where nothing was acknowledged, nothing can be lost.
+void tell_silence(lab::Run& run) {
+    const auto silent = std::ranges::find_if(run.partitions, [](const lab::PartitionRun& p) {
+        return p.sent > 0 && p.acknowledged == 0;
+    });
+    if (silent != run.partitions.end())
+        run.why = "no record of " + silent->name + " was acknowledged";
+    else if (lab::acknowledged(run) == 0) run.why = "no record was acknowledged";
+}
+
+/// That nobody has read to the end is an anomaly only where somebody was to.
+void forget_undrained(const lab::Report& report, lab::Run& run) {
+    run.anomaly_count -= report.findings.count(lab::Anomaly::undrained);
+    std::erase_if(run.anomalies, [](const lab::Broken& one) {
+        return one.anomaly == lab::name_of(lab::Anomaly::undrained).name;
+    });
+}
+
+}  // namespace
+
+void judge(const lab::Scenario& scenario, const lab::Report& report, const Ending& ending,
+           lab::Run& run) {
+    if (ending.cut_short) forget_undrained(report, run);
+    run.expectations = judge_expectations(scenario, run);
+    if (ending.status.ok()) tell_silence(run);
+    else tell_failure(ending, run);
+    if (!ending.leaderless.empty()) {
+        ++run.anomaly_count;
+        run.anomalies.push_back(
+            {.anomaly = "no leader",
+             .meaning = "a partition had no leader although a majority with its data ran",
+             .detail = ending.leaderless});
+    }
+    if (ending.cut_short) run.why = "it was interrupted";
+    if (ending.stuck > 0)
+        run.expectations.push_back(
+            {.text = "every client reads to the end",
+             .measured = "not so for " + counted(static_cast<int64_t>(ending.stuck), "client")});
+    const auto missed = std::ranges::find(run.expectations, false, &lab::Expected::met);
+    // Alone it says that losses would not be seen. The lab's own brokers have no excuse, nor has a
+    // cluster that did not recover.
+    const uint64_t undrained =
+        ending.cut_short ? 0 : report.findings.count(lab::Anomaly::undrained);
+    const bool excused = undrained == run.anomaly_count && ending.is_foreign &&
+                         !absl::IsDeadlineExceeded(ending.status);
+    if (undrained > 0 && excused && run.why.empty())
+        run.why = "not all records could be read in the end";
+    if (run.anomaly_count > 0 && !excused) {
+        run.verdict = lab::Verdict::broken;
+        const lab::Broken& first = run.anomalies.front();
+        run.why = first.anomaly + ": " + first.meaning;
+        if (first.partition.empty()) run.why += ": " + first.detail;
+        if (run.anomaly_count > 1)
+            run.why += "; " + counted(static_cast<int64_t>(run.anomaly_count), "case");
+    } else if (!run.why.empty()) {
+        run.verdict = lab::Verdict::invalid;
+    } else if (missed != run.expectations.end()) {
+        run.verdict = lab::Verdict::missed;
+        run.why = "`" + missed->text + "` was missed: " + missed->measured;
+    } else {
+        run.verdict = lab::Verdict::kept;
+    }
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,148 @@
+#include "lab/run/recorder.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <utility>
+
+namespace cli::trial {
+namespace {
+
+constexpr std::chrono::milliseconds between_looks{100};
+constexpr double slice_seconds = 0.25;
+
+double seconds_of(int64_t ns) { return static_cast<double>(ns) / 1e9; }
+
+}  // namespace
+
+Recorder::Recorder(load::Load& load, const Watch& watch, Screen& screen, int32_t min_isr,
+                   double total)
+    : load_(load),
+      watch_(watch),
+      screen_(screen),
+      min_isr_(min_isr),
+      began_ns_(lab::monotonic_ns()),
+      longest_still_(load.seen().partitions.size()) {
+    view_.total = total;
+    view_.doing = "load";
+    thread_ = std::thread([this] { go_on(); });
+}
+
+Recorder::~Recorder() { finish(); }
+
+const std::vector<Recorder::Slice>& Recorder::finish() {
+    end_ = true;
+    if (thread_.joinable()) thread_.join();
+    return slices_;
+}
+
+double Recorder::now() const { return at(lab::monotonic_ns()); }
+
+double Recorder::at(int64_t ns) const { return seconds_of(ns - began_ns_); }
+
+base::Status Recorder::history() {
+    const std::lock_guard lock(mutex_);
+    return history_;
+}
+
+/// Often, so that a full disk is noticed before more is broken for nothing.
+void Recorder::write_history() {
+    const base::Status written = load_.seen().history.flush();
+    if (written.ok() || !history().ok()) return;
+    {
+        const std::lock_guard lock(mutex_);
+        history_ = base::exhausted(base::message(written));
+    }
+    screen_.note(base::message(written) +
+                 "\n  What clients see is lost from now on, and with it the verdict and the report."
+                 "\n  The lab takes its faults back, and ends.");
+    // Whatever the lab waits for, people too, it hears signals meanwhile.
+    ::kill(::getpid(), SIGTERM);
+}
+
+void Recorder::doing(const std::string& what) {
+    const std::lock_guard lock(mutex_);
+    view_.doing = what;
+}
+
+void Recorder::expect_fault() {
+    if (std::exchange(knows_usual_, true)) return;
+    const double usual_ms = std::max(load_.take_pauses().quantile_ms(0.5), 0.0);  // -1: none
+    least_still_seconds_ =
+        std::max(lab::least_notable_seconds(usual_ms / 1000), lab::always_usual_seconds);
+}
+
+void Recorder::go_on() {
+    while (!end_) {
+        const double due = now() + std::chrono::duration<double>(between_looks).count();
+        std::this_thread::sleep_for(between_looks);
+        monitor_.on_wake_up(due, now());
+        if (now() >= (slices_.empty() ? 0 : slices_.back().until) + slice_seconds) {
+            take_slice();
+            write_history();
+        }
+        show();
+    }
+    take_slice();
+}
+
+void Recorder::take_slice() {
+    Slice next{.from = slices_.empty() ? 0 : slices_.back().until, .until = now()};
+    if (const auto times = read_cpu_times()) monitor_.on_cpu_times(next.until, *times);
+    next.latencies = load_.take_latencies();
+    uint64_t failed = 0;
+    for (const load::Tally& one : load_.seen().tallies) failed += one.refused() + one.in_doubt();
+    next.failed = failed - failed_before_;
+    failed_before_ = failed;
+    slices_.push_back(std::move(next));
+}
+
+lab::View::Partition Recorder::look(size_t partition, const Told& told, int64_t now_ns) {
+    const load::Tally& tally = load_.seen().tallies[partition];
+    const double waiting = seconds_of(tally.still_ns(now_ns));
+    double& longest = longest_still_[partition];
+    longest = std::max(longest, waiting);
+    lab::View::Partition out;
+    out.name = "lab-" + std::to_string(partition);
+    out.leader = told.leader;
+    out.in_sync = static_cast<int32_t>(told.in_sync.size());
+    out.replicas = static_cast<int32_t>(told.replicas.size());
+    out.longest_still_seconds = longest;
+    using enum lab::View::State;
+    if (waiting >= least_still_seconds_) {
+        out.state = still;
+        out.still_seconds = waiting;
+    } else if (tally.sent() > 0) {
+        out.state = out.in_sync < min_isr_ ? under_min_isr : flowing;
+    }
+    return out;
+}
+
+void Recorder::show() {
+    const int64_t now_ns = lab::monotonic_ns();
+    const std::vector<Told> told = watch_.now();
+    const std::lock_guard lock(mutex_);
+    view_.at = now();
+    view_.partitions.clear();
+    view_.acknowledged = view_.in_doubt = 0;
+    for (size_t i = 0; i < told.size(); ++i) {
+        view_.partitions.push_back(look(i, told[i], now_ns));
+        view_.acknowledged += load_.seen().tallies[i].acknowledged();
+        view_.in_doubt += load_.seen().tallies[i].in_doubt();
+    }
+    load::Histogram lately;
+    constexpr size_t slices_of_a_second = 4;
+    double seconds = 0;
+    for (size_t i = slices_.size() - std::min(slices_.size(), slices_of_a_second);
+         i < slices_.size(); ++i) {
+        lately.add(slices_[i].latencies);
+        seconds += slices_[i].until - slices_[i].from;
+    }
+    view_.rate = seconds > 0 ? static_cast<double>(lately.count()) / seconds : 0;
+    view_.p99_ms = lately.quantile_ms(0.99);
+    screen_.show(view_);
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,55 @@
+#include "lab/run/replicas.h"
+
+#include "base/uuid.h"
+#include "io/posix_disk.h"
+#include "lab/checker/history_files.h"
+#include "lab/checker/replica_hash.h"
+
+namespace cli::trial {
+namespace {
+
+/// "QyfQS8dCQ-uDpQ2wFrXMvg.3": the directory of a partition.
+bool is_of_a_partition(const std::string& name) {
+    const size_t dot = name.find('.');
+    return dot != std::string::npos && base::Uuid::parse(name.substr(0, dot)) &&
+           dot + 1 < name.size() &&
+           name.find_first_not_of("0123456789", dot + 1) == std::string::npos;
+}
+
+}  // namespace
+
+base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node,
+                                     uint64_t run_number, const std::string& history,
+                                     base::Offset block_offsets) {
+    const auto disk = io::posix_disk();
+    ASSIGN_OR_RETURN(const auto lock, disk->lock(directory));
+    ASSIGN_OR_RETURN(const auto names, disk->list(directory));
+    ASSIGN_OR_RETURN(const auto out, lab::HistoryFile::create(history, run_number));
+    uint32_t partitions = 0;
+    for (const std::string& name : names) {
+        if (!is_of_a_partition(name)) continue;
+        lab::Event named{.op = lab::Op::name_partition, .partition = partitions++, .name = name};
+        out->add(named);
+        const auto block = [&](base::Offset begin, uint64_t hash) {
+            out->add({.op = lab::Op::replica_hash,
+                      .process = node,
+                      .partition = named.partition,
+                      .offset = begin,
+                      .hash = hash});
+        };
+        ASSIGN_OR_RETURN(const lab::ReplicaSummary found,
+                         lab::hash_replica(*disk, directory + "/" + name, block_offsets, block));
+        out->add({.op = lab::Op::replica,
+                  .process = node,
+                  .partition = named.partition,
+                  .offset = found.start,
+                  .until = found.end});
+        if (!found.compacted) continue;
+        named.flags = lab::flag::compacted;
+        out->add(named);
+    }
+    RETURN_IF_ERROR(out->flush());
+    return partitions;
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,320 @@
+#include "lab/run/runner.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <ctime>
+#include <future>
+#include <memory>
+#include <optional>
+#include <random>
+#include <thread>
+
+#include "cli/cluster/describe.h"
+#include "cli/cluster/topics.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/signals.h"
+#include "lab/cluster/cleanup.h"
+#include "lab/cluster/watch.h"
+#include "lab/faults/external_cluster.h"
+#include "lab/faults/local_cluster.h"
+#include "lab/load/load.h"
+#include "lab/run/conductor.h"
+#include "lab/run/judge.h"
+#include "lab/run/recorder.h"
+#include "lab/run/replicas.h"
+#include "lab/run/results.h"
+#include "lab/run/setup.h"
+#include "lab/run/temporary_folder.h"
+
+namespace cli::trial {
+namespace {
+
+constexpr double patience_seconds = 120;
+
+std::string wall_clock_text() {
+    const std::time_t now = std::time(nullptr);
+    std::tm parts{};
+    gmtime_r(&now, &parts);
+    std::array<char, 32> out{};
+    std::strftime(out.data(), out.size(), "%Y-%m-%dT%H:%M:%SZ", &parts);
+    return out.data();
+}
+
+/// One run, from its cluster to its verdict.
+class Run {
+  public:
+    explicit Run(const Settings& settings)
+        : settings_(settings),
+          scenario_(settings.scenario),
+          topic_(settings.against ? "moldau-lab-" + std::to_string(std::random_device{}()) : "lab"),
+          topics_(topics_for(scenario_, topic_, settings_.against.has_value())) {}
+    ~Run() {
+        // A signal would end the process after this, before the report is written.
+        signals_.ignore();
+        load_.reset();
+        if (!settings_.against || !made_topic_) return;
+        screen_.note("deleting the topic " + topic_ + " and its group, which may take a minute");
+        remove_traces({.topic = topic_, .group = made_group_ ? load_options().group("group") : ""},
+                      target_->clients(), [this](const std::string& line) { screen_.note(line); });
+    }
+    Run(const Run&) = delete;
+
+    base::Result<Finished> all() {
+        ignore_closed_pipes();
+        ASSIGN_OR_RETURN(TemporaryFolder made, settings_.keep.empty()
+                                                   ? TemporaryFolder::make()
+                                                   : TemporaryFolder::kept_at(settings_.keep));
+        folder_.emplace(std::move(made));
+        const base::Status started = start();
+        if (absl::IsCancelled(started)) signals_.ignore();  // a lost terminal sends several
+        RETURN_IF_ERROR(started);
+        const base::Status judged = act_and_judge();
+        // Half a history says nothing, and has filled its disk.
+        if (absl::IsResourceExhausted(judged))
+            return base::exhausted("the run says nothing: " + base::message(judged) +
+                                   "\nFor a disk with more space, set TMPDIR, or --keep.");
+        // Who interrupts a run knows why it says nothing.
+        if (!judged.ok() || run_.verdict == lab::Verdict::broken ||
+            (run_.verdict == lab::Verdict::invalid && !cut_short_))
+            folder_->keep();
+        if (!judged.ok())
+            return base::Status(
+                judged.code(),
+                base::message(judged) + "\nLogs, data and histories: " + folder_->path());
+        return Finished{std::move(run_), folder_->is_kept() ? folder_->path() : ""};
+    }
+
+  private:
+    base::Status act_and_judge() {
+        RETURN_IF_ERROR(act());
+        ASSIGN_OR_RETURN(const lab::Report report, check());
+        account(report, notes_, run_);
+        judge(scenario_, report,
+              {acted_, failed_, settings_.against.has_value(), stuck_, cut_short_, leaderless_},
+              run_);
+        return base::ok();
+    }
+
+    std::string in_folder(const std::string& name) const { return folder_->path() + "/" + name; }
+    bool interrupted() { return signals_.wait(std::chrono::milliseconds{0}).has_value(); }
+
+    base::Status start() {
+        if (settings_.native) RETURN_IF_ERROR(can_be_native(scenario_, !settings_.against));
+        if (!settings_.against) RETURN_IF_ERROR(start_cluster());
+        Interruption interruption([this] { return interrupted(); });
+        if (settings_.against) RETURN_IF_ERROR(find_cluster());
+        RETURN_IF_ERROR(Conductor::can_all(scenario_, *target_));
+        ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(target_->clients()));
+        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
+        brokers_ = metadata.brokers;
+        std::ranges::sort(brokers_, {}, &Watch::Broker::node_id);
+        RETURN_IF_ERROR(Conductor::finds_all(scenario_, brokers_, client));
+        if (settings_.against) tell_what_comes();
+        run_.scenario = scenario_.name;
+        run_.text = scenario_.text;
+        run_.command = settings_.command;
+        run_.seed = settings_.seed;
+        run_.cluster = target_->text();
+        for (const Watch::Broker& one : brokers_)
+            run_.brokers.push_back(
+                {one.node_id, one.host + ":" + std::to_string(one.port), one.rack.value_or("")});
+        made_topic_ = true;  // perhaps also if no answer comes
+        for (const NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
+        run_.setup = setup_of(client);
+        ASSIGN_OR_RETURN(const Access access, read_access(target_->clients().command_config));
+        watch_ = std::make_unique<Watch>(access, brokers_, topic_,
+                                         static_cast<size_t>(scenario_.partitions));
+        if (interruption.has_come()) return absl::CancelledError("interrupted");
+        return wait_for_replicas();
+    }
+
+    base::Status start_cluster() {
+        screen_.note("starting " + counted(scenario_.brokers, "broker"));
+        ASSIGN_OR_RETURN(auto cluster, LocalCluster::start(in_folder("cluster"),
+                                                           brokers_for(scenario_, settings_.seed),
+                                                           [this] { return interrupted(); }));
+        if (settings_.native) native_ = cluster->grpc();
+        target_ = std::move(cluster);
+        return base::ok();
+    }
+
+    base::Status find_cluster() {
+        // Their names are the same in each run, and may be somebody else's there.
+        if (scenario_.transactions || scenario_.churn)
+            return base::invalid(
+                "`transactions` and `churn` are possible only with brokers that the lab starts");
+        if (scenario_.secure || !scenario_.options.empty())
+            screen_.note("`secure` and `option` say nothing to brokers that run already");
+        ASSIGN_OR_RETURN(
+            target_, ForeignCluster::find(
+                         {.clients = *settings_.against,
+                          .platform = settings_.platform,
+                          .commands = scenario_.commands,
+                          .log_path = in_folder("commands.log"),
+                          .talk = {.tell = [this](const std::string& line) { screen_.note(line); },
+                                   .interrupted = [this] { return interrupted(); }}}));
+        return base::ok();
+    }
+
+    /// To those whose cluster it is.
+    void tell_what_comes() {
+        screen_.note("the lab makes the topic " + topic_ + " on " + target_->text() +
+                     ", sends it " + counted(scenario_.rate, "record") +
+                     " a second, and deletes it in the end; lab-0 is its partition 0, and so on");
+        if (settings_.platform)
+            screen_.note("faults are done by " + settings_.platform->text() +
+                         ", without another question");
+        else if (!scenario_.commands.empty())
+            screen_.note("faults that have a command are done without another question");
+        else screen_.note("the lab breaks nothing by itself: it asks you for each fault");
+    }
+
+    static base::Status make_topic(KafkaClient& client, const NewTopic& wanted) {
+        RETURN_IF_ERROR(client.retry([&] { return create_topic(client, wanted, true); }));
+        return client.retry([&] { return look_for_new_topic(client, wanted.name); });
+    }
+
+    lab::Setup setup_of(KafkaClient& client) const {
+        lab::Setup out{.acks = load_options().acks,
+                       .rate = load_options().rate,
+                       .client = settings_.native ? "Moldau's C++ client" : "librdkafka"};
+        const std::vector<std::string> names{"unclean.leader.election.enable", "write.caching"};
+        const auto configs = client.retry([&]() -> base::Result<std::vector<Config>> {
+            ASSIGN_OR_RETURN(Connection* const connection, client.any());
+            return describe_configs(*connection, ConfigOf::topic, {topic_}, names,
+                                    client.deadline());
+        });
+        // Without them a report just names fewer settings.
+        for (const Config& one : configs.value_or(std::vector<Config>{}))
+            out.topic_configs[one.name] = one.value;
+        return out;
+    }
+
+    base::Status wait_for_replicas() {
+        const auto until =
+            std::chrono::steady_clock::now() + std::chrono::duration<double>(patience_seconds);
+        while (!all_in_sync(watch_->now())) {
+            if (signals_.wait(std::chrono::milliseconds{50}))
+                return absl::CancelledError("interrupted");
+            if (std::chrono::steady_clock::now() > until)
+                return absl::DeadlineExceededError("not all replicas of a new topic are in sync");
+        }
+        return base::ok();
+    }
+
+    load::Options load_options() const {
+        load::Options out = load_for(scenario_, topic_);
+        out.common = target_->clients();
+        out.native = native_;
+        out.python = settings_.python;
+        out.history = in_folder("clients.history");
+        out.run = settings_.seed;
+        for (const NewTopic& one : topics_) out.partitions[one.name] = one.partitions;
+        if (settings_.against) out.groups = topic_ + "-";  // no group of somebody else
+        out.patience_seconds = patience_seconds;
+        return out;
+    }
+
+    /// The scenario under load, until everything has been read, or a signal comes.
+    base::Status act() {
+        made_group_ = true;  // perhaps
+        ASSIGN_OR_RETURN(load_, load::Load::start(load_options()));
+        run_.began = wall_clock_text();
+        const double total = std::max(scenario_.seconds(), settings_.minutes * 60);
+        Recorder recorder(*load_, *watch_, screen_, scenario_.min_isr, total);
+        Conductor conductor(scenario_, *target_, brokers_, *watch_, load_->seen(), recorder,
+                            screen_, signals_);
+        acted_ = conductor.run(settings_.minutes * 60, settings_.ends_on_time);
+        RETURN_IF_ERROR(recorder.history());
+        cut_short_ = absl::IsCancelled(acted_);
+        failed_ = conductor.failed();
+        leaderless_ = conductor.leaderless();
+        run_.steps = conductor.steps();
+        run_.seconds = recorder.now();
+        if (!cut_short_) {
+            recorder.doing("reading everything once more");
+            const base::Status read = read_everything();
+            RETURN_IF_ERROR(recorder.history());
+            cut_short_ = absl::IsCancelled(read);
+            if (!cut_short_) RETURN_IF_ERROR(read);
+        }
+        if (!cut_short_) stuck_ = load_->seen().stuck;
+        notes_ = {topic_, recorder.began_ns(), scenario_.min_isr, recorder.finish(),
+                  watch_->changes()};
+        run_.machine = recorder.machine();
+        return base::ok();
+    }
+
+    base::Status read_everything() {
+        auto reading = std::async(std::launch::async,
+                                  [this] { return load_->end([](const char*) {}).status(); });
+        while (reading.wait_for(std::chrono::milliseconds{0}) != std::future_status::ready)
+            if (signals_.wait(std::chrono::milliseconds{50})) {
+                load_->give_up();
+                reading.wait();
+                return absl::CancelledError("interrupted");
+            }
+        return reading.get();
+    }
+
+    /// Of what clients saw, and of the replicas on disk where those can be had.
+    base::Result<lab::Report> check() {
+        screen_.note(cut_short_ ? "interrupted: checking what clients saw until now"
+                                : "checking every record");
+        const std::string clients = load_->seen().options.history;
+        load_.reset();
+        if (cut_short_) return lab::check_files({clients});
+        // Only those in sync must be equal.
+        const bool whole =
+            acted_.ok() || target_->is_settled(all_in_sync(watch_->now())).value_or(false);
+        watch_.reset();
+        // A replica in sync gets what was written last with its next fetch.
+        std::this_thread::sleep_for(std::chrono::milliseconds(500));
+        std::vector<std::string> histories{clients};
+        const auto data = target_->end();
+        if (!data.ok() && !absl::IsInternal(acted_)) acted_ = data.status();
+        if (!data.ok() || !whole) return lab::check_files(histories);
+        for (const Target::Data& one : *data) {
+            histories.push_back(in_folder("replicas-" + std::to_string(one.broker)));
+            const base::Status hashed =
+                hash_replicas(one.directory, static_cast<uint32_t>(one.broker), settings_.seed,
+                              histories.back())
+                    .status();
+            // It is the lab's own disk that is full.
+            if (absl::IsResourceExhausted(hashed)) return hashed;
+            // What can't be read on disk is no less a broken promise.
+            if (!hashed.ok())
+                acted_ = base::internal("the log of broker " + std::to_string(one.broker) + ": " +
+                                        base::message(hashed));
+        }
+        return lab::check_files(histories);
+    }
+
+    const Settings& settings_;
+    const lab::Scenario& scenario_;
+    const std::string topic_;  // that is looked at
+    const std::vector<NewTopic> topics_;
+    bool made_topic_ = false, made_group_ = false;
+    Signals signals_;  // before any thread starts
+    Screen screen_;
+    std::optional<TemporaryFolder> folder_;  // outlives the brokers in it
+    std::unique_ptr<Target> target_;
+    std::optional<load::GrpcAccess> native_;
+    std::vector<Watch::Broker> brokers_;
+    std::unique_ptr<Watch> watch_;
+    std::unique_ptr<load::Load> load_;
+    base::Status acted_;
+    std::string failed_;  // the line
+    std::string leaderless_;
+    uint64_t stuck_ = 0;      // clients of Moldau's own
+    bool cut_short_ = false;  // by a signal
+    Notes notes_;
+    lab::Run run_;
+};
+
+}  // namespace
+
+base::Result<Finished> run(const Settings& settings) { return Run(settings).all(); }
+
+}  // namespace cli::trial

@@ -1,0 +1,122 @@
+#include "lab/run/setup.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <initializer_list>
+#include <utility>
+
+#include "lab/faults/large_requests.h"
+
+namespace cli::trial {
+namespace {
+
+using lab::Verb;
+
+bool has_any(const lab::Scenario& scenario, std::initializer_list<Verb> verbs) {
+    return std::ranges::any_of(scenario.instructions, [&](const lab::Instruction& one) {
+        return std::ranges::find(verbs, one.verb) != verbs.end();
+    });
+}
+
+bool moves_clocks(const lab::Scenario& scenario) {
+    return has_any(scenario, {Verb::clock_ahead, Verb::clock_behind});
+}
+
+/// Segments are closed soon where something is to happen to closed ones.
+constexpr const char* segment_bytes = "65536";
+
+}  // namespace
+
+LocalCluster::Setup brokers_for(const lab::Scenario& scenario, uint64_t seed) {
+    LocalCluster::Setup out{.brokers = scenario.brokers, .seed = seed};
+    out.secure = scenario.secure;
+    out.disk_faults = has_any(scenario, {Verb::fill_disk, Verb::slow_disk, Verb::fail_disk,
+                                         Verb::lose_power, Verb::fill_metadata});
+    out.clock_faults = moves_clocks(scenario);
+    if (out.clock_faults) {
+        // Retention reads a wrong clock soon, and no record is refused because of it.
+        out.options.emplace_back("log.retention.check.interval.ms=1000");
+        out.options.push_back("log.message.timestamp.after.max.ms=" + std::to_string(INT64_MAX));
+    }
+    out.damages_disks = has_any(scenario, {Verb::damage_disk});
+    if (has_any(scenario, {Verb::damage_log, Verb::damage_disk})) {
+        out.options.emplace_back("log.scrub.interval.ms=1000");
+        out.options.emplace_back("log.scrub.bytes.per.second=20971520");
+    }
+    if (has_any(scenario, {Verb::large_requests}))
+        out.options.push_back("queued.max.request.bytes=" + std::to_string(request_memory_bytes));
+    // Of topics that come and go, too.
+    out.options.push_back("default.replication.factor=" + std::to_string(scenario.replicas));
+    out.options.insert(out.options.end(), scenario.options.begin(), scenario.options.end());
+    return out;
+}
+
+std::vector<NewTopic> topics_for(const lab::Scenario& scenario, const std::string& first,
+                                 bool is_foreign) {
+    const auto topic = [&](const std::string& name, int32_t partitions) {
+        return NewTopic{.name = name,
+                        .partitions = partitions,
+                        .replication_factor = static_cast<int16_t>(scenario.replicas),
+                        .configs = {{"min.insync.replicas", std::to_string(scenario.min_isr)}}};
+    };
+    std::vector<NewTopic> out{topic(first, scenario.partitions)};
+    if (is_foreign) {
+        // Twice as long as the longest run; what a killed lab left behind is empty after that.
+        out[0].configs.emplace_back("retention.ms", std::to_string(14LL * 24 * 3600 * 1000));
+        out[0].configs.emplace_back("cleanup.policy", "delete");
+    }
+    if (scenario.retention > 0 || is_foreign)
+        out[0].configs.emplace_back(
+            "retention.bytes", std::to_string(scenario.retention > 0 ? scenario.retention : -1));
+    if (scenario.retention > 0 || has_any(scenario, {Verb::damage_log, Verb::damage_disk}) ||
+        moves_clocks(scenario))
+        out[0].configs.emplace_back("segment.bytes", segment_bytes);
+    if (!scenario.transactions) return out;
+    out.push_back(topic(first + "-transactions", 3));
+    out.push_back(topic(first + "-transformed", 2));
+    out.push_back(topic(first + "-keys", 2));
+    // Compacted every few seconds; a reader has a minute for all of it.
+    const std::vector<std::pair<std::string, std::string>> compaction{
+        {"cleanup.policy", "compact"},
+        {"delete.retention.ms", "60000"},
+        {"min.cleanable.dirty.ratio", "0.1"},
+        {"segment.bytes", segment_bytes}};
+    out.back().configs.insert(out.back().configs.end(), compaction.begin(), compaction.end());
+    return out;
+}
+
+load::Options load_for(const lab::Scenario& scenario, const std::string& first_topic) {
+    load::Options out;
+    out.topics = {first_topic};
+    if (scenario.transactions) {
+        out.transactional_topics = {first_topic + "-transactions"};
+        out.transformed_topics = {first_topic + "-transformed"};
+        out.compacted_topics = {first_topic + "-keys"};
+    }
+    out.rate = static_cast<uint32_t>(scenario.rate);
+    out.acks = scenario.acks_all ? "all" : "1";
+    out.churn = scenario.churn;
+    out.imitations = scenario.imitations;
+    out.watch_ends = !scenario.no_ends;
+    out.removal = scenario.retention > 0;
+    // Else clients stay away for up to ten seconds after all brokers were gone.
+    out.set = {"reconnect.backoff.max.ms=1000"};
+    out.talks = false;
+    return out;
+}
+
+base::Status can_be_native(const lab::Scenario& scenario, bool starts_brokers) {
+    if (!starts_brokers)
+        return base::invalid(
+            "--client native or python is possible only with brokers that the lab starts: Moldau's "
+            "own "
+            "client connects to controller listeners, and others don't tell where theirs are");
+    if (!scenario.acks_all)
+        return base::invalid(
+            "--client native or python is not possible with `acks 1`: Moldau's own client waits "
+            "for all "
+            "in-sync replicas");
+    return base::ok();
+}
+
+}  // namespace cli::trial

@@ -1,0 +1,114 @@
+#include <numeric>
+
+#include "lab/report/numbers.h"
+#include "lab/report/verdict.h"
+#include "lab/scenario/scenario.h"
+
+namespace lab {
+namespace {
+
+struct Measured {
+    double value = -1;  // seconds for times; -1: not known, for the reason in `text`
+    std::string text;
+};
+
+double share_of(Statistic statistic) {
+    switch (statistic) {
+        case Statistic::p50:
+            return 0.5;
+        case Statistic::p99:
+            return 0.99;
+        case Statistic::longest:
+            return 1;
+    }
+    return 1;
+}
+
+Measured time(double seconds) { return {seconds, time_text(seconds)}; }
+Measured count(uint64_t records) { return {static_cast<double>(records), count_text(records)}; }
+Measured sum(const Run& run, uint64_t PartitionRun::*what) {
+    return count(
+        std::accumulate(run.partitions.begin(), run.partitions.end(), uint64_t{0},
+                        [&](uint64_t so_far, const PartitionRun& p) { return so_far + p.*what; }));
+}
+
+/// Of each partition's longest outage.
+Measured gap(const Run& run, Statistic statistic) {
+    std::vector<double> longest;
+    for (const PartitionRun& partition : run.partitions)
+        if (partition.sent > 0) longest.push_back(longest_outage_seconds(partition));
+    if (longest.empty()) return {-1, "nothing was sent"};
+    return time(percentile(longest, share_of(statistic)));
+}
+
+Measured latency(const Run& run, Statistic statistic) {
+    const double ms = statistic == Statistic::p50   ? run.whole.p50_ms
+                      : statistic == Statistic::p99 ? run.whole.p99_ms
+                                                    : run.whole.max_ms;
+    if (ms < 0) return {-1, "nothing was acknowledged"};
+    return {ms / 1000, latency_text(ms)};
+}
+
+Measured recovery(const Run& run, Statistic statistic) {
+    std::vector<double> all;
+    for (const Around& fault : run.faults) {
+        if (fault.recovered_seconds < 0)
+            return {-1, "not all replicas came back in sync after `" + fault.fault + "`"};
+        all.push_back(fault.recovered_seconds);
+    }
+    if (all.empty()) return {-1, "there was no fault"};
+    return time(percentile(all, share_of(statistic)));
+}
+
+Measured measured(const Expectation& expectation, const Run& run) {
+    switch (expectation.measure) {
+        case Measure::lost:
+            if (run.lost < 0) return {-1, "not all records could be read"};
+            return count(static_cast<uint64_t>(run.lost));
+        case Measure::anomalies:
+            return count(run.anomaly_count);
+        case Measure::refused:
+            return sum(run, &PartitionRun::refused);
+        case Measure::in_doubt:
+            return sum(run, &PartitionRun::in_doubt);
+        case Measure::acknowledged:
+            return sum(run, &PartitionRun::acknowledged);
+        case Measure::gap:
+            return gap(run, expectation.statistic);
+        case Measure::latency:
+            return latency(run, expectation.statistic);
+        case Measure::recovery:
+            return recovery(run, expectation.statistic);
+    }
+    return {};
+}
+
+bool holds(double value, Compare compare, double limit) {
+    switch (compare) {
+        case Compare::less:
+            return value < limit;
+        case Compare::at_most:
+            return value <= limit;
+        case Compare::equal:
+            return value == limit;
+        case Compare::at_least:
+            return value >= limit;
+        case Compare::more:
+            return value > limit;
+    }
+    return false;
+}
+
+}  // namespace
+
+std::vector<Expected> judge_expectations(const Scenario& scenario, const Run& run) {
+    std::vector<Expected> out;
+    for (const Expectation& one : scenario.expectations) {
+        const Measured found = measured(one, run);
+        out.push_back(
+            {one.text, found.text, found.value >= 0 && holds(found.value, one.compare, one.value)});
+    }
+    return out;
+}
+
+}  // namespace lab
