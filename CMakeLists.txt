@@ -13,7 +13,7 @@ include(Moldau)
 
 enable_testing()
 # The layers, lowest first; tests/layering.py holds the list of who may include whom.
-foreach(folder base proto security io kafka metadata storage/store storage controller replication
+foreach(folder base proto security config io kafka metadata storage/store storage controller replication
         coordination groups transactions broker client cli lab app bench examples tests)
     if(EXISTS ${CMAKE_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder})

@@ -46,7 +46,7 @@ class Visits {
         : brokers_(cli::parse_endpoints(options.brokers).value()),
           access_(access),
           log_in_(log_in) {
-        access_.protocol = metadata::Protocol::ssl;  // the log-in is done here
+        access_.protocol = config::Protocol::ssl;  // the log-in is done here
     }
 
     void run(Clock::time_point begin, Clock::time_point end) {

@@ -5,14 +5,14 @@
 #include <map>
 
 #include "base/options.h"
+#include "config/view.h"
 #include "io/host.h"
-#include "metadata/config.h"
 
 namespace broker {
 
 namespace {
 
-groups::Config group_config(const metadata::ConfigView& view) {
+groups::Config group_config(const config::ConfigView& view) {
     const auto int32 = [&](const char* option) {
         return static_cast<int32_t>(view.broker_int(option));
     };
@@ -28,7 +28,7 @@ groups::Config group_config(const metadata::ConfigView& view) {
     return out;
 }
 
-transactions::Config transaction_config(const metadata::ConfigView& view) {
+transactions::Config transaction_config(const config::ConfigView& view) {
     transactions::Config out;
     out.max_timeout_ms = static_cast<int32_t>(view.broker_int("transaction.max.timeout.ms"));
     out.expiration_ms = view.broker_int("transactional.id.expiration.ms");
@@ -39,8 +39,8 @@ transactions::Config transaction_config(const metadata::ConfigView& view) {
     return out;
 }
 
-ClusterSettings cluster_settings(const metadata::ServerProperties& properties,
-                                 const metadata::ConfigView& view) {
+ClusterSettings cluster_settings(const config::ServerProperties& properties,
+                                 const config::ConfigView& view) {
     ClusterSettings out;
     out.broker = properties.broker;
     out.controller = properties.controller;
@@ -68,8 +68,8 @@ storage::SyncMethod sync_method_of(const std::string& name) {
     return name == "journal" ? storage::SyncMethod::journal : storage::SyncMethod::partition;
 }
 
-std::optional<HttpSettings> http_settings(const metadata::ServerProperties& properties,
-                                          const metadata::ConfigView& view) {
+std::optional<HttpSettings> http_settings(const config::ServerProperties& properties,
+                                          const config::ConfigView& view) {
     const auto& at = properties.http_listener;
     if (!at) return std::nullopt;
     return HttpSettings{
@@ -81,7 +81,7 @@ std::optional<HttpSettings> http_settings(const metadata::ServerProperties& prop
         .open_metrics = view.broker_bool("http.metrics.open")};
 }
 
-std::optional<rights::Authorizer::Settings> authorizer_settings(const metadata::ConfigView& view) {
+std::optional<rights::Authorizer::Settings> authorizer_settings(const config::ConfigView& view) {
     if (view.broker_string("authorizer.class.name").empty()) return std::nullopt;
     return rights::Authorizer::Settings{
         .super_users = *rights::super_users(view.broker_string("super.users")),
@@ -110,11 +110,10 @@ base::Status check_settings(const Settings& settings) {
     return base::ok();
 }
 
-Settings settings_from(const metadata::ServerProperties& properties) {
+Settings settings_from(const config::ServerProperties& properties) {
     Settings out;
     out.static_configs = properties.configs();
-    const auto empty = metadata::Image::empty();
-    const metadata::ConfigView view(*empty, base::BrokerId{-1}, out.static_configs);
+    const config::ConfigView view(out.static_configs);
     const auto count = [&](const char* option) {
         return static_cast<size_t>(view.broker_int(option));
     };
@@ -133,7 +132,7 @@ Settings settings_from(const metadata::ServerProperties& properties) {
              .advertised_port = l.advertised_port,
              .protocol = l.protocol});
     out.single_endpoint = !view.broker_string("single.endpoint").empty();
-    out.differences = metadata::Differences(view.broker_list("disabled.differences"));
+    out.differences = config::Differences(view.broker_list("disabled.differences"));
     out.librdkafka_names = view.broker_list("librdkafka.software.names");
     out.http = http_settings(properties, view);
     out.log_dirs = view.broker_list("log.dirs");
@@ -163,7 +162,7 @@ Settings settings_from(const metadata::ServerProperties& properties) {
     out.transactions_partitions =
         static_cast<int32_t>(view.broker_int("transaction.state.log.num.partitions"));
     out.transactions = transaction_config(view);
-    if (!out.differences.applies(metadata::Difference::wait_for_coordinator))
+    if (!out.differences.applies(config::Difference::wait_for_coordinator))
         out.transactions.load_timeout_ms = out.transactions.busy_timeout_ms = 0;
     out.authorizer = authorizer_settings(view);
     out.quota_windows = {.count = static_cast<int>(view.broker_int("quota.window.num")),

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "config/differences.h"
+#include "config/protocol.h"
+#include "config/server_properties.h"
 #include "groups/config.h"
-#include "metadata/differences.h"
 #include "metadata/image.h"
-#include "metadata/protocol.h"
-#include "metadata/server_properties.h"
 #include "replication/scrub_options.h"
 #include "security/rights/authorizer.h"
 #include "security/rights/usage.h"
@@ -27,7 +27,7 @@ struct ListenerSettings {
     uint16_t port = 9092;
     std::string advertised_host = "localhost";
     uint16_t advertised_port = 9092;
-    metadata::Protocol protocol = metadata::Protocol::plaintext;
+    config::Protocol protocol = config::Protocol::plaintext;
 };
 
 /// One controller of the cluster.
@@ -41,10 +41,10 @@ struct HttpSettings {
     static constexpr char kListener[] = "HTTP";  // its name in listener.name.http.ssl...
     std::string host;                            // to bind; empty: all interfaces
     uint16_t port = 9644;
-    bool by_default = false;                            // nobody has asked for this address
-    std::chrono::milliseconds ready_patience{600'000};  // ready.timeout.ms
-    metadata::Protocol protocol = metadata::Protocol::plaintext;  // or ssl: https://
-    bool open_metrics = true;                                     // http.metrics.open
+    bool by_default = false;                                  // nobody has asked for this address
+    std::chrono::milliseconds ready_patience{600'000};        // ready.timeout.ms
+    config::Protocol protocol = config::Protocol::plaintext;  // or ssl: https://
+    bool open_metrics = true;                                 // http.metrics.open
 };
 
 /// How this node takes part in the cluster.
@@ -58,12 +58,12 @@ struct ClusterSettings {
     /// HOST:PORT where others reach it: its entry in the voters, or else the advertised controller
     /// listener. Empty where `listen` is and there are no voters.
     std::string address;
-    std::string listener = "CONTROLLER";                          // its name
-    metadata::Protocol protocol = metadata::Protocol::plaintext;  // or ssl
-    std::chrono::milliseconds heartbeat{500};                     // broker.heartbeat.interval.ms
-    std::chrono::milliseconds session{3000};                      // broker.session.timeout.ms
-    std::chrono::milliseconds stall{3000};                        // broker.disk.stall.timeout.ms
-    std::string fault_file;                                       // local.faults.file
+    std::string listener = "CONTROLLER";                      // its name
+    config::Protocol protocol = config::Protocol::plaintext;  // or ssl
+    std::chrono::milliseconds heartbeat{500};                 // broker.heartbeat.interval.ms
+    std::chrono::milliseconds session{3000};                  // broker.session.timeout.ms
+    std::chrono::milliseconds stall{3000};                    // broker.disk.stall.timeout.ms
+    std::string fault_file;                                   // local.faults.file
 };
 
 /// The static configuration of one broker, as plain values. Made from server.properties by
@@ -78,7 +78,7 @@ struct Settings {
     /// Clients know one address for all brokers, which the listeners advertise (single.endpoint):
     /// any of them takes every request, and passes on what others must answer.
     bool single_endpoint = false;
-    metadata::Differences differences;          // disabled.differences
+    config::Differences differences;            // disabled.differences
     std::vector<std::string> librdkafka_names;  // librdkafka.software.names
     std::optional<HttpSettings> http;           // http.listener; nothing: not served
     std::vector<std::string> log_dirs;          // log.dirs
@@ -105,15 +105,15 @@ struct Settings {
     /// authorizer.class.name, super.users, allow.everyone.if.no.acl.found; nothing: everybody may
     /// do everything.
     std::optional<rights::Authorizer::Settings> authorizer;
-    rights::Windows quota_windows;     // quota.window.num, quota.window.size.seconds
-    std::string initial_users_file;    // empty: there are none
-    metadata::Configs static_configs;  // all that was set in file, environment and command line
+    rights::Windows quota_windows;   // quota.window.num, quota.window.size.seconds
+    std::string initial_users_file;  // empty: there are none
+    config::Configs static_configs;  // all that was set in file, environment and command line
 };
 
 /// kInvalidArgument if this version can't run a node as it is told to.
 base::Status check_settings(const Settings&);
 
 /// The settings of a checked configuration.
-Settings settings_from(const metadata::ServerProperties&);
+Settings settings_from(const config::ServerProperties&);
 
 }  // namespace broker

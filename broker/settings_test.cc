@@ -6,7 +6,7 @@ namespace broker {
 namespace {
 
 Settings settings(const std::string& text) {
-    auto properties = metadata::read_server_properties({"server.properties", text, {}, {}});
+    auto properties = config::read_server_properties({"server.properties", text, {}, {}});
     EXPECT_TRUE(properties.ok()) << properties.status();
     return settings_from(*properties);
 }

@@ -5,7 +5,7 @@ moldau_library(cli_survey
         cluster/describe.cc cluster/quorum.cc cluster/survey.cc
         local/process.cc
         terminal/common.cc terminal/files.cc terminal/output.cc
-    DEPS base identity io kafka metadata tls nlohmann_json::nlohmann_json)
+    DEPS base identity io kafka config metadata tls nlohmann_json::nlohmann_json)
 target_compile_definitions(moldau_cli_survey PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(cli_survey_test
@@ -39,7 +39,7 @@ moldau_library(cli
         records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
         records/printer.cc records/record_sender.cc records/scan.cc
         terminal/prompt.cc terminal/time_text.cc
-    DEPS cli_shell cli_survey metadata replication absl::status absl::strings absl::time
+    DEPS cli_shell cli_survey config metadata replication absl::status absl::strings absl::time
         PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog)
 
 moldau_test(cli_test

@@ -2,9 +2,9 @@
 
 #include <map>
 
-#include "metadata/broker_options.h"
-#include "metadata/option_rules.h"
-#include "metadata/topic_options.h"
+#include "config/broker_options.h"
+#include "config/option_rules.h"
+#include "config/topic_options.h"
 
 namespace metadata {
 
@@ -16,8 +16,8 @@ constexpr size_t kShown = 100;
 std::string idle(const base::Option* option, const std::string& name, const std::string& value) {
     if (option == nullptr)
         return name.substr(0, kShown) + " is not known to this version, and has no effect";
-    if (const auto taken = check_value(*option, value); !taken.ok()) {
-        const auto instead = cautious(name);
+    if (const auto taken = config::check_value(*option, value); !taken.ok()) {
+        const auto instead = config::cautious(name);
         return base::message(taken) + "; this version uses " +
                (instead ? name + "=" + *instead : "the value without it");
     }
@@ -26,20 +26,20 @@ std::string idle(const base::Option* option, const std::string& name, const std:
 
 /// Calls on(name, value) for what is not the same in `before`.
 template <class On>
-void for_each_new(const Configs& before, const Configs& after, On on) {
+void for_each_new(const config::Configs& before, const config::Configs& after, On on) {
     for (const auto& [name, value] : after)
         if (const auto it = before.find(name); it == before.end() || it->second != value)
             on(name, value);
 }
 
-void note_broker(const std::string& whose, const Configs& before, const Configs& after,
-                 std::vector<std::string>& out) {
+void note_broker(const std::string& whose, const config::Configs& before,
+                 const config::Configs& after, std::vector<std::string>& out) {
     for_each_new(before, after, [&](const std::string& name, const std::string& value) {
-        const base::Option* option = find_broker_option(name);
+        const base::Option* option = config::find_broker_option(name);
         std::string why = idle(option, name, value);
         if (why.empty() && !option->no_effect.empty())
             why = name + " has no effect: " + option->no_effect;
-        if (why.empty() && start_decides(name))
+        if (why.empty() && config::start_decides(name))
             why = name + " has no effect at run time: a broker uses the value from its start";
         if (!why.empty()) out.push_back("config of " + whose + ": " + why);
     });
@@ -59,7 +59,7 @@ std::vector<std::string> config_notes(const Image& before, const Image& after, c
         const auto topic = after.topic(id);
         for_each_new(before.topic_configs(topic->name), *topic->configs,
                      [&](const std::string& name, const std::string& value) {
-                         const auto why = idle(topic_options().find(name), name, value);
+                         const auto why = idle(config::topic_options().find(name), name, value);
                          if (why.empty()) return;
                          auto& topics = by_text[why];
                          if (topics.count++ == 0) topics.first = topic->name;

@@ -1,16 +1,26 @@
-#include "metadata/config.h"
-
+// Configs as resolved against an image.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "config/broker_options.h"
+#include "config/described_config.h"
+#include "config/view.h"
 #include "metadata/config_notes.h"
 #include "metadata/delta.h"
-#include "metadata/described_config.h"
 #include "metadata/drained.h"
 #include "metadata/records.h"
 
 namespace metadata {
 namespace {
+
+using config::ConfigEntry;
+using config::Configs;
+using config::ConfigSource;
+using config::ConfigView;
+using config::described_for_broker;
+using config::described_for_cluster;
+using config::described_for_topic;
+using config::kDrained;
 
 constexpr base::BrokerId kSelf{0};
 

@@ -40,7 +40,7 @@ inline std::pair<std::string, std::string> split_principal(const std::string& pr
 }
 
 /// delegation.token.secret.key; empty: this cluster has no delegation tokens.
-inline std::string token_secret_key(const Configs& static_configs) {
+inline std::string token_secret_key(const config::Configs& static_configs) {
     const auto found = static_configs.find("delegation.token.secret.key");
     return found == static_configs.end() ? std::string() : found->second;
 }

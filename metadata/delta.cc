@@ -26,8 +26,8 @@ std::optional<base::BrokerId> parse_broker(const std::string& name) {
     return base::BrokerId{id};
 }
 
-std::shared_ptr<const Configs> with(const Configs& old, const v1::Config& r) {
-    auto next = std::make_shared<Configs>(old);
+std::shared_ptr<const config::Configs> with(const config::Configs& old, const v1::Config& r) {
+    auto next = std::make_shared<config::Configs>(old);
     if (r.has_value()) next->insert_or_assign(r.name(), r.value());
     else next->erase(r.name());
     return next;
@@ -84,7 +84,7 @@ std::shared_ptr<Delta> Delta::between(ImagePtr from, const ImagePtr& to) {
                         });
     for_each_difference(base.broker_configs_, to->broker_configs_,
                         [&](base::BrokerId id, const auto& old, const auto& now) {
-                            if (!same<Configs>(old, now)) delta->broker_configs_.insert(id);
+                            if (!same<config::Configs>(old, now)) delta->broker_configs_.insert(id);
                         });
     delta->other_ = !delta->removed_topics_.empty() || base.cluster_id_ != to->cluster_id_ ||
                     base.next_producer_id_ != to->next_producer_id_ ||
@@ -92,7 +92,7 @@ std::shared_ptr<Delta> Delta::between(ImagePtr from, const ImagePtr& to) {
                     !same(base.quotas_, to->quotas_) || base.had_users_ != to->had_users_;
     for_each_difference(base.group_configs_, to->group_configs_,
                         [&](const std::string&, const auto& old, const auto& now) {
-                            if (!same<Configs>(old, now)) delta->other_ = true;
+                            if (!same<config::Configs>(old, now)) delta->other_ = true;
                         });
     for_each_difference(base.scram_users_, to->scram_users_,
                         [&](const std::string&, const auto& old, const auto& now) {
@@ -254,7 +254,7 @@ base::Status Delta::add_topic(const v1::Topic& r) {
     auto id = uuid(r.id());
     if (r.name().empty() || id.is_zero()) return misfit("a topic without name or id");
     if (current(id) || named(r.name())) return misfit("topic " + r.name() + " exists already");
-    static const auto no_configs = std::make_shared<const Configs>();
+    static const auto no_configs = std::make_shared<const config::Configs>();
     edited_[id] = std::make_shared<Topic>(Topic{id, r.name(), {}, no_configs});
     new_names_.emplace(r.name(), id);
     topics_[id].created = true;

@@ -9,8 +9,8 @@ namespace metadata {
 
 namespace {
 
-const Configs& no_configs() {
-    static const Configs none;
+const config::Configs& no_configs() {
+    static const config::Configs none;
     return none;
 }
 
@@ -71,19 +71,19 @@ const Partition* Image::partition(const base::TopicPartition& p) const {
     return found ? (*found)->partition(p.index) : nullptr;
 }
 
-const Configs& Image::topic_configs(std::string_view topic) const {
+const config::Configs& Image::topic_configs(std::string_view topic) const {
     const auto* found = topics_by_name_.find(topic);
     return found ? *(*found)->configs : no_configs();
 }
 
-const Configs& Image::broker_configs(base::BrokerId id) const {
+const config::Configs& Image::broker_configs(base::BrokerId id) const {
     const auto* found = broker_configs_.find(id);
     return found ? **found : no_configs();
 }
 
-const Configs& Image::cluster_configs() const { return broker_configs(kNoBroker); }
+const config::Configs& Image::cluster_configs() const { return broker_configs(kNoBroker); }
 
-const Configs& Image::group_configs(std::string_view group) const {
+const config::Configs& Image::group_configs(std::string_view group) const {
     const auto* found = group_configs_.find(group);
     return found ? **found : no_configs();
 }

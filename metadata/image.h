@@ -9,6 +9,7 @@
 
 #include "base/ids.h"
 #include "base/uuid.h"
+#include "config/dynamic_configs.h"
 #include "metadata/log_report.h"
 #include "metadata/persistent_map.h"
 
@@ -114,14 +115,11 @@ struct Partition {
     bool operator==(const Partition&) const = default;
 };
 
-/// Config name → value, as set dynamically; what is not here has its static or default value.
-using Configs = std::map<std::string, std::string, std::less<>>;
-
 struct Topic {
     base::TopicId id;
     std::string name;
     std::vector<std::shared_ptr<const Partition>> partitions;  // by index, without gaps
-    std::shared_ptr<const Configs> configs;                    // never null
+    std::shared_ptr<const config::Configs> configs;            // never null
 
     const Partition* partition(base::PartitionIndex index) const {
         return index >= 0 && static_cast<size_t>(index) < partitions.size()
@@ -133,7 +131,7 @@ struct Topic {
 /// The whole state of the cluster after some entry of the metadata log. Immutable and shared by
 /// pointer: a reader keeps the one it took for as long as it likes. The next one comes from
 /// `Delta{image}` and shares all that did not change. Readable from any thread.
-class Image {
+class Image final : public config::DynamicConfigs {
   public:
     /// Before the first record: no cluster id, no brokers, no topics.
     static std::shared_ptr<const Image> empty();
@@ -145,6 +143,7 @@ class Image {
     const PersistentMap<base::BrokerId, std::shared_ptr<const Broker>>& brokers() const {
         return brokers_;
     }
+    size_t broker_count() const override { return brokers_.size(); }
     /// Null if it is not registered.
     const Broker* broker(base::BrokerId) const;
     /// Registered, not fenced, not shutting down.
@@ -162,19 +161,20 @@ class Image {
     const Partition* partition(const base::TopicPartition&) const;
 
     /// Dynamic configs of a topic, a broker or a group; empty where nothing is set.
-    const Configs& topic_configs(std::string_view topic) const;
-    const Configs& broker_configs(base::BrokerId) const;
+    const config::Configs& topic_configs(std::string_view topic) const override;
+    const config::Configs& broker_configs(base::BrokerId) const override;
     /// Those that hold for every broker that does not say otherwise.
-    const Configs& cluster_configs() const;
+    const config::Configs& cluster_configs() const override;
     /// By broker id; -1 holds the cluster-wide ones.
-    const PersistentMap<base::BrokerId, std::shared_ptr<const Configs>>& all_broker_configs()
-        const {
+    const PersistentMap<base::BrokerId, std::shared_ptr<const config::Configs>>&
+    all_broker_configs() const {
         return broker_configs_;
     }
 
-    const Configs& group_configs(std::string_view group) const;
+    const config::Configs& group_configs(std::string_view group) const override;
     /// Of the groups of which something is set, whether they have members or not.
-    const PersistentMap<std::string, std::shared_ptr<const Configs>>& all_group_configs() const {
+    const PersistentMap<std::string, std::shared_ptr<const config::Configs>>& all_group_configs()
+        const {
         return group_configs_;
     }
 
@@ -212,8 +212,8 @@ class Image {
     PersistentMap<base::BrokerId, std::shared_ptr<const Broker>> brokers_;
     PersistentMap<std::string, std::shared_ptr<const Topic>> topics_by_name_;
     PersistentMap<base::TopicId, std::shared_ptr<const Topic>> topics_by_id_;
-    PersistentMap<base::BrokerId, std::shared_ptr<const Configs>> broker_configs_;
-    PersistentMap<std::string, std::shared_ptr<const Configs>> group_configs_;
+    PersistentMap<base::BrokerId, std::shared_ptr<const config::Configs>> broker_configs_;
+    PersistentMap<std::string, std::shared_ptr<const config::Configs>> group_configs_;
     PersistentMap<std::string, std::shared_ptr<const ScramUser>> scram_users_;
     PersistentMap<std::string, std::shared_ptr<const DelegationToken>> delegation_tokens_;
     PersistentMap<std::string, std::string> token_ids_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "metadata/min_isr.h"
+#include "config/min_isr.h"
 
 namespace metadata {
 
@@ -39,7 +39,7 @@ bool is_unclean_election(const Partition& before, const Partition& after) {
     return !is_listed(before.isr, after.leader) && !is_listed(before.elr, after.leader);
 }
 
-PartitionStates::PartitionStates(const Image& image, const Configs& static_configs)
+PartitionStates::PartitionStates(const Image& image, const config::Configs& static_configs)
     : configs_(image, kNoBroker, static_configs),
       min_isr_(static_cast<int>(configs_.topic_int("", kMinIsr))) {}
 
@@ -52,7 +52,7 @@ PartitionState PartitionStates::of(const Topic& topic, const Partition& p) const
     const auto replicas = static_cast<int>(p.replicas.size());
     const auto in_sync = static_cast<int>(p.isr.size());
     PartitionState out;
-    out.min_isr = static_cast<int>(min_isr_in_force(min_isr(topic), p.replicas.size()));
+    out.min_isr = static_cast<int>(config::min_isr_in_force(min_isr(topic), p.replicas.size()));
     out.offline = p.leader == kNoBroker;
     out.under_replicated = in_sync < replicas - static_cast<int>(p.adding_replicas.size());
     out.under_min_isr = in_sync < out.min_isr;
@@ -60,7 +60,7 @@ PartitionState PartitionStates::of(const Topic& topic, const Partition& p) const
     return out;
 }
 
-PartitionCounts count_partitions(const Image& image, const Configs& static_configs,
+PartitionCounts count_partitions(const Image& image, const config::Configs& static_configs,
                                  std::optional<base::BrokerId> leader) {
     const PartitionStates states(image, static_configs);
     PartitionCounts out;

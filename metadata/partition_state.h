@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "metadata/config.h"
+#include "config/view.h"
 #include "metadata/image.h"
 
 namespace metadata {
@@ -22,14 +22,14 @@ struct PartitionState {
 class PartitionStates {
   public:
     /// Both outlive this.
-    PartitionStates(const Image&, const Configs& static_configs);
+    PartitionStates(const Image&, const config::Configs& static_configs);
 
     /// As configured: it may be more than a partition has replicas.
     int min_isr(const Topic&) const;
     PartitionState of(const Topic&, const Partition&) const;
 
   private:
-    const ConfigView configs_;
+    const config::ConfigView configs_;
     const int min_isr_;  // of topics without their own
 };
 
@@ -56,7 +56,7 @@ struct PartitionCounts {
 };
 
 /// Of the whole cluster, or of those that `leader` leads.
-PartitionCounts count_partitions(const Image&, const Configs& static_configs,
+PartitionCounts count_partitions(const Image&, const config::Configs& static_configs,
                                  std::optional<base::BrokerId> leader = std::nullopt);
 
 }  // namespace metadata

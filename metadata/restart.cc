@@ -5,7 +5,8 @@
 
 namespace metadata {
 
-RestartCheck check_restart(const Image& image, const Configs& static_configs, base::BrokerId id) {
+RestartCheck check_restart(const Image& image, const config::Configs& static_configs,
+                           base::BrokerId id) {
     const PartitionStates states(image, static_configs);
     RestartCheck out;
     for (const auto& [name, topic] : image.topics()) {

@@ -24,6 +24,6 @@ struct RestartCheck {
 };
 
 /// By the rule of restart_rule.h, for all partitions.
-RestartCheck check_restart(const Image&, const Configs& static_configs, base::BrokerId);
+RestartCheck check_restart(const Image&, const config::Configs& static_configs, base::BrokerId);
 
 }  // namespace metadata

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "metadata/min_isr.h"
+#include "config/min_isr.h"
 
 namespace metadata {
 
@@ -22,7 +22,8 @@ Restart restart_of(Id broker, const std::vector<Id>& replicas, const std::vector
     if (replicas.size() == 1 && replicas.front() == broker) return Restart::unreplicated;
     if (std::find(isr.begin(), isr.end(), broker) == isr.end()) return Restart::harmless;
     const auto rest = static_cast<int64_t>(isr.size()) - 1;
-    return rest < min_isr_in_force(min_isr, replicas.size()) ? Restart::blocked : Restart::harmless;
+    return rest < config::min_isr_in_force(min_isr, replicas.size()) ? Restart::blocked
+                                                                     : Restart::harmless;
 }
 
 }  // namespace metadata

@@ -13,6 +13,7 @@ import sys
 LAYERS = [
     ("base", "proto"),
     ("security",),
+    ("config",),
     ("io", "kafka", "metadata"),
     ("storage",),
     ("controller", "replication"),
@@ -90,7 +91,7 @@ PURE = [
     r"broker/(access/refresh_schedule|requests/leader_view)",
     r"groups/(groups?|join|sync|rebalance|commits|describe|effects|offsets|pending_offsets)",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
-    r"metadata/\w+",
+    r"(config|metadata)/\w+",
     r"security/\w+/\w+",
     r"storage/(retention|cleaner/(filter|gap|key_map|plan|purged|settled)|journal/(frame|space))",
     r"broker/(metrics/changes|monitor/probes|console/(charts|safety|timeline))",

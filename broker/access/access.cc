@@ -5,9 +5,9 @@
 
 #include "base/check.h"
 #include "broker/access/scram_users.h"
+#include "config/listener_options.h"
 #include "io/shard.h"
 #include "metadata/delegation_token.h"
-#include "metadata/listener_options.h"
 #include "security/identity/principal_source.h"
 
 namespace broker {
@@ -33,9 +33,8 @@ base::Result<std::unique_ptr<Access>> Access::open(const Settings& settings) {
         RETURN_IF_ERROR(out->add(settings, l.name, l.protocol));
     if (const auto& cluster = settings.cluster; !cluster.listen.empty())
         RETURN_IF_ERROR(out->add(settings, cluster.listener,
-                                 metadata::takes_both(settings.static_configs)
-                                     ? metadata::Protocol::ssl
-                                     : cluster.protocol));
+                                 config::takes_both(settings.static_configs) ? config::Protocol::ssl
+                                                                             : cluster.protocol));
     if (settings.http)
         RETURN_IF_ERROR(out->add(settings, HttpSettings::kListener, settings.http->protocol));
     out->follow_controller_listener(settings.cluster.listener);
@@ -52,13 +51,13 @@ Access::~Access() {
 }
 
 base::Status Access::add(const Settings& settings, const std::string& listener,
-                         metadata::Protocol protocol) {
-    const metadata::ListenerView options(settings.static_configs, listener);
+                         config::Protocol protocol) {
+    const config::ListenerView options(settings.static_configs, listener);
     auto& out = listeners_[listener];
     if (by_tls(protocol)) {
         ASSIGN_OR_RETURN(out.keys, ListenerKeys::open(settings.static_configs, listener));
         auto names = identity::PrincipalRules::parse(
-            metadata::text_of(options, "ssl.principal.mapping.rules"));
+            config::text_of(options, "ssl.principal.mapping.rules"));
         if (!names.ok())
             return refused(listener, "ssl.principal.mapping.rules", base::message(names.status()));
         out.names = *std::move(names);
@@ -67,7 +66,7 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
     if (!by_sasl(protocol)) return base::ok();
     out.mechanisms = options.list("sasl.enabled.mechanisms");
     out.plain_cluster_users =
-        by_tls(protocol) && metadata::is_on(options, "sasl.plain.cluster.users.enable");
+        by_tls(protocol) && config::is_on(options, "sasl.plain.cluster.users.enable");
     for (const std::string& mechanism : out.mechanisms)
         if (const auto status = add_mechanism(out, options.of_mechanism(mechanism), mechanism);
             !status.ok())
@@ -75,9 +74,9 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
     return base::ok();
 }
 
-base::Status Access::add_mechanism(OfListener& to, const metadata::ListenerView& options,
+base::Status Access::add_mechanism(OfListener& to, const config::ListenerView& options,
                                    const std::string& mechanism) {
-    to.max_session_ms[mechanism] = metadata::number_of(options, "connections.max.reauth.ms");
+    to.max_session_ms[mechanism] = config::number_of(options, "connections.max.reauth.ms");
     if (identity::scram_hash(mechanism)) return base::ok();
     if (mechanism == kBearer) {
         ASSIGN_OR_RETURN(to.issuer, IssuerKeys::open(options));

@@ -58,8 +58,8 @@ class Access {
     };
     Access();
 
-    base::Status add(const Settings&, const std::string& listener, metadata::Protocol);
-    static base::Status add_mechanism(OfListener&, const metadata::ListenerView&,
+    base::Status add(const Settings&, const std::string& listener, config::Protocol);
+    static base::Status add_mechanism(OfListener&, const config::ListenerView&,
                                       const std::string& mechanism);
     void follow_controller_listener(const std::string& name);
     void renew_keys();

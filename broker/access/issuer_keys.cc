@@ -4,27 +4,27 @@
 #include <chrono>
 #include <utility>
 
+#include "config/listener_options.h"
 #include "io/shard.h"
-#include "metadata/listener_options.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {
 
 namespace {
 
-identity::TokenRules token_rules(const metadata::ListenerView& options) {
-    using metadata::text_of;
-    return {.audiences = options.list("sasl.oauthbearer.expected.audience"),
-            .issuer = text_of(options, "sasl.oauthbearer.expected.issuer"),
-            .subject_claim = text_of(options, "sasl.oauthbearer.sub.claim.name"),
-            .scope_claim = text_of(options, "sasl.oauthbearer.scope.claim.name"),
-            .groups_claim = text_of(options, "sasl.oauthbearer.groups.claim.name"),
-            .clock_skew_ms =
-                metadata::number_of(options, "sasl.oauthbearer.clock.skew.seconds") * 1000};
+identity::TokenRules token_rules(const config::ListenerView& options) {
+    using config::text_of;
+    return {
+        .audiences = options.list("sasl.oauthbearer.expected.audience"),
+        .issuer = text_of(options, "sasl.oauthbearer.expected.issuer"),
+        .subject_claim = text_of(options, "sasl.oauthbearer.sub.claim.name"),
+        .scope_claim = text_of(options, "sasl.oauthbearer.scope.claim.name"),
+        .groups_claim = text_of(options, "sasl.oauthbearer.groups.claim.name"),
+        .clock_skew_ms = config::number_of(options, "sasl.oauthbearer.clock.skew.seconds") * 1000};
 }
 
-RefreshSchedule::Settings refresh_settings(const metadata::ListenerView& options) {
-    using metadata::number_of;
+RefreshSchedule::Settings refresh_settings(const config::ListenerView& options) {
+    using config::number_of;
     return {.refresh_ms = number_of(options, "sasl.oauthbearer.jwks.endpoint.refresh.ms"),
             .backoff_ms = number_of(options, "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms"),
             .max_backoff_ms =
@@ -33,7 +33,7 @@ RefreshSchedule::Settings refresh_settings(const metadata::ListenerView& options
 
 }  // namespace
 
-IssuerKeys::IssuerKeys(JwksEndpoint endpoint, const metadata::ListenerView& options)
+IssuerKeys::IssuerKeys(JwksEndpoint endpoint, const config::ListenerView& options)
     : endpoint_(std::move(endpoint)),
       rules_(token_rules(options)),
       shards_(io::Shards::start(1, 1)),
@@ -44,7 +44,7 @@ IssuerKeys::~IssuerKeys() {
     shards_->stop();
 }
 
-base::Result<std::unique_ptr<IssuerKeys>> IssuerKeys::open(const metadata::ListenerView& options) {
+base::Result<std::unique_ptr<IssuerKeys>> IssuerKeys::open(const config::ListenerView& options) {
     ASSIGN_OR_RETURN(auto endpoint, JwksEndpoint::open(options));
     std::unique_ptr<IssuerKeys> out(new IssuerKeys(std::move(endpoint), options));
     const base::Status first = out->fetch();

@@ -6,7 +6,7 @@
 #include "base/status.h"
 #include "broker/access/jwks_endpoint.h"
 #include "broker/access/refresh_schedule.h"
-#include "metadata/listener_view.h"
+#include "config/listener_view.h"
 #include "security/identity/jwt.h"
 #include "security/identity/mechanism.h"
 
@@ -23,14 +23,14 @@ class IssuerKeys {
   public:
     /// Blocks for the first fetch. kInvalidArgument: an option is wrong, or a file has no keys. A
     /// URL that fails is logged and retried; until it answers no token is accepted.
-    static base::Result<std::unique_ptr<IssuerKeys>> open(const metadata::ListenerView&);
+    static base::Result<std::unique_ptr<IssuerKeys>> open(const config::ListenerView&);
     ~IssuerKeys();
 
     /// Log-ins on any thread. Outlives them.
     identity::BeginMechanism logins();
 
   private:
-    IssuerKeys(JwksEndpoint, const metadata::ListenerView&);
+    IssuerKeys(JwksEndpoint, const config::ListenerView&);
     base::Result<identity::Token> verify(std::string_view token);
     base::Status fetch();
     void fetched(const base::Status&);

@@ -109,7 +109,7 @@ std::string url_without_secrets(std::string_view url) {
     return scheme + (query < host ? "(hidden)" : std::string(url.substr(host, query - host)));
 }
 
-base::Result<JwksEndpoint> JwksEndpoint::open(const metadata::ListenerView& options) {
+base::Result<JwksEndpoint> JwksEndpoint::open(const config::ListenerView& options) {
     JwksEndpoint out;
     out.url_ = options.set(kJwksUrl).value_or("");
     if (out.url_.empty())

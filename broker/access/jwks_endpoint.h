@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/status.h"
-#include "metadata/listener_view.h"
+#include "config/listener_view.h"
 #include "security/identity/jaas.h"
 
 namespace broker {
@@ -14,7 +14,7 @@ namespace broker {
 class JwksEndpoint {
   public:
     /// kInvalidArgument: there is no URL, or a key store or trust store can't be read.
-    static base::Result<JwksEndpoint> open(const metadata::ListenerView&);
+    static base::Result<JwksEndpoint> open(const config::ListenerView&);
 
     bool is_file() const { return url_.starts_with("file:"); }
     /// The URL as logs may show it.

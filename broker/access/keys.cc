@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "broker/access/file_stamps.h"
+#include "config/listener_options.h"
 #include "io/shard.h"
-#include "metadata/listener_options.h"
 #include "security/identity/certificate.h"
 #include "security/identity/renewal.h"
 #include "spdlog/spdlog.h"
@@ -17,7 +17,7 @@ constexpr base::InstantMs kRepeatExpiryWarningMs = 86'400'000;
 
 }  // namespace
 
-base::Result<std::unique_ptr<ListenerKeys>> ListenerKeys::open(const metadata::Configs& configs,
+base::Result<std::unique_ptr<ListenerKeys>> ListenerKeys::open(const config::Configs& configs,
                                                                const std::string& listener) {
     std::unique_ptr<ListenerKeys> out(new ListenerKeys(configs, listener));
     if (auto path = out->options_.set("ssl.crl.location"))
@@ -85,8 +85,8 @@ void ListenerKeys::renew_keys(const Hooks& hooks) {
 base::Status ListenerKeys::check_renewal(const Loaded& after, const Hooks& hooks) const {
     const auto before = loaded();
     RETURN_IF_ERROR(identity::check_renewal(*before->chain.front(), *after.chain.front(),
-                                            metadata::is_on(options_, "ssl.allow.dn.changes"),
-                                            metadata::is_on(options_, "ssl.allow.san.changes")));
+                                            config::is_on(options_, "ssl.allow.dn.changes"),
+                                            config::is_on(options_, "ssl.allow.san.changes")));
     if (identity::check_usage(*before->chain.front(), identity::Role::server).ok())
         RETURN_IF_ERROR(identity::check_usage(*after.chain.front(), identity::Role::server));
     if (const auto list = revoked(); list && list->check(before->chain).ok())

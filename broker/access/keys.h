@@ -11,8 +11,8 @@
 #include "base/status.h"
 #include "broker/access/certificate_status.h"
 #include "broker/access/revocation_file.h"
+#include "config/listener_view.h"
 #include "io/tls/options.h"
-#include "metadata/listener_view.h"
 
 namespace broker {
 
@@ -44,7 +44,7 @@ class ListenerKeys {
     };
 
     /// kInvalidArgument names the option and the file. The configs outlive it.
-    static base::Result<std::unique_ptr<ListenerKeys>> open(const metadata::Configs&,
+    static base::Result<std::unique_ptr<ListenerKeys>> open(const config::Configs&,
                                                             const std::string& listener);
 
     /// From any thread.
@@ -60,7 +60,7 @@ class ListenerKeys {
     void renew_if_changed();
 
   private:
-    ListenerKeys(const metadata::Configs& configs, const std::string& listener)
+    ListenerKeys(const config::Configs& configs, const std::string& listener)
         : listener_(listener), options_(configs, listener) {}
 
     base::Result<std::shared_ptr<const Loaded>> read() const;
@@ -69,7 +69,7 @@ class ListenerKeys {
     void update_status();
 
     const std::string listener_;
-    const metadata::ListenerView options_;
+    const config::ListenerView options_;
     std::optional<RevocationFile> crl_;
     std::atomic<std::shared_ptr<const Loaded>> now_;
     std::atomic<std::shared_ptr<const CertificateStatus>> status_;

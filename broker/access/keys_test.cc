@@ -35,7 +35,7 @@ class ListenerKeysTest : public testing::Test {
 
     const identity::Validity validity{io::wall_clock() - 60'000, 30};
     const identity::Identity authority = identity::make_authority("cluster", validity);
-    metadata::Configs configs;
+    config::Configs configs;
 
   private:
     std::string folder_ = testing::TempDir() + "/listener_keys_" + std::to_string(getpid());
@@ -122,7 +122,7 @@ TEST_F(ListenerKeysTest, AListenersOwnOptionsGoFirst) {
 TEST_F(ListenerKeysTest, NamesItsClientsByTheirCertificates) {
     issue("broker-1");
     Settings settings;
-    settings.listeners = {{.name = "SSL", .protocol = metadata::Protocol::ssl}};
+    settings.listeners = {{.name = "SSL", .protocol = config::Protocol::ssl}};
     settings.static_configs = configs;
     settings.static_configs["ssl.principal.mapping.rules"] = "RULE:^CN=(.*),O=acme$/$1/U";
     const auto access = Access::open(settings);

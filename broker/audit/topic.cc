@@ -7,7 +7,7 @@
 
 #include "broker/audit/event.h"
 #include "broker/shard/internal_topics.h"
-#include "metadata/config.h"
+#include "config/view.h"
 
 namespace broker::audit {
 
@@ -17,7 +17,7 @@ constexpr int8_t kTopicResource = 2;
 
 /// Includes all that decides whether records are accepted and kept: otherwise a change of the
 /// cluster-wide defaults would reach the topic.
-std::map<std::string, std::string> wanted_configs(const metadata::ConfigView& view) {
+std::map<std::string, std::string> wanted_configs(const config::ConfigView& view) {
     constexpr int64_t segments = 16;  // retention deletes whole ones
     const int64_t retention_bytes = view.broker_int("audit.retention.bytes");
     const int64_t segment_bytes = std::min<int64_t>(retention_bytes / segments, 1 << 30);
@@ -49,14 +49,14 @@ std::optional<kafka::Error> fixed_if_audit_topic(const Resource& resource) {
 
 bool enabled(const Settings& settings) {
     const auto empty = metadata::Image::empty();
-    const std::string value = metadata::ConfigView(*empty, settings.id, settings.static_configs)
+    const std::string value = config::ConfigView(*empty, settings.id, settings.static_configs)
                                   .broker_string("audit.enable");
     return value == "auto" ? settings.authorizer.has_value() : value == "true";
 }
 
 kafka::CreateTopicsRequest create_topic_request(const Settings& settings,
                                                 const metadata::Image& image) {
-    const metadata::ConfigView view(image, settings.id, settings.static_configs);
+    const config::ConfigView view(image, settings.id, settings.static_configs);
     kafka::CreateTopicsRequest request;
     request.timeout_ms = 5'000;
     auto& topic = request.topics.emplace_back();

@@ -4,9 +4,9 @@
 
 #include "broker/audit/changes.h"
 #include "broker/audit/results.h"
-#include "metadata/broker_options.h"
-#include "metadata/group_options.h"
-#include "metadata/topic_options.h"
+#include "config/broker_options.h"
+#include "config/group_options.h"
+#include "config/topic_options.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::audit {
@@ -25,7 +25,7 @@ std::string shown_value(const std::string& name, const std::optional<std::string
     const bool has_user_info =
         value->find("://") != std::string::npos && value->find('@') != std::string::npos;
     for (const auto* table :
-         {&metadata::topic_options(), &metadata::broker_options(), &metadata::group_options()})
+         {&config::topic_options(), &config::broker_options(), &config::group_options()})
         if (const auto* option = table->find(name))
             if (option->type != base::OptionType::password && !has_user_info) return *value;
     return "[hidden]";

@@ -69,7 +69,7 @@ void count(const Partition& p, const PartitionState& state, Totals& out) {
     }
 }
 
-Totals count(const Image& image, const metadata::Configs& static_configs) {
+Totals count(const Image& image, const config::Configs& static_configs) {
     Totals out;
     const metadata::PartitionStates states(image, static_configs);
     for (const auto& [name, topic] : image.topics())
@@ -231,7 +231,7 @@ Json broker_row(const Image& image, const metadata::Broker& broker, const Load& 
 
 }  // namespace
 
-http::Response overview(const Image& image, const metadata::Configs& static_configs,
+http::Response overview(const Image& image, const config::Configs& static_configs,
                         const Contact& contact) {
     auto totals = count(image, static_configs);
     auto rows = Json::array();

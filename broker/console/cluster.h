@@ -17,7 +17,7 @@ struct Contact {
 };
 
 /// Brokers and what they have to do, and what is wrong, with what to do about it.
-http::Response overview(const metadata::Image&, const metadata::Configs& static_configs,
+http::Response overview(const metadata::Image&, const config::Configs& static_configs,
                         const Contact&);
 
 }  // namespace broker::console

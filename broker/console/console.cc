@@ -201,7 +201,7 @@ std::optional<std::string> Console::why_refused(const http::Request& request) co
     if (request.posted)
         if (auto why = forged(request)) return why;
     if (authorizer_) return std::nullopt;  // whoever logs in means to
-    auto known = metadata::ConfigView(*image_, settings_.id, settings_.static_configs)
+    auto known = config::ConfigView(*image_, settings_.id, settings_.static_configs)
                      .broker_list("console.hosts");
     known.push_back(io::host_name());
     for (const auto& [id, broker] : image_->brokers())
@@ -259,7 +259,7 @@ void Console::give(const Visit& visit, const Route& route, Reply reply) {
 
 std::optional<std::string> Console::why_no_messages(const Visit& visit) const {
     if (authorizer_) return std::nullopt;
-    const metadata::ConfigView view(*image_, settings_.id, settings_.static_configs);
+    const config::ConfigView view(*image_, settings_.id, settings_.static_configs);
     return too_far_for_messages(visit.request.peer, view.broker_bool("console.messages"));
 }
 

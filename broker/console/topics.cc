@@ -60,7 +60,7 @@ struct TopicHealth {
 }  // namespace
 
 base::Result<TopicPage> select_topics(const metadata::Image& image,
-                                      const metadata::Configs& static_configs, const Query& query,
+                                      const config::Configs& static_configs, const Query& query,
                                       const monitor::Sees& sees) {
     ASSIGN_OR_RETURN(const auto filter, parse_topic_filter(query));
     ASSIGN_OR_RETURN(const auto search, TextSearch::compile(filter.part));
@@ -80,7 +80,7 @@ base::Result<TopicPage> select_topics(const metadata::Image& image,
     return page;
 }
 
-http::Response topics(const metadata::Image& image, const metadata::Configs& static_configs,
+http::Response topics(const metadata::Image& image, const config::Configs& static_configs,
                       const TopicPage& page) {
     const metadata::PartitionStates states(image, static_configs);
     auto rows = Json::array();

@@ -21,12 +21,11 @@ struct TopicPage {
 /// `query` may have `topic`, a whole name; `find`, a part of it in any letter case;
 /// `state=unhealthy`; `internal=hide`; `after`, a name; and `limit`, 100 by default and at most
 /// 500. Topics that `sees` rejects are left out.
-base::Result<TopicPage> select_topics(const metadata::Image&,
-                                      const metadata::Configs& static_configs, const Query& query,
-                                      const monitor::Sees& sees);
+base::Result<TopicPage> select_topics(const metadata::Image&, const config::Configs& static_configs,
+                                      const Query& query, const monitor::Sees& sees);
 
 /// The topics with the state of their partitions, and `next` for `after` if there are more.
-http::Response topics(const metadata::Image&, const metadata::Configs& static_configs,
+http::Response topics(const metadata::Image&, const config::Configs& static_configs,
                       const TopicPage&);
 
 }  // namespace broker::console

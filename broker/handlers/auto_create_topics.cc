@@ -110,7 +110,7 @@ void auto_create_in_background(const CallPtr& call, const std::set<std::string>&
 void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
                         base::Function<void(std::map<std::string, kafka::Error>)> done) {
     // Waiting for an absent controller would hold up the connection's later responses.
-    const bool waits = differs(*call, metadata::Difference::wait_for_new_topic) &&
+    const bool waits = differs(*call, config::Difference::wait_for_new_topic) &&
                        in_session(*call) && call->services.controller.controller_id() >= 0;
     if (waits) return request_auto_creation(call, names, std::move(done));
     auto_create_in_background(call, names);

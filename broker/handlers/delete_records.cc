@@ -18,7 +18,7 @@ DeletedRecords not_deleted(const kafka::Error& error) {
 }
 
 /// A topic that is only compacted keeps the last record of each key, whatever a client wants.
-bool deletes(const metadata::ConfigView& configs, const std::string& topic) {
+bool deletes(const config::ConfigView& configs, const std::string& topic) {
     const auto policy = configs.topic_list(topic, "cleanup.policy");
     return policy != std::vector<std::string>{"compact"};
 }

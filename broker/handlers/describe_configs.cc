@@ -9,9 +9,9 @@
 #include "broker/access/access.h"
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
+#include "config/certificate_warnings.h"
+#include "config/described_config.h"
 #include "controller/decisions/names.h"
-#include "metadata/certificate_warnings.h"
-#include "metadata/described_config.h"
 
 namespace broker::handlers {
 
@@ -22,7 +22,7 @@ using kafka::DescribeConfigsResponse;
 using kafka::ErrorCode;
 
 DescribeConfigsResponse::DescribeConfigsResourceResult describe(
-    const metadata::ConfigEntry& entry, const DescribeConfigsRequest& request) {
+    const config::ConfigEntry& entry, const DescribeConfigsRequest& request) {
     DescribeConfigsResponse::DescribeConfigsResourceResult out;
     out.name = entry.option->name;
     out.value = entry.value;
@@ -38,14 +38,14 @@ DescribeConfigsResponse::DescribeConfigsResourceResult describe(
     return out;
 }
 
-std::vector<metadata::ConfigEntry> each_described(std::vector<metadata::ConfigEntry> entries,
-                                                  auto described) {
+std::vector<config::ConfigEntry> each_described(std::vector<config::ConfigEntry> entries,
+                                                auto described) {
     for (auto& entry : entries) entry = described(std::move(entry));
     return entries;
 }
 
 /// The resource's entries, or why there are none.
-kafka::Outcome<std::vector<metadata::ConfigEntry>> entries(
+kafka::Outcome<std::vector<config::ConfigEntry>> entries(
     const Call& call, const DescribeConfigsRequest::DescribeConfigsResource& of) {
     const auto view = configs(call);
     const auto& name = of.resource_name;
@@ -59,16 +59,16 @@ kafka::Outcome<std::vector<metadata::ConfigEntry>> entries(
                 return kafka::Error{ErrorCode::invalid_topic_exception, *why};
             if (!call.local.image->topic(name))
                 return kafka::Error{ErrorCode::unknown_topic_or_partition, "no such topic"};
-            return each_described(view.all_topic(name), metadata::described_for_topic);
+            return each_described(view.all_topic(name), config::described_for_topic);
         case resource::broker: {
-            if (name.empty()) return metadata::described_for_cluster(view);
+            if (name.empty()) return config::described_for_cluster(view);
             int32_t id = -1;
             if (!absl::SimpleAtoi(name, &id) || id != call.services.settings.id.value)
                 return kafka::Error{ErrorCode::invalid_request,
                                     "only broker " + name +
                                         " can describe its configs; this is broker " +
                                         std::to_string(call.services.settings.id.value)};
-            return each_described(view.all_broker(), metadata::described_for_broker);
+            return each_described(view.all_broker(), config::described_for_broker);
         }
         case resource::group:
             if (name.empty()) return kafka::Error{ErrorCode::invalid_request, "no group is named"};
@@ -87,7 +87,7 @@ DescribeConfigsResponse::DescribeConfigsResourceResult certificate_warnings(cons
             lines += warning + "\n";
         }
     DescribeConfigsResponse::DescribeConfigsResourceResult out;
-    out.name = metadata::kCertificateWarnings;
+    out.name = config::kCertificateWarnings;
     out.value = std::move(lines);
     out.read_only = true;
     return out;
@@ -118,7 +118,7 @@ void describe_configs(CallPtr call, DescribeConfigsRequest request,
                 std::find(keys->begin(), keys->end(), entry.option->name) != keys->end())
                 out.configs.push_back(describe(entry, request));
         if (asked.resource_type == resource::broker && !asked.resource_name.empty() && keys &&
-            std::ranges::count(*keys, metadata::kCertificateWarnings) > 0)
+            std::ranges::count(*keys, config::kCertificateWarnings) > 0)
             out.configs.push_back(certificate_warnings(call->services.access));
     }
     reply(response);

@@ -17,8 +17,8 @@ namespace broker::handlers {
 
 namespace {
 
+using config::Difference;
 using kafka::ErrorCode;
-using metadata::Difference;
 using Request = kafka::ProduceRequest;
 using Response = kafka::ProduceResponse;
 

@@ -33,7 +33,7 @@ class LonelyBroker {
     static constexpr base::TopicId orders{1, 2};
 
     explicit LonelyBroker(std::optional<rights::Authorizer::Settings> authorizer,
-                          metadata::Configs static_configs = {}) {
+                          config::Configs static_configs = {}) {
         CHECK(disk_.make_directories("/data").ok());
         settings_.id = base::BrokerId{1};
         settings_.log_dirs = {"/data"};

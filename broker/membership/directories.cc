@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/random/random.h"
-#include "metadata/server_properties.h"
+#include "config/server_properties.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {
@@ -131,7 +131,7 @@ base::Status Directories::add(const std::string& path) {
 base::Result<Directories::Mark> Directories::read_mark(const std::string& path) {
     if (!disk_.exists(path + mark_name)) return Mark{};
     ASSIGN_OR_RETURN(const auto content, io::read_file(disk_, path + mark_name, 4096));
-    const auto properties = metadata::parse_properties(base::as_text(content));
+    const auto properties = config::parse_properties(base::as_text(content));
     if (!properties.ok())
         return base::data_loss(path + mark_name + ": " + base::message(properties.status()));
     Mark mark{.there = true};

@@ -1,10 +1,10 @@
 #include "broker/membership/node_security.h"
 
 #include "base/check.h"
+#include "config/listener_options.h"
 #include "io/host.h"
 #include "io/shard.h"
 #include "io/transport/key_trial.h"
-#include "metadata/listener_options.h"
 #include "security/identity/certificate.h"
 #include "security/identity/trust.h"
 #include "spdlog/spdlog.h"
@@ -22,19 +22,18 @@ transport::Keys keys_of(const LoadedKeys& keys) {
 base::Result<transport::Security::Settings> security_settings(const Settings& settings,
                                                               const Access& access) {
     const std::string& listener = settings.cluster.listener;
-    const metadata::ListenerView options(settings.static_configs, listener);
+    const config::ListenerView options(settings.static_configs, listener);
     transport::Security::Settings out;
     out.principal_of = [&access, listener](const X509& shown) -> base::Result<std::string> {
         ASSIGN_OR_RETURN(const Who who, access.owner(listener, &shown));
         return who.principal;
     };
-    ASSIGN_OR_RETURN(out.super_users,
-                     rights::super_users(metadata::text_of(options, "super.users")));
-    out.mixed = metadata::takes_both(settings.static_configs);
-    out.dials_tls = metadata::by_tls(settings.cluster.protocol);
+    ASSIGN_OR_RETURN(out.super_users, rights::super_users(config::text_of(options, "super.users")));
+    out.mixed = config::takes_both(settings.static_configs);
+    out.dials_tls = config::by_tls(settings.cluster.protocol);
     out.check_names = !options.emptied("ssl.endpoint.identification.algorithm");
     out.node_identities = identity::parse_node_identities(
-        metadata::text_of(options, "controller.listener.node.identities"));
+        config::text_of(options, "controller.listener.node.identities"));
     out.own_address = settings.cluster.address;
     for (const auto& voter : settings.cluster.voters) out.voters.insert(voter.address);
     return out;

@@ -107,7 +107,7 @@ const char* state_of(const metadata::Image& image, const metadata::Broker& broke
     return metadata::drained(image, broker.id) ? "drained" : "serving";
 }
 
-std::string cluster_json(const metadata::Image& image, const metadata::Configs& static_configs,
+std::string cluster_json(const metadata::Image& image, const config::Configs& static_configs,
                          int32_t controller) {
     auto brokers = Json::array();
     for (const auto& [id, broker] : image.brokers())
@@ -129,8 +129,8 @@ std::string cluster_json(const metadata::Image& image, const metadata::Configs& 
 }
 
 base::Result<std::string> partitions_json(const metadata::Image& image,
-                                          const metadata::Configs& static_configs,
-                                          const Query& query, const Sees& sees) {
+                                          const config::Configs& static_configs, const Query& query,
+                                          const Sees& sees) {
     ASSIGN_OR_RETURN(const Wanted wanted, read(query));
     const metadata::PartitionStates states(image, static_configs);
     auto found = Json::array();
@@ -156,7 +156,7 @@ base::Result<std::string> partitions_json(const metadata::Image& image,
     return text({{"partitions", std::move(found)}, {"next", all ? Json() : Json(last)}});
 }
 
-RestartAnswer restart_json(const metadata::Image& image, const metadata::Configs& static_configs,
+RestartAnswer restart_json(const metadata::Image& image, const config::Configs& static_configs,
                            base::BrokerId id) {
     const auto check = metadata::check_restart(image, static_configs, id);
     auto blocked_by = Json::array();

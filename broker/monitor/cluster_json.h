@@ -13,7 +13,7 @@ namespace broker::monitor {
 const char* state_of(const metadata::Image&, const metadata::Broker&);
 
 /// Its brokers, who decides, and in sums how it does.
-std::string cluster_json(const metadata::Image&, const metadata::Configs& static_configs,
+std::string cluster_json(const metadata::Image&, const config::Configs& static_configs,
                          int32_t controller);
 
 /// Partitions in the order of their names, with `next` if there are more: `after` takes it.
@@ -22,7 +22,7 @@ std::string cluster_json(const metadata::Image&, const metadata::Configs& static
 /// that `sees` says no to are left out.
 using Sees = std::function<bool(const std::string& topic)>;
 base::Result<std::string> partitions_json(
-    const metadata::Image&, const metadata::Configs& static_configs,
+    const metadata::Image&, const config::Configs& static_configs,
     const std::map<std::string, std::string>& query,
     const Sees& sees = [](const std::string&) { return true; });
 
@@ -32,7 +32,7 @@ struct RestartAnswer {
     bool can_restart = false;
     std::string json;
 };
-RestartAnswer restart_json(const metadata::Image&, const metadata::Configs& static_configs,
+RestartAnswer restart_json(const metadata::Image&, const config::Configs& static_configs,
                            base::BrokerId);
 
 }  // namespace broker::monitor

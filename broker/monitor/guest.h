@@ -3,8 +3,8 @@
 
 #include "broker/access/who.h"
 #include "broker/settings.h"
+#include "config/view.h"
 #include "io/http/server.h"
-#include "metadata/config.h"
 #include "metadata/delta.h"
 #include "metadata/image.h"
 
@@ -12,9 +12,7 @@ namespace broker {
 
 /// console.write: whether the console may change anything.
 inline bool console_writes(const Settings& settings) {
-    const auto empty = metadata::Image::empty();
-    return metadata::ConfigView(*empty, settings.id, settings.static_configs)
-        .broker_bool("console.write");
+    return config::ConfigView(settings.static_configs).broker_bool("console.write");
 }
 
 /// Has the console's paths, /console and those below it, which a monitor only serves. All of it

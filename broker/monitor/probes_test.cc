@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "config/broker_options.h"
 #include "metadata/delta.h"
-#include "metadata/drained.h"
 #include "metadata/records.h"
 
 namespace broker::probes {
@@ -146,10 +146,10 @@ TEST_F(ProbesTest, WhoIsDrainedOrOutOfServiceIsNotReady) {
     join();
     EXPECT_EQ(ready(), "ok\n");
     EXPECT_EQ(state_of(node()), "serving");
-    replay(metadata::broker_config_record(b0, metadata::kDrained, "true"));
+    replay(metadata::broker_config_record(b0, config::kDrained, "true"));
     EXPECT_EQ(ready(), "drain: drained, other brokers lead its partitions\n");
     EXPECT_EQ(state_of(node()), "draining");
-    replay(metadata::broker_config_record(b0, metadata::kDrained, std::nullopt));
+    replay(metadata::broker_config_record(b0, config::kDrained, std::nullopt));
     fence(b0, true);
     EXPECT_EQ(ready(), "service: fenced by the controller\n");
     fence(b0, false);

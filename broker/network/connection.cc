@@ -16,7 +16,7 @@ namespace broker {
 
 namespace {
 
-using metadata::Difference;
+using config::Difference;
 
 /// A producer's next request is awaited, to be rejected: after a closed connection librdkafka
 /// requests metadata once, maybe from the frozen broker, but after error 6 until it gets it.

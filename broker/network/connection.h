@@ -29,7 +29,7 @@ struct Visitor {
     const identity::LoginRules* logins = nullptr;  // null: it has no SASL to log in by
     Passwords* passwords = nullptr;                // set with `logins`
     /// As the other broker says; a client names its own by ApiVersions.
-    metadata::ClientFamily family = metadata::ClientFamily::other;
+    config::ClientFamily family = config::ClientFamily::other;
 };
 
 /// One client's connection: cuts requests out of its bytes, gives each to its handler as soon as
@@ -65,7 +65,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     };
     class Slot;
 
-    bool differs(metadata::Difference) const;
+    bool differs(config::Difference) const;
     void pump();
     void read();
     bool may_take_more() const;
@@ -109,7 +109,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
         Frame frame;
         kafka::Request request;  // its body is a view into the frame
     };
-    metadata::ClientFamily family_;
+    config::ClientFamily family_;
     const std::shared_ptr<LeaderView> leader_view_ = std::make_shared<LeaderView>();
     const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that is switched off
     std::shared_ptr<Relay> relay_;                           // null where nothing is passed on

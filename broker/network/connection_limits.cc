@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "absl/strings/ascii.h"
+#include "config/listener_key.h"
+#include "config/view.h"
 #include "io/descriptors.h"
 #include "io/host.h"
-#include "metadata/config.h"
-#include "metadata/listener_key.h"
 
 namespace broker {
 
@@ -32,7 +32,7 @@ std::optional<size_t> override_of(const std::string& overrides, const std::strin
 /// What the configuration says of that listener alone.
 std::optional<size_t> of_listener(const Settings& settings, const std::string& listener,
                                   const char* option) {
-    const auto key = metadata::ListenerKey{absl::AsciiStrToLower(listener), "", option}.text();
+    const auto key = config::ListenerKey{absl::AsciiStrToLower(listener), "", option}.text();
     const auto found = settings.static_configs.find(key);
     return found == settings.static_configs.end() ? std::nullopt : count_in(found->second);
 }
@@ -41,7 +41,7 @@ std::optional<size_t> of_listener(const Settings& settings, const std::string& l
 
 ConnectionLimits connection_limits(const metadata::Image& image, const Settings& settings,
                                    const std::string& listener, const std::string& address) {
-    const metadata::ConfigView view(image, settings.id, settings.static_configs);
+    const config::ConfigView view(image, settings.id, settings.static_configs);
     const auto count = [&](const char* option) {
         return static_cast<size_t>(view.broker_int(option));
     };

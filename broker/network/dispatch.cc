@@ -242,12 +242,12 @@ void dispatch(const kafka::Request& request, CallPtr call, std::shared_ptr<Answe
 
 Effect effect_of(kafka::ApiKey key) { return row_of(key).effect; }
 
-metadata::ClientFamily family_named_by(const kafka::Request& in, const Settings& settings) {
-    if (!in.version_served) return metadata::ClientFamily::other;
+config::ClientFamily family_named_by(const kafka::Request& in, const Settings& settings) {
+    if (!in.version_served) return config::ClientFamily::other;
     const auto request = read_body<kafka::ApiVersionsRequest>(in.body, in.header.api_version);
-    if (!request.ok()) return metadata::ClientFamily::other;
-    return metadata::client_family(request->client_software_name, request->client_software_version,
-                                   settings.librdkafka_names);
+    if (!request.ok()) return config::ClientFamily::other;
+    return config::client_family(request->client_software_name, request->client_software_version,
+                                 settings.librdkafka_names);
 }
 
 }  // namespace broker

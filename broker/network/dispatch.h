@@ -17,6 +17,6 @@ void dispatch(const kafka::Request&, CallPtr, std::shared_ptr<Answers>);
 Effect effect_of(kafka::ApiKey);
 
 /// The client family that an ApiVersions request names.
-metadata::ClientFamily family_named_by(const kafka::Request&, const Settings&);
+config::ClientFamily family_named_by(const kafka::Request&, const Settings&);
 
 }  // namespace broker

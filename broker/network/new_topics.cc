@@ -26,7 +26,7 @@ using rights::Operation;
 
 /// Whether there is somebody who may know more.
 bool may_be_behind(const Call& call) {
-    return differs(call, metadata::Difference::wait_for_new_topic) &&
+    return differs(call, config::Difference::wait_for_new_topic) &&
            call.local.image->brokers().size() > 1 && in_session(call);
 }
 

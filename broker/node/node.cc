@@ -156,7 +156,7 @@ base::Status Node::Parts::open_broker() {
     health = std::make_unique<Health>(*shards, *partitions, settings.cluster.stall,
                                       settings.cluster.heartbeat);
     registration->ask_if_fit([this] { return health->fit(); });
-    const bool isolates = settings.differences.applies(metadata::Difference::isolated_leader);
+    const bool isolates = settings.differences.applies(config::Difference::isolated_leader);
     registration->on_session(settings.cluster.session, [this, isolates](bool in_session) {
         if (isolates) partitions->set_in_session(in_session);
         monitor->set_in_session(in_session);

@@ -166,7 +166,7 @@ base::Status Node::Parts::stop_broker() {
     member->set_serving(false);
     // Who waits is answered while there are connections.
     io::run_on(home(), [this] { follower->elections().stop(); });
-    if (others && settings.differences.applies(metadata::Difference::close_before_shutdown))
+    if (others && settings.differences.applies(config::Difference::close_before_shutdown))
         connections->send_away();
     listeners.clear();
     transaction_links->stop();

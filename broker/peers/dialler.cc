@@ -68,7 +68,7 @@ class Dialler::Call final : public ByteFlow,
         if (client.who->known) context_.AddMetadata(kPrincipalKey, client.who->principal);
         if (client.who->by_token) context_.AddMetadata(kTokenKey, "1");
         for (const auto& group : client.who->groups) context_.AddMetadata(kGroupKey, group);
-        if (client.family == metadata::ClientFamily::other)
+        if (client.family == config::ClientFamily::other)
             context_.AddMetadata(kOtherFamilyKey, "1");
         stub_.PrepareBidiStreamingCall(&context_, kMethod, {}, this);
         AddHold();

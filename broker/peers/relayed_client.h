@@ -3,7 +3,7 @@
 #include <string>
 
 #include "broker/access/who.h"
-#include "metadata/differences.h"
+#include "config/differences.h"
 
 namespace broker::rpc {
 
@@ -12,7 +12,7 @@ struct RelayedClient {
     std::string address;   // ADDRESS:PORT
     std::string listener;  // the name of the listener that it has come to
     std::shared_ptr<const Who> who = std::make_shared<const Who>();
-    metadata::ClientFamily family = metadata::ClientFamily::moldau;
+    config::ClientFamily family = config::ClientFamily::moldau;
 };
 
 /// In the metadata of a Relay; binary, as they are not bound to be plain text.

@@ -10,7 +10,7 @@ bool has_replica(const metadata::Partition& p, base::BrokerId broker) {
     return std::ranges::find(p.replicas, broker) != p.replicas.end();
 }
 
-replica::Assignment assignment(const metadata::Image& image, const metadata::ConfigView& configs,
+replica::Assignment assignment(const metadata::Image& image, const config::ConfigView& configs,
                                const metadata::Topic& topic, const metadata::Partition& p,
                                base::BrokerId self) {
     replica::Assignment out;
@@ -26,7 +26,7 @@ replica::Assignment assignment(const metadata::Image& image, const metadata::Con
                .recovery_epoch = p.last_recovery.epoch};
     for (const auto& report : p.log_reports) out.row.reported.push_back(report.broker);
     out.log_reports = metadata::log_reports_served(image);
-    out.min_isr = metadata::min_isr(configs, topic.name, p.replicas.size());
+    out.min_isr = config::min_isr(configs, topic.name, p.replicas.size());
     const auto know = [&](base::BrokerId id) {
         if (const auto* broker = image.broker(id))
             out.brokers.insert(

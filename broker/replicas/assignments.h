@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "metadata/config.h"
+#include "config/view.h"
 #include "metadata/delta.h"
 #include "metadata/image.h"
 #include "replication/replica/types.h"
@@ -15,7 +15,7 @@ bool has_replica(const metadata::Partition&, base::BrokerId);
 
 /// What an image says of a partition to the replica on broker `self`: its row, the ISR that it
 /// needs, and who its brokers are. `configs` are of the same image, as replicas ask.
-replica::Assignment assignment(const metadata::Image&, const metadata::ConfigView& configs,
+replica::Assignment assignment(const metadata::Image&, const config::ConfigView& configs,
                                const metadata::Topic&, const metadata::Partition&,
                                base::BrokerId self);
 

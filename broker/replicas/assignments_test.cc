@@ -49,8 +49,8 @@ class AssignmentsTest : public testing::Test {
 };
 
 TEST_F(AssignmentsTest, AllOfItIsOfOneImage) {
-    const metadata::Configs statics;
-    const metadata::ConfigView configs(*image, kSelf, statics);
+    const config::Configs statics;
+    const config::ConfigView configs(*image, kSelf, statics);
     const auto topic = image->topic(kTopic);
     const auto got = assignment(*image, configs, *topic, *topic->partition(0), kSelf);
     EXPECT_EQ(got.row.epoch, 4);

@@ -13,8 +13,8 @@ constexpr int64_t least_map_bytes = 1 << 20;
 }  // namespace
 
 replication::CleaningOptions cleaning_options(const metadata::Image& image, base::BrokerId self,
-                                              const metadata::Configs& statics) {
-    const metadata::ConfigView configs(image, self, statics);
+                                              const config::Configs& statics) {
+    const config::ConfigView configs(image, self, statics);
     return {// An older version may refuse what compaction leaves of a log that it follows.
             .on = configs.broker_bool("log.cleaner.enable") && metadata::transactions_served(image),
             .map_bytes = static_cast<uint64_t>(

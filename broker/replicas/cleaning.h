@@ -1,5 +1,5 @@
 #pragma once
-#include "metadata/config.h"
+#include "config/view.h"
 #include "metadata/image.h"
 #include "replication/cleaning_options.h"
 
@@ -7,6 +7,6 @@ namespace broker {
 
 /// How the broker whose static configs these are compacts its logs, by an image.
 replication::CleaningOptions cleaning_options(const metadata::Image&, base::BrokerId self,
-                                              const metadata::Configs& statics);
+                                              const config::Configs& statics);
 
 }  // namespace broker

@@ -7,9 +7,9 @@
 #include "broker/shard/internal_topics.h"
 #include "broker/shard/local.h"
 #include "broker/shard/topic_rules.h"
+#include "config/view.h"
 #include "groups/coordinators.h"
 #include "io/shard.h"
-#include "metadata/config.h"
 #include "metadata/config_notes.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
@@ -151,7 +151,7 @@ void MetadataFollower::reassign_all() {
 void MetadataFollower::reassign(const metadata::Image& image,
                                 const std::vector<base::TopicPartition>& ids) {
     using Told = std::vector<std::pair<base::TopicPartition, replica::Assignment>>;
-    const metadata::ConfigView configs(image, settings_.id, settings_.static_configs);
+    const config::ConfigView configs(image, settings_.id, settings_.static_configs);
     std::map<io::Shard*, Told> by_shard;
     for (const auto& id : ids) {
         const auto topic = image.topic(id.topic);
@@ -181,7 +181,7 @@ void MetadataFollower::open_partitions() {
     const Change& change = changes_.front();
     held_up_ = must_wait(change);
     if (held_up_) return;
-    const metadata::ConfigView configs(*change.image, settings_.id, settings_.static_configs);
+    const config::ConfigView configs(*change.image, settings_.id, settings_.static_configs);
     struct ToOpen {
         base::TopicPartition id;
         replica::Assignment to;
@@ -236,13 +236,13 @@ void MetadataFollower::opened(const base::TopicPartition& id, const base::Status
 void MetadataFollower::retry_unreadable() {
     std::erase_if(unreadable_, [this](const auto& entry) { return !here_.contains(entry.first); });
     if (unreadable_.empty() || !image_ || !knows_this_process(*image_)) return;
-    const metadata::ConfigView configs(*image_, settings_.id, settings_.static_configs);
+    const config::ConfigView configs(*image_, settings_.id, settings_.static_configs);
     for (auto& [id, tried] : unreadable_) {
         const auto topic = image_->topic(id.topic);
         const auto* p = topic ? topic->partition(id.index) : nullptr;
         if (p == nullptr || p->leader == settings_.id || p->leader == replica::kNobody) continue;
         const std::pair<int32_t, int> now(
-            p->partition_epoch, metadata::min_isr(configs, topic->name, p->replicas.size()));
+            p->partition_epoch, config::min_isr(configs, topic->name, p->replicas.size()));
         if (std::exchange(tried, now) == now) continue;
         to_open_again_.insert(id);
         open_again_due_ = true;
@@ -255,7 +255,7 @@ void MetadataFollower::open_again() {
     if (to_open_again_.empty() || stopping_) return next();
     const base::TopicPartition id = *to_open_again_.begin();
     const auto topic = image_->topic(id.topic);
-    const metadata::ConfigView configs(*image_, settings_.id, settings_.static_configs);
+    const config::ConfigView configs(*image_, settings_.id, settings_.static_configs);
     partitions_.open(
         id, partition_settings(configs, *topic),
         assignment(*image_, configs, *topic, *topic->partition(id.index), settings_.id),
@@ -350,7 +350,7 @@ void MetadataFollower::removed(const base::TopicPartition& id) {
 }
 
 void MetadataFollower::reconfigure(const metadata::Image& image, const metadata::Topic& topic) {
-    const metadata::ConfigView configs(image, settings_.id, settings_.static_configs);
+    const config::ConfigView configs(image, settings_.id, settings_.static_configs);
     const auto settings = partition_settings(configs, topic);
     for (const auto& p : topic.partitions) {
         const base::TopicPartition id{topic.id, p->index};

@@ -1,5 +1,5 @@
 #pragma once
-#include "metadata/config.h"
+#include "config/view.h"
 #include "metadata/image.h"
 #include "replication/set_aside/options.h"
 
@@ -7,6 +7,6 @@ namespace broker {
 
 /// The limits on this broker's set-aside records, by an image and its static configs.
 replication::set_aside::Options set_aside_options(const metadata::ImagePtr&, base::BrokerId self,
-                                                  const metadata::Configs& statics);
+                                                  const config::Configs& statics);
 
 }  // namespace broker

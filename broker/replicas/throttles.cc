@@ -76,7 +76,7 @@ Throttles Throttled::made(const metadata::Image& image) const {
     std::map<BrokerId, std::set<BrokerId>> leaders;  // of what a follower catches up with
     for (const auto& id : topics_) {
         const auto topic = image.topic(id);
-        const metadata::ConfigView configs(image, self_, statics_);
+        const config::ConfigView configs(image, self_, statics_);
         const Named by_leader(configs.topic_list(topic->name, kLeaders));
         const Named by_follower(configs.topic_list(topic->name, kFollowers));
         for (const auto& p : topic->partitions) {
@@ -94,11 +94,11 @@ Throttles Throttled::made(const metadata::Image& image) const {
         }
     }
     if (out.partitions.empty()) return out;
-    const metadata::ConfigView configs(image, self_, statics_);
+    const config::ConfigView configs(image, self_, statics_);
     out.rate = configs.broker_int("leader.replication.throttled.rate");
     for (const auto& [follower, from] : leaders) {
         if (!from.contains(self_)) continue;
-        const metadata::ConfigView its(image, follower, statics_);
+        const config::ConfigView its(image, follower, statics_);
         const int64_t rate = its.broker_int("follower.replication.throttled.rate");
         const auto count = static_cast<int64_t>(from.size());
         out.follower_rates[follower] = rate == INT64_MAX ? rate : rate / count;

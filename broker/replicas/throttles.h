@@ -3,7 +3,7 @@
 #include <set>
 
 #include "base/ids.h"
-#include "metadata/config.h"
+#include "config/view.h"
 #include "metadata/delta.h"
 #include "metadata/image.h"
 #include "replication/streams/quotas.h"
@@ -15,7 +15,7 @@ namespace broker {
 class Throttled {
   public:
     /// `statics` outlives this.
-    Throttled(base::BrokerId self, const metadata::Configs& statics)
+    Throttled(base::BrokerId self, const config::Configs& statics)
         : self_(self), statics_(statics) {}
 
     /// Each image in its order, with what leads to it. Whether now() is another than before.
@@ -26,7 +26,7 @@ class Throttled {
     replication::streams::Throttles made(const metadata::Image&) const;
 
     const base::BrokerId self_;
-    const metadata::Configs& statics_;
+    const config::Configs& statics_;
     std::set<base::TopicId> topics_;  // that name replicas
     replication::streams::Throttles now_;
 };

@@ -53,7 +53,7 @@ class ThrottlesTest : public testing::Test {
         return metadata::broker_config_record({id}, name, std::move(value));
     }
 
-    const metadata::Configs statics;
+    const config::Configs statics;
     metadata::ImagePtr image = metadata::Image::empty();
     Throttled throttled{kSelf, statics};
 };

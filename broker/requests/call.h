@@ -40,7 +40,7 @@ struct Call {
     std::shared_ptr<const Who> who = anonymous();
     std::shared_ptr<ClientLogin> login = nullptr;  // null: the listener has no SASL
     Frame frame;  // record views of the request point into it; it may be written to
-    metadata::ClientFamily family = metadata::ClientFamily::moldau;
+    config::ClientFamily family = config::ClientFamily::moldau;
     /// What the client of this connection knows of leaders; null if there is no connection.
     std::shared_ptr<LeaderView> leader_view = nullptr;
     /// What was refused on this connection; null likewise.
@@ -54,12 +54,12 @@ struct Call {
 using CallPtr = std::shared_ptr<Call>;
 
 /// Whether a difference from Kafka applies to the call's client.
-inline bool differs(const Call& call, metadata::Difference difference) {
+inline bool differs(const Call& call, config::Difference difference) {
     return call.services.settings.differences.applies(difference, call.family);
 }
 
 /// Configs as this broker sees them, by the call's image.
-inline metadata::ConfigView configs(const Call& call) {
+inline config::ConfigView configs(const Call& call) {
     return {*call.local.image, call.services.settings.id, call.services.settings.static_configs};
 }
 

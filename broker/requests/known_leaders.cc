@@ -46,7 +46,7 @@ void find_isolated(const CallPtr& call, base::Function<void()> then) {
 }  // namespace
 
 bool elections_awaited(const Call& call) {
-    return differs(call, metadata::Difference::wait_for_election) &&
+    return differs(call, config::Difference::wait_for_election) &&
            call.services.metadata.elections().any();
 }
 

@@ -4,7 +4,7 @@
 
 #include "broker/requests/resolve.h"
 #include "broker/settings.h"
-#include "metadata/config.h"
+#include "config/view.h"
 #include "replication/partitions.h"
 #include "transactions/coordinators.h"
 
@@ -59,7 +59,7 @@ bool TransactionLinks::open(const base::TopicPartition& id,
 
 bool TransactionLinks::verifies(const base::TopicPartition& id) const {
     const auto& local = *locals_[replication::Partitions::shard_of(id, locals_.size())];
-    const metadata::ConfigView configs(*local.image, settings_.id, settings_.static_configs);
+    const config::ConfigView configs(*local.image, settings_.id, settings_.static_configs);
     return configs.broker_bool("transaction.partition.verification.enable");
 }
 

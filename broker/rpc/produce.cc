@@ -247,8 +247,8 @@ void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
     request.may_write_audit = from_audit_writer();
-    request.guards_order = differs(*call_, metadata::Difference::order_at_new_leader);
-    request.waits_for_topic = differs(*call_, metadata::Difference::wait_for_new_topic);
+    request.guards_order = differs(*call_, config::Difference::order_at_new_leader);
+    request.waits_for_topic = differs(*call_, config::Difference::wait_for_new_topic);
     if (!ask_.transactional_id.empty())
         request.transactional = {
             .id = ask_.transactional_id, .version = 2, .knows_abortable = true};

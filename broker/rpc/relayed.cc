@@ -47,7 +47,7 @@ class Relayed final : public ByteFlow,
             if (who.known && key == kGroupKey) who.groups.emplace_back(value.data(), value.size());
         const bool other = context_.client_metadata().contains(kOtherFamilyKey);
         return {told(kClientKey), told(kListenerKey), std::make_shared<const Who>(std::move(who)),
-                other ? metadata::ClientFamily::other : metadata::ClientFamily::moldau};
+                other ? config::ClientFamily::other : config::ClientFamily::moldau};
     }
     std::string told(const char* key) const {
         const auto& metadata = context_.client_metadata();

@@ -8,7 +8,7 @@ namespace broker {
 
 namespace {
 
-std::optional<kafka::Compression> compression(const metadata::ConfigView& configs,
+std::optional<kafka::Compression> compression(const config::ConfigView& configs,
                                               const std::string& topic) {
     using kafka::Codec;
     const std::string type = configs.topic_string(topic, "compression.type");
@@ -29,7 +29,7 @@ bool has(const std::vector<std::string>& list, const char* element) {
 
 }  // namespace
 
-kafka::BatchRules batch_rules(const metadata::ConfigView& configs, const metadata::Topic& topic) {
+kafka::BatchRules batch_rules(const config::ConfigView& configs, const metadata::Topic& topic) {
     const auto number = [&](const char* option) { return configs.topic_int(topic.name, option); };
     kafka::BatchRules rules;
     rules.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
@@ -42,7 +42,7 @@ kafka::BatchRules batch_rules(const metadata::ConfigView& configs, const metadat
     return rules;
 }
 
-replication::Partitions::Settings partition_settings(const metadata::ConfigView& configs,
+replication::Partitions::Settings partition_settings(const config::ConfigView& configs,
                                                      const metadata::Topic& topic) {
     const auto number = [&](const char* option) { return configs.topic_int(topic.name, option); };
     const auto cleanup = configs.topic_list(topic.name, "cleanup.policy");

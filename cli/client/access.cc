@@ -9,8 +9,8 @@
 #include "base/text_file.h"
 #include "cli/client/properties.h"
 #include "cli/terminal/files.h"
+#include "config/server_properties.h"
 #include "io/tls/options.h"
-#include "metadata/server_properties.h"
 #include "security/identity/jaas.h"
 #include "security/identity/scram.h"
 
@@ -42,8 +42,8 @@ class Reader {
 
     base::Result<Access> read() {
         RETURN_IF_ERROR(read_protocol());
-        if (metadata::by_tls(out_.protocol)) RETURN_IF_ERROR(read_tls());
-        if (metadata::by_sasl(out_.protocol)) RETURN_IF_ERROR(read_sasl());
+        if (config::by_tls(out_.protocol)) RETURN_IF_ERROR(read_tls());
+        if (config::by_sasl(out_.protocol)) RETURN_IF_ERROR(read_sasl());
         return std::move(out_);
     }
 
@@ -51,7 +51,7 @@ class Reader {
     base::Status read_protocol() {
         const auto text = options_("security.protocol");
         if (!text) return base::ok();
-        const auto known = metadata::protocol(absl::AsciiStrToUpper(*text));
+        const auto known = config::protocol(absl::AsciiStrToUpper(*text));
         if (!known)
             return base::invalid("security.protocol=" + *text +
                                  " is unknown; there are PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
@@ -140,7 +140,7 @@ base::Result<Access> access_by(const ClientOptions& options, base::TimestampMs n
 
 base::Result<ClientProperties> read_client_properties(const std::string& file) {
     ASSIGN_OR_RETURN(const std::string text, read_again(file));
-    auto properties = metadata::parse_properties(text);
+    auto properties = config::parse_properties(text);
     if (!properties.ok()) return base::invalid(file + ": " + base::message(properties.status()));
     ClientProperties out;
     for (const auto& [key, value, line] : *properties) out[key] = base::trimmed(value);

@@ -9,7 +9,7 @@
 
 #include "base/status.h"
 #include "base/time.h"
-#include "metadata/protocol.h"
+#include "config/protocol.h"
 
 namespace io::tls {
 class Context;
@@ -20,7 +20,7 @@ namespace cli {
 /// How a client gets into a cluster: whom it trusts, and who it says it is. Without settings it
 /// speaks plaintext, as nobody.
 struct Access {
-    metadata::Protocol protocol = metadata::Protocol::plaintext;
+    config::Protocol protocol = config::Protocol::plaintext;
     std::shared_ptr<const io::tls::Context> tls;  // set where the protocol has TLS
     std::string mechanism;                        // of SASL, where the protocol has that
     std::string user;                             // none with OAUTHBEARER

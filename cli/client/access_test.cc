@@ -52,7 +52,7 @@ class AccessTest : public testing::Test {
 TEST_F(AccessTest, IsOpenUnlessSaidOtherwise) {
     const auto open = access({});
     ASSERT_TRUE(open.ok());
-    EXPECT_EQ(open->protocol, metadata::Protocol::plaintext);
+    EXPECT_EQ(open->protocol, config::Protocol::plaintext);
     EXPECT_EQ(open->tls, nullptr);
 }
 
@@ -79,7 +79,7 @@ TEST_F(AccessTest, TakesTheSettingsOfJavasClients) {
           "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" "
           "password=\"se cret\";"}});
     ASSERT_TRUE(found.ok()) << found.status();
-    EXPECT_EQ(found->protocol, metadata::Protocol::sasl_ssl);
+    EXPECT_EQ(found->protocol, config::Protocol::sasl_ssl);
     EXPECT_NE(found->tls, nullptr);
     EXPECT_EQ(found->user, "ann");
     EXPECT_EQ(found->secret, "se cret");

@@ -8,7 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "base/text_file.h"
 #include "cli/terminal/files.h"
-#include "metadata/property_text.h"
+#include "config/property_text.h"
 
 namespace cli {
 namespace {
@@ -101,7 +101,7 @@ base::Status Profiles::write(const std::string& name, const ClientProperties& pr
     if (fs::create_directories(folder, error)) fs::permissions(folder, fs::perms::owner_all, error);
     if (error) return base::internal("can't create " + folder + ": " + error.message());
     std::string text;
-    for (const auto& [key, value] : properties) text += metadata::property_line(key, value);
+    for (const auto& [key, value] : properties) text += config::property_line(key, value);
     return write_file(path(name), text, secret_mode);
 }
 

@@ -50,18 +50,18 @@ RdConfig::RdConfig(const Common& common) : conf_(rd_kafka_conf_new()) {
         failure_ = access.status();
         return;
     }
-    if (access->protocol != metadata::Protocol::plaintext) secure(*access);
+    if (access->protocol != config::Protocol::plaintext) secure(*access);
 }
 
 void RdConfig::secure(const Access& access) {
-    set("security.protocol", std::string(metadata::name(access.protocol)));
+    set("security.protocol", std::string(config::name(access.protocol)));
     if (access.tls)
         set("ssl.endpoint.identification.algorithm", access.tls->checks_names() ? "https" : "none");
     for (const auto& [option, text] : {std::pair{"ssl.ca.pem", &access.pem.trusted},
                                        {"ssl.certificate.pem", &access.pem.certificates},
                                        {"ssl.key.pem", &access.pem.key}})
         if (!text->empty()) set(option, *text);
-    if (!metadata::by_sasl(access.protocol)) return;
+    if (!config::by_sasl(access.protocol)) return;
     set("sasl.mechanism", access.mechanism);
     if (access.mechanism == "OAUTHBEARER") {
         token_ = access.secret;

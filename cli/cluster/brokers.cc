@@ -4,8 +4,8 @@
 #include <chrono>
 
 #include "cli/cluster/alter_configs.h"
+#include "config/broker_options.h"
 #include "kafka/messages/unregister_broker.h"
-#include "metadata/drained.h"
 
 namespace cli {
 
@@ -17,9 +17,9 @@ bool is_drained(KafkaClient& client, int32_t id) {
     const auto connection = client.broker(id, soon);
     if (!connection.ok()) return false;
     const auto configs = describe_configs(**connection, ConfigOf::broker, {std::to_string(id)},
-                                          std::vector<std::string>{metadata::kDrained}, soon);
+                                          std::vector<std::string>{config::kDrained}, soon);
     return configs.ok() && std::ranges::any_of(*configs, [](const Config& c) {
-               return c.name == metadata::kDrained && !c.is_default && c.value != "false";
+               return c.name == config::kDrained && !c.is_default && c.value != "false";
            });
 }
 
@@ -37,7 +37,7 @@ base::Result<kafka::DescribeClusterResponse::DescribeClusterBroker> registered_b
 base::Status drain_broker(KafkaClient& client, int32_t id, bool drained) {
     const auto value = drained ? std::optional<std::string>("true") : std::nullopt;
     return alter_configs(client,
-                         {{ConfigOf::broker, std::to_string(id), {{metadata::kDrained, value}}}},
+                         {{ConfigOf::broker, std::to_string(id), {{config::kDrained, value}}}},
                          drained ? "can't drain partitions" : "can't end the drain");
 }
 

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "cli/cluster/describe.h"
-#include "metadata/certificate_warnings.h"
+#include "config/certificate_warnings.h"
 
 namespace cli {
 namespace {
@@ -38,9 +38,9 @@ base::Status ask(Witness& witness, const Access& access, Deadline deadline) {
                      KafkaClient::connect(witness.address.text(), access, deadline));
     ASSIGN_OR_RETURN(witness.cluster, client.retry([&] { return describe_cluster(client); }));
     for (const Config& config :
-         own_configs(client, witness, {kMigrationOption, metadata::kCertificateWarnings})) {
+         own_configs(client, witness, {kMigrationOption, config::kCertificateWarnings})) {
         if (config.name == kMigrationOption) witness.mixed = config.value == "true";
-        if (config.name == metadata::kCertificateWarnings)
+        if (config.name == config::kCertificateWarnings)
             witness.certificate_warnings = absl::StrSplit(config.value, '\n', absl::SkipEmpty());
     }
     // Between two controllers there is none for a moment.

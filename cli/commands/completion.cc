@@ -12,8 +12,8 @@
 #include "cli/cluster/groups.h"
 #include "cli/commands/shell.h"
 #include "cli/terminal/output.h"
-#include "metadata/broker_options.h"
-#include "metadata/topic_options.h"
+#include "config/broker_options.h"
+#include "config/topic_options.h"
 
 namespace cli {
 namespace {
@@ -81,8 +81,7 @@ Words config_keys(const help::Completion& line) {
         line.command->option("--set-from") != nullptr || line.command->path == "moldau local start";
     Words out;
     if (!of_topic && !of_node) return out;
-    for (const auto& option :
-         (of_topic ? metadata::topic_options() : metadata::broker_options()).all())
+    for (const auto& option : (of_topic ? config::topic_options() : config::broker_options()).all())
         out.push_back(option.name + (line.value == "KEY" ? "" : "="));
     return out;
 }

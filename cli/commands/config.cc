@@ -10,10 +10,10 @@
 #include "cli/node/exposure.h"
 #include "cli/node/logging.h"
 #include "cli/terminal/output.h"
+#include "config/differences.h"
+#include "config/options_doc.h"
+#include "config/problems.h"
 #include "io/host.h"
-#include "metadata/config_problems.h"
-#include "metadata/differences.h"
-#include "metadata/options_doc.h"
 
 namespace cli {
 namespace {
@@ -22,7 +22,7 @@ using Json = nlohmann::ordered_json;
 
 struct Docs {
     static base::Status run() {
-        const std::string text = metadata::options_markdown();
+        const std::string text = config::options_markdown();
         std::fwrite(text.data(), 1, text.size(), stdout);
         return base::ok();
     }
@@ -30,7 +30,7 @@ struct Docs {
 
 struct DifferencesTable {
     static base::Status run() {
-        std::fputs(metadata::differences_markdown().c_str(), stdout);
+        std::fputs(config::differences_markdown().c_str(), stdout);
         return base::ok();
     }
 };
@@ -44,7 +44,7 @@ std::string listens_on(const std::string& host, uint16_t port) {
 }
 
 /// The listeners that `serve` would open.
-std::vector<ListenerRow> listeners_of(const metadata::ServerProperties& properties,
+std::vector<ListenerRow> listeners_of(const config::ServerProperties& properties,
                                       const broker::Settings& settings) {
     std::vector<ListenerRow> out;
     for (const auto& l : settings.listeners)
@@ -80,20 +80,20 @@ struct Check {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(const auto sources, configuration.sources());
-        if (const auto problems = metadata::config_problems(sources); !problems.empty())
+        if (const auto problems = config::config_problems(sources); !problems.empty())
             return refuse(problems);
-        ASSIGN_OR_RETURN(const auto properties, metadata::read_server_properties(sources));
+        ASSIGN_OR_RETURN(const auto properties, config::read_server_properties(sources));
         const auto settings = broker::settings_from(properties);
         log_to_stderr("warning");
         if (const auto status = broker::check_start(settings); !status.ok())
-            return refuse({metadata::ConfigProblem{"", base::message(status)}});
+            return refuse({config::ConfigProblem{"", base::message(status)}});
         accept(listeners_of(properties, settings), properties, settings.id,
                find_exposures(settings));
         return base::ok();
     }
 
   private:
-    base::Status refuse(const std::vector<metadata::ConfigProblem>& problems) const {
+    base::Status refuse(const std::vector<config::ConfigProblem>& problems) const {
         auto json = Json::array();
         std::string all;
         for (const auto& p : problems) {
@@ -105,7 +105,7 @@ struct Check {
     }
 
     void accept(const std::vector<ListenerRow>& listeners,
-                const metadata::ServerProperties& properties, base::BrokerId id,
+                const config::ServerProperties& properties, base::BrokerId id,
                 const std::vector<Exposure>& exposures) const {
         if (common.format == Format::json) {
             auto open = Json::array(), ignored = Json::array();

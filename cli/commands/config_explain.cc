@@ -6,11 +6,11 @@
 #include "cli/commands/options.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/output.h"
-#include "metadata/broker_options.h"
-#include "metadata/config.h"
-#include "metadata/listener_key.h"
-#include "metadata/options_doc.h"
-#include "metadata/topic_options.h"
+#include "config/broker_options.h"
+#include "config/listener_key.h"
+#include "config/options_doc.h"
+#include "config/topic_options.h"
+#include "config/view.h"
 
 namespace cli {
 namespace {
@@ -18,16 +18,15 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 /// Where a value comes from: "the default of log.retention.hours", "server.properties line 3".
-std::string origin(const metadata::ConfigEntry& entry,
-                   const metadata::ServerProperties& properties) {
+std::string origin(const config::ConfigEntry& entry, const config::ServerProperties& properties) {
     const auto ignored = std::ranges::find(properties.ignored, entry.option->name,
-                                           &metadata::ServerProperties::Ignored::key);
+                                           &config::ServerProperties::Ignored::key);
     if (ignored != properties.ignored.end() && !properties.settings.contains(ignored->key))
         return ignored->from + " is ignored";
     if (entry.synonyms.empty()) return "not set";
     const auto& first = entry.synonyms.front();
     const bool other = first.name != entry.option->name;
-    if (entry.source == metadata::ConfigSource::fallback)
+    if (entry.source == config::ConfigSource::fallback)
         return other ? "the default of " + first.name : "the default";
     const auto& setting = properties.settings.at(first.name);
     std::string out = setting.from;
@@ -47,8 +46,8 @@ std::string plain(std::string text) {
     return text;
 }
 
-Json json_of(const metadata::ConfigEntry& entry, const std::string& of, const std::string& from) {
-    const auto text = metadata::text_of(*entry.option);
+Json json_of(const config::ConfigEntry& entry, const std::string& of, const std::string& from) {
+    const auto text = config::text_of(*entry.option);
     auto remarks = Json::array();
     for (const auto& remark : text.remarks) remarks.push_back(plain(remark));
     return {{"name", entry.option->name},
@@ -62,8 +61,8 @@ Json json_of(const metadata::ConfigEntry& entry, const std::string& of, const st
             {"remarks", remarks}};
 }
 
-void print(const metadata::ConfigEntry& entry, const std::string& of, const std::string& from) {
-    const auto text = metadata::text_of(*entry.option);
+void print(const config::ConfigEntry& entry, const std::string& of, const std::string& from) {
+    const auto text = config::text_of(*entry.option);
     std::string out = entry.option->name + (entry.value ? "=" + *entry.value : "") + " (" + from +
                       ")\n  " + what(*entry.option) + "\n  Of: a " + of + "\n  Type: " + text.type +
                       "\n  Default: " + plain(text.fallback) + "\n  Set: " + text.set + "\n";
@@ -72,14 +71,14 @@ void print(const metadata::ConfigEntry& entry, const std::string& of, const std:
 }
 
 base::Status unknown(const std::string& key) {
-    const auto foreign = metadata::foreign_key(key);
-    if (foreign.answer == metadata::Foreign::Answer::ignored)
+    const auto foreign = config::foreign_key(key);
+    if (foreign.answer == config::Foreign::Answer::ignored)
         return base::invalid(key + " is accepted, but has no effect: " + foreign.why);
-    if (foreign.answer == metadata::Foreign::Answer::refused && foreign.meant.empty())
+    if (foreign.answer == config::Foreign::Answer::refused && foreign.meant.empty())
         return base::invalid(key + " is not supported: " + foreign.why);
-    std::vector<std::string> near = {metadata::broker_options().nearest(key),
-                                     metadata::idle_options().nearest(key),
-                                     metadata::topic_options().nearest(key)};
+    std::vector<std::string> near = {config::broker_options().nearest(key),
+                                     config::idle_options().nearest(key),
+                                     config::topic_options().nearest(key)};
     std::erase(near, "");
     const auto best = std::ranges::min_element(
         near, {}, [&](const std::string& name) { return base::edit_distance(key, name); });
@@ -88,22 +87,22 @@ base::Status unknown(const std::string& key) {
 }
 
 /// The option as one listener has it, by a key such as listener.name.external.ssl.client.auth.
-base::Result<metadata::ListenerKey> parse(const std::string& key,
-                                          const metadata::ServerProperties& properties) {
+base::Result<config::ListenerKey> parse(const std::string& key,
+                                        const config::ServerProperties& properties) {
     std::vector<std::string> names;
     for (const auto& listener : properties.listeners) names.push_back(listener.name);
     if (properties.controller_listener) names.push_back(properties.controller_listener->name);
-    return metadata::parse_listener_key(key, names);
+    return config::parse_listener_key(key, names);
 }
 
 /// What one listener has of the option: its own value, or that for all.
-metadata::ConfigEntry entry_of(const metadata::ListenerKey& key, const metadata::ConfigView& view,
-                               const metadata::Configs& configs) {
+config::ConfigEntry entry_of(const config::ListenerKey& key, const config::ConfigView& view,
+                             const config::Configs& configs) {
     auto entry = view.broker(key.option);
     const auto own = configs.find(key.text());
     if (own == configs.end()) return entry;
     if (!entry.sensitive) entry.value = own->second;
-    entry.source = metadata::ConfigSource::static_broker;
+    entry.source = config::ConfigSource::static_broker;
     entry.synonyms.insert(entry.synonyms.begin(), {own->first, entry.value, entry.source});
     return entry;
 }
@@ -114,27 +113,26 @@ struct Explain {
     Common common;
 
     base::Status run() const {
-        const bool broker = metadata::find_broker_option(key) != nullptr;
-        const bool topic = metadata::topic_options().find(key) != nullptr;
-        const bool of_listener = key.starts_with(metadata::kOfListeners);
+        const bool broker = config::find_broker_option(key) != nullptr;
+        const bool topic = config::topic_options().find(key) != nullptr;
+        const bool of_listener = key.starts_with(config::kOfListeners);
         if (!broker && !topic && !of_listener) return unknown(key);
         ASSIGN_OR_RETURN(const auto properties, configuration.read());
         const auto configs = properties.configs();
-        const auto image = metadata::Image::empty();
-        const metadata::ConfigView view(*image, base::BrokerId{-1}, configs);
+        const config::ConfigView view(configs);
         auto json = Json::array();
-        const auto tell = [&](const metadata::ConfigEntry& entry, const char* of) {
+        const auto tell = [&](const config::ConfigEntry& entry, const char* of) {
             const auto from = origin(entry, properties);
             if (common.format == Format::json) json.push_back(json_of(entry, of, from));
             else print(entry, of, from);
         };
         if (of_listener) {
             ASSIGN_OR_RETURN(const auto own, parse(key, properties));
-            if (metadata::find_broker_option(own.option) == nullptr) return unknown(own.option);
+            if (config::find_broker_option(own.option) == nullptr) return unknown(own.option);
             tell(entry_of(own, view, configs), "listener");
         }
         if (broker) tell(view.broker(key), "broker");
-        if (topic) tell(view.topic(metadata::Configs{}, key), "topic");
+        if (topic) tell(view.topic(config::Configs{}, key), "topic");
         if (common.format == Format::json) print_json(json);
         return base::ok();
     }

@@ -9,19 +9,19 @@
 #include "cli/node/configuration.h"
 #include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
-#include "metadata/migration.h"
+#include "config/migration.h"
 
 namespace cli {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::string name_of(metadata::MigratedKey::Fate fate) {
+std::string name_of(config::MigratedKey::Fate fate) {
     constexpr std::array<const char*, 4> names{"used", "changed", "ignored", "refused"};
     return names[static_cast<size_t>(fate)];
 }
 
-void print(const metadata::Migration& migration) {
+void print(const config::Migration& migration) {
     Table table({"LINE", "KEY", "IS", "WHY"});
     for (const auto& key : migration.keys)
         table.add({std::to_string(key.line), key.key, name_of(key.fate), key.why});
@@ -29,7 +29,7 @@ void print(const metadata::Migration& migration) {
     for (const auto& what : migration.to_do) std::printf("to do: %s\n", what.c_str());
 }
 
-void print_as_json(const metadata::Migration& migration) {
+void print_as_json(const config::Migration& migration) {
     auto keys = Json::array();
     for (const auto& key : migration.keys)
         keys.push_back(
@@ -44,13 +44,13 @@ struct Migrate {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(const std::string text, base::read_text_file(file));
-        const auto migration = metadata::migrate(text);
+        const auto migration = config::migrate(text);
         if (!migration.ok()) return base::invalid(file + " " + base::message(migration.status()));
         if (common.format == Format::json) print_as_json(*migration);
         else print(*migration);
         if (!out.empty()) RETURN_IF_ERROR(write(migration->text));
-        const auto refused = std::ranges::count(
-            migration->keys, metadata::MigratedKey::Fate::refused, &metadata::MigratedKey::fate);
+        const auto refused = std::ranges::count(migration->keys, config::MigratedKey::Fate::refused,
+                                                &config::MigratedKey::fate);
         if (refused == 0 && migration->to_do.empty()) return base::ok();
         const auto open = refused + static_cast<int64_t>(migration->to_do.size());
         return base::precondition("there is something to decide first: " + counted(open, "line") +

@@ -14,8 +14,8 @@
 #include "cli/node/service_manager.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/signals.h"
+#include "config/listener_options.h"
 #include "io/descriptors.h"
-#include "metadata/listener_options.h"
 
 namespace cli {
 namespace {
@@ -78,9 +78,9 @@ void warn_of_rack(const broker::Settings& settings) {
 void warn_of_grpc(const broker::Settings& settings) {
     const auto& cluster = settings.cluster;
     if (cluster.listen.empty() ||
-        !(metadata::takes_both(settings.static_configs) || metadata::by_tls(cluster.protocol)))
+        !(config::takes_both(settings.static_configs) || config::by_tls(cluster.protocol)))
         return;
-    const metadata::ListenerView options(settings.static_configs, cluster.listener);
+    const config::ListenerView options(settings.static_configs, cluster.listener);
     for (const char* option : {"ssl.enabled.protocols", "ssl.cipher.suites"})
         if (options.set(option))
             spdlog::warn(
@@ -93,13 +93,13 @@ void warn_of_grpc(const broker::Settings& settings) {
 /// controller listener open.
 void warn_of_open_replication(const broker::Settings& settings) {
     const auto& cluster = settings.cluster;
-    if (cluster.listen.empty() || metadata::by_tls(cluster.protocol)) return;
-    const metadata::ListenerView options(settings.static_configs, "");
+    if (cluster.listen.empty() || config::by_tls(cluster.protocol)) return;
+    const config::ListenerView options(settings.static_configs, "");
     const auto name = absl::AsciiStrToUpper(options.set("inter.broker.listener.name").value_or(""));
     const bool secured =
         options.set("security.inter.broker.protocol").value_or("PLAINTEXT") != "PLAINTEXT" ||
         std::ranges::any_of(settings.listeners, [&](const auto& l) {
-            return l.name == name && l.protocol != metadata::Protocol::plaintext;
+            return l.name == name && l.protocol != config::Protocol::plaintext;
         });
     if (!secured) return;
     spdlog::warn(
@@ -111,9 +111,7 @@ void warn_of_open_replication(const broker::Settings& settings) {
 /// A node that restricts its clients must not leave records and SCRAM verifiers to every user of
 /// the machine. Before any thread starts, as the mask can only be read by changing it.
 void restrict_new_files(const broker::Settings& settings) {
-    const auto has_logins = [](const auto& listener) {
-        return metadata::by_sasl(listener.protocol);
-    };
+    const auto has_logins = [](const auto& listener) { return config::by_sasl(listener.protocol); };
     if (settings.authorizer || std::ranges::any_of(settings.listeners, has_logins))
         ::umask(::umask(0) | S_IRWXO);
 }

@@ -8,8 +8,8 @@
 #include "cli/commands/topic_view.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "config/topic_options.h"
 #include "kafka/messages/create_partitions.h"
-#include "metadata/topic_options.h"
 
 namespace cli {
 namespace {
@@ -41,7 +41,7 @@ void print_done(Format format, const std::vector<std::string>& names, const std:
 /// Options that are taken for the sake of Kafka's tools.
 void print_idle(const std::vector<KeyValue>& pairs) {
     for (const KeyValue& pair : pairs)
-        if (const auto* option = metadata::topic_options().find(pair.key);
+        if (const auto* option = config::topic_options().find(pair.key);
             option != nullptr && !option->no_effect.empty())
             std::fprintf(stderr, "note: %s has no effect: %s\n", pair.key.c_str(),
                          option->no_effect.c_str());

@@ -20,7 +20,7 @@
 #include "base/file.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/files.h"
-#include "metadata/property_text.h"
+#include "config/property_text.h"
 
 namespace cli::local {
 namespace {
@@ -73,7 +73,7 @@ base::Result<std::string> BrokerFolder::write_overrides(const std::vector<std::s
     std::string text;
     for (const std::string& one : set) {
         ASSIGN_OR_RETURN(const auto setting, parse_set_argument(one));
-        text += metadata::property_line(setting.first, setting.second);
+        text += config::property_line(setting.first, setting.second);
     }
     const std::string path = path_ + "/set.properties";
     RETURN_IF_ERROR(write_file(path, text, secret_mode));

@@ -8,7 +8,7 @@
 #include "cli/client/secret.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
-#include "metadata/server_properties.h"
+#include "config/server_properties.h"
 
 namespace cli::local {
 namespace {
@@ -31,7 +31,7 @@ base::Result<std::string> Security::first_password() const {
         return drawn;
     }
     ASSIGN_OR_RETURN(const std::string text, base::read_text_file(users_path()));
-    ASSIGN_OR_RETURN(const auto users, metadata::parse_properties(text));
+    ASSIGN_OR_RETURN(const auto users, config::parse_properties(text));
     for (const auto& user : users)
         if (user.key == first_user) return user.value;
     return base::precondition(absl::StrCat(users_path(), " has no ", first_user));

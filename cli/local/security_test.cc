@@ -37,7 +37,7 @@ TEST_F(SecurityTest, AnOpenClusterNeedsNoSettings) {
     EXPECT_FALSE(security_.is_on());
     const auto access = security_.access();
     ASSERT_TRUE(access.ok());
-    EXPECT_EQ(access->protocol, metadata::Protocol::plaintext);
+    EXPECT_EQ(access->protocol, config::Protocol::plaintext);
 }
 
 TEST_F(SecurityTest, ItsFirstUserCanLogIn) {
@@ -45,7 +45,7 @@ TEST_F(SecurityTest, ItsFirstUserCanLogIn) {
     EXPECT_TRUE(security_.is_on());
     const auto access = security_.access();
     ASSERT_TRUE(access.ok()) << access.status();
-    EXPECT_EQ(access->protocol, metadata::Protocol::sasl_ssl);
+    EXPECT_EQ(access->protocol, config::Protocol::sasl_ssl);
     EXPECT_GE(access->secret.size(), 20u);
     EXPECT_EQ(*base::read_file(path_ + "/initial.users"),
               access->user + "=" + access->secret + "\n");

@@ -6,16 +6,16 @@
 #include "base/text_file.h"
 #include "cli/client/access.h"
 #include "cli/node/image_sources.h"
+#include "config/broker_options.h"
+#include "config/environment.h"
 #include "io/host.h"
-#include "metadata/broker_options.h"
-#include "metadata/environment.h"
 
 namespace cli {
 
 namespace {
 
-metadata::Environment environment_variables() {
-    metadata::Environment out;
+config::Environment environment_variables() {
+    config::Environment out;
     for (char** one = environ; *one != nullptr; ++one) {
         const std::string_view text = *one;
         const size_t equals = text.find('=');
@@ -28,7 +28,7 @@ metadata::Environment environment_variables() {
     out.erase("MOLDAU_COMMAND_CONFIG");
     out.erase("MOLDAU_PROFILE");
     for (const auto& [option, variable] : access_variables)
-        if (metadata::broker_options().find(option) == nullptr) out.erase(variable);
+        if (config::broker_options().find(option) == nullptr) out.erase(variable);
     return out;
 }
 
@@ -40,8 +40,8 @@ base::Result<std::string> read_value(const std::string& path) {
 }
 
 /// Puts what files hold into the variables that it is meant for.
-base::Status read_values(metadata::Environment& environment) {
-    for (const auto& [file, variable] : metadata::values_in_files(environment)) {
+base::Status read_values(config::Environment& environment) {
+    for (const auto& [file, variable] : config::values_in_files(environment)) {
         if (environment.contains(variable))
             return base::invalid(
                 absl::StrCat(file, ": ", variable, " is set too; take one of them away"));
@@ -53,9 +53,9 @@ base::Status read_values(metadata::Environment& environment) {
     return base::ok();
 }
 
-base::Status add_settings_from(const std::string& path, metadata::ConfigSources& sources) {
+base::Status add_settings_from(const std::string& path, config::ConfigSources& sources) {
     ASSIGN_OR_RETURN(const std::string text, base::read_text_file(path));
-    const auto properties = metadata::parse_properties(text);
+    const auto properties = config::parse_properties(text);
     if (!properties.ok()) return base::invalid(path + " " + base::message(properties.status()));
     for (const auto& property : *properties) sources.set.emplace_back(property.key, property.value);
     return base::ok();
@@ -71,14 +71,14 @@ base::Result<std::pair<std::string, std::string>> parse_set_argument(const std::
     return std::pair(argument.substr(0, equals), argument.substr(equals + 1));
 }
 
-base::Result<metadata::ConfigSources> Configuration::sources() const {
-    metadata::ConfigSources out;
+base::Result<config::ConfigSources> Configuration::sources() const {
+    config::ConfigSources out;
     out.file_name = file;
     if (!file.empty()) {
         ASSIGN_OR_RETURN(out.file_text, base::read_text_file(file));
     }
     out.environment = environment_variables();
-    out.environment.insert_or_assign(metadata::kHostName, io::host_name());
+    out.environment.insert_or_assign(config::kHostName, io::host_name());
     RETURN_IF_ERROR(read_values(out.environment));
     for (const std::string& one : set) {
         ASSIGN_OR_RETURN(auto setting, parse_set_argument(one));
@@ -91,9 +91,9 @@ base::Result<metadata::ConfigSources> Configuration::sources() const {
     return out;
 }
 
-base::Result<metadata::ServerProperties> Configuration::read() const {
+base::Result<config::ServerProperties> Configuration::read() const {
     ASSIGN_OR_RETURN(const auto from, sources());
-    return metadata::read_server_properties(from);
+    return config::read_server_properties(from);
 }
 
 }  // namespace cli

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/status.h"
-#include "metadata/server_properties.h"
+#include "config/server_properties.h"
 
 namespace cli {
 
@@ -18,9 +18,9 @@ struct Configuration {
     std::string set_from{};        // --set-from: a properties file, over `set`; empty: none
 
     /// With all that the file and the environment name read. kNotFound: the file can't be.
-    base::Result<metadata::ConfigSources> sources() const;
+    base::Result<config::ConfigSources> sources() const;
     /// Checked, as `serve` takes it.
-    base::Result<metadata::ServerProperties> read() const;
+    base::Result<config::ServerProperties> read() const;
 };
 
 }  // namespace cli

@@ -8,8 +8,8 @@
 #include <fstream>
 
 #include "cli/client/access.h"
+#include "config/broker_options.h"
 #include "io/host.h"
-#include "metadata/broker_options.h"
 
 namespace cli {
 namespace {
@@ -60,7 +60,7 @@ TEST_F(ConfigurationTest, LeavesVariablesToClientsUnlessNodesHaveThatOption) {
     ASSERT_TRUE(read.ok()) << read.status();
     for (const auto& [option, name] : access_variables) {
         const auto found = read->settings.find(option);
-        const bool of_nodes = metadata::broker_options().find(option) != nullptr;
+        const bool of_nodes = config::broker_options().find(option) != nullptr;
         ASSERT_EQ(found != read->settings.end(), of_nodes) << name;
         if (of_nodes) {
             EXPECT_EQ(found->second.from, name);

@@ -5,9 +5,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "config/listener_options.h"
+#include "config/view.h"
 #include "io/host.h"
-#include "metadata/config.h"
-#include "metadata/listener_options.h"
 
 namespace cli {
 namespace {
@@ -28,7 +28,7 @@ void check_authorizer(const broker::Settings& settings, Exposures& out) {
                        "every client may use resources that have no ACL", "set it to false"});
 }
 
-void check_issuer(const std::string& listener, const metadata::ListenerView& options,
+void check_issuer(const std::string& listener, const config::ListenerView& options,
                   Exposures& out) {
     const auto url = options.of_mechanism("OAUTHBEARER").set("sasl.oauthbearer.jwks.endpoint.url");
     if (url && url->starts_with("http://"))
@@ -37,14 +37,14 @@ void check_issuer(const std::string& listener, const metadata::ListenerView& opt
                        "use https:// or file: in sasl.oauthbearer.jwks.endpoint.url"});
 }
 
-void check_client_listener(const broker::ListenerSettings& listener,
-                           const metadata::Configs& configs, Exposures& out) {
-    const metadata::ListenerView options(configs, listener.name);
+void check_client_listener(const broker::ListenerSettings& listener, const config::Configs& configs,
+                           Exposures& out) {
+    const config::ListenerView options(configs, listener.name);
     const std::string use_sasl_ssl = "map it to SASL_SSL in listener.security.protocol.map";
-    const bool tls = metadata::by_tls(listener.protocol);
+    const bool tls = config::by_tls(listener.protocol);
     if (!tls) out.push_back({"no-tls", listener.name, "traffic is not encrypted", use_sasl_ssl});
-    if (metadata::by_sasl(listener.protocol)) return check_issuer(listener.name, options, out);
-    if (tls && metadata::text_of(options, "ssl.client.auth") == "required") return;
+    if (config::by_sasl(listener.protocol)) return check_issuer(listener.name, options, out);
+    if (tls && config::text_of(options, "ssl.client.auth") == "required") return;
     out.push_back({"no-login", listener.name, "clients connect without logging in",
                    tls ? absl::StrCat("set listener.name.", absl::AsciiStrToLower(listener.name),
                                       ".ssl.client.auth=required")
@@ -55,15 +55,15 @@ void check_controller_listener(const broker::Settings& settings, Exposures& out)
     const auto& cluster = settings.cluster;
     if (cluster.listen.empty()) return;
     const char* const risk = "any peer can act as a node, without TLS";
-    if (!metadata::by_tls(cluster.protocol)) {
+    if (!config::by_tls(cluster.protocol)) {
         out.push_back({"open-controller", cluster.listener, risk,
                        "map it to SSL in listener.security.protocol.map"});
         return;
     }
-    if (metadata::takes_both(settings.static_configs))
+    if (config::takes_both(settings.static_configs))
         out.push_back({"open-controller", cluster.listener, risk,
                        "set controller.listener.ssl.migration.enable=false"});
-    if (metadata::ListenerView(settings.static_configs, cluster.listener)
+    if (config::ListenerView(settings.static_configs, cluster.listener)
             .emptied("ssl.endpoint.identification.algorithm"))
         out.push_back({"no-host-check", cluster.listener,
                        "nodes don't check each other's host names",
@@ -74,14 +74,14 @@ void check_http_listener(const broker::Settings& settings, Exposures& out) {
     if (!settings.http) return;
     const auto& http = *settings.http;
     const std::string name = broker::HttpSettings::kListener;
-    if (!metadata::by_tls(http.protocol))
+    if (!config::by_tls(http.protocol))
         out.push_back(
             {"no-tls", name,
              settings.authorizer ? "passwords and the console are not encrypted"
                                  : "traffic is not encrypted",
              absl::StrCat("set http.listener=https://", io::host_port(http.host, http.port))});
-    else if (metadata::text_of(metadata::ListenerView(settings.static_configs, name),
-                               "ssl.client.auth") == "required")
+    else if (config::text_of(config::ListenerView(settings.static_configs, name),
+                             "ssl.client.auth") == "required")
         return;
     if (settings.authorizer) {
         if (http.open_metrics)
@@ -90,8 +90,7 @@ void check_http_listener(const broker::Settings& settings, Exposures& out) {
                            "set http.metrics.open=false"});
         return;
     }
-    const auto empty = metadata::Image::empty();
-    const metadata::ConfigView view(*empty, settings.id, settings.static_configs);
+    const config::ConfigView view(settings.static_configs);
     out.push_back({"no-login", name,
                    view.broker_bool("console.messages")
                        ? "the console, its messages and /metrics need no log-in"
@@ -99,7 +98,7 @@ void check_http_listener(const broker::Settings& settings, Exposures& out) {
                    "set authorizer.class.name"});
 }
 
-void check_secret_files(const metadata::Configs& configs, Exposures& out) {
+void check_secret_files(const config::Configs& configs, Exposures& out) {
     namespace fs = std::filesystem;
     for (const auto& [key, path] : configs) {
         if (!key.ends_with("ssl.keystore.location") && !key.ends_with("ssl.key.location") &&

@@ -6,17 +6,17 @@
 #include "absl/strings/ascii.h"
 #include "base/options.h"
 #include "base/text_file.h"
-#include "metadata/environment.h"
-#include "metadata/listener_key.h"
-#include "metadata/listeners.h"
+#include "config/environment.h"
+#include "config/listener_key.h"
+#include "config/listeners.h"
 
 namespace cli {
 
-ImageSources::ImageSources(metadata::ConfigSources& sources, std::string root)
+ImageSources::ImageSources(config::ConfigSources& sources, std::string root)
     : sources_(sources), root_(std::move(root)) {
-    if (const auto properties = metadata::parse_properties(sources.file_text); properties.ok())
+    if (const auto properties = config::parse_properties(sources.file_text); properties.ok())
         for (const auto& property : *properties) options_[property.key] = property.value;
-    for (const auto& setting : metadata::settings_in(sources.environment))
+    for (const auto& setting : config::settings_in(sources.environment))
         options_[setting.key] = setting.value;
     for (const auto& [key, value] : sources.set) options_[key] = value;
     find_listeners();
@@ -29,13 +29,13 @@ void ImageSources::find_listeners() {
     for (const std::string& entry : base::split_list(absl::AsciiStrToUpper(map)))
         protocols[entry.substr(0, entry.find(':'))] = entry.substr(entry.find(':') + 1);
     const auto controllers =
-        metadata::listener_names(option("controller.listener.names").value_or("CONTROLLER"));
+        config::listener_names(option("controller.listener.names").value_or("CONTROLLER"));
     const std::string listed =
         option("listeners").value_or(option("advertised.listeners").value_or(""));
-    for (const std::string& name : metadata::listener_names(listed)) {
-        const auto protocol = metadata::protocol(protocols.try_emplace(name, name).first->second);
+    for (const std::string& name : config::listener_names(listed)) {
+        const auto protocol = config::protocol(protocols.try_emplace(name, name).first->second);
         listeners_.push_back({absl::AsciiStrToLower(name),
-                              protocol.value_or(metadata::Protocol::plaintext),
+                              protocol.value_or(config::Protocol::plaintext),
                               std::ranges::find(controllers, name) != controllers.end()});
     }
 }
@@ -47,8 +47,8 @@ void ImageSources::normalize_listener_keys() {
     for (const Listener& listener : listeners_) names.push_back(listener.name);
     std::map<std::string, std::string> normalized;
     for (const auto& [key, value] : options_) {
-        if (!key.starts_with(metadata::kOfListeners)) continue;
-        if (const auto parsed = metadata::parse_listener_key(key, names); parsed.ok())
+        if (!key.starts_with(config::kOfListeners)) continue;
+        if (const auto parsed = config::parse_listener_key(key, names); parsed.ok())
             normalized[parsed->text()] = value;
     }
     options_.merge(normalized);

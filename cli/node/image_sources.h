@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/status.h"
-#include "metadata/server_properties.h"
+#include "config/server_properties.h"
 
 namespace cli {
 
@@ -15,12 +15,12 @@ class ImageSources {
   public:
     struct Listener {
         std::string name;  // in lower case
-        metadata::Protocol protocol = metadata::Protocol::plaintext;
+        config::Protocol protocol = config::Protocol::plaintext;
         bool controller = false;
     };
 
     /// `root` is prepended to the images' fixed paths; it is empty except in tests.
-    ImageSources(metadata::ConfigSources& sources, std::string root);
+    ImageSources(config::ConfigSources& sources, std::string root);
 
     /// Those that can be parsed. Validation reports the others later.
     const std::vector<Listener>& listeners() const { return listeners_; }
@@ -45,7 +45,7 @@ class ImageSources {
     void find_listeners();
     void normalize_listener_keys();
 
-    metadata::ConfigSources& sources_;
+    config::ConfigSources& sources_;
     const std::string root_;
     std::map<std::string, std::string> options_;
     std::vector<Listener> listeners_;

@@ -27,11 +27,11 @@ class ImageSourcesTest : public testing::Test {
     std::string apply(const std::string& protocols, Strings environment) {
         environment["KAFKA_LISTENERS"] = "IN-SIDE://:9092,OUT://:9093";
         environment["KAFKA_LISTENER_SECURITY_PROTOCOL_MAP"] = protocols;
-        metadata::ConfigSources sources{"", "", environment, {}};
+        config::ConfigSources sources{"", "", environment, {}};
         ImageSources image(sources, root_);
         base::Status status = apply_image_tls(image);
         if (status.ok()) status = apply_image_users(image);
-        const auto read = status.ok() ? metadata::read_server_properties(sources) : status;
+        const auto read = status.ok() ? config::read_server_properties(sources) : status;
         if (read.ok()) options = read->configs();
         return base::message(read.status());
     }
@@ -42,7 +42,7 @@ class ImageSourcesTest : public testing::Test {
 
     static constexpr const char* kTls = "IN-SIDE:PLAINTEXT,OUT:SSL";
     static constexpr const char* kSasl = "IN-SIDE:SASL_PLAINTEXT,OUT:SASL_PLAINTEXT";
-    metadata::Configs options;
+    config::Configs options;
 
   private:
     const std::string root_ = testing::TempDir() + "/image_sources_" + std::to_string(getpid());

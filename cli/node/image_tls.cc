@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/text_file.h"
 #include "cli/node/image_sources.h"
-#include "metadata/listener_key.h"
+#include "config/listener_key.h"
 
 namespace cli {
 
@@ -27,7 +27,7 @@ constexpr SecretVariable kSecretVariables[] = {
 
 bool has_tls_listener(const ImageSources& sources) {
     return std::ranges::any_of(sources.listeners(), [](const auto& listener) {
-        return metadata::by_tls(listener.protocol);
+        return config::by_tls(listener.protocol);
     });
 }
 
@@ -90,7 +90,7 @@ base::Status apply_bitnami_client_auth(ImageSources& sources, bool has_stores) {
             const auto own,
             sources.consume("KAFKA_TLS_" + absl::AsciiStrToUpper(listener.name) + "_CLIENT_AUTH"));
         if (own)
-            sources.set_default(metadata::ListenerKey{listener.name, "", "ssl.client.auth"}.text(),
+            sources.set_default(config::ListenerKey{listener.name, "", "ssl.client.auth"}.text(),
                                 *own);
     }
     return base::ok();

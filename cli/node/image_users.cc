@@ -7,7 +7,7 @@
 #include "base/options.h"
 #include "base/text_file.h"
 #include "cli/node/image_sources.h"
-#include "metadata/listener_key.h"
+#include "config/listener_key.h"
 #include "security/identity/jaas_file.h"
 
 namespace cli {
@@ -17,11 +17,11 @@ namespace {
 using ImageUsers = std::map<std::string, std::string>;  // passwords by name
 
 std::string plain_users_key(const std::string& listener) {
-    return metadata::ListenerKey{listener, "plain", "sasl.jaas.config"}.text();
+    return config::ListenerKey{listener, "plain", "sasl.jaas.config"}.text();
 }
 
 bool serves_sasl(const ImageSources::Listener& listener) {
-    return metadata::by_sasl(listener.protocol) && !listener.controller;
+    return config::by_sasl(listener.protocol) && !listener.controller;
 }
 
 /// Such a node has no listener for clients, but it creates the first SCRAM users.
@@ -33,7 +33,7 @@ bool is_only_controller(const ImageSources& sources) {
 bool enables(const ImageSources& sources, const ImageSources::Listener& listener,
              std::string_view prefix) {
     const std::string key = "sasl.enabled.mechanisms";
-    const auto own = sources.option(metadata::ListenerKey{listener.name, "", key}.text());
+    const auto own = sources.option(config::ListenerKey{listener.name, "", key}.text());
     const auto mechanisms = base::split_list(own.value_or(sources.option(key).value_or("")));
     return serves_sasl(listener) &&
            std::ranges::any_of(mechanisms, [&](const auto& m) { return m.starts_with(prefix); });

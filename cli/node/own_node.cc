@@ -1,6 +1,6 @@
 #include "cli/node/own_node.h"
 
-#include "metadata/config.h"
+#include "config/view.h"
 
 namespace cli {
 
@@ -12,10 +12,9 @@ bool any_address(const std::string& host) {
 
 }  // namespace
 
-base::Result<OwnNode> own_node(const metadata::ServerProperties& properties) {
+base::Result<OwnNode> own_node(const config::ServerProperties& properties) {
     const auto configs = properties.configs();
-    const auto empty = metadata::Image::empty();
-    const metadata::ConfigView view(*empty, metadata::kNoBroker, configs);
+    const config::ConfigView view(configs);
     OwnNode out;
     out.id = static_cast<int32_t>(view.broker_int("node.id"));
     out.broker = !properties.listeners.empty();

@@ -3,7 +3,7 @@
 
 #include "base/status.h"
 #include "cli/client/socket.h"
-#include "metadata/server_properties.h"
+#include "config/server_properties.h"
 
 namespace cli {
 
@@ -14,6 +14,6 @@ struct OwnNode {
     Endpoint address;
 };
 /// kInvalidArgument: its port is drawn when it starts, so that nobody knows it before.
-base::Result<OwnNode> own_node(const metadata::ServerProperties&);
+base::Result<OwnNode> own_node(const config::ServerProperties&);
 
 }  // namespace cli

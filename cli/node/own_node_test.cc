@@ -6,7 +6,7 @@ namespace cli {
 namespace {
 
 OwnNode node(const std::string& file) {
-    const auto properties = metadata::read_server_properties({"file", file, {}, {}});
+    const auto properties = config::read_server_properties({"file", file, {}, {}});
     EXPECT_TRUE(properties.ok()) << properties.status();
     const auto own = own_node(*properties);
     EXPECT_TRUE(own.ok()) << own.status();
@@ -35,7 +35,7 @@ TEST(OwnNode, AMereControllerServesNoClients) {
 }
 
 TEST(OwnNode, APortThatIsDrawnIsNotKnown) {
-    const auto properties = metadata::read_server_properties(
+    const auto properties = config::read_server_properties(
         {"file",
          "listeners=PLAINTEXT://127.0.0.1:0\nadvertised.listeners=PLAINTEXT://a:1",
          {},

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "metadata/broker_options.h"
+#include "config/broker_options.h"
 
 namespace cli {
 namespace {
@@ -12,7 +12,7 @@ namespace {
 bool is_secret_option(std::string_view key) {
     if (key.ends_with("password") || key.ends_with("secret")) return true;
     for (;;) {
-        const base::Option* option = metadata::broker_options().find(key);
+        const base::Option* option = config::broker_options().find(key);
         if (option != nullptr) return option->type == base::OptionType::password;
         const size_t dot = key.find('.');
         if (dot == std::string_view::npos) return false;

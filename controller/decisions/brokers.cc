@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "config/broker_options.h"
 #include "controller/decisions/elections.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
@@ -138,7 +139,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State& state, Registrati
     // Whoever drained it did so for this start.
     if (metadata::drained(state.image, broker.id))
         d.records.push_back(
-            metadata::broker_config_record(broker.id, metadata::kDrained, std::nullopt));
+            metadata::broker_config_record(broker.id, config::kDrained, std::nullopt));
     append_shift(state, {broker.id, leaves}, d.records);
     return d;
 }

@@ -6,24 +6,23 @@
 #include <set>
 
 #include "base/option_text.h"
+#include "config/broker_options.h"
+#include "config/group_options.h"
+#include "config/option_rules.h"
+#include "config/topic_options.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/security.h"
-#include "metadata/broker_options.h"
-#include "metadata/drained.h"
 #include "metadata/features.h"
-#include "metadata/group_options.h"
-#include "metadata/option_rules.h"
 #include "metadata/records.h"
-#include "metadata/topic_options.h"
 
 namespace controller {
 
 namespace {
 
+using config::Configs;
 using kafka::Error;
 using kafka::ErrorCode;
-using metadata::Configs;
 
 constexpr int8_t kTopicResource = 2;
 constexpr int8_t kBrokerResource = 4;
@@ -84,8 +83,7 @@ kafka::Outcome<Resource> find(const State& state, int8_t type, const std::string
 /// What the option would be if nothing were said of this resource, for lists that grow from there.
 std::string in_force(const State& state, const Resource& r, const std::string& name) {
     if (auto it = r.now.find(name); it != r.now.end()) return it->second;
-    if (r.type == kGroupResource)
-        return metadata::group_options().find(name)->fallback.value_or("");
+    if (r.type == kGroupResource) return config::group_options().find(name)->fallback.value_or("");
     auto view = state.configs();
     auto entry = r.type == kTopicResource ? view.topic(Configs{}, name) : view.broker(name);
     return entry.value.value_or("");
@@ -101,7 +99,7 @@ std::string joined(const std::vector<std::string>& words) {
 kafka::Outcome<std::string> checked(const base::Option& option, const std::string& value) {
     if (value.size() > kLongestValue)
         return invalid_config(option.name + " is longer than " + std::to_string(kLongestValue));
-    if (const auto taken = metadata::check_value(option, value); !taken.ok())
+    if (const auto taken = config::check_value(option, value); !taken.ok())
         return invalid_config(base::message(taken));
     return normalized(option, value);
 }
@@ -122,17 +120,17 @@ kafka::Outcome<const base::Option*> option_in(const std::string& of, const base:
 }
 
 kafka::Outcome<const base::Option*> topic_option(const std::string& name) {
-    return option_in("topic ", metadata::topic_options(), name);
+    return option_in("topic ", config::topic_options(), name);
 }
 
 /// What Kafka takes at run time is taken, with or without effect. `all`: for all brokers.
 kafka::Outcome<const base::Option*> broker_option(const std::string& name, bool all) {
-    const base::Option* option = metadata::find_broker_option(name);
+    const base::Option* option = config::find_broker_option(name);
     if (option == nullptr) {
-        const auto foreign = metadata::foreign_key(name);
-        if (foreign.answer == metadata::Foreign::Answer::unknown)
-            return unknown_config("", metadata::broker_options(), name);
-        if (foreign.answer == metadata::Foreign::Answer::refused)
+        const auto foreign = config::foreign_key(name);
+        if (foreign.answer == config::Foreign::Answer::unknown)
+            return unknown_config("", config::broker_options(), name);
+        if (foreign.answer == config::Foreign::Answer::refused)
             return invalid_request(name + " is not supported: " + foreign.why);
     }
     if (option == nullptr || option->scope == base::OptionScope::fixed)
@@ -144,7 +142,7 @@ kafka::Outcome<const base::Option*> broker_option(const std::string& name, bool 
 
 kafka::Outcome<const base::Option*> option_of(const Resource& r, const std::string& name) {
     if (r.type == kTopicResource) return topic_option(name);
-    if (r.type == kGroupResource) return option_in("group ", metadata::group_options(), name);
+    if (r.type == kGroupResource) return option_in("group ", config::group_options(), name);
     return broker_option(name, r.broker == metadata::kNoBroker);
 }
 
@@ -181,7 +179,7 @@ std::optional<Error> apply(const State& state, const Resource& r, const Change& 
 
 /// The topic's own value, or the default: also where only another version can read it.
 int64_t int_or(const Configs& configs, const std::string& name) {
-    const base::Option& option = *metadata::topic_options().find(name);
+    const base::Option& option = *config::topic_options().find(name);
     const auto it = configs.find(name);
     if (it != configs.end())
         if (const auto own = parse(option, it->second); own.ok()) return std::get<int64_t>(*own);
@@ -273,7 +271,7 @@ Decision<Response> decide(const State& state, const Request& request, bool repla
     };
     if (changes("min.insync.replicas") || changes("unclean.leader.election.enable"))
         review_partitions(state, d.records);
-    if (changes(metadata::kDrained)) follow_drains(state, d.records);
+    if (changes(config::kDrained)) follow_drains(state, d.records);
     return d;
 }
 

@@ -23,6 +23,6 @@ Decision<kafka::IncrementalAlterConfigsResponse> incremental_alter_configs(
 // is the removal of whatever is not there. A resource is changed whole or not at all.
 
 /// Configs for a new topic as they are to be stored, in the form that Kafka has; or why not.
-kafka::Outcome<metadata::Configs> new_topic_configs(metadata::Configs);
+kafka::Outcome<config::Configs> new_topic_configs(config::Configs);
 
 }  // namespace controller

@@ -58,7 +58,7 @@ class AlterConfigs : public testing::Test {
         records = decision.records.size();
         return cluster.commit(std::move(decision));
     }
-    const metadata::Configs& topic() const { return cluster.image()->topic_configs("t"); }
+    const config::Configs& topic() const { return cluster.image()->topic_configs("t"); }
     void set_level(int16_t level) {
         cluster.replay({metadata::feature_record(metadata::kMetadataVersion, level)});
     }
@@ -70,12 +70,12 @@ class AlterConfigs : public testing::Test {
 TEST_F(AlterConfigs, SetAndDelete) {
     EXPECT_EQ(code(kTopicResource, "t", {{"retention.ms", kSet, "5"}, {"segment.ms", kSet, "7"}}),
               ErrorCode::none);
-    EXPECT_EQ(topic(), (metadata::Configs{{"retention.ms", "5"}, {"segment.ms", "7"}}));
+    EXPECT_EQ(topic(), (config::Configs{{"retention.ms", "5"}, {"segment.ms", "7"}}));
     EXPECT_EQ(code(kTopicResource, "t", {{"retention.ms", kSet, "5"}}), ErrorCode::none);
     EXPECT_EQ(records, 0u) << "nothing changed";
     EXPECT_EQ(code(kTopicResource, "t", {{"retention.ms", kDelete, std::nullopt}}),
               ErrorCode::none);
-    EXPECT_EQ(topic(), (metadata::Configs{{"segment.ms", "7"}}));
+    EXPECT_EQ(topic(), (config::Configs{{"segment.ms", "7"}}));
     EXPECT_EQ(code(kTopicResource, "t", {{"retention.ms", kDelete, std::nullopt}}),
               ErrorCode::none);
     EXPECT_EQ(records, 0u);
@@ -205,7 +205,7 @@ TEST_F(AlterConfigs, RemovingWhatIsNotThereLeavesTheOtherChangesAlone) {
     EXPECT_EQ(code(kTopicResource, "t",
                    {{"retention.ms", kSet, "43200000"}, {"no.such", kDelete, std::nullopt}}),
               ErrorCode::none);
-    EXPECT_EQ(topic(), (metadata::Configs{{"retention.ms", "43200000"}}));
+    EXPECT_EQ(topic(), (config::Configs{{"retention.ms", "43200000"}}));
     EXPECT_EQ(code(kBrokerResource, "1", {{"num.partitions", kDelete, std::nullopt}}),
               ErrorCode::none);
     EXPECT_EQ(records, 0u);
@@ -258,7 +258,7 @@ TEST_F(AlterConfigs, GroupsNeedNotBeThere) {
     EXPECT_EQ(code(kGroupResource, "g", {{name, kSet, "50000"}}), ErrorCode::unsupported_version);
     set_level(metadata::kLevelWithGroupConfigs);
     EXPECT_EQ(code(kGroupResource, "g", {{name, kSet, "50000"}}), ErrorCode::none);
-    EXPECT_EQ(cluster.image()->group_configs("g"), (metadata::Configs{{name, "50000"}}));
+    EXPECT_EQ(cluster.image()->group_configs("g"), (config::Configs{{name, "50000"}}));
     EXPECT_EQ(code(kGroupResource, "g", {{"streams.rack.aware.assignment.tags", kAppend, "zone"}}),
               ErrorCode::none);
     EXPECT_EQ(cluster.image()->group_configs("g").size(), 2u);
@@ -294,10 +294,10 @@ TEST_F(AlterConfigs, ValuesAreStoredInTheOneFormThatKafkaShows) {
                     {"retention.ms", kSet, "+0003600000"},
                     {"min.cleanable.dirty.ratio", kSet, ".3"}}),
               ErrorCode::none);
-    EXPECT_EQ(topic(), (metadata::Configs{{"cleanup.policy", "compact,delete"},
-                                          {"unclean.leader.election.enable", "true"},
-                                          {"retention.ms", "3600000"},
-                                          {"min.cleanable.dirty.ratio", "0.3"}}));
+    EXPECT_EQ(topic(), (config::Configs{{"cleanup.policy", "compact,delete"},
+                                        {"unclean.leader.election.enable", "true"},
+                                        {"retention.ms", "3600000"},
+                                        {"min.cleanable.dirty.ratio", "0.3"}}));
 }
 
 /// As after a downgrade, or beside nodes of a later version.
@@ -331,14 +331,14 @@ TEST_F(AlterConfigs, TheOlderRequestReplacesAll) {
     replace("t", {{"retention.ms", "5"}, {"segment.ms", "7"}});
     EXPECT_EQ(topic().size(), 2u);
     replace("t", {{"segment.ms", "8"}});
-    EXPECT_EQ(topic(), (metadata::Configs{{"segment.ms", "8"}}));
+    EXPECT_EQ(topic(), (config::Configs{{"segment.ms", "8"}}));
     EXPECT_EQ(replace("t", {{"segment.ms", std::nullopt}}).responses[0].error_code,
               ErrorCode::invalid_request);
     EXPECT_EQ(replace("t", {{"segment.ms", "1"}, {"segment.ms", "2"}}).responses[0].error_code,
               ErrorCode::invalid_request);
     EXPECT_EQ(replace("nowhere", {}).responses[0].error_code,
               ErrorCode::unknown_topic_or_partition);
-    EXPECT_EQ(topic(), (metadata::Configs{{"segment.ms", "8"}}));
+    EXPECT_EQ(topic(), (config::Configs{{"segment.ms", "8"}}));
     replace("t", {});
     EXPECT_TRUE(topic().empty());
 }

@@ -1,7 +1,7 @@
 #pragma once
 #include <vector>
 
-#include "metadata/config.h"
+#include "config/view.h"
 #include "metadata/image.h"
 #include "proto/metadata.pb.h"
 
@@ -21,10 +21,10 @@ struct Decision {
 /// What a decision is made from.
 struct State {
     const metadata::Image& image;
-    const metadata::Configs& static_configs;  // of the node that decides
+    const config::Configs& static_configs;  // of the node that decides
     base::BrokerId self;
 
-    metadata::ConfigView configs() const { return {image, self, static_configs}; }
+    config::ConfigView configs() const { return {image, self, static_configs}; }
 };
 
 }  // namespace controller

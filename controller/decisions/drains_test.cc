@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "config/broker_options.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
@@ -39,7 +40,7 @@ class Drains : public testing::Test {
         auto& r = request.resources.emplace_back();
         r.resource_type = broker_resource;
         r.resource_name = broker;
-        r.configs.push_back({metadata::kDrained, value ? set : remove, value});
+        r.configs.push_back({config::kDrained, value ? set : remove, value});
         auto decision = incremental_alter_configs(cluster.state(), request);
         return cluster.commit(std::move(decision)).responses.at(0).error_code;
     }

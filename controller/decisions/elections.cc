@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "config/min_isr.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/log_election.h"
 #include "metadata/delta.h"
 #include "metadata/drained.h"
-#include "metadata/min_isr.h"
 #include "metadata/partition_state.h"
 #include "metadata/records.h"
 
@@ -22,7 +22,7 @@ using metadata::Partition;
 using Ids = BrokerIds;
 
 size_t effective(int min_isr, const Ids& replicas) {
-    return static_cast<size_t>(metadata::min_isr_in_force(min_isr, replicas.size()));
+    return static_cast<size_t>(config::min_isr_in_force(min_isr, replicas.size()));
 }
 
 /// Ends the reassignment if it can end now.

@@ -35,7 +35,7 @@ class TopicRules {
 
   private:
     const metadata::Image& image_;
-    metadata::ConfigView configs_;
+    config::ConfigView configs_;
     int min_isr_;
     bool unclean_;
     bool records_recovery_;

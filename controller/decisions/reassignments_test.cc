@@ -4,11 +4,11 @@
 
 #include <map>
 
+#include "config/broker_options.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/testing.h"
-#include "metadata/drained.h"
 
 namespace controller {
 namespace {
@@ -336,9 +336,9 @@ TEST_F(InternalReplicas, WaitForEnoughBrokersInService) {
     join(2, true);
     EXPECT_EQ(added(), 0u) << "one more will be there soon";
     join(2);
-    cluster.replay({metadata::broker_config_record(BrokerId{1}, metadata::kDrained, "true")});
+    cluster.replay({metadata::broker_config_record(BrokerId{1}, config::kDrained, "true")});
     EXPECT_EQ(added(), 0u);
-    cluster.replay({metadata::broker_config_record(BrokerId{1}, metadata::kDrained, std::nullopt)});
+    cluster.replay({metadata::broker_config_record(BrokerId{1}, config::kDrained, std::nullopt)});
     EXPECT_EQ(added(), 6u);
 }
 

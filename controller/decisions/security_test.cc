@@ -133,7 +133,7 @@ TEST_F(ScramUsers, TheFirstOnesAreForAClusterWithoutAny) {
 }
 
 bool gets_first_users(const metadata::Image& image) {
-    const metadata::Configs none;
+    const config::Configs none;
     return !first_users({image, none, k0}, {{"ann", "secret"}}, [] { return "salt"; }).empty();
 }
 

@@ -58,7 +58,7 @@ class TestCluster {
         replay({r});
     }
 
-    metadata::Configs static_configs;
+    config::Configs static_configs;
 
   private:
     Controller controller_{metadata::Image::empty()};

@@ -4,10 +4,10 @@
 #include <map>
 #include <set>
 
+#include "config/described_config.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
-#include "metadata/described_config.h"
 #include "metadata/drained.h"
 #include "metadata/records.h"
 
@@ -125,8 +125,8 @@ std::optional<Error> refused_topic_name(const State& state, const std::string& n
     return std::nullopt;
 }
 
-kafka::Outcome<metadata::Configs> configs_of(const CreatableTopic& topic) {
-    metadata::Configs out;
+kafka::Outcome<config::Configs> configs_of(const CreatableTopic& topic) {
+    config::Configs out;
     for (const auto& c : topic.configs) {
         if (!c.value) return Error{ErrorCode::invalid_config, c.name + " has no value"};
         if (!out.emplace(c.name, *c.value).second)
@@ -135,10 +135,10 @@ kafka::Outcome<metadata::Configs> configs_of(const CreatableTopic& topic) {
     return new_topic_configs(std::move(out));
 }
 
-void describe(const State& state, const metadata::Configs& own, TopicResult& result) {
+void describe(const State& state, const config::Configs& own, TopicResult& result) {
     result.configs.emplace();
     for (auto& entry : state.configs().all_topic(own)) {
-        const auto e = metadata::described_for_topic(std::move(entry));
+        const auto e = config::described_for_topic(std::move(entry));
         result.configs->push_back({.name = e.option->name,
                                    .value = e.value,
                                    .read_only = e.read_only,
@@ -150,7 +150,7 @@ void describe(const State& state, const metadata::Configs& own, TopicResult& res
 /// One topic of a request: its replicas and configs, or what is wrong with it.
 struct Planned {
     Replicas replicas;
-    metadata::Configs configs;
+    config::Configs configs;
 };
 kafka::Outcome<Planned> plan(const State& state, const CreatableTopic& topic,
                              const std::set<std::string>& others, size_t partitions_left,

@@ -5,7 +5,6 @@
 
 #include "controller/decisions/elections.h"
 #include "controller/decisions/testing.h"
-#include "metadata/drained.h"
 
 namespace controller {
 namespace {

@@ -61,7 +61,7 @@ class Service {
   public:
     struct Options {
         base::BrokerId id{0};
-        metadata::Configs static_configs;  // of this node
+        config::Configs static_configs;  // of this node
         /// Ids of the voters that the cluster is founded with: before the last of them votes,
         /// nothing is decided, as it would depend on the founder's disk alone.
         std::set<int32_t> founders;

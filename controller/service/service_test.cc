@@ -131,7 +131,7 @@ class ServiceTest : public testing::Test {
     }
 
     storage::MemoryStore store;
-    metadata::Configs static_configs;
+    config::Configs static_configs;
     std::map<std::string, std::string> initial_users;
     std::optional<rights::Authorizer::Settings> authorizer;
     base::InstantMs session_ms = 3000;

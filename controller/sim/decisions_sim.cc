@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/broker_options.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/features.h"
@@ -306,7 +307,7 @@ void DecisionsSim::drain(BrokerId id) {
     auto& r = request.resources.emplace_back();
     r.resource_type = 4;
     r.resource_name = std::to_string(id.value);
-    r.configs.push_back({metadata::kDrained, 0, ends ? "false" : "true"});
+    r.configs.push_back({config::kDrained, 0, ends ? "false" : "true"});
     auto decision = incremental_alter_configs(state(), request);
     if (fault_ == Fault::drained_lead_on)
         std::erase_if(decision.records,
@@ -320,7 +321,7 @@ void DecisionsSim::acknowledge(const TopicPartition& tp) {
     const auto* p = topic->partition(tp.index);
     if (p->leader == metadata::kNoBroker || !at_work(p->leader)) return;
     if (p->isr.size() <
-        static_cast<size_t>(metadata::min_isr(state().configs(), topic->name, p->replicas.size())))
+        static_cast<size_t>(config::min_isr(state().configs(), topic->name, p->replicas.size())))
         return;
     // All of the maximal ISR have to have it: those that the leader has proposed too.
     std::set<BrokerId> members(p->isr.begin(), p->isr.end());

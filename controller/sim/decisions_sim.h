@@ -124,7 +124,7 @@ class DecisionsSim {
     const Fault fault_;
     const bool drains_;  // in seeds of their own, so that all others are what they were before
     std::mt19937_64 random_;
-    metadata::Configs static_configs_;
+    config::Configs static_configs_;
     Controller first_{metadata::Image::empty()}, second_{metadata::Image::empty()};
     std::vector<metadata::ImagePtr> views_;  // that brokers may still have
     std::map<base::BrokerId, Process> processes_;

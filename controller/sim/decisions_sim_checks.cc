@@ -103,13 +103,13 @@ void DecisionsSim::check(const metadata::Image& before) {
     for (const auto& [name, topic] : image().topics()) {
         for (const auto& p : topic->partitions) {
             const auto min_isr =
-                static_cast<size_t>(metadata::min_isr(state().configs(), name, p->replicas.size()));
+                static_cast<size_t>(config::min_isr(state().configs(), name, p->replicas.size()));
             Data& data = data_[{topic->id, p->index}];
             check_row(*p, min_isr);
             const auto* old = before.partition({topic->id, p->index});
             if (old && *old != *p) {
                 // The default rises with a third broker, but what registers it was decided before.
-                const auto min_before = static_cast<size_t>(metadata::min_isr(
+                const auto min_before = static_cast<size_t>(config::min_isr(
                     {before, base::BrokerId{0}, static_configs_}, name, p->replicas.size()));
                 check_change(*old, *p, std::min(min_isr, min_before));
                 check_leader(*old, *p, data,

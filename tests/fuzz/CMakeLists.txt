@@ -21,6 +21,13 @@ if(MOLDAU_FUZZ)
                 controller/quorum/rows.cc controller/quorum/sealed.cc controller/quorum/upgrade.cc
                 storage/store/memory_store.cc
         DEPS moldau_quorum)
+    fuzz_target(metadata_records
+        SOURCES metadata/delta.cc metadata/delta_security.cc metadata/features.cc metadata/image.cc
+                metadata/records.cc metadata/snapshot.cc
+        DEPS moldau_metadata)
+    file(GLOB config_sources RELATIVE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/config/*.cc)
+    list(FILTER config_sources EXCLUDE REGEX "_test")
+    fuzz_target(properties SOURCES ${config_sources} DEPS moldau_base moldau_identity moldau_rights)
     fuzz_target(identity
         SOURCES security/identity/bearer.cc security/identity/crypto.cc security/identity/jaas.cc
                 security/identity/jks.cc security/identity/jwt.cc security/identity/key_formats.cc
@@ -43,6 +50,7 @@ endif()
 
 # What fuzzing found is tried again in every test run, with any compiler.
 foreach(pair broker_request=broker metadata_rows=quorum group_records=groups identity=identity
+             metadata_records=metadata properties=config
              meta_properties=broker raft_message=quorum replication_message=replication_streams)
     string(REGEX MATCH "(.*)=(.*)" _ ${pair})
     set(name ${CMAKE_MATCH_1})

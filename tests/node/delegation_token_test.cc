@@ -19,7 +19,7 @@ class DelegationTokenTest : public NodeTest {
   protected:
     DelegationTokenTest() {
         stop();
-        settings_.listeners.front().protocol = metadata::Protocol::sasl_plaintext;
+        settings_.listeners.front().protocol = config::Protocol::sasl_plaintext;
         auto& configs = settings_.static_configs;
         configs["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512";
         configs["listener.name.plaintext.plain.sasl.jaas.config"] =

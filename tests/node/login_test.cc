@@ -19,7 +19,7 @@ class LoginTest : public NodeTest {
     /// Each test starts it anew, with these settings and its own.
     LoginTest() {
         stop();
-        settings_.listeners.front().protocol = metadata::Protocol::sasl_plaintext;
+        settings_.listeners.front().protocol = config::Protocol::sasl_plaintext;
         settings_.static_configs["sasl.enabled.mechanisms"] = "PLAIN";
         settings_.static_configs["listener.name.plaintext.plain.sasl.jaas.config"] =
             "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"secret\";";
@@ -152,7 +152,7 @@ TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
 }
 
 TEST_F(LoginTest, AListenerWithoutSaslSaysSo) {
-    settings_.listeners.front().protocol = metadata::Protocol::plaintext;
+    settings_.listeners.front().protocol = config::Protocol::plaintext;
     start();
     auto peer = connect();
     EXPECT_EQ(handshake(peer, 1).error_code, ErrorCode::illegal_sasl_state);

@@ -1,14 +1,14 @@
 #include "tests/replication/sim/metadata.h"
 
 #include "base/check.h"
+#include "config/broker_options.h"
+#include "config/view.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/log_reports.h"
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/topics.h"
-#include "metadata/config.h"
-#include "metadata/drained.h"
 #include "metadata/features.h"
 #include "metadata/partition_state.h"
 #include "metadata/records.h"
@@ -58,7 +58,7 @@ void Metadata::commit(controller::Records records) {
 }
 
 int Metadata::min_isr() const {
-    return metadata::min_isr(state().configs(), kTopic, row().replicas.size());
+    return config::min_isr(state().configs(), kTopic, row().replicas.size());
 }
 
 bool Metadata::log_reports() const { return metadata::log_reports_served(image()); }
@@ -85,7 +85,7 @@ Assignment Metadata::assignment(int64_t index) const {
     for (const auto& report : p->log_reports) out.row.reported.push_back(report.broker);
     out.log_reports = metadata::log_reports_served(image);
     out.min_isr =
-        metadata::min_isr({image, BrokerId{0}, static_configs_}, kTopic, p->replicas.size());
+        config::min_isr({image, BrokerId{0}, static_configs_}, kTopic, p->replicas.size());
     for (const auto& [id, broker] : image.brokers())
         out.brokers[id] = {.epoch = broker->epoch, .active = image.active(id)};
     return out;
@@ -205,7 +205,7 @@ void Metadata::configure(const std::string& option, const std::string& value) {
 }
 
 void Metadata::drain(BrokerId id, bool drained) {
-    configure(4, std::to_string(id.value), metadata::kDrained, drained ? "true" : "false");
+    configure(4, std::to_string(id.value), config::kDrained, drained ? "true" : "false");
 }
 
 void Metadata::configure(int8_t resource_type, const std::string& name, const std::string& option,

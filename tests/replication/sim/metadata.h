@@ -86,7 +86,7 @@ class Metadata {
         return std::move(d.response);
     }
 
-    metadata::Configs static_configs_;
+    config::Configs static_configs_;
     controller::Controller controller_{metadata::Image::empty()};
     controller::Sessions sessions_;
     std::vector<metadata::ImagePtr> images_;  // by index

@@ -1,0 +1,16 @@
+moldau_library(config
+    SOURCES
+        described_config.cc environment.cc foreign_options.cc group_options.cc listener_key.cc listener_security.cc
+        migration.cc options_doc.cc properties.cc property_text.cc server_properties.cc templates.cc topic_options.cc
+        value_mistakes.cc view.cc voters.cc
+    THEN
+        broker_options.cc coordinator_options.cc difference_rows.cc differences.cc
+        listener_options.cc listener_view.cc listeners.cc option_rules.cc
+    APART idle_options.cc security_options.cc
+    DEPS base identity rights)
+
+moldau_test(config_test
+    SOURCES
+        differences_test.cc environment_test.cc migration_test.cc options_doc_test.cc properties_test.cc
+        security_options_test.cc server_properties_test.cc templates_test.cc voters_test.cc
+    DEPS config)

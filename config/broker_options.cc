@@ -1,0 +1,485 @@
+#include "config/broker_options.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "config/coordinator_options.h"
+#include "config/differences.h"
+#include "config/security_options.h"
+
+namespace config {
+
+namespace {
+
+using namespace base::option;
+using base::Option;
+using enum base::OptionScope;
+
+constexpr int64_t kForever = INT64_MAX;
+constexpr int32_t kNoLimit = INT32_MAX;
+constexpr int64_t kMsPerHour = 3'600'000;
+constexpr int64_t kMsPerMinute = 60'000;
+
+/// What differs between the nodes of a cluster that are configured alike.
+constexpr std::string_view kWithTemplates[] = {
+    "advertised.listeners",     "broker.id", "broker.rack", "cluster.id", "single.endpoint",
+    "controller.quorum.voters", "listeners", "node.id"};
+
+const char* const kSyncedAnyway = "every acks=all produce is synced, unless write.caching is on";
+
+Option disabled_differences() {
+    auto option = list("disabled.differences", "",
+                       "Differences from Kafka to switch off, by their names in compatibility.md.")
+                      .own();
+    option.choices = switchable_differences();
+    return option;
+}
+
+std::vector<Option> identity() {
+    return {
+        int32("node.id", 0, "This node's number in the cluster, from 0.")
+            .at_least(0)
+            .or_else("broker.id"),
+        int32("broker.id", std::nullopt, "The older name of node.id.")
+            .at_least(0)
+            .or_else("node.id"),
+        list("process.roles", "broker,controller",
+             "What this node does: serve clients (broker), manage the cluster's metadata "
+             "(controller), or both. Where it is not set, a node that controller.quorum.voters "
+             "leaves out is a broker only.")
+            .one_of({"broker", "controller"}),
+        string(
+            "broker.rack", std::nullopt,
+            "Rack (failure domain) of this broker; replicas of a partition are spread over racks."),
+        list("log.dirs", std::nullopt, "Log directories: where partitions are stored.")
+            .or_else("log.dir"),
+        string("replica.selector.class", "org.apache.kafka.common.replica.LeaderSelector",
+               "Which replica a consumer reads from: the leader, or one in its own rack "
+               "(client.rack) where there is one.")
+            .one_of({"org.apache.kafka.common.replica.LeaderSelector",
+                     "org.apache.kafka.common.replica.RackAwareReplicaSelector"}),
+        string("metadata.log.dir", std::nullopt,
+               "Directory of the metadata log. Not set: the first of log.dirs."),
+        string("cluster.id", std::nullopt,
+               "The cluster this node belongs to; generated at the first start where it is not "
+               "set. Data of another cluster is refused.")
+            .own(),
+        list("log.dir", "data", "The older name of log.dirs, used if that is not set."),
+        int64("storage.reserve.bytes", 64 << 20,
+              "Free space to keep on the disk of each log directory. With less, produce requests "
+              "are rejected; internal topics and deletion still work. 0: none.")
+            .at_least(0)
+            .own(),
+        string("log.sync.method", "journal",
+               "How records get onto the disk of a log directory. journal: where partitions sync "
+               "often, by one fdatasync of a journal for all that wait, which takes 64 MiB of "
+               "space. partition: always by one fdatasync for each partition. filesystem: by one "
+               "syncfs for all that wait.")
+            .one_of({"partition", "filesystem", "journal"})
+            .own(),
+        int64("log.scrub.bytes.per.second", 10 << 20,
+              "Bytes per second at which a broker reads its closed segments to verify their "
+              "checksums. 0: never; then only corruption that a read finds is repaired.")
+            .at_least(0)
+            .own(),
+        int64("log.scrub.interval.ms", int64_t{7} * 24 * 3600 * 1000,
+              "Interval in which every closed segment is verified once, if "
+              "log.scrub.bytes.per.second allows it.")
+            .at_least(1)
+            .own(),
+        int64("log.set.aside.bytes", int64_t{1} << 30,
+              "Maximum size, in each log directory, of the records that followers set aside before "
+              "they truncate them. Of a truncation that does not fit, the newest batches are kept. "
+              "0: nothing is set aside.")
+            .at_least(0)
+            .in(cluster)
+            .own(),
+        int64("log.set.aside.ms", int64_t{7} * 24 * 3600 * 1000,
+              "How long set-aside records are kept. -1: until they are deleted.")
+            .at_least(-1)
+            .in(cluster)
+            .own(),
+        string("controller.quorum.voters", "",
+               "The controllers of the cluster, as id@host:port separated by commas, the same on "
+               "every node; each port is that of a controller listener. Empty: a cluster of this "
+               "node alone."),
+        string("controller.quorum.bootstrap.servers", "",
+               "Controllers to contact first, as host:port, separated by commas.")
+            .without_effect("controller.quorum.voters names the controllers"),
+        int32("broker.heartbeat.interval.ms", 500,
+              "Interval between a broker's heartbeats to the controller.")
+            .at_least(1),
+        int32("broker.session.timeout.ms", 3000,
+              "A broker without a heartbeat for this long is fenced. At least three heartbeat "
+              "intervals.")
+            .at_least(1),
+        int32("broker.disk.stall.timeout.ms", 3000,
+              "A broker whose disk sync takes longer than this, or whose event loop stalls for as "
+              "long, asks the controller to elect other leaders until it has recovered.")
+            .at_least(1)
+            .own(),
+        boolean("broker.drained", false,
+                "Whether this broker leads only partitions without another in-sync replica; it "
+                "keeps following the others. Reset by the next start of the broker, where it can't "
+                "be set: see moldau broker drain.")
+            .in(broker)
+            .own(),
+    };
+}
+
+std::vector<Option> network() {
+    return {
+        list("listeners", "PLAINTEXT://:9092,CONTROLLER://:19092",
+             "Addresses to listen on, as NAME://host:port. Without a host: all addresses. The "
+             "controller listener speaks gRPC, with the other nodes and with native clients: a "
+             "node of a cluster of several needs it, a single node may leave it out, and a "
+             "controller-only node has no other listener. Not set: all addresses, at the ports "
+             "that advertised.listeners and this node's entry in controller.quorum.voters have."),
+        list("advertised.listeners", std::nullopt,
+             "Addresses that clients are told to connect to. Not set: those of listeners, with the "
+             "name of the host where they have none."),
+        disabled_differences(),
+        list("librdkafka.software.names", "rdkafka,confluent-kafka,karafka,clickhouse",
+             "A client counts as librdkafka if the software name or version in its ApiVersions "
+             "request contains one of these, in any case. Add a wrapper that sets its own "
+             "client.software.name.")
+            .own(),
+        string("single.endpoint", "",
+               "One address for all brokers, as host:port: that of a load balancer or a tunnel in "
+               "front of them. Clients are told it instead of advertised.listeners, and every "
+               "broker takes any request, passing on what another one must answer. The same on "
+               "every broker. Empty: clients connect to each broker.")
+            .own(),
+        string(
+            "listener.security.protocol.map",
+            "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
+            "What each listener speaks: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The controller "
+            "listener is SSL, where nodes prove themselves by certificates, or PLAINTEXT."),
+        list("controller.listener.names", "CONTROLLER",
+             "The name, in listeners, of the controller listener: where the nodes of the cluster "
+             "reach this one, brokers too, and clients that speak gRPC, not Kafka's protocol. Of "
+             "several names the first that listeners has is used."),
+        boolean("controller.listener.ssl.migration.enable", false,
+                "For the time in which the nodes of a running cluster change to TLS, one by one: "
+                "the controller listener takes connections with TLS and without, and this node "
+                "connects to others as listener.security.protocol.map says. As long as it is on, "
+                "anybody who reaches the listener can do everything.")
+            .own(),
+        string("controller.listener.node.identities", std::nullopt,
+               "The certificates of the cluster's nodes, separated by semicolons: whole subjects, "
+               "SPIFFE ids or DNS names, to which no mapping rule is applied. If it is set, no "
+               "other certificate is a node's. Not set: nodes are recognized by super.users, "
+               "their subjects and their hosts.")
+            .own(),
+        string("inter.broker.listener.name", std::nullopt,
+               "The listener that brokers use among themselves.")
+            .without_effect("brokers speak gRPC among themselves"),
+        string("security.inter.broker.protocol", "PLAINTEXT",
+               "The protocol of the listener that brokers use among themselves.")
+            .one_of({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"})
+            .without_effect("they use the controller listener"),
+        int32("socket.request.max.bytes", 104'857'600, "Largest request, in bytes.").at_least(1),
+        int32("socket.send.buffer.bytes", 102'400,
+              "The socket's send buffer. -1: the system's own.")
+            .at_least(-1)
+            .without_effect("the system sizes the buffers"),
+        int32("socket.receive.buffer.bytes", 102'400,
+              "The socket's receive buffer. -1: the system's own.")
+            .at_least(-1)
+            .without_effect("the system sizes the buffers"),
+        int32("socket.listen.backlog.size", 50, "Connections waiting to be accepted, at most.")
+            .at_least(1)
+            .without_effect("the system's largest backlog is used"),
+        int64("connections.max.idle.ms", 600'000,
+              "An idle connection is closed after this time. -1: never.")
+            .at_least(-1),
+        int64("request.frame.timeout.ms", 30'000,
+              "A connection is closed if a request is not received completely within this time, "
+              "plus a second for each 256 KiB of it.")
+            .at_least(1)
+            .own(),
+        int32("max.connections", 10'000,
+              "Most open connections; capped at half of the limit of open files.")
+            .at_least(0)
+            .in(cluster),
+        int32("max.connections.per.ip", 10'000, "Most open connections from one address.")
+            .at_least(0)
+            .in(cluster),
+        string("max.connections.per.ip.overrides", "",
+               "What single addresses have instead of max.connections.per.ip, as address:count, "
+               "separated by commas: 10.0.0.7:50,[::1]:100. Names of hosts are ignored.")
+            .in(cluster),
+        int32("max.connection.creation.rate", kNoLimit,
+              "New connections a second, at most. Who comes faster has to wait, for up to 10 s, "
+              "and is refused beyond that. 0: no limit.")
+            .at_least(0)
+            .in(cluster),
+        int64(
+            "queued.max.request.bytes", 512 << 20,
+            "Memory for client requests that are being received or processed. Those above 16 KiB "
+            "wait until it has room for the whole request; one that stalls for 5 s while others "
+            "wait (1 s more for each 16 MiB to come) is dropped with its connection. Requests "
+            "forwarded by other brokers and responses that aren't sent from files may take half as "
+            "much each.")
+            .at_least(1 << 20),
+        int32("queued.max.requests", 500, "Most requests in flight on one connection.")
+            .at_least(1)
+            .without_effect("a connection may have 128 requests in flight"),
+        int32("num.network.threads", 0,
+              "Event loops, one thread each; each owns its connections and partitions. 0: one a "
+              "core, or fewer under a CPU limit.")
+            .between(int64_t{0}, int64_t{1024})
+            .in(cluster),
+        int32("num.io.threads", 8, "Threads for blocking work: disk syncs, opening files.")
+            .between(int64_t{1}, int64_t{1024})
+            .in(cluster),
+        int32("background.threads", 10, "Threads for maintenance.")
+            .at_least(1)
+            .without_effect("num.io.threads covers maintenance too")
+            .in(cluster),
+        int32("num.recovery.threads.per.data.dir", 2, "Logs recovered in parallel after a crash.")
+            .at_least(1)
+            .without_effect("num.io.threads recover logs")
+            .in(cluster),
+        int32("fetch.max.bytes", 57'671'680, "Most bytes in the response to one fetch.")
+            .at_least(1024),
+        int32("max.incremental.fetch.session.cache.slots", 1000, "Most fetch sessions kept.")
+            .at_least(0),
+        int32("max.request.partition.size.limit", 2000,
+              "Most partitions in one DescribeTopicPartitions response.")
+            .at_least(1),
+        int64("request.timeout.ms", 30'000, "Timeout of requests between brokers.")
+            .at_least(1)
+            .without_effect("a broker waits for the controller as long as its client does"),
+        string("local.faults.file", "",
+               "For tests: a file of pairs of nodes, `A B` on a line, whose network is cut. "
+               "Changes take effect at once; moldau local cut writes it. Empty: none.")
+            .own(),
+        string("http.listener", ":9644",
+               "Where health and metrics are served over HTTP, as host:port; without a host: at "
+               "all addresses. https://host:port: by TLS, with the keys of "
+               "listener.name.http.ssl.keystore.location or ssl.keystore.location. Empty: not "
+               "served. If the default address is in use, the node starts without it.")
+            .own(),
+        boolean("http.metrics.open", true,
+                "Whether everybody may read /metrics where authorizer.class.name is set. If not, "
+                "that needs a log-in, as all else but the probes does.")
+            .own(),
+        boolean("console.write", false,
+                "Whether the console, at /console of http.listener, can change things: produce "
+                "records, create and configure topics, reset offsets, and manage users and ACLs. "
+                "Each change needs the rights that it needs on the Kafka port.")
+            .own(),
+        boolean("console.messages", false,
+                "Whether everybody who reaches http.listener can read messages in the console of a "
+                "cluster without authorizer.class.name, and make changes with console.write. "
+                "If not, "
+                "only who is at the broker's own machine can.")
+            .own(),
+        list("console.hosts", "",
+             "Names by which browsers may open the console of a cluster without "
+             "authorizer.class.name, beside addresses, names without a dot, and those of the "
+             "brokers. Others may be a foreign site's that leads here.")
+            .own(),
+        int64("ready.timeout.ms", 600'000,
+              "After a start, /readyz waits at most this long for the broker's replicas to be back "
+              "in sync.")
+            .at_least(0)
+            .own(),
+    };
+}
+
+std::vector<Option> topics() {
+    return {
+        boolean("auto.create.topics.enable", true,
+                "Whether a topic is created when a client that allows it first requests it."),
+        boolean("delete.topic.enable", true, "Whether topics can be deleted."),
+        int32("num.partitions", 1, "Partitions of a new topic, unless the request says otherwise.")
+            .at_least(1),
+        int32("default.replication.factor", 1,
+              "Replicas of a new topic, unless the request says otherwise. Where it is not set: 3 "
+              "once the cluster has three brokers.")
+            .between(int64_t{1}, int64_t{INT16_MAX}),
+        int32("min.insync.replicas", 1,
+              "With fewer in-sync replicas, a produce with acks=all is rejected. Where it is not "
+              "set: 2 once the cluster has three brokers.")
+            .at_least(1)
+            .in(cluster),
+        boolean("unclean.leader.election.enable", false,
+                "Whether a replica that may lack acknowledged records can become leader.")
+            .in(cluster),
+        int64("replica.lag.time.max.ms", 30'000,
+              "A follower that has not caught up with its leader for this long is removed from the "
+              "ISR.")
+            .at_least(1),
+        boolean(
+            "write.caching", false,
+            "Acknowledge acks=all once all in-sync replicas have the record in memory, as Kafka "
+            "does, instead of on disk.")
+            .in(cluster)
+            .own(),
+        boolean(
+            "auto.leader.rebalance.enable", true,
+            "Whether leadership returns to a partition's preferred replica when it is in sync."),
+        int64("leader.imbalance.check.interval.seconds", 300,
+              "Interval at which the controller checks for leaders other than the preferred ones.")
+            .at_least(1),
+        int32("leader.imbalance.per.broker.percentage", 10,
+              "Share of the partitions with a broker as preferred leader that others may lead "
+              "before the controller elects it.")
+            .at_least(0),
+    };
+}
+
+std::vector<Option> logs() {
+    return {
+        list("log.cleanup.policy", "delete", "Default of cleanup.policy.")
+            .one_of({"compact", "delete"})
+            .in(cluster),
+        int64("log.retention.ms", std::nullopt, "Default of retention.ms. -1: kept however old.")
+            .at_least(-1)
+            .in(cluster)
+            .or_else("log.retention.minutes", kMsPerMinute)
+            .or_else("log.retention.hours", kMsPerHour),
+        int32("log.retention.minutes", std::nullopt, "As log.retention.ms, which takes precedence.")
+            .at_least(-1),
+        int32("log.retention.hours", 168,
+              "As log.retention.ms and log.retention.minutes, which take precedence.")
+            .at_least(-1),
+        int64("log.retention.bytes", -1, "Default of retention.bytes.").at_least(-1).in(cluster),
+        int64("log.retention.check.interval.ms", 300'000,
+              "Interval between retention checks; the first comes after 30 s at most.")
+            .at_least(1),
+        int32("log.segment.bytes", 1 << 30, "Default of segment.bytes.").at_least(1024).in(cluster),
+        int64("log.roll.ms", std::nullopt, "Default of segment.ms.")
+            .at_least(1)
+            .in(cluster)
+            .or_else("log.roll.hours", kMsPerHour),
+        int32("log.roll.hours", 168, "As log.roll.ms, which takes precedence.").at_least(1),
+        int64("log.roll.jitter.ms", std::nullopt, "Default of segment.jitter.ms.")
+            .at_least(0)
+            .in(cluster)
+            .or_else("log.roll.jitter.hours", kMsPerHour),
+        int32("log.roll.jitter.hours", 0, "As log.roll.jitter.ms, which takes precedence.")
+            .at_least(0),
+        int32("log.index.size.max.bytes", 10 << 20, "Default of segment.index.bytes.")
+            .at_least(4)
+            .in(cluster),
+        int32("log.index.interval.bytes", 4096, "Default of index.interval.bytes.")
+            .at_least(0)
+            .in(cluster),
+        int64("log.segment.delete.delay.ms", 60'000, "Default of file.delete.delay.ms.")
+            .at_least(0)
+            .in(cluster),
+        boolean("log.preallocate", false, "Default of preallocate.")
+            .in(cluster)
+            .without_effect("segments grow as they are written"),
+        int64("log.flush.interval.messages", kForever, "Default of flush.messages.")
+            .at_least(1)
+            .in(cluster)
+            .without_effect(kSyncedAnyway),
+        int64("log.flush.interval.ms", std::nullopt, "Default of flush.ms.")
+            .at_least(0)
+            .in(cluster)
+            .or_else("log.flush.scheduler.interval.ms")
+            .without_effect(kSyncedAnyway),
+        int64("log.flush.scheduler.interval.ms", kForever,
+              "Interval between checks for logs to flush.")
+            .at_least(0)
+            .without_effect(kSyncedAnyway),
+        int32("message.max.bytes", 1'048'588, "Default of max.message.bytes.")
+            .at_least(0)
+            .in(cluster),
+        string("compression.type", "producer", "Default of the topic option.")
+            .one_of({"uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"})
+            .in(cluster),
+        int32("compression.gzip.level", -1, "Default of the topic option.")
+            .between(int64_t{-1}, int64_t{9})
+            .not_zero()
+            .in(cluster),
+        int32("compression.lz4.level", 9, "Default of the topic option.")
+            .between(int64_t{1}, int64_t{17})
+            .in(cluster),
+        int32("compression.zstd.level", 3, "Default of the topic option.")
+            .between(int64_t{-131072}, int64_t{22})
+            .in(cluster),
+        string("log.message.timestamp.type", "CreateTime", "Default of message.timestamp.type.")
+            .one_of({"CreateTime", "LogAppendTime"})
+            .in(cluster),
+        int64("log.message.timestamp.before.max.ms", kForever,
+              "Default of message.timestamp.before.max.ms.")
+            .at_least(0)
+            .in(cluster),
+        int64("log.message.timestamp.after.max.ms", 3'600'000,
+              "Default of message.timestamp.after.max.ms.")
+            .at_least(0)
+            .in(cluster),
+        int32("producer.id.expiration.ms", 86'400'000,
+              "An idempotent producer's state expires after this time without a write.")
+            .at_least(1)
+            .in(cluster),
+        int64("leader.replication.throttled.rate", kForever,
+              "Bytes per second that this broker sends as leader of the partitions in "
+              "leader.replication.throttled.replicas, to all followers that are not in sync "
+              "together.")
+            .at_least(0)
+            .in(cluster),
+        int64("follower.replication.throttled.rate", kForever,
+              "Bytes per second that this broker receives, while it is not in sync, for the "
+              "partitions in follower.replication.throttled.replicas; their leaders share it.")
+            .at_least(0)
+            .in(cluster),
+    };
+}
+
+std::vector<Option> compaction() {
+    return {
+        boolean("log.cleaner.enable", true, "Whether compacted topics are compacted."),
+        int64("log.cleaner.delete.retention.ms", 86'400'000, "Default of delete.retention.ms.")
+            .at_least(0)
+            .in(cluster),
+        int64("log.cleaner.min.compaction.lag.ms", 0, "Default of min.compaction.lag.ms.")
+            .at_least(0)
+            .in(cluster),
+        int64("log.cleaner.max.compaction.lag.ms", kForever, "Default of max.compaction.lag.ms.")
+            .at_least(1)
+            .in(cluster),
+        float64("log.cleaner.min.cleanable.ratio", "0.5", "Default of min.cleanable.dirty.ratio.")
+            .between(0.0, 1.0)
+            .in(cluster),
+        int64("log.cleaner.backoff.ms", 15'000,
+              "How long a broker waits before it looks for logs to compact again, when there was "
+              "none.")
+            .at_least(0)
+            .in(cluster),
+        int64(
+            "log.cleaner.dedupe.buffer.size", int64_t{56} << 20,
+            "Most memory for the keys of the log that is being compacted, 13 bytes for each; a log "
+            "with more new keys takes several passes.")
+            .in(cluster),
+        float64("log.cleaner.io.max.bytes.per.second", "1.7976931348623157E308",
+                "Bytes per second that compaction reads and writes.")
+            .in(cluster),
+    };
+}
+
+base::OptionTable table() {
+    std::vector<Option> all;
+    for (auto part : {identity(), network(), topics(), logs(), compaction(), coordinator_options(),
+                      security_options()})
+        for (auto& option : part) all.push_back(std::move(option));
+    return base::OptionTable(std::move(all));
+}
+
+}  // namespace
+
+const base::OptionTable& broker_options() {
+    static const base::OptionTable options = table();
+    return options;
+}
+
+bool takes_templates(std::string_view option) {
+    return std::ranges::find(kWithTemplates, option) != std::end(kWithTemplates);
+}
+
+}  // namespace config

@@ -1,0 +1,220 @@
+// The table of intended differences from Kafka. After a change, renew docs/compatibility.md from
+// `moldau config differences`.
+#include "config/differences.h"
+
+namespace config {
+
+namespace {
+
+using Clients = DifferenceRow::Clients;
+
+constexpr DifferenceRow kDifferenceRows[] = {
+    // ------------------------------------------------------------------------------- failover
+    {.name = "refresh-on-lost-leader",
+     .id = Difference::refresh_on_lost_leader,
+     .clients = Clients::librdkafka,
+     .what = "When a leader is fenced, the other brokers close the connections that named it or "
+             "use its topics, and answer their last produces with error 6. Never a connection "
+             "of a group or with acks=0",
+     .why = "The client [leaves a frozen leader](decisions/"
+            "0012-connections-end-to-refresh-metadata.md) in seconds instead of a minute",
+     .test = "tests/cluster/test_lost_leaders.py::test_librdkafka_leaves_a_frozen_leader"},
+    {.name = "close-stalled-transaction",
+     .id = Difference::close_stalled_transaction,
+     .clients = Clients::librdkafka,
+     .what = "For 15 minutes after a broker left, a connection is closed if it is silent for half "
+             "a second after AddOffsetsToTxn",
+     .why = "The client looks for a group's new coordinator only when a connection closes",
+     .test = "tests/node/stall_test.cc::"
+             "AConnectionEndsWhoseTransactionStandsStillOnceABrokerIsLost"},
+    {.name = "order-at-new-leader",
+     .id = Difference::order_at_new_leader,
+     .clients = Clients::librdkafka_and_moldau,
+     .what = "A new leader answers [error 19](replication.md#producers-that-come-to-a-new-leader) "
+             "to a batch that may have overtaken an earlier one",
+     .why = "librdkafka would report a lost batch as delivered, or write batches twice",
+     .test = "tests/cluster/test_idempotence.py::"
+             "test_a_new_leader_takes_no_later_batch_before_the_first"},
+    {.name = "reject-behind-rejected",
+     .id = Difference::reject_behind_rejected,
+     .what = "Batches sent behind one that was rejected with a retriable error get that error, "
+             "not error 45",
+     .why = "The retry of the first batch could be taken for a duplicate and be lost",
+     .test = "tests/cluster/test_idempotence.py::"
+             "test_what_was_sent_behind_a_refused_batch_is_refused_like_it"},
+    {.name = "close-before-shutdown",
+     .id = Difference::close_before_shutdown,
+     .what = "A stopping broker closes its connections once their requests are answered, then "
+             "serves new ones for up to a second",
+     .why = "No response is cut off, and clients learn the new leaders before they are refused",
+     .test = "tests/cluster/test_clean_stop.py::"
+             "test_who_connects_again_while_a_broker_stops_is_told_who_leads"},
+    {.name = "isolated-leader",
+     .id = Difference::isolated_leader,
+     .what = "A leader that reaches neither a controller nor all its in-sync followers answers "
+             "error 6, names no leader, and closes the connection that asked. When it loses only "
+             "the controller, ListOffsets waits during the first three seconds",
+     .why = "It [may have been replaced](replication.md#a-leader-that-was-deposed-without-knowing-"
+            "it): acks=1 records would be lost, and consumers would reset their positions",
+     .test = "tests/cluster/test_deposed_leaders.py::test_what_others_have_is_not_past_the_end"},
+    {.name = "wait-for-election",
+     .id = Difference::wait_for_election,
+     .what = "Metadata and FindCoordinator wait up to half a second rather than name a broker "
+             "whose process is gone",
+     .why = "Clients double their backoff with each stale response",
+     .test = "broker/replicas/awaited_elections_test.cc::WhoAsksIsToldOnceTheLostBrokerIsFenced"},
+    {.name = "wait-for-coordinator",
+     .id = Difference::wait_for_coordinator,
+     .what = "A transaction coordinator holds requests for up to half a second while it loads "
+             "(error 14), and up to a second while the previous transaction ends (error 51)",
+     .why = "Clients back off for longer, and kafkajs does not retry a commit",
+     .test = "transactions/coordinator_test.cc::WhatComesForABusyIdIsAnsweredAsSoonAsItCan"},
+    // ------------------------------------------------------------------------------- requests
+    {.name = "wait-for-new-topic",
+     .id = Difference::wait_for_new_topic,
+     .what = "While a controller is reachable, a request for an unknown topic waits up to half a "
+             "second for newer metadata, and one that auto-creates a topic up to five, before it "
+             "gets error 3",
+     .why = "A topic can be used at every broker as soon as it is created",
+     .test = "tests/cluster/test_new_topics.py::test_a_new_topic_is_known_everywhere"},
+    {.name = "concurrent-requests",
+     .id = Difference::concurrent_requests,
+     .what = "A connection's requests run [side by side](decisions/0007-requests-side-by-side.md) "
+             "where their order of effects is kept; responses stay in order",
+     .why = "Pipelined produces share one sync and one round of replication",
+     .test = "tests/node/pipeline_test.cc::AWaitingFetchHoldsUpTheAnswersAfterItButNotTheWork"},
+    {.name = "one-address",
+     .what = "With `single.endpoint`, every broker [forwards](configuration.md#one-address-for-all-"
+             "brokers) what another must answer. A quota then delays only the requests for the "
+             "broker that charges it",
+     .why = "One load balancer is enough",
+     .test = "tests/cluster/test_single_endpoint.py::test_kafka_python_writes_and_reads",
+     .option = "off by default"},
+    {.name = "commit-outcomes",
+     .what = "With EndTxn 5, committing an empty transaction succeeds, and a commit that lost "
+             "against a timeout is error 90. Kafka 4.4 answers error 48 to both",
+     .why = "They follow Kafka's later fixes, such as KAFKA-20785",
+     .test = "transactions/decisions_test.cc::AnEndWithAnEpochOfItsOwn"},
+    {.name = "invalid-new-topic",
+     .what = "Metadata answers error 17 instead of 3 for a topic that can't be auto-created "
+             "because its name is reserved or collides with another",
+     .why = "The client fails at once instead of retrying until its timeout",
+     .test = "controller/decisions/topics_test.cc::CollideInDotsAndUnderscores"},
+    {.name = "repeated-topic",
+     .what = "A topic or resource that a request names several times is answered once",
+     .why = "A small request could ask for a huge response",
+     .test = "tests/node/topics_test.cc::ATopicThatIsAskedForManyTimesIsToldOnce"},
+    {.name = "negative-fetch-size",
+     .what = "A negative `max_bytes` of a Fetch is error 42",
+     .why = "It is a client's bug",
+     .test = "tests/cluster/test_bad_requests.py::test_negative_limits_of_a_fetch"},
+    // ----------------------------------------------------------------------------- durability
+    {.name = "synced-acks",
+     .what = "[acks=all means on disk](durability.md#acksall-means-on-disk), and records are "
+             "readable once they are. ListOffsets waits for a running sync of a sole replica",
+     .why = "Acknowledged records survive the power loss of all nodes",
+     .test = "tests/node/produce_test.cc::WhatIsAcknowledgedCountsAtOnce",
+     .option = "`write.caching=true`"},
+    {.name = "disk-reserve",
+     .what = "Produce gets error 56 before a disk is full",
+     .why = "Groups, deletion and retention keep working",
+     .test = "tests/node/disk_test.cc::ProduceIsRefusedBeforeTheDiskIsFullAndTheRestGoesOn",
+     .option = "`storage.reserve.bytes=0`"},
+    {.name = "tombstones-wait",
+     .what = "Tombstones and transaction markers outlive `delete.retention.ms` until "
+             "[every replica](decisions/0019-deletes-wait-for-every-replica.md) has compacted "
+             "them, so erasure is late while a broker is away",
+     .why = "A returning replica would bring deleted keys back",
+     .test = "tests/cluster/test_compaction.py::"
+             "test_the_last_value_of_each_key_stays_and_deletes_stay_deleted"},
+    {.name = "compacted-transactions",
+     .what = "Compaction turns committed batches into plain ones, and removes their commit marker "
+             "although records of the transaction remain",
+     .why = "Replicas compact at different times, and none may be left with a transaction without "
+            "an end",
+     .test =
+         "storage/cleaner/pass_transactions_test.cc::RecordsOfSeveralSegmentsOutliveTheirMarker"},
+    {.name = "delete-records-waits",
+     .what = "DeleteRecords waits for all replicas that may lead next, and gets error 7 below "
+             "`min.insync.replicas`",
+     .why = "A new leader would serve the deleted records",
+     .test = "replication/partition_peers_test.cc::ADeletionIsAnsweredOnceWhoMayLeadNextHasMadeIt"},
+    {.name = "offsets-by-topic-id",
+     .what = "A group's offsets for a deleted topic never apply to a new topic of that name, even "
+             "after a crash during the deletion",
+     .why = "The group would skip records",
+     .test = "groups/coordinator_test.cc::ADeletionSparesPositionsOfTheTopicsSuccessor"},
+    // ------------------------------------------------------------------------- administration
+    {.name = "internal-topics",
+     .what = "Creating, growing or deleting an internal topic is error 17",
+     .why = "Its partition count decides where each group and transaction is stored",
+     .test = "tests/node/topics_test.cc::ClientsCantMakeGrowOrDeleteWhatIsInternal"},
+    {.name = "dynamic-options",
+     .what = "Listeners and their keys can't be changed by AlterConfigs (error 42), and unknown "
+             "names are error 40. [Options](options.md) of absent features have no effect, or are "
+             "rejected if they would switch the feature on",
+     .why = "There are no plug-ins, and renewed key files are reloaded automatically",
+     .test = "controller/decisions/configs_test.cc::RefusesEachForItsReason"},
+    {.name = "described-configs",
+     .what = "DescribeConfigs and CreateTopics show normalized values, and the value in effect "
+             "where Kafka has null, as for `log.retention.ms`. Some synonyms, types and limits are "
+             "[Moldau's own](options.md): it accepts a `segment.bytes` below 1 MiB, and "
+             "`min.insync.replicas` for one broker",
+     .why = "What a release has accepted stays accepted",
+     .test = "metadata/config_test.cc::ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName"},
+    {.name = "metadata-version",
+     .what = "`metadata.version` counts Moldau's own levels, which `kafka-features.sh` shows as "
+             "`UNKNOWN 1` and so on",
+     .why = "The metadata log has its own format",
+     .test = "tests/cluster/test_features.py::test_levels_are_shown_raised_and_lowered"},
+    {.name = "state-limits",
+     .what = "Groups, transactional ids and delegation tokens are limited in number and size",
+     .why = "Clients can't exhaust a broker's memory",
+     .test = "transactions/transactions_test.cc::WhatClientsMayMakeItHoldIsBounded"},
+    // ------------------------------------------------------------------------------- security
+    {.name = "connection-limits",
+     .what = "Above `max.connections` a connection is refused instead of queued. Overrides take "
+             "addresses, not host names",
+     .why = "The client moves to another broker at once",
+     .test = "tests/cluster/test_connection_limits.py::test_a_flood_of_connections"},
+    {.name = "fetch-quota",
+     .what = "A consumer over its quota gets its records first, then the pause. "
+             "`request_percentage` counts until a request waits for a disk or another broker",
+     .why = "A batch larger than the quota is still delivered",
+     .test = "broker/handlers/quotas_test.cc::OfConsumersLetABatchPassThatIsLarger"},
+    {.name = "sasl-defaults",
+     .what = "`sasl.enabled.mechanisms` defaults to SCRAM, and OAUTHBEARER never accepts unsigned "
+             "tokens. Nodes authenticate to each other by certificate only",
+     .why = "There is no Kerberos, and an unsigned token proves nothing",
+     .test = "security/identity/jwt_test.cc::TokensWithoutASignatureAreNeverTaken"},
+    {.name = "token-clock-skew",
+     .what = "A token that has expired by less than `sasl.oauthbearer.clock.skew.seconds` gives a "
+             "session for the rest of that time, not one that is over at once",
+     .why = "Clients keep working while the broker's clock is ahead of the issuer's",
+     .test = "security/identity/jwt_test.cc::ASessionLastsThroughTheClockSkew"},
+    {.name = "issuer-down-at-start",
+     .what = "A broker starts although it can't fetch the keys for OAUTHBEARER, and keeps trying",
+     .why = "After a power cut the issuer may come up last",
+     .test = "tests/cluster/test_oauth.py::test_an_issuer_that_is_down_at_the_start"},
+    {.name = "revoked-credentials",
+     .what = "Deleting a user or a delegation token closes its connections",
+     .why = "Access ends at once",
+     .test = "tests/node/delegation_token_test.cc::OutlivesAStartButNotItsEnd"},
+    {.name = "acl-checks",
+     .what =
+         "The controller checks a request by the `super.users` of the client's broker, which has "
+         "checked it too. ACLs compare addresses by value, and `Group:` principals apply to the "
+         "groups of an OAUTHBEARER token",
+     .why = "Rights hold beside controllers of older releases, and need no plug-in",
+     .test = "controller/service/service_test.cc::TheBrokersSettingsApply"},
+    {.name = "key-file-types",
+     .what = "Key files are recognized by their content, whatever `ssl.keystore.type` says",
+     .why = "PEM, PKCS #12 and JKS work without further options",
+     .test = "security/identity/keys_test.cc::StoresOfKeytoolAreRead"},
+};
+
+}  // namespace
+
+std::span<const DifferenceRow> difference_rows() { return kDifferenceRows; }
+
+}  // namespace config

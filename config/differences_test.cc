@@ -1,0 +1,77 @@
+#include "config/differences.h"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+#include <sstream>
+
+#include "base/source_tree.h"
+#include "config/broker_options.h"
+
+namespace config {
+namespace {
+
+std::string source_text(std::string_view path) {
+    const std::ifstream file(base::source_tree(std::string(path)));
+    std::stringstream text;
+    text << file.rdbuf();
+    return text.str();
+}
+
+ClientFamily by_default_names(std::string_view name, std::string_view version) {
+    const auto* option = broker_options().find("librdkafka.software.names");
+    return client_family(name, version, base::split_list(*option->fallback));
+}
+
+TEST(Differences, TheDocumentHasTheTable) {
+    EXPECT_NE(source_text("docs/compatibility.md").find(differences_markdown()), std::string::npos)
+        << "renew it from: build/release/moldau config differences";
+}
+
+TEST(Differences, EachRowNamesATestThatExists) {
+    for (const auto& row : difference_rows()) {
+        const auto split = row.test.find("::");
+        ASSERT_NE(split, std::string_view::npos) << row.name;
+        EXPECT_NE(source_text(row.test.substr(0, split)).find(row.test.substr(split + 2)),
+                  std::string::npos)
+            << row.test;
+    }
+}
+
+TEST(Differences, LibrdkafkaIsRecognizedUnderItsWrappers) {
+    EXPECT_EQ(by_default_names("librdkafka", "2.0.2"), ClientFamily::librdkafka);
+    EXPECT_EQ(by_default_names("confluent-kafka-go", "2.3.0"), ClientFamily::librdkafka);
+    EXPECT_EQ(by_default_names("my-app", "1.0-librdkafka-2.3"), ClientFamily::librdkafka);
+    EXPECT_EQ(by_default_names("ClickHouse", "v24.1"), ClientFamily::librdkafka);
+    for (const auto* name : {"apache-kafka-java", "kgo", "sarama", "kafka-python", "aiokafka", ""})
+        EXPECT_EQ(by_default_names(name, "1.0"), ClientFamily::other) << name;
+}
+
+TEST(Differences, ApplyOnlyToTheirClients) {
+    const Differences all;
+    EXPECT_TRUE(all.applies(Difference::refresh_on_lost_leader, ClientFamily::librdkafka));
+    EXPECT_FALSE(all.applies(Difference::refresh_on_lost_leader, ClientFamily::moldau));
+    EXPECT_FALSE(all.applies(Difference::refresh_on_lost_leader, ClientFamily::other));
+    EXPECT_TRUE(all.applies(Difference::order_at_new_leader, ClientFamily::moldau));
+    EXPECT_FALSE(all.applies(Difference::order_at_new_leader, ClientFamily::other));
+    EXPECT_TRUE(all.applies(Difference::wait_for_election, ClientFamily::other));
+}
+
+TEST(Differences, EachNameSwitchesOffItsOwn) {
+    for (const auto& name : switchable_differences()) {
+        const Differences others(std::vector{name});
+        for (const auto& row : difference_rows()) {
+            if (!row.id) continue;
+            EXPECT_EQ(others.applies(*row.id, ClientFamily::librdkafka), row.name != name) << name;
+        }
+    }
+}
+
+TEST(Differences, OnlySwitchableNamesAreAccepted) {
+    const auto& option = *broker_options().find("disabled.differences");
+    EXPECT_TRUE(base::parse(option, "wait-for-election, isolated-leader").ok());
+    EXPECT_FALSE(base::parse(option, "tombstones-wait").ok());
+}
+
+}  // namespace
+}  // namespace config

@@ -1,0 +1,142 @@
+#include <cstdint>
+
+#include "config/broker_options.h"
+
+namespace config {
+
+namespace {
+
+using namespace base::option;
+using base::Option;
+using enum base::OptionScope;
+
+constexpr int64_t kForever = INT64_MAX;
+
+std::vector<Option> threads_and_logs() {
+    const char* const cleaner = "the cleaner has its own pace";
+    return {
+        int32("log.cleaner.threads", 1, cleaner).at_least(0),
+        float64("log.cleaner.io.buffer.load.factor", "0.9", cleaner),
+        int32("log.cleaner.io.buffer.size", 524'288, cleaner).at_least(0),
+        int32("num.replica.fetchers", 1, "replication is a stream here, not fetches").at_least(1),
+        int64("replica.alter.log.dirs.io.max.bytes.per.second", kForever,
+              "replicas do not move between directories yet")
+            .at_least(0),
+        int32("max.decompressed.message.bytes", 2'147'483'639, "decompression has a fixed bound")
+            .at_least(1),
+        list("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter",
+             "only a JVM needs it"),
+        list("config.providers", "", "values are taken as they are"),
+    };
+}
+
+std::vector<Option> groups_and_producers() {
+    std::vector<Option> out = {
+        int32("group.coordinator.cached.buffer.max.bytes", 1'048'588, "groups live on the shards")
+            .at_least(512 * 1024),
+        int32("share.coordinator.cached.buffer.max.bytes", 1'048'588, "share groups are not served")
+            .at_least(512 * 1024),
+    };
+    for (const std::string kind : {"consumer", "share", "streams"}) {
+        const std::string why = "only the classic group protocol is served yet";
+        out.push_back(int32("group." + kind + ".assignment.interval.ms", 1000, why).at_least(0));
+        out.push_back(boolean("group." + kind + ".assignor.offload.enable", true, why));
+    }
+    return out;
+}
+
+std::vector<Option> tiers() {
+    const char* const why = "tiered storage is not served";
+    return {
+        boolean("follower.fetch.last.tiered.offset.enable", false, why),
+        int64("log.local.retention.ms", -2, why).at_least(-2),
+        int64("log.local.retention.bytes", -2, why).at_least(-2),
+        int64("log.remote.copy.lag.ms", 0, why).at_least(-1),
+        int64("log.remote.copy.lag.bytes", 0, why).at_least(-1),
+        int64("remote.log.index.file.cache.total.size.bytes", int64_t{1} << 30, why).at_least(1),
+        int64("remote.log.manager.copy.max.bytes.per.second", kForever, why).at_least(1),
+        int64("remote.log.manager.fetch.max.bytes.per.second", kForever, why).at_least(1),
+        int32("remote.log.manager.copier.thread.pool.size", 10, why).at_least(-1),
+        int32("remote.log.manager.expiration.thread.pool.size", 10, why).at_least(-1),
+        int32("remote.log.manager.follower.thread.pool.size", 2, why).at_least(-1),
+        int32("remote.log.reader.threads", 10, why).at_least(1),
+        int32("remote.fetch.max.wait.ms", 500, why).at_least(1),
+        int64("remote.list.offsets.request.timeout.ms", 30'000, why).at_least(1),
+    };
+}
+
+constexpr const char* kOneTls = "OpenSSL speaks TLS here";
+constexpr const char* kByContent = "what a file is shows in it";
+constexpr const char* kNoKerberos = "Kerberos is not served";
+constexpr const char* kOwnLogin = "brokers prove themselves by certificates";
+
+std::vector<Option> security() {
+    return {
+        string("ssl.protocol", "TLSv1.3", "ssl.enabled.protocols says which versions are spoken"),
+        string("ssl.provider", std::nullopt, kOneTls),
+        string("ssl.keymanager.algorithm", "SunX509", kOneTls),
+        string("ssl.trustmanager.algorithm", "PKIX", kOneTls),
+        string("ssl.secure.random.implementation", std::nullopt, kOneTls),
+        string("sasl.mechanism.inter.broker.protocol", "GSSAPI", kOwnLogin),
+        string("sasl.kerberos.service.name", std::nullopt, kNoKerberos),
+        string("sasl.kerberos.kinit.cmd", "/usr/bin/kinit", kNoKerberos),
+        float64("sasl.kerberos.ticket.renew.window.factor", "0.8", kNoKerberos),
+        float64("sasl.kerberos.ticket.renew.jitter", "0.05", kNoKerberos),
+        int64("sasl.kerberos.min.time.before.relogin", 60'000, kNoKerberos),
+        list("sasl.kerberos.principal.to.local.rules", "DEFAULT", kNoKerberos),
+        float64("sasl.login.refresh.window.factor", "0.8", kOwnLogin).between(0.5, 1.0),
+        float64("sasl.login.refresh.window.jitter", "0.05", kOwnLogin).between(0.0, 0.25),
+        int16("sasl.login.refresh.min.period.seconds", 60, kOwnLogin)
+            .between(int64_t{0}, int64_t{900}),
+        int16("sasl.login.refresh.buffer.seconds", 300, kOwnLogin)
+            .between(int64_t{0}, int64_t{3600}),
+        string("principal.builder.class",
+               "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
+               "ssl.principal.mapping.rules names the users of certificates"),
+        list("cordoned.log.dirs", "", "every directory takes replicas"),
+    };
+}
+
+/// Not even Kafka changes them at run time.
+std::vector<Option> at_start() {
+    return {
+        boolean("remote.log.storage.system.enable", false, "tiered storage is not served"),
+        string("ssl.keystore.type", "JKS", kByContent),
+        string("ssl.truststore.type", "JKS", kByContent),
+        string("sasl.server.callback.handler.class", std::nullopt,
+               "tokens are verified by sasl.oauthbearer.jwks.endpoint.url")
+            .one_of({"org.apache.kafka.common.security.oauthbearer."
+                     "OAuthBearerValidatorCallbackHandler",
+                     "org.apache.kafka.common.security.oauthbearer.secured."
+                     "OAuthBearerValidatorCallbackHandler"}),
+    };
+}
+
+base::OptionTable table() {
+    std::vector<Option> all;
+    const auto add = [&](std::vector<Option> options, base::OptionScope scope) {
+        for (auto& option : options) {
+            const std::string why = option.doc;
+            all.push_back(std::move(option).in(scope).without_effect(why));
+        }
+    };
+    for (auto part : {threads_and_logs(), groups_and_producers(), tiers()})
+        add(std::move(part), cluster);
+    add(security(), broker);
+    add(at_start(), fixed);
+    return base::OptionTable(std::move(all));
+}
+
+}  // namespace
+
+const base::OptionTable& idle_options() {
+    static const base::OptionTable options = table();
+    return options;
+}
+
+const base::Option* find_broker_option(std::string_view name) {
+    const base::Option* option = broker_options().find(name);
+    return option != nullptr ? option : idle_options().find(name);
+}
+
+}  // namespace config

@@ -1,0 +1,78 @@
+#include "config/listener_key.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "absl/strings/ascii.h"
+#include "base/options.h"
+#include "config/broker_options.h"
+
+namespace config {
+
+namespace {
+
+constexpr std::string_view kMechanisms[] = {"plain", "scram-sha-256", "scram-sha-512",
+                                            "oauthbearer", "gssapi"};
+
+char folded(char c) { return c == '_' || c == '-' ? '.' : absl::ascii_tolower(c); }
+
+/// What follows the name and a dot; nothing: the text does not begin so.
+std::optional<std::string_view> after(std::string_view name, std::string_view text) {
+    const bool begins = text.size() > name.size() && text[name.size()] == '.' &&
+                        std::ranges::equal(name, text.substr(0, name.size()), {}, folded, folded);
+    if (!begins) return std::nullopt;
+    return text.substr(name.size() + 1);
+}
+
+ListenerKey of_listener(const std::string& listener, std::string_view rest) {
+    ListenerKey out{absl::AsciiStrToLower(listener), "", std::string(rest)};
+    for (const auto mechanism : kMechanisms)
+        if (const auto option = after(mechanism, rest)) {
+            out.mechanism = mechanism;
+            out.option = *option;
+        }
+    return out;
+}
+
+/// The listener that the text was probably to begin with; empty: none is near.
+std::string nearest(std::string_view text, const std::vector<std::string>& listeners) {
+    constexpr size_t kSlips = 2, kLongestName = 200;
+    size_t least = kSlips + 1;
+    std::string out;
+    for (size_t dot = text.find('.'); dot < kLongestName; dot = text.find('.', dot + 1))
+        for (const auto& listener : listeners) {
+            const auto slips =
+                base::edit_distance(text.substr(0, dot), absl::AsciiStrToLower(listener));
+            if (slips >= least) continue;
+            least = slips;
+            out = listener;
+        }
+    return out;
+}
+
+}  // namespace
+
+std::string ListenerKey::text() const {
+    return std::string(kOfListeners) + listener + "." + mechanism + (mechanism.empty() ? "" : ".") +
+           option;
+}
+
+base::Result<ListenerKey> parse_listener_key(std::string_view key,
+                                             const std::vector<std::string>& listeners) {
+    const auto text = key.substr(kOfListeners.size());
+    std::optional<ListenerKey> out;
+    for (const auto& listener : listeners) {
+        const auto rest = after(listener, text);
+        if (!rest) continue;
+        auto found = of_listener(listener, *rest);
+        // The names of two listeners may begin alike: SASL and SASL_SSL.
+        if (find_broker_option(found.option) != nullptr) return found;
+        if (!out) out = std::move(found);
+    }
+    if (out) return *std::move(out);
+    const auto meant = nearest(text, listeners);
+    return base::invalid(std::string(key.substr(0, 200)) + ": there is no such listener" +
+                         (meant.empty() ? "" : "; did you mean " + meant + "?"));
+}
+
+}  // namespace config

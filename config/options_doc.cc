@@ -1,0 +1,151 @@
+#include "config/options_doc.h"
+
+#include "config/broker_options.h"
+#include "config/group_options.h"
+#include "config/option_rules.h"
+#include "config/security_options.h"
+#include "config/topic_options.h"
+
+namespace config {
+
+namespace {
+
+using base::Option;
+using base::OptionType;
+
+std::string range(const Option& o) {
+    if (!o.choices.empty()) {
+        std::string out;
+        for (const auto& c : o.choices) out += (out.empty() ? "" : ", ") + c;
+        return out;
+    }
+    bool integer =
+        o.type == OptionType::int16 || o.type == OptionType::int32 || o.type == OptionType::int64;
+    if (o.type == OptionType::float64) return o.most_double == 1 ? "0 to 1" : "";
+    if (!integer) return "";
+    bool floor = o.least != INT64_MIN, ceiling = o.most != INT64_MAX;
+    std::string out;
+    if (floor && ceiling) out = std::to_string(o.least) + " to " + std::to_string(o.most);
+    else if (floor) out = "at least " + std::to_string(o.least);
+    if (o.without_zero) out += out.empty() ? "not 0" : ", not 0";
+    return out;
+}
+
+std::string scope(const Option& o) {
+    if (start_decides(o.name)) return "at start";
+    switch (o.scope) {
+        case base::OptionScope::fixed:
+            return "at start";
+        case base::OptionScope::broker:
+            return "at run time, for one broker";
+        case base::OptionScope::cluster:
+            return "at run time, for one broker or all";
+        case base::OptionScope::topic:
+            return "at run time, for each topic";
+        case base::OptionScope::group:
+            return "at run time, for each group";
+    }
+    return "";
+}
+
+std::string fallback(const Option& o) {
+    std::string out = !o.fallback           ? "none"
+                      : o.fallback->empty() ? "empty"
+                                            : "`" + *o.fallback + "`";
+    for (const auto& s : o.synonyms) {
+        out += "; `" + s.name + "`";
+        if (s.factor != 1) out += " × " + std::to_string(s.factor);
+        out += ", where that is set";
+    }
+    return out;
+}
+
+void list_idle_options(std::string& out) {
+    out +=
+        "## Kafka's options without effect\n\nKafka's tools set more options of brokers at run "
+        "time. These are accepted and shown, so that the\ntools work, and change nothing.\n\n| "
+        "Option | Because |\n|---|---|\n";
+    for (const auto& o : idle_options().all()) {
+        if (o.scope == base::OptionScope::fixed) continue;
+        out += "| `" + o.name + "` | " + o.no_effect;
+        if (const auto rule = unserved(o.name))
+            out += "; only " + (rule->harmless.empty() ? "no value" : "`" + rule->harmless + "`") +
+                   " is accepted";
+        out += " |\n";
+    }
+}
+
+void list_group_options(std::string& out) {
+    out +=
+        "## Group options\n\n"
+        "Kafka's tools set options of groups, too. They are kept and shown, and change nothing: "
+        "only the\nclassic group protocol is served yet.\n\n"
+        "| Option | Type | Default |\n|---|---|---|\n";
+    for (const auto& o : group_options().all()) {
+        const auto text = text_of(o);
+        out += "| `" + o.name + "` | " + text.type + " | " + text.fallback + " |\n";
+    }
+    out += "\n";
+}
+
+void describe(std::string& out, const Option& o) {
+    const auto text = text_of(o);
+    out += "### `" + o.name + "`\n\n" + o.doc + "\n\n";
+    out += "- Type: " + text.type + "\n- Default: " + text.fallback;
+    if (o.scope != base::OptionScope::topic) out += "\n- Set: " + text.set;
+    for (const auto& remark : text.remarks) out += "\n- " + remark;
+    out += "\n\n";
+}
+
+}  // namespace
+
+OptionText text_of(const Option& o) {
+    OptionText out{std::string(name(o.type)), fallback(o), scope(o), {}};
+    if (const auto r = range(o); !r.empty()) out.type += " (" + r + ")";
+    if (o.scope != base::OptionScope::topic && takes_templates(o.name))
+        out.remarks.emplace_back("May hold `{ordinal}`, `{pod}`, `{host}`, `{31090+ordinal}`.");
+    if (o.scope != base::OptionScope::topic && per_listener(o.name) && !per_mechanism(o.name) &&
+        o.no_effect.empty())
+        out.remarks.push_back("A listener may have its own: `listener.name.NAME." + o.name + "`.");
+    if (o.ours) out.remarks.emplace_back("Moldau's own: Kafka has no such option.");
+    if (start_decides(o.name))
+        out.remarks.emplace_back(
+            "Accepted at run time too, but a broker uses the value from its start.");
+    if (const auto rule = unserved(o.name))
+        out.remarks.push_back("Only `" + rule->harmless + "` is accepted: " + rule->why + ".");
+    else if (!o.no_effect.empty())
+        out.remarks.push_back("Accepted, but without effect: " + o.no_effect + ".");
+    return out;
+}
+
+std::string options_markdown() {
+    std::string out =
+        "# Options\n\n"
+        "Generated from the option tables by `moldau config docs`; a test compares them. Names "
+        "and\n"
+        "meanings are Kafka's where Kafka has the option.\n\n"
+        "A broker reads its options at start. Later sources take precedence: the default,\n"
+        "`server.properties`, the environment (`KAFKA_LOG_DIRS` or `MOLDAU_LOG_DIRS` for "
+        "`log.dirs`;\n"
+        "`__` stands for `_`, `___` for `-`), `--set key=value`. What is set at run time takes\n"
+        "precedence over all of them, first for one broker, then for all. An unknown name is "
+        "refused.\n\n"
+        "A value that only another version could read, as after a downgrade, is shown as it is "
+        "stored\n"
+        "and named in the log. The next one in that order holds in its place; but with an "
+        "unreadable\n"
+        "`retention.ms`, `retention.bytes` or `cleanup.policy` a topic keeps its records.\n\n"
+        "So that all nodes can have the same configuration, the values of some options may leave "
+        "a\n"
+        "part to the host: `{host}` is its name, `{pod}` that without its domain, `{ordinal}` the\n"
+        "number at its end (2 of `moldau-2`), and `{31090+ordinal}` a sum with it.\n\n"
+        "## Topic options\n\n";
+    for (const auto& o : topic_options().all()) describe(out, o);
+    out += "## Broker options\n\n";
+    for (const auto& o : broker_options().all()) describe(out, o);
+    list_group_options(out);
+    list_idle_options(out);
+    return out;
+}
+
+}  // namespace config

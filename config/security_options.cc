@@ -1,0 +1,292 @@
+#include "config/security_options.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+
+#include "security/identity/jaas.h"
+#include "security/identity/principal_rules.h"
+#include "security/rights/authorizer.h"
+
+namespace config {
+
+namespace {
+
+using namespace base::option;
+using base::Option;
+using base::OptionScope::broker;
+
+constexpr std::string_view kJaas = "sasl.jaas.config";
+constexpr std::string_view kAuthorizer = "authorizer.class.name";
+/// What StandardAuthorizer was called while there was ZooKeeper.
+constexpr std::string_view kAuthorizers[] = {
+    "", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "kafka.security.authorizer.AclAuthorizer"};
+
+std::vector<Option> keys() {
+    return {
+        string("ssl.keystore.location", std::nullopt,
+               "File with this node's private key and certificate, as PEM, PKCS12 or JKS."),
+        password("ssl.keystore.password",
+                 "Password of ssl.keystore.location, which PKCS12 and JKS need."),
+        password("ssl.key.password",
+                 "Password of the private key, where it has another one than its file."),
+        password("ssl.keystore.key", "The private key itself, as PEM, instead of a file."),
+        password("ssl.keystore.certificate.chain",
+                 "The certificate of ssl.keystore.key, and those that sign it, as PEM."),
+        string("ssl.key.location", std::nullopt,
+               "File with the private key alone, as PEM: tls.key of a Kubernetes secret. Its "
+               "certificate is in ssl.certificate.location.")
+            .own(),
+        string("ssl.certificate.location", std::nullopt,
+               "File with the certificate of ssl.key.location, and those that sign it, as PEM: "
+               "tls.crt of a Kubernetes secret.")
+            .own(),
+        string("ssl.ca.location", std::nullopt,
+               "File with the certificates of authorities, as PEM: ca.crt of a Kubernetes secret. "
+               "Another way to say ssl.truststore.location.")
+            .own(),
+        string("ssl.truststore.location", std::nullopt,
+               "File with the certificates of authorities, as PEM, PKCS12 or JKS: who connects "
+               "with a certificate must have it from one of them. Not set: those that the system "
+               "trusts."),
+        password("ssl.truststore.password",
+                 "Password of ssl.truststore.location. Not set: the file is not checked for "
+                 "changes."),
+        password("ssl.truststore.certificates",
+                 "The certificates of authorities themselves, as PEM, instead of a file."),
+        string("ssl.crl.location", std::nullopt,
+               "File with the revocation lists of authorities, as PEM or DER. Certificates on it "
+               "are refused, and their open connections closed. Reloaded when it changes.")
+            .own(),
+        boolean("ssl.allow.dn.changes", false,
+                "Whether a renewed certificate may have another subject."),
+        boolean("ssl.allow.san.changes", false,
+                "Whether a renewed certificate may lack alternative names that the present one "
+                "has."),
+    };
+}
+
+std::vector<Option> tls() {
+    return {
+        string("ssl.client.auth", "none",
+               "Whether clients show a certificate. Of a SASL_SSL listener only its own "
+               "listener.name.NAME.ssl.client.auth counts.")
+            .one_of({"required", "requested", "none"})
+            .in(broker),
+        list("ssl.enabled.protocols", "TLSv1.2,TLSv1.3",
+             "Versions of TLS that are spoken: TLSv1.2, TLSv1.3. Older ones beside them are "
+             "ignored.")
+            .in(broker),
+        list("ssl.cipher.suites", "",
+             "Cipher suites that are spoken, by Java's names. Empty: all that OpenSSL holds safe.")
+            .in(broker),
+        string("ssl.endpoint.identification.algorithm", "https",
+               "Whether a node that connects to another one checks that its certificate has the "
+               "name of its host: https; empty: not.")
+            .in(broker),
+        string("ssl.principal.mapping.rules", "DEFAULT",
+               "Which user a client's certificate makes it: DEFAULT, the whole subject, or "
+               "RULE:regex/replacement/, then maybe L or U for its letters. Separated by commas; "
+               "the first rule that fits holds, and without one the client is refused."),
+        list("ssl.principal.source", "subject",
+             "Which name of a client's certificate ssl.principal.mapping.rules is applied to: its "
+             "subject, its SPIFFE id, or its first DNS name or email address. Of several, the "
+             "first that the certificate has; with none of them the client is refused.")
+            .one_of({"subject", "spiffe", "dns", "email"})
+            .own(),
+    };
+}
+
+std::vector<Option> sasl() {
+    return {
+        list("sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512",
+             "How clients log in at SASL_PLAINTEXT and SASL_SSL listeners. GSSAPI (Kerberos) is "
+             "not served.")
+            .one_of({"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN", "OAUTHBEARER", "GSSAPI"})
+            .in(broker),
+        password("sasl.jaas.config",
+                 "The users of PLAIN, for one listener, as "
+                 "listener.name.NAME.plain.sasl.jaas.config: "
+                 "org.apache.kafka.common.security.plain.PlainLoginModule required "
+                 "user_ANN=\"PASSWORD\"; with as many users as there are. As "
+                 "listener.name.NAME.oauthbearer.sasl.jaas.config, its ssl.truststore.* and "
+                 "ssl.keystore.* options are used to fetch the issuer's keys by https. Of other "
+                 "mechanisms, and without a listener, it is ignored."),
+        boolean("sasl.plain.cluster.users.enable", false,
+                "Whether PLAIN also accepts the cluster's SCRAM users, beside those in "
+                "sasl.jaas.config. Only for SASL_SSL listeners.")
+            .own(),
+        int32("sasl.server.max.receive.size", 524'288,
+              "Largest message of a client that has not logged in, in bytes.")
+            .at_least(1)
+            .without_effect("it is 64 KiB"),
+        int64("connections.max.reauth.ms", 0,
+              "Clients have to log in again after this time. 0: only when what they logged in "
+              "with ends, as a token does.")
+            .at_least(0),
+        int32("connection.failed.authentication.delay.ms", 100,
+              "How long a connection stays open after a failed log-in, so that guessing takes "
+              "time.")
+            .at_least(0)
+            .without_effect("it is 100 ms"),
+        password("initial.users",
+                 "Lines as in initial.users.file. For a user in both, the file takes precedence.")
+            .own(),
+        string(
+            "initial.users.file", std::nullopt,
+            "File with lines of NAME=PASSWORD: the users that a new cluster begins with. They "
+            "log in by SCRAM. Without effect on a cluster that has ACLs, or has ever had a user.")
+            .own(),
+    };
+}
+
+std::vector<Option> bearer() {
+    return {
+        string("sasl.oauthbearer.jwks.endpoint.url", std::nullopt,
+               "Where the keys are that verify the tokens of OAUTHBEARER, as JWKS: https://, "
+               "http:// or file:. Needed, as unsigned tokens are never accepted."),
+        int64("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3'600'000,
+              "Interval in which the keys are read again.")
+            .at_least(1),
+        int64("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100,
+              "How long to wait before the keys are asked for again after a failure. It "
+              "doubles with each further failure.")
+            .at_least(0),
+        int64("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10'000,
+              "The longest such wait. Tokens with an unknown key cause at most one request in this "
+              "time.")
+            .at_least(0),
+        int32("sasl.oauthbearer.clock.skew.seconds", 30,
+              "How far the clock of who issues tokens may be off.")
+            .at_least(0),
+        list("sasl.oauthbearer.expected.audience", std::nullopt,
+             "Audiences, one of which a token must be for. Not set: only tokens without an "
+             "audience are accepted."),
+        string("sasl.oauthbearer.expected.issuer", std::nullopt,
+               "Who must have issued a token. Not set: anybody whose key is known."),
+        string("sasl.oauthbearer.sub.claim.name", "sub", "The claim with the user's name."),
+        string("sasl.oauthbearer.scope.claim.name", "scope", "The claim with the scope."),
+        string("sasl.oauthbearer.groups.claim.name", std::nullopt,
+               "The claim with the user's groups, which ACLs name as Group:NAME: a list of strings "
+               "or one string. Dots select a nested claim, as in realm_access.roles. Not set: "
+               "tokens give no groups.")
+            .own(),
+    };
+}
+
+std::vector<Option> tokens() {
+    constexpr int64_t day_ms = 86'400'000;
+    return {
+        password(
+            "delegation.token.secret.key",
+            "What the secrets of delegation tokens are made with, the same on all nodes. After "
+            "a change the tokens made before are invalid. Not set: there are no delegation "
+            "tokens."),
+        int64("delegation.token.max.lifetime.ms", 7 * day_ms,
+              "Age at which a delegation token expires for good.")
+            .at_least(1),
+        int64("delegation.token.expiry.time.ms", day_ms,
+              "Time after which a delegation token expires, unless it is renewed.")
+            .at_least(1),
+        int64(
+            "delegation.token.expiry.check.interval.ms", 3'600'000,
+            "Interval in which expired delegation tokens are removed. They are refused as soon as "
+            "they expire.")
+            .at_least(1),
+    };
+}
+
+std::vector<Option> access() {
+    return {
+        string("authorizer.class.name", "",
+               "org.apache.kafka.metadata.authorizer.StandardAuthorizer: clients may do what ACLs "
+               "allow. Empty: everybody may do everything."),
+        string("super.users", "",
+               "Users that may do everything, separated by semicolons: User:admin;User:CN=ops."),
+        boolean("allow.everyone.if.no.acl.found", false,
+                "Whether everybody may use what no ACL applies to."),
+        string("audit.enable", "auto",
+               "Whether this broker records changes, denials and log-ins in the topic "
+               "__moldau_audit. auto: if it has an authorizer.")
+            .one_of({"auto", "true", "false"})
+            .own(),
+        int64("audit.retention.ms", 7'776'000'000, "How long audit records are kept; -1: no limit.")
+            .at_least(-1)
+            .own(),
+        int64("audit.retention.bytes", 268'435'456,
+              "How much is kept of each of the four partitions of __moldau_audit.")
+            .at_least(1 << 20)
+            .own(),
+        int32("quota.window.num", 11, "Samples that the use of a client's quota is measured over.")
+            .at_least(1),
+        int32("quota.window.size.seconds", 1, "Length of each sample.").at_least(1),
+    };
+}
+
+base::Status check_users(std::string_view jaas) {
+    ASSIGN_OR_RETURN(const auto login, identity::parse_jaas(jaas));
+    if (!login.module.ends_with("PlainLoginModule")) return base::ok();
+    const bool any = std::ranges::any_of(
+        login.options, [](const auto& option) { return option.first.starts_with("user_"); });
+    return any ? base::ok()
+               : base::invalid("it has no users: add user_NAME=\"PASSWORD\" for each of them");
+}
+
+base::Status check_url(std::string_view url) {
+    for (const std::string_view scheme : {"https://", "http://", "file:"})
+        if (url.starts_with(scheme)) return base::ok();
+    return base::invalid("it must begin with https://, http:// or file:");
+}
+
+/// Names of files are shown, and so would be what was meant to be in one: `secret` begins it.
+base::Status check_path(std::string_view path, std::string_view secret) {
+    if (path.find(secret) == std::string_view::npos) return base::ok();
+    return base::invalid("it is for the name of a file, not for what is in it");
+}
+
+base::Status check_authorizer(std::string_view name) {
+    if (std::ranges::find(kAuthorizers, name) != std::end(kAuthorizers)) return base::ok();
+    return base::invalid("it is not supported; there is only " + std::string(kAuthorizers[1]));
+}
+
+}  // namespace
+
+std::vector<Option> security_options() {
+    std::vector<Option> out;
+    for (auto part : {keys(), tls(), sasl(), bearer(), tokens(), access()})
+        for (auto& option : part) out.push_back(std::move(option));
+    return out;
+}
+
+bool per_listener(std::string_view option) {
+    return option.starts_with("ssl.") || option.starts_with("sasl.") ||
+           option == "connections.max.reauth.ms" || option == "max.connections" ||
+           option == "max.connection.creation.rate";
+}
+
+bool per_mechanism(std::string_view option) { return option == kJaas; }
+
+bool applies_to_mechanism(std::string_view option, std::string_view mechanism) {
+    if (option == kJaas) return mechanism == "plain" || mechanism == "oauthbearer";
+    if (option.starts_with("sasl.oauthbearer.")) return mechanism == "oauthbearer";
+    return option == "connections.max.reauth.ms";
+}
+
+base::Status check_security_text(const Option& option, std::string_view text) {
+    if (option.name == "super.users") return rights::super_users(text).status();
+    const auto check = [&]() -> base::Status {
+        if (option.name == kJaas) return check_users(text);
+        if (option.name == kAuthorizer) return check_authorizer(text);
+        if (option.name == "ssl.principal.mapping.rules")
+            return identity::PrincipalRules::parse(text).status();
+        if (option.name == "sasl.oauthbearer.jwks.endpoint.url") return check_url(text);
+        if (option.name == "initial.users.file") return check_path(text, "=");
+        if (option.name.ends_with(".location")) return check_path(text, "-----BEGIN");
+        return base::ok();
+    };
+    const base::Status status = text.empty() ? base::ok() : check();
+    return status.ok() ? status : base::invalid(option.name + ": " + base::message(status));
+}
+
+}  // namespace config

@@ -1,0 +1,262 @@
+#include "config/view.h"
+
+#include <charconv>
+
+#include "base/check.h"
+#include "base/option_text.h"
+#include "config/broker_options.h"
+#include "config/group_options.h"
+#include "config/min_isr.h"
+#include "config/option_rules.h"
+#include "config/topic_options.h"
+
+namespace config {
+
+namespace {
+
+const base::Option& known(const base::OptionTable& table, std::string_view name) {
+    const base::Option* o = table.find(name);
+    CHECK(o != nullptr) << "no such option: " << name;
+    return *o;
+}
+
+/// The value in the unit of the option that asks; what can't grow so far stays at the end.
+std::string scaled(const std::string& value, int64_t factor) {
+    int64_t v = 0;
+    auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), v);
+    if (factor == 1 || error != std::errc{} || v < 0) return value;
+    int64_t product = 0;
+    return std::to_string(__builtin_mul_overflow(v, factor, &product) ? INT64_MAX : product);
+}
+
+/// How many of the option's units one of the synonym's is.
+int64_t factor_of(const base::Option& option, const std::string& synonym) {
+    for (const auto& s : option.synonyms) {
+        if (s.name == synonym) return s.factor;
+        for (const auto& further : known(broker_options(), s.name).synonyms)
+            if (further.name == synonym) return s.factor * further.factor;
+    }
+    return 1;
+}
+
+/// What holds: the value, unless only another version can read it, as a later one that stored it
+/// before a downgrade. Then it is what loses no records, or else the next in the order of
+/// precedence. Nothing: no value.
+std::optional<base::OptionValue> in_force(const ConfigEntry& e) {
+    if (!e.value) return std::nullopt;
+    if (auto own = parse(*e.option, *e.value); own.ok()) return *std::move(own);
+    if (const auto value = cautious(e.option->name)) return *parse(*e.option, *value);
+    for (const auto& s : e.synonyms) {
+        if (!s.value) continue;
+        auto next = parse(*e.option, scaled(*s.value, factor_of(*e.option, s.name)));
+        if (next.ok()) return *std::move(next);
+    }
+    return std::nullopt;
+}
+
+template <class T>
+T typed(const ConfigEntry& e) {
+    const auto value = in_force(e);
+    CHECK(value.has_value()) << e.option->name << " has no value";
+    const T* found = std::get_if<T>(&*value);
+    CHECK(found != nullptr) << e.option->name << " is of another type";
+    return *found;
+}
+
+class NoDynamicConfigs final : public DynamicConfigs {
+  public:
+    const Configs& topic_configs(std::string_view) const override { return empty_; }
+    const Configs& group_configs(std::string_view) const override { return empty_; }
+    const Configs& broker_configs(base::BrokerId) const override { return empty_; }
+    const Configs& cluster_configs() const override { return empty_; }
+    size_t broker_count() const override { return 0; }
+
+  private:
+    Configs empty_;
+};
+
+const DynamicConfigs& no_dynamic_configs() {
+    static const NoDynamicConfigs none;
+    return none;
+}
+
+}  // namespace
+
+ConfigView::ConfigView(const Configs& static_configs)
+    : ConfigView(no_dynamic_configs(), base::BrokerId{-1}, static_configs) {}
+
+struct ConfigView::Found {
+    ConfigEntry::Synonym synonym;
+    int64_t factor;
+};
+
+/// All values of a broker option and of those that stand in for it, by precedence: first who set it
+/// (this broker, all brokers, the file, nobody), then the order of names.
+std::vector<ConfigView::Found> ConfigView::chain(const base::Option& option, int64_t factor) const {
+    struct Name {
+        const base::Option* option;
+        int64_t factor;
+    };
+    std::vector<Name> names{{&option, factor}};
+    for (const auto& s : option.synonyms)
+        names.push_back({&known(broker_options(), s.name), factor * s.factor});
+
+    std::vector<Found> out;
+    auto add = [&](const Configs& configs, ConfigSource source) {
+        for (const auto& n : names)
+            if (auto it = configs.find(n.option->name); it != configs.end())
+                out.push_back({{it->first, normalized(*n.option, it->second), source}, n.factor});
+    };
+    add(dynamic_.broker_configs(broker_), ConfigSource::dynamic_broker);
+    add(dynamic_.cluster_configs(), ConfigSource::dynamic_default_broker);
+    add(static_, ConfigSource::static_broker);
+    for (const auto& n : names)
+        if (auto value = default_of(*n.option))
+            out.push_back({{n.option->name, *value, ConfigSource::fallback}, n.factor});
+    return out;
+}
+
+std::optional<std::string> ConfigView::default_of(const base::Option& option) const {
+    if (dynamic_.broker_count() >= 3) {
+        if (option.name == "min.insync.replicas") return "2";
+        if (option.name == "default.replication.factor") return "3";
+    }
+    return option.fallback;
+}
+
+ConfigEntry ConfigView::topic(std::string_view topic, std::string_view option) const {
+    return this->topic(dynamic_.topic_configs(topic), option);
+}
+
+ConfigEntry ConfigView::topic(const Configs& own, std::string_view option) const {
+    return entry(known(topic_options(), option), own, ConfigSource::dynamic_topic);
+}
+
+ConfigEntry ConfigView::entry(const base::Option& o, const Configs& own,
+                              ConfigSource of_own) const {
+    ConfigEntry e;
+    e.option = &o;
+    if (auto it = own.find(o.name); it != own.end()) {
+        e.value = normalized(o, it->second);
+        e.synonyms.push_back({o.name, e.value, of_own});
+    }
+    if (o.synonyms.empty()) {
+        if (!e.value) e.value = o.fallback;
+        e.synonyms.push_back({o.name, o.fallback, ConfigSource::fallback});
+    }
+    for (const auto& s : o.synonyms) {
+        for (auto& found : chain(known(broker_options(), s.name), s.factor)) {
+            if (!e.value) e.value = scaled(*found.synonym.value, found.factor);
+            e.synonyms.push_back(std::move(found.synonym));
+        }
+    }
+    e.source = e.synonyms.front().source;
+    return e;
+}
+
+ConfigEntry ConfigView::broker(std::string_view option) const {
+    const base::Option* found_option = find_broker_option(option);
+    CHECK(found_option != nullptr) << "no such option: " << option;
+    const base::Option& o = *found_option;
+    ConfigEntry e;
+    e.option = &o;
+    e.read_only = o.scope == base::OptionScope::fixed;
+    e.sensitive = o.type == base::OptionType::password;
+    for (auto& found : chain(o, 1)) {
+        if (!e.value) e.value = scaled(*found.synonym.value, found.factor);
+        e.synonyms.push_back(std::move(found.synonym));
+    }
+    if (!e.synonyms.empty()) e.source = e.synonyms.front().source;
+    if (e.sensitive) {
+        e.value.reset();
+        for (auto& s : e.synonyms) s.value.reset();
+    }
+    return e;
+}
+
+std::vector<ConfigEntry> ConfigView::all_topic(std::string_view topic) const {
+    return all_topic(dynamic_.topic_configs(topic));
+}
+
+std::vector<ConfigEntry> ConfigView::all_topic(const Configs& own) const {
+    std::vector<ConfigEntry> out;
+    for (const auto& o : topic_options().all()) {
+        auto e = topic(own, o.name);
+        if (e.value) out.push_back(std::move(e));
+    }
+    return out;
+}
+
+std::vector<ConfigEntry> ConfigView::all_broker() const {
+    std::vector<ConfigEntry> out;
+    for (const auto& o : broker_options().all()) out.push_back(broker(o.name));
+    // Those without a place here are shown once somebody has set them.
+    for (const auto& o : idle_options().all())
+        if (dynamic_.broker_configs(broker_).contains(o.name) ||
+            dynamic_.cluster_configs().contains(o.name))
+            out.push_back(broker(o.name));
+    return out;
+}
+
+std::vector<ConfigEntry> ConfigView::all_cluster_wide() const {
+    std::vector<ConfigEntry> out;
+    for (const auto& [name, value] : dynamic_.cluster_configs()) {
+        const base::Option* o = find_broker_option(name);
+        if (!o) continue;
+        ConfigEntry e;
+        e.option = o;
+        e.source = ConfigSource::dynamic_default_broker;
+        e.sensitive = o->type == base::OptionType::password;
+        if (!e.sensitive) e.value = normalized(*o, value);
+        e.synonyms.push_back({name, e.value, e.source});
+        out.push_back(std::move(e));
+    }
+    return out;
+}
+
+std::vector<ConfigEntry> ConfigView::all_group(std::string_view group) const {
+    std::vector<ConfigEntry> out;
+    for (const auto& o : group_options().all()) {
+        auto e = entry(o, dynamic_.group_configs(group), ConfigSource::dynamic_group);
+        if (e.value) out.push_back(std::move(e));
+    }
+    return out;
+}
+
+bool ConfigView::topic_bool(std::string_view t, std::string_view o) const {
+    return typed<bool>(topic(t, o));
+}
+int64_t ConfigView::topic_int(std::string_view t, std::string_view o) const {
+    return typed<int64_t>(topic(t, o));
+}
+double ConfigView::topic_double(std::string_view t, std::string_view o) const {
+    return typed<double>(topic(t, o));
+}
+std::string ConfigView::topic_string(std::string_view t, std::string_view o) const {
+    return typed<std::string>(topic(t, o));
+}
+std::vector<std::string> ConfigView::topic_list(std::string_view t, std::string_view o) const {
+    return typed<std::vector<std::string>>(topic(t, o));
+}
+bool ConfigView::broker_bool(std::string_view o) const { return typed<bool>(broker(o)); }
+int64_t ConfigView::broker_int(std::string_view o) const { return typed<int64_t>(broker(o)); }
+double ConfigView::broker_double(std::string_view o) const { return typed<double>(broker(o)); }
+std::string ConfigView::broker_string(std::string_view o) const {
+    auto e = broker(o);
+    return e.value ? typed<std::string>(e) : std::string();
+}
+std::vector<std::string> ConfigView::broker_list(std::string_view o) const {
+    auto e = broker(o);
+    return e.value ? typed<std::vector<std::string>>(e) : std::vector<std::string>();
+}
+
+bool ConfigView::broker_set(std::string_view option) const {
+    return broker(option).source != ConfigSource::fallback;
+}
+
+int min_isr(const ConfigView& view, std::string_view topic, size_t replicas) {
+    return static_cast<int>(
+        min_isr_in_force(view.topic_int(topic, "min.insync.replicas"), replicas));
+}
+
+}  // namespace config
