@@ -69,7 +69,7 @@ moldau_library(broker
     APART
         ${console_files}
         metrics/of_process.cc
-        monitor/monitor.cc monitor/visitors.cc
+        monitor/monitor.cc monitor/http_auth.cc
         peers/dialler.cc
         rpc/donors.cc
     DEPS
@@ -96,8 +96,8 @@ moldau_test(broker_test
         requests/tunnel_test.cc
         rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_translation_test.cc
         rpc/message_test.cc rpc/replies_test.cc
-        shard/client_usage_test.cc shard/decisions_test.cc shard/departures_test.cc shard/fetch_session_test.cc
-        shard/repeated_test.cc shard/shared_question_test.cc shard/topic_waits_test.cc
+        shard/client_usage_test.cc shard/decision_cache_test.cc shard/departures_test.cc shard/fetch_session_test.cc
+        shard/log_limiter_test.cc shard/coalesced_request_test.cc shard/topic_waits_test.cc
     THEN
         membership/older_controller_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc
@@ -127,6 +127,6 @@ moldau_test(console_test
 moldau_test(monitor_test
     SOURCES
         monitor/cluster_json_test.cc monitor/history_test.cc monitor/monitor_test.cc monitor/probes_test.cc
-        monitor/survey_test.cc monitor/visitors_test.cc
+        monitor/survey_test.cc monitor/http_auth_test.cc
     DEPS broker
     THREADS)

@@ -10,7 +10,7 @@
 #include "base/status.h"
 #include "broker/access/issuer_keys.h"
 #include "broker/access/keys.h"
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 #include "broker/settings.h"
 #include "security/identity/jaas.h"
 #include "security/identity/login.h"

@@ -13,7 +13,7 @@
 #include "broker/console/timeline.h"
 #include "broker/console/topics.h"
 #include "broker/monitor/cluster_json.h"
-#include "broker/monitor/guest.h"
+#include "broker/monitor/console_handler.h"
 #include "broker/settings.h"
 #include "security/rights/authorizer.h"
 

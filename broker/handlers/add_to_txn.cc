@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "broker/handlers/auto_create_topics.h"
+#include "broker/handlers/denials.h"
 #include "broker/handlers/fencing.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "broker/requests/resolve.h"
 #include "kafka/messages/add_offsets_to_txn.h"
 #include "kafka/messages/add_partitions_to_txn.h"

@@ -1,8 +1,8 @@
 #include "kafka/messages/end_txn.h"
 
+#include "broker/handlers/denials.h"
 #include "broker/handlers/fencing.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "transactions/coordinators.h"
 
 namespace broker::handlers {

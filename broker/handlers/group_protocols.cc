@@ -1,8 +1,8 @@
 // Groups of the protocols that are not served yet (KIP-848, KIP-932). They are advertised all the
 // same, and refused: librdkafka would wait for ever for a broker that has them, and never tell the
 // application. Java's consumers name the setting to change, either way.
+#include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/share_group_heartbeat.h"
 

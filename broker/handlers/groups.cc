@@ -1,10 +1,10 @@
 // The APIs of consumer groups, which their coordinators answer.
 #include <algorithm>
 
+#include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "groups/coordinators.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/describe_groups.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "broker/handlers/config_resources.h"
+#include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 
 namespace broker::handlers {
 

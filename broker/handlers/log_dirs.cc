@@ -4,9 +4,9 @@
 #include <map>
 
 #include "absl/container/flat_hash_map.h"
+#include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "io/disk.h"
 #include "io/shard.h"
 #include "kafka/messages/alter_replica_log_dirs.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "groups/coordinators.h"
 #include "groups/groups.h"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "absl/container/flat_hash_map.h"
+#include "broker/handlers/denials.h"
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/transaction_links.h"
 #include "coordination/replies.h"

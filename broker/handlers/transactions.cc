@@ -3,9 +3,9 @@
 #include <memory>
 #include <utility>
 
+#include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
-#include "broker/handlers/refused_parts.h"
 #include "broker/shard/internal_topics.h"
 #include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/list_transactions.h"

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "broker/metrics/changes.h"
-#include "broker/monitor/guest.h"
+#include "broker/monitor/console_handler.h"
 #include "broker/monitor/history.h"
+#include "broker/monitor/http_auth.h"
 #include "broker/monitor/monitor.h"
 #include "broker/monitor/survey.h"
-#include "broker/monitor/visitors.h"
 #include "io/http/server.h"
 
 namespace broker {

@@ -7,7 +7,7 @@
 #include "base/bytes.h"
 #include "base/function.h"
 #include "base/status.h"
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 #include "broker/services.h"
 
 namespace broker {

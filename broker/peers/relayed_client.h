@@ -2,7 +2,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 #include "config/differences.h"
 
 namespace broker::rpc {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/check.h"
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 #include "broker/requests/frames.h"
 #include "broker/requests/leader_view.h"
 #include "broker/requests/refused_batches.h"

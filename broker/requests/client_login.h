@@ -5,7 +5,7 @@
 
 #include "base/function.h"
 #include "broker/access/passwords.h"
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 #include "broker/shard/local.h"
 #include "io/shard.h"
 #include "kafka/api.h"

@@ -2,7 +2,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 
 namespace grpc {
 class CallbackServerContext;

@@ -1,4 +1,4 @@
-#include "broker/shard/decisions.h"
+#include "broker/shard/decision_cache.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 #include <memory>
 
-#include "broker/access/who.h"
+#include "broker/access/principal.h"
 #include "broker/settings.h"
 #include "config/view.h"
 #include "io/http/server.h"

@@ -1,4 +1,4 @@
-#include "broker/monitor/visitors.h"
+#include "broker/monitor/http_auth.h"
 
 #include <algorithm>
 #include <utility>

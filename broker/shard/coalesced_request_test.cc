@@ -1,4 +1,4 @@
-#include "broker/shard/shared_question.h"
+#include "broker/shard/coalesced_request.h"
 
 #include <gmock/gmock.h>
 

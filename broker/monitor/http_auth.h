@@ -8,7 +8,7 @@
 #include "broker/access/access.h"
 #include "broker/access/passwords.h"
 #include "broker/audit/trail.h"
-#include "broker/shard/repeated.h"
+#include "broker/shard/log_limiter.h"
 #include "io/http/server.h"
 #include "security/rights/authorizer.h"
 

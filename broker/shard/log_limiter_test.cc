@@ -1,4 +1,4 @@
-#include "broker/shard/repeated.h"
+#include "broker/shard/log_limiter.h"
 
 #include <gtest/gtest.h>
 
