@@ -1,5 +1,5 @@
-# The three nodes of compose.yaml, which clients reach by TLS, log in to, and use as far as ACLs allow. The folder
-# users has to be there first, as docs/runbooks/containers.md makes it:
+# The three nodes of compose.yaml, with TLS, client authentication and ACLs. Create the folder `users` first, as
+# described in docs/runbooks/containers.md:
 #
 #     podman-compose -f deploy/docker/compose.secure.yaml up -d          # or: docker compose
 name: moldau-secure
@@ -20,9 +20,9 @@ x-node: &node
   volumes: ["tls:/etc/moldau/tls:ro", "${MOLDAU_USERS:-./users}:/etc/moldau/users:ro"]
 
 services:
-  # Makes an authority and a certificate that it signs, and ends. Started again, it renews that one in time, and the
-  # nodes take over the new one by themselves. They don't depend on it, as podman would then not start them again after
-  # a crash: one that comes too early ends, and is started again.
+  # Creates a CA and a certificate signed by it, then exits. Run again, it renews the certificate, and the nodes reload
+  # it automatically. The nodes don't depend on this service, as podman would then not restart them after a crash: a
+  # node that starts too early exits and is restarted.
   certificates:
     image: ${MOLDAU_IMAGE:-moldau}
     command:

@@ -22,7 +22,7 @@ link /usr/lib/moldau/kafka-tool.sh /usr/bin/cub \
     /usr/bin/kafka-{topics,broker-api-versions,cluster,metadata-quorum,acls,configs,consumer-groups}{,.sh} \
     /usr/bin/kafka-{console-producer,console-consumer,server-start,storage}{,.sh}
 link /usr/bin /opt/kafka/bin /opt/bitnami/kafka/bin
-# Bitnami's image copies the one to the other, and its users mount files in either.
+# Bitnami's image copies one directory to the other, and its users mount files in either.
 link /bitnami/kafka/config /opt/bitnami/kafka/config
-# For any user that a compose file names. A new volume inherits the mode.
+# Writable by any user that a compose file names. A new volume inherits the mode.
 install -d -m 1777 "$root"/{var/lib/kafka,var/lib/kafka/data,bitnami/kafka,bitnami/kafka/data}

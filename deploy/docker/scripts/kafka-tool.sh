@@ -1,6 +1,6 @@
 #!/bin/bash
-# Linked under the names of Kafka's tools. It runs what health checks and init containers commonly use by moldau,
-# and answers everything else with the command to use instead.
+# Linked under the names of Kafka's tools. Translates the commands that health checks and init containers commonly use
+# to moldau; for anything else, prints the command to use instead.
 set -euo pipefail
 tool=${0##*/}
 tool=${tool%.sh}
@@ -67,7 +67,7 @@ case "$tool:${words[0]-}:$action" in
     kafka-broker-api-versions::) moldau broker list "${connection[@]}" ;;
     kafka-metadata-quorum:describe:status) moldau controller status "${connection[@]}" ;;
     kafka-cluster:cluster-id:)
-        # The status of the cluster's health is no failure of this command; a missing id is.
+        # An unhealthy cluster does not fail this command; a missing id does.
         { moldau cluster status -o json "${connection[@]}" || true; } |
             sed -nE 's/^  "cluster": "(.+)",$/Cluster ID: \1/p' | grep .
         ;;

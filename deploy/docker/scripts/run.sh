@@ -1,5 +1,5 @@
 #!/bin/bash
-# In place of the start scripts of Kafka's images. Their callers often wait for a line of Kafka's log, as
+# Replaces the start scripts of Kafka's images. Their callers often wait for a line of Kafka's log, as
 # Testcontainers does.
 announce() {
     while IFS= read -r line; do

@@ -31,7 +31,7 @@ find_config() {
     done
 }
 
-# Only if the image's own directory is neither chosen nor in use.
+# Switches to a mounted volume, unless the image's default directory is mounted or in use.
 choose_data_directory() {
     [[ ${KAFKA_LOG_DIRS-} == "$default_data" && ! -e $default_data/meta.properties ]] || return 0
     if is_mounted $default_data; then
@@ -45,7 +45,7 @@ choose_data_directory() {
     fi
 }
 
-# Bitnami's image runs these to find a value.
+# Bitnami's image runs the KAFKA_*_COMMAND variables to compute option values.
 run_option_commands() {
     local name command value
     for name in NODE_ID BROKER_ID CONTROLLER_QUORUM_VOTERS; do
@@ -61,7 +61,7 @@ user_line() {
     printf 'add  user: "%s"  to the service' "$(stat -c %u:%g "$1")"
 }
 
-# Kafka's images run as user 1000 or 1001, who owns what was prepared for them.
+# Kafka's images run as user 1000 or 1001, so existing volumes are owned by that user.
 check_permissions() {
     local path=$1 file
     while [[ $path == /?* && ! -e $path ]]; do path=${path%/*}; done
@@ -73,7 +73,7 @@ check_permissions() {
     done
 }
 
-# Without this check, each broker of a cluster that ZooKeeper held together would be a cluster of its own.
+# Without this check, each broker of a ZooKeeper-based cluster would form a separate cluster.
 check_zookeeper() {
     [[ -n $(option ZOOKEEPER_CONNECT) && -z $(option CONTROLLER_QUORUM_VOTERS) ]] || return 0
     local replicas
@@ -84,7 +84,7 @@ check_zookeeper() {
         "CONTROLLER://:9094 to KAFKA_LISTENERS. If this broker is alone, remove KAFKA_ZOOKEEPER_CONNECT."
 }
 
-# What Kafka's images do at the first start, and this one doesn't.
+# Checks for first-start features of Kafka's images that this image lacks.
 check_first_start() {
     check_zookeeper
     if compgen -G '/docker-entrypoint-initdb.d/*.sh' >/dev/null; then
@@ -102,7 +102,7 @@ check_first_start() {
     fi
 }
 
-# Arguments may set any option, so they are left to moldau alone.
+# Arguments may set any option, so with arguments the steps below are skipped.
 (($# == 0)) || exec /usr/bin/moldau serve "$@"
 
 config=$(find_config)

@@ -1,7 +1,7 @@
 {{- if and .Values.tls.secret .Values.tls.certManager }}
 {{- $nodes := printf "%s-nodes" .Release.Name }}
 {{- $service := printf "%s.%s" .Release.Name .Release.Namespace }}
-# An authority of this cluster alone: whose certificate it signs as moldau-node is one of its nodes.
+# A CA for this cluster only: any certificate that it signs for moldau-node identifies a node.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -52,7 +52,7 @@ spec:
     - {{ $service }}
     - {{ $service }}.svc
     - "*.{{ $nodes }}.{{ .Release.Namespace }}.svc"
-    # Nodes call each other by these: one for each pod, as a * needs two dots after it.
+    # Nodes connect to each other by these names. Each pod is listed, as a wildcard needs two dots after it.
     {{- range $i := until (int .Values.replicas) }}
     - {{ $.Release.Name }}-{{ $i }}.{{ $nodes }}
     {{- end }}

@@ -1,4 +1,4 @@
-# An authority of this cluster alone: whose certificate it signs as moldau-node is one of its nodes.
+# A CA for this cluster only: any certificate that it signs for moldau-node identifies a node.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -44,13 +44,13 @@ metadata:
 spec:
   secretName: moldau-tls
   commonName: moldau-node
-  # Add those by which clients outside of Kubernetes connect. In another namespace, change it here too.
+  # Add the names that clients outside Kubernetes use. If you change the namespace, change it here too.
   dnsNames:
     - moldau
     - moldau.moldau
     - moldau.moldau.svc
     - "*.moldau-nodes.moldau.svc"
-    # Nodes call each other by these: one for each pod, as a * needs two dots after it.
+    # Nodes connect to each other by these names. Each pod is listed, as a wildcard needs two dots after it.
     - moldau-0.moldau-nodes
     - moldau-1.moldau-nodes
     - moldau-2.moldau-nodes

@@ -1,4 +1,4 @@
-# For tls: cert-manager makes the secret moldau-tls, and renews it in time. Clients trust the ca.crt in it.
+# Use with tls: cert-manager creates and renews the secret moldau-tls. Clients trust its ca.crt.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

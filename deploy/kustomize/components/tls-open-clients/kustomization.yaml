@@ -1,5 +1,5 @@
-# After tls, while a running cluster is closed: clients also come without TLS as before, until they have moved to port
-# 9093, and nodes begin to accept it. docs/runbooks/secure.md.
+# List after tls while securing a running cluster: plaintext clients are still accepted until they have moved to port
+# 9093, and nodes start to accept TLS. See docs/runbooks/secure.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:
@@ -8,7 +8,7 @@ configMapGenerator:
     literals:
       - KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
       - MOLDAU_CONTROLLER_LISTENER_SSL_MIGRATION_ENABLE=true
-      # Who does not log in may do everything, as before.
+      # Anonymous clients keep full access.
       - KAFKA_SUPER_USERS=User:admin;User:CN=moldau-node;User:ANONYMOUS
 patches:
   - target:
@@ -25,9 +25,9 @@ patches:
             containers:
               - name: moldau
                 env:
-                  # Named here too, so that it stays before what refers to it.
+                  # Repeated here so that it precedes the variables that refer to it.
                   - name: NAMESPACE
-                  # The pods' own commands ask the first.
+                  # Commands in the pods use the first listener.
                   - name: CLIENT_LISTENERS
                     value: SASL_SSL://:9093,PLAINTEXT://:9092
                   - name: CLIENT_ADDRESSES

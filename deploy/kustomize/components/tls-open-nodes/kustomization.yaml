@@ -1,5 +1,5 @@
-# After tls, while a running cluster is closed: nodes speak TLS, and still accept connections without it from those that
-# don't yet. docs/runbooks/secure.md.
+# List after tls while securing a running cluster: nodes connect with TLS, but still accept plaintext from nodes that
+# have not switched yet. See docs/runbooks/secure.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:
@@ -7,5 +7,5 @@ configMapGenerator:
     behavior: merge
     literals:
       - MOLDAU_CONTROLLER_LISTENER_SSL_MIGRATION_ENABLE=true
-      # Who comes without a certificate may do everything, as before.
+      # Peers without a certificate keep full access.
       - KAFKA_SUPER_USERS=User:admin;User:CN=moldau-node;User:ANONYMOUS

@@ -1,5 +1,5 @@
-# Clients connect by TLS, log in, and may do what ACLs allow; nodes prove to each other that they are of this
-# cluster. docs/runbooks/kubernetes.md tells what the two secrets hold, and secure.md how an open cluster gets here.
+# Enables TLS, authentication and ACLs for clients, and mutual TLS between nodes. docs/runbooks/kubernetes.md
+# describes the two secrets, and secure.md how to migrate an unsecured cluster.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:
@@ -25,7 +25,7 @@ patches:
             containers:
               - name: moldau
                 env:
-                  # Named here too, so that it stays before what refers to it.
+                  # Repeated here so that it precedes the variables that refer to it.
                   - name: NAMESPACE
                   - name: CLIENT_LISTENERS
                     value: SASL_SSL://:9093
@@ -45,7 +45,7 @@ patches:
                     $patch: delete
                   - name: kafka-tls
                     containerPort: 9093
-                # New files are taken over within seconds after Kubernetes has put them here.
+                # Nodes reload these files within seconds after Kubernetes updates them.
                 volumeMounts:
                   - name: tls
                     mountPath: /etc/moldau/tls
