@@ -1,4 +1,4 @@
-// Makes one invoice of each order, exactly once, whatever fails meanwhile. Several share the work:
+// Creates exactly one invoice per order, even across failures. Several instances share the work:
 //
 //     invoices localhost:19092 billing-1 &
 //     invoices localhost:19092 billing-2
@@ -22,7 +22,7 @@ int main(int, char** argv) {
         } catch (const moldau::Error& error) {
             std::cerr << error.what() << '\n';
             if (error.code() == moldau::Error::producer_fenced)
-                return 1;  // its name was taken over
+                return 1;  // another producer has taken over its transactional id
         }
     }
 }

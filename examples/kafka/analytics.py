@@ -6,9 +6,9 @@
     echo '{"page": "/home"}' | moldau produce views
     sqlite3 views.db 'SELECT * FROM counts'
 
-The database also has the last view that was counted of each partition, in the same transaction as the counts. Views
-that come again after a failure are passed over. If you delete the topic, delete the database too: a new topic begins
-with offset 0.
+The database stores each partition's last counted offset in the same transaction as the counts, so views that are
+redelivered after a failure are skipped. If you delete the topic, delete the database too: a new topic starts at
+offset 0.
 """
 
 import argparse
@@ -23,7 +23,7 @@ TABLES = (
     "CREATE TABLE IF NOT EXISTS counted (partition INTEGER PRIMARY KEY, last INTEGER)",
     "CREATE TABLE IF NOT EXISTS counts (minute TEXT, page TEXT, views INTEGER, PRIMARY KEY (minute, page))",
 )
-MOVE_ON = """INSERT INTO counted VALUES (?, ?)
+ADVANCE = """INSERT INTO counted VALUES (?, ?)
     ON CONFLICT DO UPDATE SET last = excluded.last WHERE excluded.last > counted.last"""
 COUNT = "INSERT INTO counts VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET views = views + 1"
 
@@ -31,7 +31,7 @@ COUNT = "INSERT INTO counts VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET views = v
 def count(database: sqlite3.Connection, view: Message) -> None:
     if view.error():
         raise KafkaException(view.error())
-    is_new = database.execute(MOVE_ON, (view.partition(), view.offset())).rowcount
+    is_new = database.execute(ADVANCE, (view.partition(), view.offset())).rowcount
     if is_new:
         _, sent_ms = view.timestamp()
         minute = time.strftime("%Y-%m-%d %H:%M", time.gmtime(sent_ms / 1000))

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
-"""Compensation: books a trip with several services, and, if one of them refuses, cancels it with all.
+"""Compensation: books a trip with several services, and cancels all bookings if one service refuses.
 
     moldau topic create trips trip-results --partitions 3
     ./compensation.py http://localhost:8000 # until Ctrl-C; the address of your services
     echo '{"id": "t1"}' | moldau produce trips
     moldau consume trip-results             # until Ctrl-C
 
-It puts a booking to http://localhost:8000/flight/t1 and so on, and deletes it there to cancel it. Both may be repeated.
-So if this program is killed, or a service is out of order, the trip is begun again, and ends whole or not at all.
+A booking is a PUT to a URL such as http://localhost:8000/flight/t1, and a cancellation is a DELETE. Both are
+idempotent, so if this program is killed or a service is down, the trip is retried and is booked fully or not at all.
 """
 
 import argparse
@@ -24,27 +24,27 @@ from confluent_kafka import Consumer, KafkaException, Message, Producer
 SERVICES = ("flight", "hotel", "car")
 
 
-def call(method: str, url: str, no: int) -> bool:
-    """False if the service answers with that code. Any other trouble ends this program: start it again later."""
+def call(method: str, url: str, refusal: int) -> bool:
+    """Returns False if the service responds with `refusal`. Any other error ends this program: restart it later."""
     try:
         urllib.request.urlopen(urllib.request.Request(url, method=method), timeout=10).close()
     except urllib.error.HTTPError as error:
-        if error.code != no:
+        if error.code != refusal:
             raise
         return False
     return True
 
 
 def book(address: str, request: Message) -> dict[str, str]:
-    """What has become of the trip."""
+    """Returns the outcome of the trip."""
     if request.error():
         raise KafkaException(request.error())
     trip = json.loads(request.value())["id"]
     urls = [f"{address}/{service}/{urllib.parse.quote(trip, safe='')}" for service in SERVICES]
     for service, url in zip(SERVICES, urls, strict=True):
-        if not call("PUT", url, no=http.HTTPStatus.CONFLICT):
-            for booked in reversed(urls):  # all, as an earlier run may have come further
-                call("DELETE", booked, no=http.HTTPStatus.NOT_FOUND)
+        if not call("PUT", url, refusal=http.HTTPStatus.CONFLICT):
+            for booked in reversed(urls):  # all, as an earlier run may have booked more
+                call("DELETE", booked, refusal=http.HTTPStatus.NOT_FOUND)
             return {"id": trip, "result": "cancelled", "refused_by": service}
     return {"id": trip, "result": "booked"}
 
@@ -60,7 +60,7 @@ def run(brokers: str, address: str, instance: str) -> None:
             request = consumer.poll(0.2)
             if request is not None:
                 result = book(address, request)
-                producer.begin_transaction()  # the result and the position together
+                producer.begin_transaction()  # commits the result and the offset atomically
                 producer.produce("trip-results", json.dumps(result), request.key())
                 producer.send_offsets_to_transaction(consumer.position(consumer.assignment()),
                                                      consumer.consumer_group_metadata())

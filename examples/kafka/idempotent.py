@@ -6,9 +6,9 @@
     echo '{"id": "p1", "account": "ann", "cents": 450}' | moldau produce payments
     sqlite3 accounts.db 'SELECT * FROM accounts'
 
-A payment arrives again if this program ends before it has committed its position, or if the sender wasn't sure and sent
-it twice. Its id is stored with what it does, in one transaction. Where the work is a call to another service, send the
-id along, and let that service do the same.
+A payment is redelivered if this program exits before committing its offset, or if the sender retried it. Its id is
+stored in the same transaction as its effect. If the work is a call to another service, pass the id along so that the
+service can deduplicate in the same way.
 """
 
 import argparse

@@ -5,8 +5,8 @@
     echo 'an error' >>app.log
     ./log_send.py app.log                   # until Ctrl-C; log_store.py gathers them
 
-What has arrived is noted in .app.log.sent. After a failure, lines behind the note are sent again with the same
-position as before, by which a consumer knows them. The log may be rotated, and compressed a day later (delaycompress).
+Acknowledged progress is checkpointed in .app.log.sent. After a failure, later lines are resent with the same positions,
+so a consumer can deduplicate them. The log may be rotated, and compressed a day later (delaycompress).
 """
 
 import argparse
@@ -21,18 +21,18 @@ from typing import BinaryIO
 
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
 
-LONGEST = 900_000  # bytes of a line; a record takes 1 MB
+MAX_LINE_BYTES = 900_000  # records are limited to 1 MB
 
 
 def check(error: KafkaError | None, _: Message) -> None:
     if error:
-        raise KafkaException(error)  # out of flush()
+        raise KafkaException(error)  # propagates from flush()
 
 
 def files(path: Path) -> list[tuple[os.stat_result, Path]]:
-    """The log and what it was before it was rotated, in the order of their last lines."""
+    """The log and its rotated files, oldest first."""
     found = [(file.stat(), file) for file in path.parent.glob(f"{path.name}*") if file.suffix != ".gz"]
-    return sorted(found, key=lambda one: one[0].st_mtime_ns)
+    return sorted(found, key=lambda entry: entry[0].st_mtime_ns)
 
 
 def reopen(path: Path, inode: int) -> BinaryIO:
@@ -42,25 +42,25 @@ def reopen(path: Path, inode: int) -> BinaryIO:
 
 
 def following(path: Path, log: BinaryIO) -> Path | None:
-    """The file in which the log goes on. Once it has lines, nobody writes to this one."""
+    """The file in which the log continues. Once that has lines, `log` is no longer written to."""
     now = os.fstat(log.fileno())
     return next((file for status, file in files(path) if status.st_size and status.st_ino != now.st_ino
                  and status.st_mtime_ns > now.st_mtime_ns), None)
 
 
-def save(note: Path, inode: int, start: int, end: int) -> None:
-    new = note.with_suffix(".new")
+def save(checkpoint: Path, inode: int, start: int, end: int) -> None:
+    new = checkpoint.with_suffix(".new")
     new.write_text(json.dumps([inode, start, end]))
-    new.replace(note)
+    new.replace(checkpoint)
 
 
 def run(brokers: str, path: Path) -> None:
     producer = Producer({"bootstrap.servers": brokers, "enable.idempotence": True, "compression.type": "lz4"})
     name = f"{socket.gethostname()}:{path.resolve()}"
-    note = path.with_name(f".{path.name}.sent")
-    if not note.exists():
-        save(note, 0, 0, time.time_ns())  # a position that was never used, even if an older note is lost
-    inode, start, end = json.loads(note.read_text())  # positions go on from file to file
+    checkpoint = path.with_name(f".{path.name}.sent")
+    if not checkpoint.exists():
+        save(checkpoint, 0, 0, time.time_ns())  # a position that was never used, even if an older checkpoint is lost
+    inode, start, end = json.loads(checkpoint.read_text())  # positions continue across files
     log = reopen(path, inode)
     while True:
         if os.fstat(log.fileno()).st_ino != inode:
@@ -70,11 +70,11 @@ def run(brokers: str, path: Path) -> None:
         log.seek(end - start)
         for line in islice(log, 10_000):
             if line.endswith(b"\n") or after:  # otherwise it is still being written
-                producer.produce("logs", line[:LONGEST], name, headers={"position": str(end)}, on_delivery=check)
+                producer.produce("logs", line[:MAX_LINE_BYTES], name, headers={"position": str(end)}, on_delivery=check)
                 end += len(line)
         producer.flush()
         if end > sent:
-            save(note, inode, start, end)
+            save(checkpoint, inode, start, end)
         elif after:
             log = after.open("rb")
         else:

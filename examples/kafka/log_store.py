@@ -4,7 +4,7 @@
     ./log_store.py logs.db                  # until Ctrl-C; several may share the work and the database
     sqlite3 logs.db "SELECT log, line FROM lines WHERE line LIKE '%error%'"
 
-A line's key is its log and its position there. If it comes again after a failure, it is there already.
+A line's primary key is its log and its position, so a line that is redelivered after a failure is ignored.
 """
 
 import argparse

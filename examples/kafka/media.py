@@ -6,8 +6,8 @@
     ./media.py receive received             # at each site, until Ctrl-C
     ./media.py send film.mp4
 
-The name is the key, so the chunks of a file stay in order. Each says where it belongs, so it may arrive again after a
-failure of either side. The last record has the size and the checksum.
+The file name is the key, so a file's chunks stay in order. Each chunk carries its position, so redelivery after a
+failure of either side is harmless. The last record has the size and the checksum.
 """
 
 import argparse
@@ -20,13 +20,13 @@ from pathlib import Path
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
 
-CHUNK = 512 << 10  # a record takes 1 MB
-UNDERWAY = 64
+CHUNK = 512 << 10  # records are limited to 1 MB
+MAX_IN_FLIGHT = 64
 
 
 def check(error: KafkaError | None, _: Message) -> None:
     if error:
-        raise KafkaException(error)  # out of poll() and flush()
+        raise KafkaException(error)  # propagates from poll() and flush()
 
 
 def chunks(path: Path) -> Iterator[tuple[bytes, dict[str, str]]]:
@@ -42,7 +42,7 @@ def send(brokers: str, path: Path) -> None:
     producer = Producer({"bootstrap.servers": brokers, "enable.idempotence": True})
     for chunk, headers in chunks(path):
         producer.produce("media", chunk, path.name, headers=headers, on_delivery=check)
-        while len(producer) >= UNDERWAY:
+        while len(producer) >= MAX_IN_FLIGHT:
             producer.poll(1)
     producer.flush()
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Recommendations: suggests to each user what goes with the item that they have just clicked.
+"""Recommendations: suggests items related to the one that a user has just clicked.
 
     moldau topic create similar recommendations --partitions 3 --config cleanup.policy=compact
     moldau topic create clicks --partitions 3
@@ -8,8 +8,8 @@
     echo 'ann:tea' | moldau produce clicks -K :
     moldau consume recommendations          # until Ctrl-C
 
-Compacted topics are tables: the newest value of each key stays. This program has all of `similar` in memory. A website
-can do the same with `recommendations`. What is written again after a failure replaces itself.
+Compacted topics are tables: they keep the latest value of each key. This program holds all of `similar` in memory,
+and a website can do the same with `recommendations`. A record that is rewritten after a failure replaces itself.
 """
 
 import argparse
@@ -30,7 +30,7 @@ class Table:
     def __init__(self, brokers: str, topic: str) -> None:
         self.rows: dict[bytes, bytes] = {}
         self.consumer = Consumer({"bootstrap.servers": brokers, "group.id": "none", "enable.auto.commit": False,
-                                  "enable.partition.eof": True, "fetch.wait.max.ms": 50})  # the end is told after that
+                                  "enable.partition.eof": True, "fetch.wait.max.ms": 50})  # bounds the delay of EOF
         partitions = self.consumer.list_topics(topic).topics[topic].partitions
         self.consumer.assign([TopicPartition(topic, partition, OFFSET_BEGINNING) for partition in partitions])
         unread = set(partitions)
@@ -38,7 +38,7 @@ class Table:
             unread -= self.update(timeout=0.1)
 
     def update(self, timeout: float = 0) -> set[int]:
-        """Takes in what has come; returns the partitions that were read to their end."""
+        """Applies new records; returns the partitions that were read to their end."""
         ended = set()
         for row in self.consumer.consume(1000, timeout):
             if row.error() and row.error().code() == KafkaError._PARTITION_EOF:

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
-"""Retry topic and dead letters: posts events to a web address, and lets no event that fails hold up the others.
+"""Retry topic and dead letters: posts events to a URL without letting a failed event hold up the others.
 
     moldau topic create events events-retry events-dead --partitions 3
     ./retries.py events http://localhost:8000/hook          # until Ctrl-C
     ./retries.py events-retry http://localhost:8000/hook    # until Ctrl-C
-    moldau consume events-dead                              # what has failed three times, until Ctrl-C
+    moldau consume events-dead                              # events that failed three times, until Ctrl-C
 
-An event that fails goes to events-retry, where it waits for a minute. Meanwhile later ones with the same key overtake
-it: where that matters, try again on the spot. The address may get an event twice, with the same Idempotency-Key.
+A failed event goes to events-retry, where it waits for a minute. Meanwhile later events with the same key overtake
+it; if order matters, retry in place instead. The URL may receive an event twice, with the same Idempotency-Key.
 """
 
 import argparse
@@ -20,11 +20,11 @@ from contextlib import closing, suppress
 from confluent_kafka import Consumer, KafkaException, Message, Producer
 
 ATTEMPTS = 3
-EVENTS = 20  # at a time: with 10 s for each and a minute's delay they take less than max.poll.interval.ms, 5 minutes
+EVENTS = 20  # per poll: 10 s each plus a minute's delay stays below max.poll.interval.ms (5 minutes)
 
 
 def post(url: str, key: str, value: bytes) -> str:
-    """The error; empty if all went well."""
+    """Returns the error, or "" on success."""
     request = urllib.request.Request(url, value, {"Idempotency-Key": key}, method="POST")
     try:
         urllib.request.urlopen(request, timeout=10).close()
@@ -34,7 +34,7 @@ def post(url: str, key: str, value: bytes) -> str:
 
 
 def handle(event: Message, url: str, delay: float) -> dict[str, str | bytes]:
-    """The headers with which it has to be tried again; none if it is done."""
+    """Returns the headers for a retry, or none on success."""
     if event.error():
         raise KafkaException(event.error())
     headers = dict(event.headers() or ())
@@ -60,7 +60,7 @@ def run(brokers: str, topic: str, url: str, delay: float, instance: str) -> None
             if not events:
                 continue
             results = [(event, handle(event, url, delay)) for event in events]
-            producer.begin_transaction()  # what failed moves on together with the position
+            producer.begin_transaction()  # forwards failed events and commits the offsets atomically
             for event, headers in results:
                 if headers:
                     target = dead if int(headers["retry-attempts"]) >= ATTEMPTS else retry

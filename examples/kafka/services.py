@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Event-driven services: each reads the events of one topic and answers with its own in the next.
+"""Event-driven services: each consumes events from one topic and produces its own to the next.
 
     moldau topic create orders invoices parcels --partitions 3 --if-not-exists
     ./services.py billing                   # orders -> invoices, until Ctrl-C
@@ -7,8 +7,8 @@
     echo 'ann:{"item": "tea", "cents": 450}' | moldau produce orders -K :
     moldau consume parcels                  # until Ctrl-C
 
-Each event is answered exactly once: the answers and the position behind the events are committed in one transaction.
-Events with the same key stay in order. To share a service's work, start more of it, each with an --instance of its own.
+Each event is processed exactly once: the results and the consumer's offsets are committed in one transaction.
+Events with the same key stay in order. To scale a service, start more processes, each with a different --instance.
 A malformed event is reported and skipped; retries.py shows how to keep such events in a topic instead.
 """
 
@@ -36,11 +36,11 @@ SERVICES = {"billing": ("orders", "invoices", invoice), "shipping": ("invoices",
 
 
 def run(brokers: str, service: str, instance: str) -> None:
-    source, target, answer = SERVICES[service]
+    source, target, process = SERVICES[service]
     consumer = Consumer({"bootstrap.servers": brokers, "group.id": service, "auto.offset.reset": "earliest",
                          "enable.auto.commit": False})
     producer = Producer({"bootstrap.servers": brokers, "transactional.id": f"{service}-{instance}"})
-    producer.init_transactions()  # aborts what this instance has left open
+    producer.init_transactions()  # aborts a transaction that this instance left open
     consumer.subscribe([source])
     with suppress(KeyboardInterrupt), closing(consumer):
         while True:
@@ -52,7 +52,7 @@ def run(brokers: str, service: str, instance: str) -> None:
                 if event.error():
                     raise KafkaException(event.error())
                 try:
-                    reply = answer(json.loads(event.value()))
+                    reply = process(json.loads(event.value()))
                 except (ValueError, KeyError, TypeError) as error:  # after a restart it would fail again
                     print(f"skipped {source}-{event.partition()} offset {event.offset()}: {error!r}", file=sys.stderr)
                     continue
