@@ -264,15 +264,24 @@ const Option* OptionTable::find(std::string_view name) const {
 
 std::string OptionTable::nearest(std::string_view name) const {
     // A third of the letters wrong is a guess, not a slip.
-    size_t best = std::max<size_t>(2, name.size() / 3) + 1;
-    std::string found;
-    for (const auto& o : options_) {
-        size_t distance = edit_distance(name, o.name);
+    const size_t max_distance = std::max<size_t>(2, name.size() / 3);
+    std::vector<std::string_view> names;
+    names.reserve(options_.size());
+    for (const auto& o : options_) names.emplace_back(o.name);
+    return nearest_name(name, names, max_distance);
+}
+
+std::string nearest_name(std::string_view name, const std::vector<std::string_view>& candidates,
+                         size_t max_distance) {
+    size_t best = max_distance + 1;
+    std::string_view found;
+    for (const std::string_view candidate : candidates) {
+        const size_t distance = edit_distance(name, candidate);
         if (distance >= best) continue;
         best = distance;
-        found = o.name;
+        found = candidate;
     }
-    return found;
+    return std::string(found);
 }
 
 size_t edit_distance(std::string_view a, std::string_view b) {

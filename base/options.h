@@ -108,6 +108,9 @@ class OptionTable {
 
 /// Insertions, deletions, replacements and swaps of neighbours that turn one text into the other.
 size_t edit_distance(std::string_view a, std::string_view b);
+/// The first candidate with the smallest edit distance; empty if that exceeds `max_distance`.
+std::string nearest_name(std::string_view name, const std::vector<std::string_view>& candidates,
+                         size_t max_distance);
 
 /// The elements of a comma-separated list, without the blanks around them and without empty ones.
 std::vector<std::string> split_list(std::string_view text);

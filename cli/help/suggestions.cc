@@ -10,7 +10,7 @@
 namespace cli::help {
 namespace {
 
-/// What Kafka's tools, rpk and kubectl call the same thing.
+/// Names used by Kafka's tools, rpk and kubectl, each with our equivalent.
 constexpr auto kSynonyms = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"ls", "list"},
     {"rm", "delete"},
@@ -33,20 +33,14 @@ constexpr auto kSynonyms = std::to_array<std::pair<std::string_view, std::string
     {"replicas", "replication-factor"},
 });
 
-/// The best of `names`: a synonym, a typo, or a name of which `word` has less or more.
+/// The best match in `names`: a synonym, a near miss, or a name that extends or shortens `typed`.
 std::string closest_name(const std::string& typed, const std::vector<std::string>& names) {
     const std::string word = absl::AsciiStrToLower(typed);
     for (const auto& [foreign, own] : kSynonyms)
         if (foreign == word && std::find(names.begin(), names.end(), own) != names.end())
             return std::string(own);
-    size_t best = std::max<size_t>(word.size() < 5 ? 1 : 2, word.size() / 3) + 1;
-    std::string found;
-    for (const std::string& name : names) {
-        const size_t distance = base::edit_distance(word, name);
-        if (distance >= best) continue;
-        best = distance;
-        found = name;
-    }
+    const size_t max_distance = std::max<size_t>(word.size() < 5 ? 1 : 2, word.size() / 3);
+    std::string found = base::nearest_name(word, {names.begin(), names.end()}, max_distance);
     if (!found.empty() || word.size() < 3) return found;
     for (const std::string& name : names)
         if (name.starts_with(word) || word.starts_with(name + "-")) return name;
@@ -54,9 +48,9 @@ std::string closest_name(const std::string& typed, const std::vector<std::string
 }
 
 void collect_named(const Command& parent, const std::string& name, std::vector<std::string>& to) {
-    for (const Command& one : parent.commands) {
-        if (one.name == name) to.push_back(one.path);
-        collect_named(one, name, to);
+    for (const Command& child : parent.commands) {
+        if (child.name == name) to.push_back(child.path);
+        collect_named(child, name, to);
     }
 }
 
@@ -67,7 +61,7 @@ std::vector<std::string> similar_commands(const Command& root, const Command& pa
     if (word == "help") return {parent.path + " --help"};
     if (word == "version") return {root.path + " --version"};
     std::vector<std::string> names;
-    for (const Command& one : parent.commands) names.push_back(one.name);
+    for (const Command& child : parent.commands) names.push_back(child.name);
     const std::string similar = closest_name(word, names);
     if (!similar.empty()) return {parent.command(similar)->path};
     std::vector<std::string> elsewhere;
