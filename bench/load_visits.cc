@@ -28,7 +28,7 @@ cli::Access access_of(const Options& options) {
     std::map<std::string, std::string, std::less<>> set;
     for (const std::string& one : options.set)
         set.insert(absl::StrSplit(one, absl::MaxSplits('=', 1)));
-    auto access = cli::access_by(
+    auto access = cli::parse_access(
         [&set](std::string_view name) -> std::optional<std::string> {
             const auto found = set.find(name);
             return found == set.end() ? std::nullopt : std::optional(found->second);
@@ -80,7 +80,7 @@ class Visits {
                          to.call<kafka::SaslHandshakeResponse>(request, deadline));
         if (answer.error_code != kafka::ErrorCode::none)
             return cli::failure(answer.error_code, {}, "SCRAM-SHA-256");
-        const std::string bare = absl::StrCat("n=", access_.user, ",r=", cli::draw_secret());
+        const std::string bare = absl::StrCat("n=", access_.user, ",r=", cli::random_secret());
         ASSIGN_OR_RETURN(const std::string first, say(to, "n,," + bare, deadline));
         const std::string final = "c=biws," + first.substr(0, first.find(','));
         const std::string client_key = identity::hmac(Hash::sha256, salted(first), "Client Key");

@@ -1,4 +1,4 @@
-# What starts threads or looks at those of others, and what it uses: the thread sanitizer needs no more.
+# Code that starts or inspects threads, and its dependencies. The thread sanitizer builds only this part of the CLI.
 moldau_library(cli_survey
     SOURCES
         client/access.cc client/kafka_client.cc client/log_in.cc client/secret.cc client/socket.cc
@@ -20,64 +20,62 @@ moldau_library(cli_shell
     APART ${help_texts}
     DEPS cli_survey absl::strings)
 
-# The libraries hold all that unit tests link; the commands, which take long to compile, are in cli_commands.
+# Everything else that unit tests link. The commands, which are slow to compile, are in cli_commands.
 moldau_library(cli
     SOURCES
         client/rdkafka.cc
-        cluster/acls.cc cluster/alter_configs.cc cluster/brokers.cc cluster/features.cc cluster/groups.cc
-        cluster/health.cc cluster/look.cc cluster/offsets.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
+        cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
+        cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
+        cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
         cluster/transactions.cc cluster/users.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
         node/certificates.cc node/configuration.cc node/image_sources.cc node/image_tls.cc node/image_users.cc
         node/logging.cc node/own_node.cc node/service_manager.cc
-        partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc
-        terminal/password.cc terminal/progress.cc terminal/record_text.cc
-        terminal/secret_arguments.cc terminal/signals.cc
-    APART partitions/reassign.cc terminal/exhaustion.cc
-    THEN cluster/audit.cc cluster/lag.cc cluster/partition_leaders.cc cluster/position.cc
+        partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
         partitions/set_aside_records.cc
         records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
         records/printer.cc records/record_sender.cc records/scan.cc
-        terminal/prompt.cc terminal/time_text.cc
+        terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/record_text.cc
+        terminal/secret_arguments.cc terminal/signals.cc terminal/time_text.cc
     DEPS cli_shell cli_survey config metadata replication absl::status absl::strings absl::time
         PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog)
 
 moldau_test(cli_test
     SOURCES
         client/socket_test.cc
-        cluster/features_test.cc cluster/health_test.cc cluster/position_test.cc cluster/quorum_test.cc
-        cluster/restart_test.cc cluster/transactions_test.cc
+        cluster/features_test.cc cluster/health_test.cc cluster/lag_test.cc cluster/position_test.cc
+        cluster/quorum_test.cc cluster/restart_test.cc cluster/transactions_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc
-        node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc
-        node/own_node_test.cc node/service_manager_test.cc
-        partitions/moves_test.cc
-        terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc
-        terminal/secret_arguments_test.cc
-    THEN cluster/lag_test.cc partitions/set_aside_records_test.cc
+        node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc node/own_node_test.cc
+        node/service_manager_test.cc
+        partitions/moves_test.cc partitions/set_aside_records_test.cc
         records/filter_test.cc records/input_test.cc records/scan_test.cc
+        terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc terminal/secret_arguments_test.cc
     DEPS cli)
-# Against a broker in this process, or none. The thread sanitizer would have to compile all of the CLI for it, though
-# the only threads are those of the broker and of librdkafka.
+# Tests that start threads, most against a fake broker. The thread sanitizer skips them: it would have to compile the
+# whole CLI, though none of the threads are the CLI's.
 if(NOT MOLDAU_SANITIZE STREQUAL "thread")
     moldau_test(cli_broker_test
-        SOURCES client/access_test.cc cluster/hanging_test.cc cluster/topics_test.cc
-        APART terminal/exhaustion_test.cc
+        SOURCES
+            client/access_test.cc
+            cluster/hanging_test.cc cluster/topics_test.cc
+            terminal/exhaustion_test.cc
         DEPS cli
         THREADS)
 endif()
 
 moldau_library(cli_commands
     SOURCES
-        commands/acl.cc commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc
-        commands/cluster.cc commands/consume.cc
-        commands/controller.cc commands/controller_transfer.cc commands/group.cc
-        commands/local.cc commands/local_links.cc commands/local_status.cc commands/metrics.cc commands/options.cc
-        commands/partition_moves.cc commands/produce.cc commands/quota.cc commands/serve.cc
-        commands/token.cc commands/topic.cc commands/topic_view.cc commands/transaction.cc
-        commands/user.cc commands/wait.cc
-        commands/completion.cc commands/profile.cc commands/usage.cc
-        node/exposure.cc terminal/command.cc
-    THEN commands/audit.cc commands/broker.cc commands/cluster_features.cc commands/config.cc commands/config_explain.cc
-        commands/config_migrate.cc commands/group_seek.cc commands/group_view.cc commands/offset_changes.cc
-        commands/partition.cc commands/partition_set_aside.cc commands/topic_trim.cc
+        commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
+        commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc commands/cluster.cc
+        commands/cluster_features.cc commands/completion.cc commands/config.cc commands/config_explain.cc
+        commands/config_migrate.cc commands/consume.cc commands/controller.cc commands/controller_transfer.cc
+        commands/group.cc commands/group_seek.cc commands/group_view.cc commands/local.cc commands/local_links.cc
+        commands/local_status.cc commands/metrics.cc commands/offset_changes.cc commands/options.cc
+        commands/partition.cc commands/partition_moves.cc commands/partition_set_aside.cc commands/produce.cc
+        commands/profile.cc commands/quota.cc commands/serve.cc commands/token.cc commands/topic.cc
+        commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
+        commands/wait.cc
+        node/exposure.cc
+        terminal/command.cc
     DEPS cli broker controller_rpc CLI11::CLI11 spdlog::spdlog)

@@ -19,26 +19,27 @@ namespace {
 
 constexpr std::string_view kNameAlgorithm = "ssl.endpoint.identification.algorithm";
 
-/// For each client of a program, and for as long as it runs. Some files can be read once only, as
-/// that of `--command-config <(…)`, and others are gone for a moment.
-base::Result<std::string> read_again(const std::string& path) {
+/// Reads a file, falling back to its last contents in this process. Every client rereads its files,
+/// but some can be read only once (`--command-config <(…)`) and others vanish briefly.
+base::Result<std::string> read_with_fallback(const std::string& path) {
     static std::mutex mutex;
-    static std::map<std::string, std::string> read_before;
+    static std::map<std::string, std::string> cache;
     const std::lock_guard lock(mutex);
-    const auto before = read_before.find(path);
+    const auto cached = cache.find(path);
     std::error_code error;
-    if (before != read_before.end() && !std::filesystem::is_regular_file(path, error))
-        return before->second;
+    if (cached != cache.end() && !std::filesystem::is_regular_file(path, error))
+        return cached->second;
     auto text = base::read_text_file(path);
-    if (text.ok() && !text->empty()) read_before[path] = *text;
-    else if (before != read_before.end()) return before->second;
+    if (text.ok() && !text->empty()) cache[path] = *text;
+    else if (cached != cache.end()) return cached->second;
     return text;
 }
 
-/// Reads what options say into an Access.
-class Reader {
+/// Builds an Access from client options.
+class AccessParser {
   public:
-    Reader(const ClientOptions& options, base::TimestampMs now) : options_(options), now_(now) {}
+    AccessParser(const ClientOptions& options, base::TimestampMs now)
+        : options_(options), now_(now) {}
 
     base::Result<Access> read() {
         RETURN_IF_ERROR(read_protocol());
@@ -83,7 +84,7 @@ class Reader {
     base::Status read_sasl() {
         out_.mechanism =
             options_("sasl.mechanism").value_or(options_("sasl.mechanisms").value_or(""));
-        if (out_.mechanism == "OAUTHBEARER") return find_token();
+        if (out_.mechanism == "OAUTHBEARER") return read_token_file();
         if (out_.mechanism != "PLAIN" && !identity::scram_hash(out_.mechanism))
             return base::invalid(
                 "sasl.mechanism=" + out_.mechanism +
@@ -98,13 +99,13 @@ class Reader {
         if (const auto text = options_("sasl.jaas.config")) {
             ASSIGN_OR_RETURN(jaas, identity::parse_jaas(*text));
         }
-        const auto of_jaas = [&](const char* option) {
+        const auto jaas_option = [&](const char* option) {
             const std::string* found = jaas.find(option);
             return found == nullptr ? std::string() : *found;
         };
-        out_.user = user ? *user : of_jaas("username");
-        out_.secret = password ? *password : of_jaas("password");
-        out_.delegated = of_jaas("tokenauth") == "true";
+        out_.user = user ? *user : jaas_option("username");
+        out_.secret = password ? *password : jaas_option("password");
+        out_.delegated = jaas_option("tokenauth") == "true";
         if (out_.user.empty() || out_.secret.empty())
             return base::invalid(
                 "sasl.mechanism=" + out_.mechanism +
@@ -113,8 +114,8 @@ class Reader {
         return base::ok();
     }
 
-    /// As Java's FileJwtRetriever has it: the file's content is the token.
-    base::Status find_token() {
+    /// As in Java's FileJwtRetriever, the file's content is the token.
+    base::Status read_token_file() {
         constexpr std::string_view option = "sasl.oauthbearer.token.endpoint.url";
         constexpr std::string_view scheme = "file://";
         const std::string url = options_(option).value_or("");
@@ -134,12 +135,12 @@ class Reader {
 
 }  // namespace
 
-base::Result<Access> access_by(const ClientOptions& options, base::TimestampMs now) {
-    return Reader(options, now).read();
+base::Result<Access> parse_access(const ClientOptions& options, base::TimestampMs now) {
+    return AccessParser(options, now).read();
 }
 
 base::Result<ClientProperties> read_client_properties(const std::string& file) {
-    ASSIGN_OR_RETURN(const std::string text, read_again(file));
+    ASSIGN_OR_RETURN(const std::string text, read_with_fallback(file));
     auto properties = config::parse_properties(text);
     if (!properties.ok()) return base::invalid(file + ": " + base::message(properties.status()));
     ClientProperties out;
@@ -155,7 +156,7 @@ base::Result<Access> read_access(const std::string& file) {
     for (const auto& [option, variable] : access_variables) {
         const char* value = std::getenv(variable);
         if (value == nullptr) continue;
-        // Whom to trust instead of the others, not besides them.
+        // This CA replaces the file's trust settings; it does not add to them.
         if (option == "ssl.ca.location")
             for (const char* other :
                  {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.pem"})
@@ -163,20 +164,20 @@ base::Result<Access> read_access(const std::string& file) {
         set[std::string(option)] = option == "sasl.password" ? value : base::trimmed(value);
     }
     const ClientOptions options = [&](std::string_view option) -> std::optional<std::string> {
-        // Set to nothing is not set, but for the one that is switched off so.
+        // An empty value means unset, except that it disables host name verification.
         const auto found = set.find(option);
         if (found == set.end() || (found->second.empty() && option != kNameAlgorithm))
             return std::nullopt;
         return found->second;
     };
-    auto access = access_by(options, wall_clock());
+    auto access = parse_access(options, wall_clock());
     if (!access.ok() && !file.empty())
         return base::invalid(file + ": " + base::message(access.status()));
     return access;
 }
 
 base::Result<std::string> read_token(const std::string& file) {
-    ASSIGN_OR_RETURN(const std::string text, read_again(file));
+    ASSIGN_OR_RETURN(const std::string text, read_with_fallback(file));
     return std::string(base::trimmed(text));
 }
 

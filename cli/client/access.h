@@ -17,36 +17,36 @@ class Context;
 
 namespace cli {
 
-/// How a client gets into a cluster: whom it trusts, and who it says it is. Without settings it
-/// speaks plaintext, as nobody.
+/// A client's security settings: the authorities it trusts and its credentials. The default is
+/// anonymous plaintext.
 struct Access {
     config::Protocol protocol = config::Protocol::plaintext;
-    std::shared_ptr<const io::tls::Context> tls;  // set where the protocol has TLS
-    std::string mechanism;                        // of SASL, where the protocol has that
-    std::string user;                             // none with OAUTHBEARER
+    std::shared_ptr<const io::tls::Context> tls;  // set if the protocol uses TLS
+    std::string mechanism;                        // set if the protocol uses SASL
+    std::string user;                             // empty with OAUTHBEARER
     std::string secret;                           // the user's password, or the token
-    bool delegated = false;                       // user and secret are of a delegation token
-    std::string token_file;                       // of OAUTHBEARER: it is renewed there
+    bool delegated = false;                       // user and secret are a delegation token's
+    std::string token_file;                       // OAUTHBEARER: reread for a renewed token
 
-    /// For libraries that can't read the key stores of Java. Empty: not set.
+    /// PEM text for libraries that can't read Java key stores. Empty if not set.
     struct Pem {
         std::string key;
-        std::string certificates;  // its own first
+        std::string certificates;  // leaf first
         std::string trusted;
     };
     Pem pem;
 };
 
-/// Of an option; nothing: it is not set.
+/// Returns the value of an option, or nullopt if it is not set.
 using ClientOptions = std::function<std::optional<std::string>(std::string_view)>;
 
-/// Options are those of Java's clients (sasl.jaas.config, ssl.truststore.location) or librdkafka's
-/// (sasl.username, ssl.ca.location). kInvalidArgument names the option and what to do; no secret is
-/// in it.
-base::Result<Access> access_by(const ClientOptions& options, base::TimestampMs now);
+/// Accepts the options of the Java client (sasl.jaas.config, ssl.truststore.location) and of
+/// librdkafka (sasl.username, ssl.ca.location). A kInvalidArgument names the option and the remedy,
+/// and never contains a secret.
+base::Result<Access> parse_access(const ClientOptions& options, base::TimestampMs now);
 
-/// Single settings, over those of the file: they are clients' alone, and no node takes them for its
-/// own.
+/// Environment variables that override the properties file. They apply only to clients: a node
+/// never reads them as its own configuration.
 inline constexpr auto access_variables = std::to_array<std::pair<std::string_view, const char*>>({
     {"security.protocol", "MOLDAU_SECURITY_PROTOCOL"},
     {"sasl.mechanism", "MOLDAU_SASL_MECHANISM"},
@@ -55,11 +55,11 @@ inline constexpr auto access_variables = std::to_array<std::pair<std::string_vie
     {"ssl.ca.location", "MOLDAU_SSL_CA_LOCATION"},
 });
 
-/// By a properties file, which may be "" for none, and the environment.
+/// Reads the settings from a properties file ("" for none) and the environment.
 base::Result<Access> read_access(const std::string& file);
 
-/// The token that is in an Access::token_file now. What was read of it before counts while it can't
-/// be read.
+/// Returns the current token in an Access::token_file, or the last one read if the file is
+/// unreadable.
 base::Result<std::string> read_token(const std::string& file);
 
 }  // namespace cli

@@ -37,7 +37,7 @@ class AccessTest : public testing::Test {
     ~AccessTest() override { std::filesystem::remove_all(path_); }
 
     static base::Result<Access> access(std::map<std::string, std::string> options) {
-        return access_by(
+        return parse_access(
             [&](std::string_view option) -> std::optional<std::string> {
                 const auto found = options.find(std::string(option));
                 if (found == options.end()) return std::nullopt;
@@ -49,7 +49,7 @@ class AccessTest : public testing::Test {
     std::string path_;
 };
 
-TEST_F(AccessTest, IsOpenUnlessSaidOtherwise) {
+TEST_F(AccessTest, DefaultsToPlaintext) {
     const auto open = access({});
     ASSERT_TRUE(open.ok());
     EXPECT_EQ(open->protocol, config::Protocol::plaintext);
@@ -70,7 +70,7 @@ TEST_F(AccessTest, ValuesAreTrimmedAndAnUnknownNameCheckIsRejected) {
     EXPECT_THAT(base::message(read("https # on").status()), HasSubstr("is unknown; write https"));
 }
 
-TEST_F(AccessTest, TakesTheSettingsOfJavasClients) {
+TEST_F(AccessTest, AcceptsJavaClientSettings) {
     const auto found = access(
         {{"security.protocol", "SASL_SSL"},
          {"ssl.truststore.location", Authority::trust_path(path_)},
@@ -88,7 +88,7 @@ TEST_F(AccessTest, TakesTheSettingsOfJavasClients) {
     EXPECT_THAT(found->pem.key, IsEmpty());
 }
 
-TEST_F(AccessTest, TellsADelegationTokenFromAUser) {
+TEST_F(AccessTest, DistinguishesADelegationTokenFromAUser) {
     const auto found = access({{"security.protocol", "SASL_PLAINTEXT"},
                                {"sasl.mechanism", "SCRAM-SHA-256"},
                                {"sasl.jaas.config",
@@ -99,7 +99,7 @@ TEST_F(AccessTest, TellsADelegationTokenFromAUser) {
     EXPECT_TRUE(found->delegated);
 }
 
-TEST_F(AccessTest, TakesTheSettingsOfLibrdkafka) {
+TEST_F(AccessTest, AcceptsLibrdkafkaSettings) {
     const auto found = access({{"security.protocol", "sasl_ssl"},
                                {"ssl.ca.location", Authority::trust_path(path_)},
                                {"sasl.mechanisms", "PLAIN"},
@@ -123,18 +123,18 @@ TEST_F(AccessTest, ReadsATokenFromItsFile) {
     EXPECT_EQ(found->secret, "abc");
 }
 
-TEST_F(AccessTest, SaysWhatIsMissingWithoutTheSecret) {
+TEST_F(AccessTest, ErrorsNameTheMissingOptionButNoSecret) {
     EXPECT_THAT(base::message(access({{"security.protocol", "TLS"}}).status()),
                 HasSubstr("SASL_SSL"));
-    const auto nameless = access({{"security.protocol", "SASL_PLAINTEXT"},
-                                  {"sasl.mechanism", "PLAIN"},
-                                  {"sasl.password", "hidden"}});
-    EXPECT_TRUE(absl::IsInvalidArgument(nameless.status()));
-    EXPECT_THAT(base::message(nameless.status()),
+    const auto without_user = access({{"security.protocol", "SASL_PLAINTEXT"},
+                                      {"sasl.mechanism", "PLAIN"},
+                                      {"sasl.password", "hidden"}});
+    EXPECT_TRUE(absl::IsInvalidArgument(without_user.status()));
+    EXPECT_THAT(base::message(without_user.status()),
                 AllOf(HasSubstr("sasl.username"), Not(HasSubstr("hidden"))));
 }
 
-TEST_F(AccessTest, AVariableGoesBeforeTheFile) {
+TEST_F(AccessTest, EnvironmentOverridesTheFile) {
     const std::string file = path_ + "/client.properties";
     ASSERT_TRUE(write_file(file,
                            "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"
@@ -147,7 +147,7 @@ TEST_F(AccessTest, AVariableGoesBeforeTheFile) {
     EXPECT_EQ(found->secret, "new");
 }
 
-// Java's clients switch it off so.
+// This is how Java clients disable host name verification.
 TEST_F(AccessTest, AnEmptyAlgorithmLeavesNamesUnchecked) {
     const std::string file = path_ + "/client.properties";
     const auto checks = [&](const std::string& more) {
@@ -161,7 +161,7 @@ TEST_F(AccessTest, AnEmptyAlgorithmLeavesNamesUnchecked) {
     EXPECT_FALSE(checks("ssl.endpoint.identification.algorithm=\n"));
 }
 
-TEST_F(AccessTest, SettingsThatCanBeReadOnceOnlyServeEveryClient) {
+TEST_F(AccessTest, SettingsFromAPipeServeEveryClient) {
     const std::string text =
         "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"
         "sasl.username=ann\nsasl.password=secret\n";
@@ -169,7 +169,7 @@ TEST_F(AccessTest, SettingsThatCanBeReadOnceOnlyServeEveryClient) {
     ASSERT_EQ(::pipe(ends.data()), 0);
     ASSERT_EQ(::write(ends[1], text.data(), text.size()), std::ssize(text));
     ::close(ends[1]);
-    const std::string file = "/dev/fd/" + std::to_string(ends[0]);  // as a shell has it for <(…)
+    const std::string file = "/dev/fd/" + std::to_string(ends[0]);  // as a shell passes for <(…)
     for (int client = 0; client < 2; ++client) {
         const auto found = read_access(file);
         ASSERT_TRUE(found.ok()) << found.status();
@@ -178,38 +178,38 @@ TEST_F(AccessTest, SettingsThatCanBeReadOnceOnlyServeEveryClient) {
     ::close(ends[0]);
 }
 
-/// What a broker hears from a client that logs in by OAUTHBEARER.
-kafka::Encoded take_token(const kafka::Request& request, std::string& token) {
+/// Accepts an OAUTHBEARER login and stores the client's token in `token`.
+kafka::Encoded accept_token(const kafka::Request& request, std::string& token) {
     if (request.api->key == kafka::ApiKey::sasl_handshake)
-        return FakeBroker::to(request, kafka::SaslHandshakeResponse{});
-    const auto said =
+        return FakeBroker::respond(request, kafka::SaslHandshakeResponse{});
+    const auto authenticate =
         kafka::decode<kafka::SaslAuthenticateRequest>(request.body, request.header.api_version);
-    const auto login = identity::parse_bearer(base::as_text(said->auth_bytes));
+    const auto login = identity::parse_bearer(base::as_text(authenticate->auth_bytes));
     token = login.ok() ? login->token : base::message(login.status());
-    return FakeBroker::to(request, kafka::SaslAuthenticateResponse{});
+    return FakeBroker::respond(request, kafka::SaslAuthenticateResponse{});
 }
 
-TEST_F(AccessTest, EachLogInTakesTheTokenThatIsThereNow) {
+TEST_F(AccessTest, EachLoginUsesTheCurrentToken) {
     const std::string file = path_ + "/renewed";
     ASSERT_TRUE(write_file(file, "first").ok());
     const auto found = access({{"security.protocol", "SASL_PLAINTEXT"},
                                {"sasl.mechanism", "OAUTHBEARER"},
                                {"sasl.oauthbearer.token.endpoint.url", "file://" + file}});
     ASSERT_TRUE(found.ok()) << found.status();
-    const auto taken = [&] {
+    const auto sent_token = [&] {
         std::string token;
         const FakeBroker broker({kafka::ApiKey::sasl_handshake, kafka::ApiKey::sasl_authenticate},
-                                [&](const auto& request) { return take_token(request, token); });
-        const Deadline soon = std::chrono::steady_clock::now() + std::chrono::seconds(10);
-        const auto opened = Connection::open(broker.endpoint(), *found, soon);
+                                [&](const auto& request) { return accept_token(request, token); });
+        const Deadline deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+        const auto opened = Connection::open(broker.endpoint(), *found, deadline);
         EXPECT_TRUE(opened.ok()) << opened.status();
         return token;
     };
-    EXPECT_EQ(taken(), "first");
+    EXPECT_EQ(sent_token(), "first");
     ASSERT_TRUE(write_file(file, "second\n").ok());
-    EXPECT_EQ(taken(), "second");
+    EXPECT_EQ(sent_token(), "second");
     std::filesystem::remove(file);
-    EXPECT_EQ(taken(), "second") << "who renews it may be about to";
+    EXPECT_EQ(sent_token(), "second") << "who renews it may be about to";
 }
 
 }  // namespace

@@ -19,25 +19,25 @@
 
 namespace cli {
 
-/// For tests: answers Kafka's requests at a port of 127.0.0.1 as it is told to, each connection in
-/// a thread of its own. Clients of it go first.
+/// A test broker on 127.0.0.1 that passes Kafka requests to a handler, with one thread per
+/// connection. Destroy its clients before it.
 class FakeBroker {
   public:
-    using Answer = std::function<kafka::Encoded(const kafka::Request&)>;
+    using Handler = std::function<kafka::Encoded(const kafka::Request&)>;
 
-    /// Serves these APIs as this program does; others, such as those that only older brokers have,
-    /// in name alone.
-    FakeBroker(std::vector<kafka::ApiKey> apis, Answer answer)
+    /// Advertises `apis` with the versions that Moldau serves. APIs that Moldau lacks, such as
+    /// those of older brokers, are advertised as version 0.
+    FakeBroker(std::vector<kafka::ApiKey> apis, Handler handler)
         : apis_(std::move(apis)),
-          answer_(std::move(answer)),
+          handler_(std::move(handler)),
           listener_(::socket(AF_INET, SOCK_STREAM, 0)) {
         sockaddr_in address{};
         address.sin_family = AF_INET;
         address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
         socklen_t size = sizeof address;
-        auto* const any = reinterpret_cast<sockaddr*>(&address);
-        CHECK(::bind(listener_, any, size) == 0 && ::listen(listener_, 8) == 0 &&
-              ::getsockname(listener_, any, &size) == 0);
+        auto* const generic = reinterpret_cast<sockaddr*>(&address);
+        CHECK(::bind(listener_, generic, size) == 0 && ::listen(listener_, 8) == 0 &&
+              ::getsockname(listener_, generic, &size) == 0);
         port_ = ntohs(address.sin_port);
         acceptor_ = std::thread([this] { accept_all(); });
     }
@@ -45,7 +45,7 @@ class FakeBroker {
         ::shutdown(listener_, SHUT_RDWR);
         acceptor_.join();
         ::close(listener_);
-        for (std::thread& one : connections_) one.join();
+        for (std::thread& thread : connections_) thread.join();
     }
     FakeBroker(const FakeBroker&) = delete;
     FakeBroker& operator=(const FakeBroker&) = delete;
@@ -53,7 +53,7 @@ class FakeBroker {
     Endpoint endpoint() const { return {"127.0.0.1", port_}; }
 
     template <class Response>
-    static kafka::Encoded to(const kafka::Request& request, const Response& response) {
+    static kafka::Encoded respond(const kafka::Request& request, const Response& response) {
         return kafka::encode_response(request.header.correlation_id, response,
                                       request.header.api_version);
     }
@@ -62,13 +62,13 @@ class FakeBroker {
     void accept_all() {
         for (int peer = 0; (peer = ::accept(listener_, nullptr, nullptr)) >= 0;)
             connections_.emplace_back([this, peer] {
-                while (answer_one(peer)) continue;
+                while (serve_request(peer)) continue;
                 ::close(peer);
             });
     }
 
-    /// False: the client has left.
-    bool answer_one(int peer) {
+    /// Returns false once the client has disconnected.
+    bool serve_request(int peer) {
         std::array<std::byte, kafka::frame_size_bytes> size{};
         if (!read(peer, size)) return false;
         base::Bytes frame(static_cast<size_t>(base::load_be<int32_t>(size.data())));
@@ -76,10 +76,10 @@ class FakeBroker {
         const auto request = kafka::read_request(frame);
         CHECK(request.ok());
         const std::lock_guard lock(mutex_);
-        const kafka::Encoded answer = request->api->key == kafka::ApiKey::api_versions
-                                          ? to(*request, versions())
-                                          : answer_(*request);
-        const auto& bytes = answer.bytes;
+        const kafka::Encoded response = request->api->key == kafka::ApiKey::api_versions
+                                            ? respond(*request, versions())
+                                            : handler_(*request);
+        const auto& bytes = response.bytes;
         return ::send(peer, bytes.data(), bytes.size(), MSG_NOSIGNAL) ==
                static_cast<ssize_t>(bytes.size());
     }
@@ -90,8 +90,8 @@ class FakeBroker {
 
     kafka::ApiVersionsResponse versions() const {
         kafka::ApiVersionsResponse out;
-        for (const kafka::ApiKey one : apis_) {
-            const auto key = static_cast<int16_t>(one);
+        for (const kafka::ApiKey api_key : apis_) {
+            const auto key = static_cast<int16_t>(api_key);
             const kafka::Api* const api = kafka::find_api(key);
             const kafka::Versions served = api == nullptr ? kafka::Versions{0, 0} : api->versions;
             out.api_keys.push_back({key, served.from, served.to});
@@ -100,10 +100,10 @@ class FakeBroker {
     }
 
     const std::vector<kafka::ApiKey> apis_;
-    const Answer answer_;
+    const Handler handler_;
     const int listener_;
     uint16_t port_ = 0;
-    std::mutex mutex_;  // answers come one after the other
+    std::mutex mutex_;  // serializes calls of the handler
     std::vector<std::thread> connections_;
     std::thread acceptor_;
 };

@@ -4,8 +4,8 @@
 
 namespace cli {
 
-/// Tells the broker who this client is, by the mechanism that its settings name.
-/// kFailedPrecondition, with what to do: it is not let in.
+/// Authenticates the connection with the configured SASL mechanism. Returns kFailedPrecondition,
+/// with a remedy, if the broker rejects the login.
 base::Status log_in(Connection& connection, const Access& access, Deadline deadline);
 
 }  // namespace cli

@@ -9,7 +9,7 @@
 
 namespace cli {
 
-/// The name that stands for no profile.
+/// The reserved name that selects no profile.
 inline constexpr std::string_view kNoProfile = "none";
 inline constexpr const char* kProfileVariable = "MOLDAU_PROFILE";
 inline constexpr const char* kBootstrapKey = "bootstrap.servers";
@@ -18,20 +18,20 @@ inline constexpr const char* kBootstrapKey = "bootstrap.servers";
 /// only its owner can read; the file `current-profile` names the one in use.
 class Profiles {
   public:
-    /// In $XDG_CONFIG_HOME/moldau or ~/.config/moldau; there are none if neither variable is set.
+    /// Uses $XDG_CONFIG_HOME/moldau or ~/.config/moldau; empty if neither variable is set.
     Profiles();
 
     std::vector<std::string> names() const;
     std::string path(const std::string& name) const;
-    /// kNotFound names those that exist.
+    /// A kNotFound lists the existing profiles.
     base::Result<ClientProperties> read(const std::string& name) const;
     base::Status write(const std::string& name, const ClientProperties& properties) const;
-    /// If it is the current one, none is afterwards.
+    /// Removing the current profile leaves none selected.
     base::Status remove(const std::string& name) const;
 
-    /// As MOLDAU_PROFILE says, or else `use`; empty if there is none. It may not exist.
+    /// The profile selected by MOLDAU_PROFILE, or else by use(); empty if none. It may not exist.
     base::Result<std::string> active() const;
-    /// Also kNoProfile.
+    /// Also accepts kNoProfile.
     base::Status use(const std::string& name) const;
 
   private:
@@ -47,7 +47,7 @@ struct ConnectionFlags {
     std::optional<std::string> bootstrap;
     std::optional<std::string> command_config;
     std::optional<std::string> profile;
-    /// The command breaks things or is about this machine: only --profile selects one.
+    /// The command is destructive or concerns this machine, so only --profile selects a profile.
     bool explicit_only = false;
 };
 
@@ -57,8 +57,8 @@ struct ClusterTarget {
     std::string profile;         // empty: none is used
 };
 
-/// Where a command connects, by its flags, the environment and the profiles. A profile that no flag
-/// names is not used together with other addresses, so its password never goes to another cluster.
+/// Chooses the cluster from the flags, the environment and the profiles. An implicit profile is
+/// never combined with other addresses, so its password is never sent to another cluster.
 base::Result<ClusterTarget> choose_target(const ConnectionFlags& flags);
 
 }  // namespace cli

@@ -9,7 +9,7 @@ namespace cli {
 
 using ClientProperties = std::map<std::string, std::string, std::less<>>;
 
-/// A file as for --command-config. Values are trimmed, as by Kafka's clients.
+/// Reads a --command-config file. Values are trimmed, as in Kafka's clients.
 base::Result<ClientProperties> read_client_properties(const std::string& file);
 
 }  // namespace cli

@@ -9,34 +9,34 @@
 namespace cli {
 namespace {
 
-/// When a token expires is its issuer's affair: librdkafka asks for one again after 80% of this
-/// time.
-base::Status give_token(rd_kafka_t* client, const std::string& token) {
-    constexpr int64_t until_next_look_ms = 20'000;
-    std::array<char, 512> why{};
-    if (rd_kafka_oauthbearer_set_token(client, token.c_str(), wall_clock() + until_next_look_ms,
-                                       "moldau-cli", nullptr, 0, why.data(),
-                                       why.size()) != RD_KAFKA_RESP_ERR_NO_ERROR)
-        return base::invalid(why.data());
+/// Sets a token with a nominal lifetime, as only its issuer knows the real one. librdkafka
+/// refreshes the token after 80% of that time.
+base::Status set_oauth_token(rd_kafka_t* client, const std::string& token) {
+    constexpr int64_t lifetime_ms = 20'000;
+    std::array<char, 512> reason{};
+    if (rd_kafka_oauthbearer_set_token(client, token.c_str(), wall_clock() + lifetime_ms,
+                                       "moldau-cli", nullptr, 0, reason.data(),
+                                       reason.size()) != RD_KAFKA_RESP_ERR_NO_ERROR)
+        return base::invalid(reason.data());
     return base::ok();
 }
 
-/// In a thread of librdkafka's; `file` is sasl.oauthbearer.config.
-void renew_token(rd_kafka_t* client, const char* file, void* /*opaque*/) {
+/// Runs on a librdkafka thread; `file` is sasl.oauthbearer.config.
+void refresh_oauth_token(rd_kafka_t* client, const char* file, void* /*opaque*/) {
     const auto token = read_token(file);
-    const base::Status given = token.ok() ? give_token(client, *token) : token.status();
-    // It keeps the one that it has, and asks again.
-    if (!given.ok()) rd_kafka_oauthbearer_set_token_failure(client, base::message(given).c_str());
+    const base::Status status = token.ok() ? set_oauth_token(client, *token) : token.status();
+    // librdkafka keeps its current token and retries.
+    if (!status.ok()) rd_kafka_oauthbearer_set_token_failure(client, base::message(status).c_str());
 }
 
-/// The first one is given at once, so that no connection waits for it.
-base::Status begin_with_token(rd_kafka_t* client, const std::string& token) {
-    RETURN_IF_ERROR(give_token(client, token));
+/// Sets the first token up front, so that no connection waits for it.
+base::Status start_token_refresh(rd_kafka_t* client, const std::string& token) {
+    RETURN_IF_ERROR(set_oauth_token(client, token));
     rd_kafka_error_t* const error = rd_kafka_sasl_background_callbacks_enable(client);
     if (error == nullptr) return base::ok();
-    const base::Status why = base::internal(rd_kafka_error_string(error));
+    const base::Status reason = base::internal(rd_kafka_error_string(error));
     rd_kafka_error_destroy(error);
-    return why;
+    return reason;
 }
 
 }  // namespace
@@ -66,7 +66,7 @@ void RdConfig::secure(const Access& access) {
     if (access.mechanism == "OAUTHBEARER") {
         token_ = access.secret;
         set("sasl.oauthbearer.config", access.token_file);
-        rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf_.get(), renew_token);
+        rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf_.get(), refresh_oauth_token);
         rd_kafka_conf_enable_sasl_queue(conf_.get(), 1);
         return;
     }
@@ -78,21 +78,21 @@ void RdConfig::secure(const Access& access) {
 }
 
 RdConfig& RdConfig::set(const std::string& key, const std::string& value) {
-    std::array<char, 512> why{};
-    if (rd_kafka_conf_set(conf_.get(), key.c_str(), value.c_str(), why.data(), why.size()) !=
+    std::array<char, 512> reason{};
+    if (rd_kafka_conf_set(conf_.get(), key.c_str(), value.c_str(), reason.data(), reason.size()) !=
             RD_KAFKA_CONF_OK &&
         failure_.ok())
-        failure_ = base::invalid(why.data());
+        failure_ = base::invalid(reason.data());
     return *this;
 }
 
 base::Result<RdKafka> RdConfig::make(rd_kafka_type_t type) && {
     RETURN_IF_ERROR(failure_);
-    std::array<char, 512> why{};
-    RdKafka out(rd_kafka_new(type, conf_.get(), why.data(), why.size()));
-    if (!out) return base::invalid(why.data());
-    static_cast<void>(conf_.release());  // rd_kafka_new took it over
-    if (!token_.empty()) RETURN_IF_ERROR(begin_with_token(out.get(), token_));
+    std::array<char, 512> reason{};
+    RdKafka out(rd_kafka_new(type, conf_.get(), reason.data(), reason.size()));
+    if (!out) return base::invalid(reason.data());
+    static_cast<void>(conf_.release());  // rd_kafka_new owns it now
+    if (!token_.empty()) RETURN_IF_ERROR(start_token_refresh(out.get(), token_));
     return out;
 }
 
@@ -126,8 +126,8 @@ RecordView rd_record(const rd_kafka_message_t& message) {
     return record;
 }
 
-base::Status rd_failure(rd_kafka_resp_err_t error, const std::string& what) {
-    const std::string text = what + ": " + rd_kafka_err2str(error);
+base::Status rd_failure(rd_kafka_resp_err_t error, const std::string& context) {
+    const std::string text = context + ": " + rd_kafka_err2str(error);
     switch (error) {
         case RD_KAFKA_RESP_ERR__MSG_TIMED_OUT:
         case RD_KAFKA_RESP_ERR__TIMED_OUT:

@@ -9,7 +9,7 @@
 
 namespace cli {
 
-std::string draw_secret() {
+std::string random_secret() {
     std::array<unsigned char, 18> bytes{};
     CHECK(RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) == 1);
     return absl::WebSafeBase64Escape({reinterpret_cast<const char*>(bytes.data()), bytes.size()});

@@ -3,7 +3,7 @@
 
 namespace cli {
 
-/// For passwords and nonces: 24 letters, digits, '-' and '_', of 144 random bits.
-std::string draw_secret();
+/// Returns 144 random bits as 24 letters, digits, '-' and '_', for passwords and nonces.
+std::string random_secret();
 
 }  // namespace cli

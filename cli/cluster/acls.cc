@@ -12,9 +12,9 @@ namespace {
 using rights::Acl;
 using rights::AclFilter;
 
-/// Both requests that take a filter name its fields alike.
+/// DescribeAcls and DeleteAcls use the same field names for their filters.
 template <class Message>
-void fill(Message& to, const AclFilter& filter) {
+void set_filter_fields(Message& to, const AclFilter& filter) {
     to.resource_type_filter = static_cast<int8_t>(filter.type);
     to.resource_name_filter = filter.name;
     to.pattern_type_filter = static_cast<int8_t>(filter.kind);
@@ -45,9 +45,9 @@ base::Status create_acls(KafkaClient& client, const std::vector<Acl>& acls) {
                                      static_cast<int8_t>(acl.operation),
                                      static_cast<int8_t>(acl.permission)});
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::CreateAclsResponse>(request, client.deadline()));
-    for (const auto& result : answer.results)
+    for (const auto& result : response.results)
         if (result.error_code != kafka::ErrorCode::none)
             return failure(result.error_code, result.error_message, "can't add the ACL");
     return base::ok();
@@ -55,14 +55,14 @@ base::Status create_acls(KafkaClient& client, const std::vector<Acl>& acls) {
 
 base::Result<std::vector<Acl>> find_acls(KafkaClient& client, const AclFilter& filter) {
     kafka::DescribeAclsRequest request;
-    fill(request, filter);
+    set_filter_fields(request, filter);
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::DescribeAclsResponse>(request, client.deadline()));
-    if (answer.error_code != kafka::ErrorCode::none)
-        return failure(answer.error_code, answer.error_message, "can't list ACLs");
+    if (response.error_code != kafka::ErrorCode::none)
+        return failure(response.error_code, response.error_message, "can't list ACLs");
     std::vector<Acl> out;
-    for (const auto& resource : answer.resources)
+    for (const auto& resource : response.resources)
         for (const auto& entry : resource.acls) out.push_back(acl_of(resource, entry));
     std::ranges::sort(out);
     return out;
@@ -70,12 +70,12 @@ base::Result<std::vector<Acl>> find_acls(KafkaClient& client, const AclFilter& f
 
 base::Result<std::vector<Acl>> remove_acls(KafkaClient& client, const AclFilter& filter) {
     kafka::DeleteAclsRequest request;
-    fill(request.filters.emplace_back(), filter);
+    set_filter_fields(request.filters.emplace_back(), filter);
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::DeleteAclsResponse>(request, client.deadline()));
     std::vector<Acl> out;
-    for (const auto& result : answer.filter_results) {
+    for (const auto& result : response.filter_results) {
         if (result.error_code != kafka::ErrorCode::none)
             return failure(result.error_code, result.error_message, "can't remove ACLs");
         for (const auto& acl : result.matching_acls) {

@@ -8,10 +8,10 @@
 namespace cli {
 
 base::Status create_acls(KafkaClient& client, const std::vector<rights::Acl>& acls);
-/// By resource, as they are listed.
+/// Returns the matching ACLs, sorted by resource.
 base::Result<std::vector<rights::Acl>> find_acls(KafkaClient& client,
                                                  const rights::AclFilter& filter);
-/// Those that it has removed.
+/// Returns the removed ACLs.
 base::Result<std::vector<rights::Acl>> remove_acls(KafkaClient& client,
                                                    const rights::AclFilter& filter);
 

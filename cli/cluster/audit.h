@@ -9,13 +9,13 @@
 #include "base/time.h"
 #include "security/rights/address.h"
 
-/// Records of the audit trail as `moldau audit` reads, filters and prints them. Pure.
+/// Parses, filters and formats audit records for `moldau audit`. Pure.
 namespace cli {
 
 struct AuditRecord {
-    std::string json;  // as it is stored
+    std::string json;  // as stored
     base::TimestampMs time = 0;
-    /// From its id: the queue that wrote it, and its place there.
+    /// From the record's id: the queue that wrote it, and its position in that queue.
     std::string writer;
     uint64_t sequence = 0;
     uint64_t count = 1;
@@ -23,7 +23,7 @@ struct AuditRecord {
     std::string principal, address, operation, resource_type, resource, outcome, error;
     std::string details;  // "key=value key=value"
 };
-/// Nothing: it is no audit record.
+/// Returns nullopt if `json` is not an audit record.
 std::optional<AuditRecord> parse_audit_record(std::string_view json);
 
 /// Empty fields match everything.
@@ -39,10 +39,10 @@ struct AuditFilter {
     bool matches(const AuditRecord&) const;
 };
 
-/// As parse_time(); kInvalidArgument for any other text.
+/// Like parse_time(), but returns kInvalidArgument for invalid text.
 base::Result<base::TimestampMs> parse_audit_time(const std::string& text, base::TimestampMs now);
 
-/// Lines of a table whose columns have fixed widths, as it is printed while it is read.
+/// Table lines. Columns have fixed widths because records are printed as they are read.
 std::string audit_heading();
 std::string audit_line(const AuditRecord&);
 

@@ -12,8 +12,8 @@
 namespace cli {
 
 struct LevelRange {
-    int16_t least = 0;
-    int16_t most = 0;
+    int16_t min = 0;
+    int16_t max = 0;
 
     auto operator<=>(const LevelRange&) const = default;
 };
@@ -21,19 +21,19 @@ struct LevelRange {
 /// A feature of the cluster (KIP-584).
 struct Feature {
     std::string name;
-    int16_t level = 0;                        // that the cluster has; 0: it makes no use of it
-    std::map<int32_t, LevelRange> supported;  // by broker; one that does not know it is missing
+    int16_t level = 0;                        // finalized level; 0: disabled
+    std::map<int32_t, LevelRange> supported;  // by broker; omits those that lack the feature
 
-    /// Of any broker.
-    int16_t newest() const;
-    /// "1 to 2", or which brokers support what where they differ.
+    /// The highest level that any broker supports.
+    int16_t max_supported() const;
+    /// "1 to 2", or each range with its brokers if they differ.
     std::string supported_text() const;
 };
 
-/// kFailedPrecondition from a broker that would make an update which it is only to check.
-base::Status can_check(Connection&, Deadline);
+/// Returns kFailedPrecondition if the broker would apply a validate-only update.
+base::Status require_validate_only(Connection&, Deadline);
 
-/// By name. Asks each broker in service for what it supports.
+/// Returns the features, sorted by name. Queries each unfenced broker for its supported levels.
 base::Result<std::vector<Feature>> describe_features(KafkaClient&);
 
 Table table_of(const std::vector<Feature>&);

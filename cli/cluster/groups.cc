@@ -12,9 +12,11 @@ namespace {
 base::Result<kafka::ListGroupsResponse> list_groups_of(KafkaClient& client, int32_t broker) {
     // An unresponsive broker is soon fenced; the next attempt finds its groups on the others.
     constexpr std::chrono::seconds timeout{5};
-    const Deadline soon = std::min(client.deadline(), std::chrono::steady_clock::now() + timeout);
-    ASSIGN_OR_RETURN(Connection * connection, client.broker(broker, soon));
-    return connection->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{}, soon);
+    const Deadline request_deadline =
+        std::min(client.deadline(), std::chrono::steady_clock::now() + timeout);
+    ASSIGN_OR_RETURN(Connection * connection, client.broker(broker, request_deadline));
+    return connection->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{},
+                                                       request_deadline);
 }
 
 }  // namespace
@@ -62,14 +64,14 @@ base::Result<TopicOffsets> fetch_commits(KafkaClient& client, const std::string&
     constexpr kafka::Version one_group = 7;  // later versions take a list of groups
     ASSIGN_OR_RETURN(const auto response, coordinator->call<kafka::OffsetFetchResponse>(
                                               request, client.deadline(), one_group));
-    const std::string what = "can't read the committed offsets of group '" + group + "'";
+    const std::string context = "can't read the committed offsets of group '" + group + "'";
     if (response.error_code != kafka::ErrorCode::none)
-        return failure(response.error_code, std::nullopt, what);
+        return failure(response.error_code, std::nullopt, context);
     TopicOffsets out;
     for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) {
             if (p.error_code != kafka::ErrorCode::none)
-                return failure(p.error_code, std::nullopt, what);
+                return failure(p.error_code, std::nullopt, context);
             if (p.committed_offset >= 0) out[{topic.name, p.partition_index}] = p.committed_offset;
         }
     return out;
@@ -82,9 +84,9 @@ base::Status commit_offsets(KafkaClient& client, const std::string& group,
     for (const auto& [partition, offset] : offsets) {
         if (request.topics.empty() || request.topics.back().name != partition.first)
             request.topics.emplace_back().name = partition.first;
-        auto& one = request.topics.back().partitions.emplace_back();
-        one.partition_index = partition.second;
-        one.committed_offset = offset;
+        auto& entry = request.topics.back().partitions.emplace_back();
+        entry.partition_index = partition.second;
+        entry.committed_offset = offset;
     }
     ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(group));
     constexpr kafka::Version by_name = 9;  // later versions use topic ids
@@ -93,15 +95,15 @@ base::Status commit_offsets(KafkaClient& client, const std::string& group,
     for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) {
             if (p.error_code == kafka::ErrorCode::none) continue;
-            base::Status why = failure(p.error_code, std::nullopt,
-                                       "can't reset the offset of group '" + group + "' in " +
-                                           partition_text({topic.name, p.partition_index}));
-            // The errors for a commit from outside a group that has members.
+            base::Status error = failure(p.error_code, std::nullopt,
+                                         "can't reset the offset of group '" + group + "' in " +
+                                             partition_text({topic.name, p.partition_index}));
+            // A group with members rejects a non-member's commit with these errors.
             if (p.error_code == kafka::ErrorCode::unknown_member_id ||
                 p.error_code == kafka::ErrorCode::illegal_generation)
-                return base::precondition(base::message(why) +
+                return base::precondition(base::message(error) +
                                           "\nIt has members: stop its consumers first.");
-            return why;
+            return error;
         }
     return base::ok();
 }
@@ -110,17 +112,17 @@ base::Status delete_group(KafkaClient& client, const std::string& group) {
     kafka::DeleteGroupsRequest request;
     request.groups_names.push_back(group);
     ASSIGN_OR_RETURN(Connection * coordinator, client.coordinator(group));
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      coordinator->call<kafka::DeleteGroupsResponse>(request, client.deadline()));
-    for (const auto& result : answer.results) {
+    for (const auto& result : response.results) {
         if (result.error_code == kafka::ErrorCode::none) continue;
-        const base::Status why =
+        const base::Status error =
             failure(result.error_code, std::nullopt, "can't delete the group '" + group + "'");
         if (result.error_code == kafka::ErrorCode::non_empty_group)
-            return base::precondition(base::message(why) + "\nStop its consumers first.");
+            return base::precondition(base::message(error) + "\nStop its consumers first.");
         if (result.error_code == kafka::ErrorCode::group_id_not_found)
-            return base::not_found(base::message(why) + "\nTo see all: moldau group list");
-        return why;
+            return base::not_found(base::message(error) + "\nTo see all: moldau group list");
+        return error;
     }
     return base::ok();
 }

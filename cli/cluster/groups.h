@@ -13,7 +13,7 @@ namespace cli {
 using DescribedGroup = kafka::DescribeGroupsResponse::DescribedGroup;
 using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 
-/// The groups of all brokers in service, by name.
+/// The groups of all unfenced brokers, sorted by name.
 base::Result<std::vector<ListedGroup>> list_groups(KafkaClient& client);
 /// kNotFound: there is no such group.
 base::Result<DescribedGroup> describe_group(KafkaClient& client, const std::string& group);

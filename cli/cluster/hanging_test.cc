@@ -1,4 +1,4 @@
-// Looking for hanging transactions, where not everything can be asked.
+// Tests the search for hanging transactions when not every coordinator can be queried.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -12,45 +12,46 @@ namespace {
 
 using kafka::ApiKey;
 
-/// A broker with a transaction in the topic "orders" that no coordinator tells of.
+/// A broker with an open transaction in the topic "orders" that no coordinator lists.
 class HangingTest : public testing::Test {
   protected:
-    kafka::Encoded answer(const kafka::Request& request) {
+    kafka::Encoded handle(const kafka::Request& request) {
         if (request.api->key == ApiKey::list_transactions)
-            return FakeBroker::to(request, kafka::ListTransactionsResponse{});
-        if (request.api->key == ApiKey::metadata) return FakeBroker::to(request, metadata(request));
+            return FakeBroker::respond(request, kafka::ListTransactionsResponse{});
+        if (request.api->key == ApiKey::metadata)
+            return FakeBroker::respond(request, metadata(request));
         kafka::DescribeProducersResponse out;
         auto& partition = out.topics.emplace_back().partitions.emplace_back();
         out.topics.back().name = "orders";
         partition.active_producers.push_back({.producer_id = 7, .current_txn_start_offset = 10});
-        return FakeBroker::to(request, out);
+        return FakeBroker::respond(request, out);
     }
     kafka::MetadataResponse metadata(const kafka::Request& request) const {
-        const auto asked =
+        const auto decoded =
             kafka::decode<kafka::MetadataRequest>(request.body, request.header.api_version);
         kafka::MetadataResponse out;
         out.brokers.push_back(
             {.node_id = 1, .host = broker_.endpoint().host, .port = broker_.endpoint().port});
-        for (const auto& one : *asked->topics) {
+        for (const auto& requested : *decoded->topics) {
             auto& topic = out.topics.emplace_back();
-            topic.name = one.name;
-            if (one.name == "__transaction_state") topic.error_code = of_coordinators_;
+            topic.name = requested.name;
+            if (requested.name == "__transaction_state") topic.error_code = coordinator_error_;
             if (topic.error_code == kafka::ErrorCode::none)
                 topic.partitions.emplace_back().leader_id = 1;
         }
         return out;
     }
-    base::Result<Hanging> find() {
+    base::Result<HangingTransactions> find() {
         auto client = KafkaClient::connect({.bootstrap = broker_.endpoint().text()});
         return client.ok() ? find_hanging(*client, {{"orders", 0}}) : client.status();
     }
 
-    kafka::ErrorCode of_coordinators_ = kafka::ErrorCode::none;
+    kafka::ErrorCode coordinator_error_ = kafka::ErrorCode::none;
     FakeBroker broker_{{ApiKey::metadata, ApiKey::describe_producers, ApiKey::list_transactions},
-                       [this](const kafka::Request& request) { return answer(request); }};
+                       [this](const kafka::Request& request) { return handle(request); }};
 };
 
-TEST_F(HangingTest, IsFoundOnceAllCoordinatorsWereAsked) {
+TEST_F(HangingTest, IsFoundAfterQueryingAllCoordinators) {
     const auto hanging = find();
     ASSERT_TRUE(hanging.ok()) << hanging.status();
     ASSERT_EQ(hanging->found.size(), 1u);
@@ -58,9 +59,9 @@ TEST_F(HangingTest, IsFoundOnceAllCoordinatorsWereAsked) {
     EXPECT_TRUE(hanging->in_doubt.empty());
 }
 
-/// Whether they are all there is not known then, and a live transaction must not be aborted.
-TEST_F(HangingTest, IsNotClaimedByWhoMayNotSeeTheCoordinators) {
-    of_coordinators_ = kafka::ErrorCode::topic_authorization_failed;
+/// The set of coordinators is then unknown, and a live transaction must not be aborted.
+TEST_F(HangingTest, FailsIfTheCoordinatorsAreNotVisible) {
+    coordinator_error_ = kafka::ErrorCode::topic_authorization_failed;
     const auto hanging = find();
     EXPECT_THAT(base::message(hanging.status()), testing::HasSubstr("TOPIC_AUTHORIZATION_FAILED"));
 }

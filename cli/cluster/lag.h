@@ -24,13 +24,13 @@ struct GroupLag {
     /// Partitions that may add to the sum: their end is unknown, they have records but no committed
     /// offset, or the committed offset is beyond their end.
     int64_t uncounted = 0;
-    bool end_unknown = false;  // of a partition with a committed offset
+    bool end_unknown = false;  // for a partition with a committed offset
 
     /// "12", "at least 12", "unknown", or "-" for a group without partitions.
     std::string text() const;
 };
 
-/// Covers the committed partitions, and all others that `listing` has of `topics`.
+/// Covers the partitions in `commits`, and all other partitions of `topics` in `listing`.
 GroupLag group_lag(const TopicOffsets& commits, const std::set<std::string>& topics,
                    const OffsetListing& listing);
 

@@ -60,7 +60,8 @@ base::Status LeaderOffsets::add_to(OffsetListing& listing, const OffsetQuery& qu
     if (query.read_committed) {
         ASSIGN_OR_RETURN(ends, list(latest, true));
     }
-    // After the ends: a time that matches no record must not skip records appended meanwhile.
+    // List these after the ends: a time that matches no record must not skip records appended
+    // meanwhile.
     std::vector<TopicOffsets> for_time(query.positions.size());
     for (size_t i = 0; i < query.positions.size(); ++i) {
         if (query.positions[i].kind != Position::Kind::time) continue;
@@ -101,10 +102,10 @@ base::Result<OffsetListing> list_offsets_once(KafkaClient& client, const OffsetQ
     OffsetListing out;
     const auto request_to = [&](int32_t id,
                                 const std::vector<TopicPartition>& led) -> base::Status {
-        const Deadline soon = std::min<Deadline>(
+        const Deadline request_deadline = std::min<Deadline>(
             client.deadline(), std::chrono::steady_clock::now() + query.leader_timeout);
-        ASSIGN_OR_RETURN(Connection * leader, client.broker(id, soon));
-        return LeaderOffsets(*leader, led, soon).add_to(out, query);
+        ASSIGN_OR_RETURN(Connection * leader, client.broker(id, request_deadline));
+        return LeaderOffsets(*leader, led, request_deadline).add_to(out, query);
     };
     ASSIGN_OR_RETURN(PartitionErrors errors, for_each_leader(client, query.partitions, request_to));
     out.errors.merge(errors);
@@ -123,7 +124,7 @@ base::Result<OffsetListing> list_available_offsets(KafkaClient& client, OffsetQu
 }
 
 base::Result<OffsetListing> list_all_offsets(KafkaClient& client, OffsetQuery query) {
-    // A lookup by time may be slow. The rest of the time is for a leader that takes over.
+    // A lookup by time may be slow. The remaining time is reserved for a failover.
     query.leader_timeout = std::chrono::milliseconds(client.request_timeout_ms() / 3);
     OffsetListing out;
     RETURN_IF_ERROR(client.retry([&]() -> base::Status {

@@ -41,7 +41,7 @@ struct OffsetListing {
 /// The offsets of the query's first position.
 TopicOffsets first_offsets(const OffsetListing& listing);
 
-/// One attempt at each leader.
+/// Makes one attempt per leader.
 base::Result<OffsetListing> list_offsets_once(KafkaClient&, const OffsetQuery&);
 /// For display: retries briefly where a leader failed, and doesn't wait for offline partitions.
 base::Result<OffsetListing> list_available_offsets(KafkaClient&, OffsetQuery);
@@ -54,14 +54,14 @@ base::Result<PartitionOffsets> find_offsets(KafkaClient& client, const std::stri
                                             Position position);
 
 std::vector<base::PartitionIndex> all_partitions(const Topic& topic);
-/// kNotFound, for a topic with `count` partitions.
+/// The kNotFound error for a topic with `count` partitions.
 base::Status no_such_partition(const std::string& topic, base::PartitionIndex index, int64_t count);
 /// The partitions `indexes` of each topic, or all if that is empty. kNotFound: a topic lacks one.
 base::Result<std::set<TopicPartition>> select_partitions(
     const std::vector<Topic>& topics, const std::vector<base::PartitionIndex>& indexes = {});
 /// kNotFound: one of them doesn't exist.
 base::Result<std::vector<Topic>> find_topics(KafkaClient&, const std::vector<std::string>& names);
-/// Leaves out those that don't exist.
+/// Omits topics that don't exist.
 base::Result<std::vector<Topic>> existing_topics(KafkaClient&, const std::set<std::string>& names);
 PartitionErrors offline_partitions(const std::vector<Topic>& topics);
 

@@ -21,7 +21,7 @@ using TopicPartition = std::pair<std::string, base::PartitionIndex>;
 /// "orders-3"
 std::string partition_text(const TopicPartition&);
 
-/// Of a set of partitions, or of a map's keys.
+/// The topics in a set of partitions, or in a map's keys.
 template <class Partitions>
 std::set<std::string> topics_of(const Partitions& partitions) {
     std::set<std::string> out;
@@ -32,7 +32,7 @@ std::set<std::string> topics_of(const Partitions& partitions) {
     return out;
 }
 
-/// Partitions without a result, and why: one of the two reasons below, or another in one line.
+/// Partitions without a result, each with a one-line reason such as the two below.
 using PartitionErrors = std::map<TopicPartition, std::string>;
 inline constexpr const char* without_leader = "no leader";
 inline constexpr const char* was_deleted = "deleted";
@@ -45,7 +45,7 @@ struct Leaders {
 };
 Leaders leaders_of(const std::set<TopicPartition>&, const kafka::MetadataResponse&);
 
-/// With retries.
+/// Fetches the topics' metadata, with retries.
 base::Result<kafka::MetadataResponse> metadata_of(KafkaClient&,
                                                   const std::set<std::string>& topics);
 
@@ -61,8 +61,9 @@ base::Result<PartitionErrors> for_each_leader(KafkaClient& client,
         const base::Status status = request_to(leader, led);
         if (status.ok()) continue;
         client.disconnect();  // the response may still arrive
-        const std::string why = base::message(status);
-        for (const TopicPartition& one : led) leaders.errors[one] = why.substr(0, why.find('\n'));
+        const std::string reason = base::message(status);
+        for (const TopicPartition& partition : led)
+            leaders.errors[partition] = reason.substr(0, reason.find('\n'));
     }
     return std::move(leaders.errors);
 }

@@ -17,7 +17,7 @@ struct Position {
 
     /// Ages such as "-1h" count back from `now`. kInvalidArgument lists the accepted forms.
     static base::Result<Position> parse(const std::string& text, base::TimestampMs now);
-    /// False also if the order depends on the partition.
+    /// Also false if the order depends on the partition.
     bool comes_after(Position other) const;
     /// Whether it is an offset that may have been meant as Unix seconds or milliseconds.
     bool resembles_unix_time() const;

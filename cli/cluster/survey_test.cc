@@ -12,7 +12,7 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST(Survey, EachThatIsNamedIsAskedAndNoneIsWaitedForLong) {
+TEST(Survey, QueriesEachAddressOnceWithinTheTimeout) {
     io::SilentPort one, other;
     one.take_connections();
     other.take_connections();
@@ -33,9 +33,9 @@ TEST(Survey, EachThatIsNamedIsAskedAndNoneIsWaitedForLong) {
     EXPECT_EQ(found.at({"127.0.0.1", 2}), nullptr);
 }
 
-TEST(ExitCode, AFailureMaySayWhichItIs) {
+TEST(ExitCode, CanBeAttachedToAFailure) {
     EXPECT_EQ(exit_code(base::precondition("no")), Exit::error);
-    EXPECT_EQ(exit_code(ending_with(Exit::unmet, base::precondition("no"))), Exit::unmet);
+    EXPECT_EQ(exit_code(with_exit_code(Exit::unmet, base::precondition("no"))), Exit::unmet);
     EXPECT_EQ(exit_code(base::ok()), Exit::ok);
 }
 

@@ -15,11 +15,11 @@ namespace {
 
 using kafka::ErrorCode;
 
-std::string principal(const std::string& type, const std::string& name) {
+std::string join_principal(const std::string& type, const std::string& name) {
     return type + ":" + name;
 }
 
-/// What an operator can do about an error; empty: its name says it.
+/// Advice for the operator; empty if the error's name is enough.
 std::string remedy_of(ErrorCode code) {
     switch (code) {
         case ErrorCode::delegation_token_auth_disabled:
@@ -38,14 +38,15 @@ std::string remedy_of(ErrorCode code) {
     }
 }
 
-/// Sends a request about tokens.
+/// Sends a delegation token request, and adds advice to its error.
 template <class Response, class Request>
-base::Result<Response> ask(KafkaClient& client, const Request& request, const std::string& what) {
+base::Result<Response> send_token_request(KafkaClient& client, const Request& request,
+                                          const std::string& context) {
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(Response answer, connection->call<Response>(request, client.deadline()));
-    if (answer.error_code == ErrorCode::none) return answer;
-    const std::string remedy = remedy_of(answer.error_code);
-    const base::Status failed = failure(answer.error_code, std::nullopt, what);
+    ASSIGN_OR_RETURN(Response response, connection->call<Response>(request, client.deadline()));
+    if (response.error_code == ErrorCode::none) return response;
+    const std::string remedy = remedy_of(response.error_code);
+    const base::Status failed = failure(response.error_code, std::nullopt, context);
     return remedy.empty() ? failed
                           : absl::Status(failed.code(), base::message(failed) + "\n" + remedy);
 }
@@ -74,17 +75,18 @@ base::Result<DelegationToken> create_token(KafkaClient& client, const std::strin
         auto [type, name] = metadata::split_principal(renewer);
         request.renewers.push_back({std::move(type), std::move(name)});
     }
-    ASSIGN_OR_RETURN(const auto answer, ask<kafka::CreateDelegationTokenResponse>(
-                                            client, request, "can't create a token"));
-    return DelegationToken{.id = answer.token_id,
-                           .secret = secret_of(answer.hmac),
-                           .owner = principal(answer.principal_type, answer.principal_name),
-                           .requester = principal(answer.token_requester_principal_type,
-                                                  answer.token_requester_principal_name),
-                           .renewers = renewers,
-                           .issued = answer.issue_timestamp_ms,
-                           .expires = answer.expiry_timestamp_ms,
-                           .ends = answer.max_timestamp_ms};
+    ASSIGN_OR_RETURN(const auto response, send_token_request<kafka::CreateDelegationTokenResponse>(
+                                              client, request, "can't create a token"));
+    return DelegationToken{
+        .id = response.token_id,
+        .secret = secret_of(response.hmac),
+        .owner = join_principal(response.principal_type, response.principal_name),
+        .requester = join_principal(response.token_requester_principal_type,
+                                    response.token_requester_principal_name),
+        .renewers = renewers,
+        .issued = response.issue_timestamp_ms,
+        .expires = response.expiry_timestamp_ms,
+        .max_expiry = response.max_timestamp_ms};
 }
 
 base::Result<std::vector<DelegationToken>> find_tokens(KafkaClient& client,
@@ -96,22 +98,24 @@ base::Result<std::vector<DelegationToken>> find_tokens(KafkaClient& client,
         auto [type, name] = metadata::split_principal(owner);
         request.owners->push_back({std::move(type), std::move(name)});
     }
-    ASSIGN_OR_RETURN(const auto answer, ask<kafka::DescribeDelegationTokenResponse>(
-                                            client, request, "can't list tokens"));
+    ASSIGN_OR_RETURN(const auto response,
+                     send_token_request<kafka::DescribeDelegationTokenResponse>(
+                         client, request, "can't list tokens"));
     std::vector<DelegationToken> out;
-    for (const auto& token : answer.tokens) {
-        auto& one = out.emplace_back(
+    for (const auto& token : response.tokens) {
+        auto& entry = out.emplace_back(
             DelegationToken{.id = token.token_id,
                             .secret = secret_of(token.hmac),
-                            .owner = principal(token.principal_type, token.principal_name),
-                            .requester = principal(token.token_requester_principal_type,
-                                                   token.token_requester_principal_name),
+                            .owner = join_principal(token.principal_type, token.principal_name),
+                            .requester = join_principal(token.token_requester_principal_type,
+                                                        token.token_requester_principal_name),
                             .renewers = {},
                             .issued = token.issue_timestamp,
                             .expires = token.expiry_timestamp,
-                            .ends = token.max_timestamp});
+                            .max_expiry = token.max_timestamp});
         for (const auto& renewer : token.renewers)
-            one.renewers.push_back(principal(renewer.principal_type, renewer.principal_name));
+            entry.renewers.push_back(
+                join_principal(renewer.principal_type, renewer.principal_name));
     }
     std::ranges::sort(out, {}, &DelegationToken::id);
     return out;
@@ -119,20 +123,20 @@ base::Result<std::vector<DelegationToken>> find_tokens(KafkaClient& client,
 
 base::Result<base::TimestampMs> renew_token(KafkaClient& client, const DelegationToken& token,
                                             int64_t period_ms) {
-    ASSIGN_OR_RETURN(const auto answer,
-                     ask<kafka::RenewDelegationTokenResponse>(
+    ASSIGN_OR_RETURN(const auto response,
+                     send_token_request<kafka::RenewDelegationTokenResponse>(
                          client, kafka::RenewDelegationTokenRequest{hmac_of(token), period_ms},
                          "can't renew token " + token.id));
-    return answer.expiry_timestamp_ms;
+    return response.expiry_timestamp_ms;
 }
 
 base::Result<base::TimestampMs> expire_token(KafkaClient& client, const DelegationToken& token,
                                              int64_t period_ms) {
-    ASSIGN_OR_RETURN(const auto answer,
-                     ask<kafka::ExpireDelegationTokenResponse>(
+    ASSIGN_OR_RETURN(const auto response,
+                     send_token_request<kafka::ExpireDelegationTokenResponse>(
                          client, kafka::ExpireDelegationTokenRequest{hmac_of(token), period_ms},
                          "can't expire token " + token.id));
-    return answer.expiry_timestamp_ms;
+    return response.expiry_timestamp_ms;
 }
 
 }  // namespace cli

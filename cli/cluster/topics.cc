@@ -38,20 +38,20 @@ base::Status delete_records_at(KafkaClient& client, int32_t leader, const TopicO
 
 base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists) {
     kafka::CreateTopicsRequest request;
-    auto& wanted = request.topics.emplace_back();
-    wanted.name = topic.name;
-    wanted.num_partitions = topic.partitions;
-    wanted.replication_factor = topic.replication_factor;
+    auto& entry = request.topics.emplace_back();
+    entry.name = topic.name;
+    entry.num_partitions = topic.partitions;
+    entry.replication_factor = topic.replication_factor;
     for (const auto& [key, value] : topic.configs) {
-        auto& config = wanted.configs.emplace_back();
+        auto& config = entry.configs.emplace_back();
         config.name = key;
         config.value = value;
     }
     request.timeout_ms = client.request_timeout_ms();
     ASSIGN_OR_RETURN(Connection * connection, client.controller());
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::CreateTopicsResponse>(request, client.deadline()));
-    for (const auto& result : answer.topics) {
+    for (const auto& result : response.topics) {
         if (result.error_code == kafka::ErrorCode::none) continue;
         if (result.error_code == kafka::ErrorCode::topic_already_exists && if_not_exists) continue;
         return failure(result.error_code, result.error_message,
@@ -60,7 +60,7 @@ base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_no
     return base::ok();
 }
 
-base::Status look_for_new_topic(KafkaClient& client, const std::string& name) {
+base::Status check_topic_ready(KafkaClient& client, const std::string& name) {
     const base::Status status = client.topic(name).status();
     return absl::IsNotFound(status)
                ? absl::AbortedError("'" + name + "' is created, but not known everywhere yet")
@@ -72,17 +72,17 @@ base::Status delete_topic(KafkaClient& client, const std::string& name) {
     request.topic_names.push_back(name);
     request.timeout_ms = client.request_timeout_ms();
     ASSIGN_OR_RETURN(Connection * connection, client.controller());
-    constexpr kafka::Version by_name = 5;  // later versions go by id too
-    ASSIGN_OR_RETURN(const auto answer, connection->call<kafka::DeleteTopicsResponse>(
-                                            request, client.deadline(), by_name));
-    for (const auto& result : answer.responses) {
+    constexpr kafka::Version by_name = 5;  // later versions also accept topic ids
+    ASSIGN_OR_RETURN(const auto response, connection->call<kafka::DeleteTopicsResponse>(
+                                              request, client.deadline(), by_name));
+    for (const auto& result : response.responses) {
         if (result.error_code == kafka::ErrorCode::none) continue;
-        const base::Status why = failure(result.error_code, result.error_message,
-                                         "can't delete the topic '" + name + "'");
-        // The controller knows all topics: to ask again would change nothing.
+        const base::Status error = failure(result.error_code, result.error_message,
+                                           "can't delete the topic '" + name + "'");
+        // The controller knows all topics, so a retry would change nothing.
         return result.error_code == kafka::ErrorCode::unknown_topic_or_partition
-                   ? base::not_found(base::message(why))
-                   : why;
+                   ? base::not_found(base::message(error))
+                   : error;
     }
     return base::ok();
 }
@@ -90,7 +90,7 @@ base::Status delete_topic(KafkaClient& client, const std::string& name) {
 base::Status find_and_delete_topic(KafkaClient& client, const std::string& name) {
     RETURN_IF_ERROR(client.topic(name).status());
     const base::Status status = client.retry([&] { return delete_topic(client, name); });
-    // A request that is sent again, to the next controller, finds done what it has done itself.
+    // A retry at the next controller may find that the first attempt deleted the topic.
     return absl::IsNotFound(status) ? base::ok() : status;
 }
 
@@ -103,7 +103,7 @@ base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOff
     };
     const base::Status status = client.retry([&]() -> base::Status {
         ASSIGN_OR_RETURN(const auto failed, for_each_leader(client, pending, request_to));
-        for (const auto& [partition, why] : failed) errors[partition] = why;
+        for (const auto& [partition, error] : failed) errors[partition] = error;
         return pending.empty() ? base::ok() : absl::AbortedError(errors_text(errors));
     });
     if (!status.ok() && errors.empty()) return status;
@@ -137,9 +137,9 @@ base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& n
     const auto configs = describe_configs(
         *connection, ConfigOf::topic, {name},
         std::vector<std::string>{"max.message.bytes", "cleanup.policy"}, client.deadline());
-    for (const Config& one : configs.value_or(std::vector<Config>{})) {
-        if (one.name == "cleanup.policy") out.only_compacted = one.value == "compact";
-        else if (int64_t bytes = 0; absl::SimpleAtoi(one.value, &bytes))
+    for (const Config& config : configs.value_or(std::vector<Config>{})) {
+        if (config.name == "cleanup.policy") out.only_compacted = config.value == "compact";
+        else if (int64_t bytes = 0; absl::SimpleAtoi(config.value, &bytes))
             out.max_message_bytes = bytes;
     }
     return out;

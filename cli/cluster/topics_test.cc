@@ -15,46 +15,46 @@ class DeleteTopicTest : public testing::Test {
   protected:
     using Code = kafka::ErrorCode;
 
-    /// Of a broker that answers with these errors.
-    base::Status outcome(Code of_metadata, Code of_deletion) {
-        of_metadata_ = of_metadata;
-        of_deletion_ = of_deletion;
+    /// Deletes the topic at a broker that responds with these errors.
+    base::Status outcome(Code metadata_error, Code deletion_error) {
+        metadata_error_ = metadata_error;
+        deletion_error_ = deletion_error;
         ASSIGN_OR_RETURN(auto client,
                          KafkaClient::connect({.bootstrap = broker_.endpoint().text()}));
         return find_and_delete_topic(client, "orders");
     }
 
   private:
-    kafka::Encoded answer(const kafka::Request& request) {
+    kafka::Encoded handle(const kafka::Request& request) {
         if (request.api->key == kafka::ApiKey::delete_topics) {
             kafka::DeleteTopicsResponse out;
             out.responses.emplace_back().name = "orders";
-            out.responses.back().error_code = of_deletion_;
-            return FakeBroker::to(request, out);
+            out.responses.back().error_code = deletion_error_;
+            return FakeBroker::respond(request, out);
         }
         kafka::MetadataResponse out;
         out.brokers.emplace_back().host = broker_.endpoint().host;
         out.brokers.back().port = broker_.endpoint().port;
         out.controller_id = out.brokers.back().node_id;
         out.topics.emplace_back().name = "orders";
-        out.topics.back().error_code = of_metadata_;
-        return FakeBroker::to(request, out);
+        out.topics.back().error_code = metadata_error_;
+        return FakeBroker::respond(request, out);
     }
 
-    std::atomic<Code> of_metadata_{}, of_deletion_{};
+    std::atomic<Code> metadata_error_{}, deletion_error_{};
     FakeBroker broker_{{kafka::ApiKey::metadata, kafka::ApiKey::delete_topics},
-                       [this](const kafka::Request& request) { return answer(request); }};
+                       [this](const kafka::Request& request) { return handle(request); }};
 };
 
-TEST_F(DeleteTopicTest, OneThatWasThereAndIsFoundGoneIsDeleted) {
+TEST_F(DeleteTopicTest, SucceedsIfTheTopicDisappearsMeanwhile) {
     EXPECT_EQ(outcome(Code::none, Code::unknown_topic_or_partition), base::ok());
 }
 
-TEST_F(DeleteTopicTest, OneThatWasNotThereIsNotFound) {
+TEST_F(DeleteTopicTest, MissingTopicIsNotFound) {
     EXPECT_TRUE(absl::IsNotFound(outcome(Code::unknown_topic_or_partition, Code::none)));
 }
 
-TEST_F(DeleteTopicTest, ARefusalIsTold) {
+TEST_F(DeleteTopicTest, ReportsAnAuthorizationFailure) {
     EXPECT_FALSE(outcome(Code::none, Code::topic_authorization_failed).ok());
 }
 

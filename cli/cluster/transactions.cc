@@ -13,26 +13,27 @@ namespace {
 
 using std::chrono::steady_clock;
 
-/// `partitions`: in their order.
-base::Status ask_leader(KafkaClient& client, int32_t id,
-                        const std::vector<TopicPartition>& partitions, OpenTransactions& to) {
+/// `partitions` must be sorted.
+base::Status describe_producers(KafkaClient& client, int32_t id,
+                                const std::vector<TopicPartition>& partitions,
+                                OpenTransactions& to) {
     kafka::DescribeProducersRequest request;
     for (const auto& [topic, number] : partitions) {
         if (request.topics.empty() || request.topics.back().name != topic)
             request.topics.push_back({topic, {}});
         request.topics.back().partition_indexes.push_back(number);
     }
-    // One that is silent leaves time for the others.
+    // An unresponsive leader must leave time for the others.
     const auto now = steady_clock::now();
-    const Deadline soon = now + (client.deadline() - now) / 4;
-    ASSIGN_OR_RETURN(Connection * leader, client.broker(id, soon));
-    ASSIGN_OR_RETURN(const auto answer,
-                     leader->call<kafka::DescribeProducersResponse>(request, soon));
-    for (const auto& topic : answer.topics)
+    const Deadline deadline = now + (client.deadline() - now) / 4;
+    ASSIGN_OR_RETURN(Connection * leader, client.broker(id, deadline));
+    ASSIGN_OR_RETURN(const auto response,
+                     leader->call<kafka::DescribeProducersResponse>(request, deadline));
+    for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) {
             const TopicPartition partition{topic.name, p.partition_index};
             if (p.error_code != kafka::ErrorCode::none)
-                to.untold[partition] = kafka::name(p.error_code);
+                to.errors[partition] = kafka::name(p.error_code);
             for (const auto& producer : p.active_producers)
                 if (producer.current_txn_start_offset >= 0)
                     to.found.push_back({partition, producer.producer_id, producer.producer_epoch,
@@ -43,20 +44,20 @@ base::Status ask_leader(KafkaClient& client, int32_t id,
     return base::ok();
 }
 
-base::Status ask_leaders(KafkaClient& client, const std::set<TopicPartition>& partitions,
-                         OpenTransactions& to) {
+base::Status query_leaders(KafkaClient& client, const std::set<TopicPartition>& partitions,
+                           OpenTransactions& to) {
     const auto request_to = [&](int32_t leader, const std::vector<TopicPartition>& led) {
-        return ask_leader(client, leader, led, to);
+        return describe_producers(client, leader, led, to);
     };
     ASSIGN_OR_RETURN(const auto errors, for_each_leader(client, partitions, request_to));
-    to.untold.insert(errors.begin(), errors.end());
+    to.errors.insert(errors.begin(), errors.end());
     return base::ok();
 }
 
-/// What coordinators have under way.
-struct UnderWay {
+/// The transactions that coordinators track.
+struct TrackedTransactions {
     std::vector<DescribedTransaction> transactions;
-    bool all = true;  // each coordinator has told
+    bool is_complete = true;  // every coordinator responded
 };
 
 /// The leader of each partition of __transaction_state, and its epoch.
@@ -71,29 +72,29 @@ base::Result<Coordinators> coordinators_of(KafkaClient& client) {
     return out;
 }
 
-/// Of these producers. While a partition changes its leader, both may say that they don't have it.
-base::Result<UnderWay> ask_coordinators(KafkaClient& client,
-                                        const std::vector<OpenTransaction>& open) {
-    UnderWay out;
+/// Describes the transactions of the producers in `open`. During a leader change of
+/// __transaction_state, both the old and the new coordinator may omit one.
+base::Result<TrackedTransactions> query_coordinators(KafkaClient& client,
+                                                     const std::vector<OpenTransaction>& open) {
+    TrackedTransactions out;
     if (open.empty()) return out;
-    kafka::ListTransactionsRequest of_producers;
-    for (const OpenTransaction& one : open)
-        of_producers.producer_id_filters.push_back(one.producer_id);
+    kafka::ListTransactionsRequest filters;
+    for (const OpenTransaction& txn : open) filters.producer_id_filters.push_back(txn.producer_id);
     RETURN_IF_ERROR(retry_during_failover(client, [&]() -> base::Result<bool> {
         out.transactions.clear();
         ASSIGN_OR_RETURN(const auto before, coordinators_of(client));
-        ASSIGN_OR_RETURN(const auto listed, list_transactions(client, of_producers));
-        for (const ListedTransaction& one : listed) {
-            auto described = describe_transaction(client, one.id);
-            if (absl::IsNotFound(described.status())) continue;  // meanwhile
+        ASSIGN_OR_RETURN(const auto listed, list_transactions(client, filters));
+        for (const ListedTransaction& txn : listed) {
+            auto described = describe_transaction(client, txn.id);
+            if (absl::IsNotFound(described.status())) continue;  // deleted meanwhile
             if (!described.ok()) return described.status();
             out.transactions.push_back(*std::move(described));
         }
         ASSIGN_OR_RETURN(const auto after, coordinators_of(client));
         const bool all_led =
-            std::ranges::none_of(after, [](const auto& one) { return one.second.first < 0; });
-        out.all = all_led && before == after;
-        return out.all;
+            std::ranges::none_of(after, [](const auto& entry) { return entry.second.first < 0; });
+        out.is_complete = all_led && before == after;
+        return out.is_complete;
     }));
     return out;
 }
@@ -107,30 +108,30 @@ base::Result<std::vector<ListedTransaction>> list_transactions(
         std::vector<ListedTransaction> out;
         for (const auto& broker : metadata.brokers) {
             ASSIGN_OR_RETURN(Connection * connection, client.broker(broker.node_id));
-            ASSIGN_OR_RETURN(const auto answer, connection->call<kafka::ListTransactionsResponse>(
-                                                    filters, client.deadline()));
-            if (answer.error_code != kafka::ErrorCode::none)
+            ASSIGN_OR_RETURN(const auto response, connection->call<kafka::ListTransactionsResponse>(
+                                                      filters, client.deadline()));
+            if (response.error_code != kafka::ErrorCode::none)
                 return failure(
-                    answer.error_code, std::nullopt,
+                    response.error_code, std::nullopt,
                     "can't list the transactions of broker " + std::to_string(broker.node_id));
-            if (!answer.unknown_state_filters.empty())
-                return base::invalid("there is no state '" + answer.unknown_state_filters.front() +
-                                     "'");
-            for (const auto& one : answer.transaction_states)
+            if (!response.unknown_state_filters.empty())
+                return base::invalid("there is no state '" +
+                                     response.unknown_state_filters.front() + "'");
+            for (const auto& txn : response.transaction_states)
                 out.push_back(
-                    {one.transactional_id, one.transaction_state, one.producer_id, broker.node_id});
+                    {txn.transactional_id, txn.transaction_state, txn.producer_id, broker.node_id});
         }
         std::ranges::sort(out, {}, &ListedTransaction::id);
         return out;
     });
 }
 
-bool is_prepared(const DescribedTransaction& one) {
-    return one.transaction_state.starts_with("Prepare");
+bool is_prepared(const DescribedTransaction& txn) {
+    return txn.transaction_state.starts_with("Prepare");
 }
 
-bool is_open(const DescribedTransaction& one) {
-    return one.transaction_state == "Ongoing" || is_prepared(one);
+bool is_open(const DescribedTransaction& txn) {
+    return txn.transaction_state == "Ongoing" || is_prepared(txn);
 }
 
 base::Result<DescribedTransaction> describe_transaction(KafkaClient& client,
@@ -139,11 +140,11 @@ base::Result<DescribedTransaction> describe_transaction(KafkaClient& client,
         ASSIGN_OR_RETURN(Connection * coordinator,
                          client.coordinator(id, Coordinated::transactional_id));
         const kafka::DescribeTransactionsRequest request{.transactional_ids = {id}};
-        ASSIGN_OR_RETURN(auto answer, coordinator->call<kafka::DescribeTransactionsResponse>(
-                                          request, client.deadline()));
-        if (answer.transaction_states.size() != 1)
+        ASSIGN_OR_RETURN(auto response, coordinator->call<kafka::DescribeTransactionsResponse>(
+                                            request, client.deadline()));
+        if (response.transaction_states.size() != 1)
             return base::internal("the coordinator did not answer for '" + id + "'");
-        DescribedTransaction& found = answer.transaction_states.front();
+        DescribedTransaction& found = response.transaction_states.front();
         if (found.error_code == kafka::ErrorCode::transactional_id_not_found)
             return base::not_found("there is no transactional id '" + id +
                                    "'\nTo see all: moldau transaction list");
@@ -153,9 +154,9 @@ base::Result<DescribedTransaction> describe_transaction(KafkaClient& client,
     });
 }
 
-std::set<TopicPartition> partitions_of(const DescribedTransaction& one) {
+std::set<TopicPartition> partitions_of(const DescribedTransaction& txn) {
     std::set<TopicPartition> out;
-    for (const auto& topic : one.topics)
+    for (const auto& topic : txn.topics)
         for (const base::PartitionIndex p : topic.partitions) out.insert({topic.topic, p});
     return out;
 }
@@ -164,91 +165,91 @@ base::Result<OpenTransactions> open_transactions(KafkaClient& client,
                                                  const std::set<TopicPartition>& partitions) {
     OpenTransactions out;
     if (partitions.empty()) return out;
-    std::set<TopicPartition> left = partitions;
+    std::set<TopicPartition> pending = partitions;
     RETURN_IF_ERROR(retry_during_failover(client, [&]() -> base::Result<bool> {
-        for (const TopicPartition& one : left) out.untold.erase(one);
-        RETURN_IF_ERROR(ask_leaders(client, left, out));
-        left.clear();
-        for (const auto& [partition, why] : out.untold)
-            if (why != was_deleted) left.insert(partition);
-        return left.empty();
+        for (const TopicPartition& partition : pending) out.errors.erase(partition);
+        RETURN_IF_ERROR(query_leaders(client, pending, out));
+        pending.clear();
+        for (const auto& [partition, reason] : out.errors)
+            if (reason != was_deleted) pending.insert(partition);
+        return pending.empty();
     }));
-    std::ranges::sort(out.found, {}, [](const OpenTransaction& one) {
-        return std::tuple(one.partition, one.start);
+    std::ranges::sort(out.found, {}, [](const OpenTransaction& txn) {
+        return std::tuple(txn.partition, txn.start);
     });
     return out;
 }
 
-std::vector<InPartition> in_partitions(const DescribedTransaction& one,
-                                       const OpenTransactions& open) {
-    std::vector<InPartition> out;
-    for (const TopicPartition& partition : partitions_of(one)) {
-        InPartition& here = out.emplace_back();
-        here.partition = partition;
-        const auto found = std::ranges::find_if(open.found, [&](const OpenTransaction& there) {
-            return there.partition == partition && there.producer_id == one.producer_id;
+std::vector<PartitionTxnState> partition_states(const DescribedTransaction& txn,
+                                                const OpenTransactions& open) {
+    std::vector<PartitionTxnState> out;
+    for (const TopicPartition& partition : partitions_of(txn)) {
+        PartitionTxnState& state = out.emplace_back();
+        state.partition = partition;
+        const auto found = std::ranges::find_if(open.found, [&](const OpenTransaction& candidate) {
+            return candidate.partition == partition && candidate.producer_id == txn.producer_id;
         });
-        if (found != open.found.end()) here.open = *found;
-        if (const auto why = open.untold.find(partition); why != open.untold.end())
-            here.untold = why->second;
+        if (found != open.found.end()) state.open = *found;
+        if (const auto reason = open.errors.find(partition); reason != open.errors.end())
+            state.error = reason->second;
     }
     return out;
 }
 
-std::string unmarked_text(const std::vector<InPartition>& partitions) {
+std::string unmarked_text(const std::vector<PartitionTxnState>& partitions) {
     std::string out;
-    for (const InPartition& one : partitions) {
-        // A coordinator passes over partitions that were deleted.
-        if (one.untold == was_deleted || (!one.open && one.untold.empty())) continue;
-        out += (out.empty() ? "" : ", ") + partition_text(one.partition);
-        if (!one.untold.empty()) out += " (" + one.untold + ")";
+    for (const PartitionTxnState& state : partitions) {
+        // A coordinator skips deleted partitions.
+        if (state.error == was_deleted || (!state.open && state.error.empty())) continue;
+        out += (out.empty() ? "" : ", ") + partition_text(state.partition);
+        if (!state.error.empty()) out += " (" + state.error + ")";
     }
     return out;
 }
 
 std::vector<OpenTransaction> hanging(const std::vector<OpenTransaction>& open,
                                      const std::vector<DescribedTransaction>& coordinated) {
-    std::set<std::pair<int64_t, TopicPartition>> under_way;
-    for (const DescribedTransaction& one : coordinated)
-        if (is_open(one))
-            for (const TopicPartition& partition : partitions_of(one))
-                under_way.insert({one.producer_id, partition});
+    std::set<std::pair<int64_t, TopicPartition>> tracked;
+    for (const DescribedTransaction& txn : coordinated)
+        if (is_open(txn))
+            for (const TopicPartition& partition : partitions_of(txn))
+                tracked.insert({txn.producer_id, partition});
     std::vector<OpenTransaction> out;
-    std::ranges::copy_if(open, std::back_inserter(out), [&](const OpenTransaction& one) {
-        return !under_way.contains({one.producer_id, one.partition});
+    std::ranges::copy_if(open, std::back_inserter(out), [&](const OpenTransaction& txn) {
+        return !tracked.contains({txn.producer_id, txn.partition});
     });
     return out;
 }
 
 std::vector<OpenTransaction> idle_for(int64_t ms, base::TimestampMs now,
                                       std::vector<OpenTransaction> open) {
-    std::erase_if(open, [&](const OpenTransaction& one) {
-        return one.last_write <= now && now - one.last_write < ms;
+    std::erase_if(open, [&](const OpenTransaction& txn) {
+        return txn.last_write <= now && now - txn.last_write < ms;
     });
     return open;
 }
 
-base::Result<Hanging> find_hanging(KafkaClient& client,
-                                   const std::set<TopicPartition>& partitions) {
+base::Result<HangingTransactions> find_hanging(KafkaClient& client,
+                                               const std::set<TopicPartition>& partitions) {
     ASSIGN_OR_RETURN(auto open, open_transactions(client, partitions));
-    ASSIGN_OR_RETURN(const auto under_way, ask_coordinators(client, open.found));
-    const auto suspected = hanging(open.found, under_way.transactions);
-    // Some may have ended before their coordinators were asked.
-    std::set<TopicPartition> where;
-    for (const OpenTransaction& one : suspected) where.insert(one.partition);
-    ASSIGN_OR_RETURN(auto still_open, open_transactions(client, where));
-    Hanging out;
+    ASSIGN_OR_RETURN(const auto tracked, query_coordinators(client, open.found));
+    const auto suspected = hanging(open.found, tracked.transactions);
+    // Some may have ended before their coordinators were queried.
+    std::set<TopicPartition> suspect_partitions;
+    for (const OpenTransaction& txn : suspected) suspect_partitions.insert(txn.partition);
+    ASSIGN_OR_RETURN(auto still_open, open_transactions(client, suspect_partitions));
+    HangingTransactions out;
     std::ranges::copy_if(
-        still_open.found, std::back_inserter(under_way.all ? out.found : out.in_doubt),
+        still_open.found, std::back_inserter(tracked.is_complete ? out.found : out.in_doubt),
         [&](const OpenTransaction& now) {
             return std::ranges::any_of(suspected, [&](const OpenTransaction& before) {
                 return now.partition == before.partition && now.producer_id == before.producer_id &&
                        now.start == before.start;
             });
         });
-    out.untold = std::move(open.untold);
-    out.untold.merge(still_open.untold);
-    std::erase_if(out.untold, [](const auto& one) { return one.second == was_deleted; });
+    out.errors = std::move(open.errors);
+    out.errors.merge(still_open.errors);
+    std::erase_if(out.errors, [](const auto& entry) { return entry.second == was_deleted; });
     return out;
 }
 

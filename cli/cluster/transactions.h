@@ -17,28 +17,28 @@
 
 namespace cli {
 
-/// As its coordinator lists it.
+/// A transaction as its coordinator lists it.
 struct ListedTransaction {
     std::string id;
     std::string state;
     int64_t producer_id = -1;
     int32_t coordinator = -1;
 };
-/// By id. Asks every broker; a filter that one of them does not know fails.
+/// Queries every broker and sorts by id. Fails if any broker rejects a filter.
 base::Result<std::vector<ListedTransaction>> list_transactions(
     KafkaClient&, const kafka::ListTransactionsRequest& filters);
 
 using DescribedTransaction = kafka::DescribeTransactionsResponse::TransactionState;
-/// With markers on their way to its partitions.
+/// Whether its markers are being written to its partitions.
 bool is_prepared(const DescribedTransaction&);
-/// Ongoing, or prepared. Others tell of their last transaction.
+/// Whether it is ongoing or prepared. In other states the fields describe the last transaction.
 bool is_open(const DescribedTransaction&);
 /// kNotFound: there is no such transactional id.
 base::Result<DescribedTransaction> describe_transaction(KafkaClient&, const std::string& id);
 
 std::set<TopicPartition> partitions_of(const DescribedTransaction&);
 
-/// What a partition's leader knows of a transaction that is open there.
+/// An open transaction as a partition's leader reports it.
 struct OpenTransaction {
     TopicPartition partition;
     int64_t producer_id = -1;
@@ -51,39 +51,41 @@ struct OpenTransaction {
 };
 
 struct OpenTransactions {
-    std::vector<OpenTransaction> found;  // by partition and start
-    PartitionErrors untold;
+    std::vector<OpenTransaction> found;  // sorted by partition and start offset
+    PartitionErrors errors;
 };
-/// Asks the leaders. Where one is gone, it waits a moment for the next.
+/// Queries the partitions' leaders, and waits briefly for a failover if one is unavailable.
 base::Result<OpenTransactions> open_transactions(KafkaClient&, const std::set<TopicPartition>&);
 
-/// A transaction in one of its partitions.
-struct InPartition {
+/// A transaction's state in one of its partitions.
+struct PartitionTxnState {
     TopicPartition partition;
-    std::optional<OpenTransaction> open;  // nothing: it has no record there yet, or its marker
-    std::string untold;                   // why that is not known; empty: it is
+    std::optional<OpenTransaction> open;  // empty before its first record or after its marker
+    std::string error;                    // why the state is unknown; empty if it is known
 };
-/// In all that its coordinator names.
-std::vector<InPartition> in_partitions(const DescribedTransaction&, const OpenTransactions&);
-/// Where a prepared transaction waits for its marker: "orders-0 (no leader), orders-1".
-std::string unmarked_text(const std::vector<InPartition>&);
+/// The transaction's state in each partition that its coordinator lists.
+std::vector<PartitionTxnState> partition_states(const DescribedTransaction&,
+                                                const OpenTransactions&);
+/// The partitions that still lack a prepared transaction's marker: "orders-0 (no leader),
+/// orders-1".
+std::string unmarked_text(const std::vector<PartitionTxnState>&);
 
-/// Of those that are open in partitions, the ones that no coordinator has under way: nobody will
-/// end them, and consumers with isolation.level=read_committed wait for ever.
+/// Returns the transactions in `open` that no coordinator tracks. They will never end, so consumers
+/// with isolation.level=read_committed wait forever.
 std::vector<OpenTransaction> hanging(const std::vector<OpenTransaction>& open,
                                      const std::vector<DescribedTransaction>& coordinated);
-/// Without those that have had a record in the last `ms`: they may have ended or moved on while the
-/// brokers were asked. A record with a time to come tells nothing.
+/// Drops transactions that had a record in the last `ms`: they may have ended or advanced while the
+/// brokers were queried. A timestamp in the future does not count as recent.
 std::vector<OpenTransaction> idle_for(int64_t ms, base::TimestampMs now,
                                       std::vector<OpenTransaction>);
 
-struct Hanging {
+struct HangingTransactions {
     std::vector<OpenTransaction> found;
-    /// Open as well, but known perhaps to a coordinator that could not be asked.
+    /// Also open, but possibly tracked by a coordinator that could not be queried.
     std::vector<OpenTransaction> in_doubt;
-    PartitionErrors untold;  // where there may be more
+    PartitionErrors errors;  // partitions that may have more
 };
-/// Looks for them in these partitions.
-base::Result<Hanging> find_hanging(KafkaClient&, const std::set<TopicPartition>&);
+/// Searches these partitions for hanging transactions.
+base::Result<HangingTransactions> find_hanging(KafkaClient&, const std::set<TopicPartition>&);
 
 }  // namespace cli

@@ -28,7 +28,7 @@ TEST(HangingTransactions, AreInPartitionsThatTheCoordinatorDoesNotHave) {
     EXPECT_EQ(hanging({in_first, in_second}, {described("Ongoing", {0})}), std::vector{in_second});
 }
 
-TEST(HangingTransactions, AreNotThoseWhoseMarkersAreOnTheirWay) {
+TEST(HangingTransactions, ExcludePreparedTransactions) {
     EXPECT_TRUE(hanging({in_first}, {described("PrepareAbort", {0})}).empty());
     EXPECT_TRUE(hanging({in_first}, {described("PrepareCommit", {0})}).empty());
 }
@@ -37,7 +37,7 @@ TEST(HangingTransactions, AreStillOpenAfterTheirCoordinatorCompletedThem) {
     EXPECT_EQ(hanging({in_first}, {described("CompleteAbort", {0})}), std::vector{in_first});
 }
 
-TEST(HangingTransactions, OfAnotherProducerDoNotCount) {
+TEST(HangingTransactions, AreMatchedByProducerId) {
     DescribedTransaction other = described("Ongoing", {0});
     other.producer_id = 8;
     EXPECT_EQ(hanging({in_first}, {other}), std::vector{in_first});
@@ -52,7 +52,7 @@ TEST(HangingTransactions, HaveHadNoRecordForAWhile) {
     EXPECT_EQ(idle_for(999, 10'000, {young}), std::vector{young});
 }
 
-TEST(TransactionPartitions, WithoutALeaderDoNotKeepOthersFromBeingAsked) {
+TEST(TransactionPartitions, WithoutALeaderDoNotBlockTheOthers) {
     kafka::MetadataResponse metadata;
     const auto add = [&](const std::string& name, kafka::ErrorCode error) -> auto& {
         auto& topic = metadata.topics.emplace_back();
@@ -80,35 +80,35 @@ TEST(TransactionPartitions, WithoutALeaderDoNotKeepOthersFromBeingAsked) {
                                                {{"secret", 0}, "TOPIC_AUTHORIZATION_FAILED"}}));
 }
 
-TEST(TransactionPartitions, AreShownWithWhatTheirLeadersTold) {
-    auto of_another = in_second;
-    of_another.producer_id = 8;
-    const OpenTransactions open{.found = {in_first, of_another},
-                                .untold = {{{"orders", 2}, without_leader}}};
-    const auto found = in_partitions(described("Ongoing", {2, 0, 1}), open);
+TEST(TransactionPartitions, ShowTheStateThatLeadersReport) {
+    auto other_producer = in_second;
+    other_producer.producer_id = 8;
+    const OpenTransactions open{.found = {in_first, other_producer},
+                                .errors = {{{"orders", 2}, without_leader}}};
+    const auto found = partition_states(described("Ongoing", {2, 0, 1}), open);
     ASSERT_EQ(found.size(), 3u);
     EXPECT_EQ(found[0].open, in_first);
     EXPECT_FALSE(found[1].open);
-    EXPECT_EQ(found[1].untold, "");
+    EXPECT_EQ(found[1].error, "");
     EXPECT_FALSE(found[2].open);
-    EXPECT_EQ(found[2].untold, without_leader);
+    EXPECT_EQ(found[2].error, without_leader);
 }
 
-TEST(TransactionPartitions, ThatHaveNoMarkerAreNamed) {
-    const std::vector<InPartition> partitions{{{"a", 0}, in_first, ""},
-                                              {{"b", 0}, std::nullopt, without_leader},
-                                              {{"c", 0}, std::nullopt, was_deleted},
-                                              {{"d", 0}, std::nullopt, ""}};
+TEST(TransactionPartitions, WithoutAMarkerAreListed) {
+    const std::vector<PartitionTxnState> partitions{{{"a", 0}, in_first, ""},
+                                                    {{"b", 0}, std::nullopt, without_leader},
+                                                    {{"c", 0}, std::nullopt, was_deleted},
+                                                    {{"d", 0}, std::nullopt, ""}};
     EXPECT_EQ(unmarked_text(partitions), "a-0, b-0 (no leader)");
 }
 
-TEST(TransactionPartitions, ThatNobodyToldOfAreNamedByReason) {
-    PartitionErrors untold{
+TEST(TransactionPartitions, WithErrorsAreGroupedByReason) {
+    PartitionErrors errors{
         {{"a", 0}, without_leader}, {{"b", 1}, was_deleted}, {{"c", 2}, without_leader}};
-    EXPECT_EQ(errors_text(untold), "b-1: deleted; a-0, c-2: no leader");
-    untold.clear();
-    for (int32_t i = 0; i < 12; ++i) untold[{"a", i}] = without_leader;
-    EXPECT_EQ(errors_text(untold),
+    EXPECT_EQ(errors_text(errors), "b-1: deleted; a-0, c-2: no leader");
+    errors.clear();
+    for (int32_t i = 0; i < 12; ++i) errors[{"a", i}] = without_leader;
+    EXPECT_EQ(errors_text(errors),
               "a-0, a-1, a-2, a-3, a-4, a-5, a-6, a-7, a-8, a-9 and 2 more: no leader");
 }
 

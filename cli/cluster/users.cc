@@ -10,7 +10,7 @@
 namespace cli {
 namespace {
 
-using Alter = kafka::AlterUserScramCredentialsRequest;
+using AlterCredentials = kafka::AlterUserScramCredentialsRequest;
 
 constexpr int8_t code_of(identity::Hash hash) { return hash == identity::Hash::sha256 ? 1 : 2; }
 
@@ -18,28 +18,30 @@ std::string mechanism_of(int8_t code) {
     return code == code_of(identity::Hash::sha256) ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
 }
 
-base::Status alter(KafkaClient& client, const Alter& request, const std::string& what) {
+base::Status alter_credentials(KafkaClient& client, const AlterCredentials& request,
+                               const std::string& context) {
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(const auto answer, connection->call<kafka::AlterUserScramCredentialsResponse>(
-                                            request, client.deadline()));
-    for (const auto& result : answer.results)
+    ASSIGN_OR_RETURN(
+        const auto response,
+        connection->call<kafka::AlterUserScramCredentialsResponse>(request, client.deadline()));
+    for (const auto& result : response.results)
         if (result.error_code != kafka::ErrorCode::none)
             return failure(result.error_code, result.error_message,
-                           what + " of '" + result.user + "'");
+                           context + " of '" + result.user + "'");
     return base::ok();
 }
 
 }  // namespace
 
-base::Result<std::vector<ScramUser>> scram_users(KafkaClient& client) {
+base::Result<std::vector<ScramUser>> list_scram_users(KafkaClient& client) {
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::DescribeUserScramCredentialsResponse>(
                          kafka::DescribeUserScramCredentialsRequest{}, client.deadline()));
-    if (answer.error_code != kafka::ErrorCode::none)
-        return failure(answer.error_code, answer.error_message, "can't list users");
+    if (response.error_code != kafka::ErrorCode::none)
+        return failure(response.error_code, response.error_message, "can't list users");
     std::vector<ScramUser> out;
-    for (const auto& result : answer.results) {
+    for (const auto& result : response.results) {
         ScramUser& user = out.emplace_back();
         user.name = result.user;
         for (const auto& info : result.credential_infos)
@@ -49,32 +51,33 @@ base::Result<std::vector<ScramUser>> scram_users(KafkaClient& client) {
     return out;
 }
 
-base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash by,
+base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash hash,
                           const std::string& password) {
-    const std::string salt = identity::to_salt(draw_secret());
-    const std::string salted = identity::stretched(by, password, salt, identity::kLeastIterations);
-    Alter request;
-    auto& one = request.upsertions.emplace_back();
-    one.name = user;
-    one.mechanism = code_of(by);
-    one.iterations = identity::kLeastIterations;
+    const std::string salt = identity::to_salt(random_secret());
+    const std::string salted =
+        identity::stretched(hash, password, salt, identity::kLeastIterations);
+    AlterCredentials request;
+    auto& entry = request.upsertions.emplace_back();
+    entry.name = user;
+    entry.mechanism = code_of(hash);
+    entry.iterations = identity::kLeastIterations;
     const auto bytes_of = [](const std::string& text) {
         const base::View bytes = base::as_bytes(text);
         return base::Bytes(bytes.begin(), bytes.end());
     };
-    one.salt = bytes_of(salt);
-    one.salted_password = bytes_of(salted);
-    return alter(client, request, "can't set the password");
+    entry.salt = bytes_of(salt);
+    entry.salted_password = bytes_of(salted);
+    return alter_credentials(client, request, "can't set the password");
 }
 
 base::Status remove_credentials(KafkaClient& client, const ScramUser& user) {
-    // One user may stand only once in a request.
+    // A user may appear only once per request.
     for (const auto& credential : user.credentials) {
-        Alter request;
-        auto& one = request.deletions.emplace_back();
-        one.name = user.name;
-        one.mechanism = code_of(*identity::scram_hash(credential.mechanism));
-        RETURN_IF_ERROR(alter(client, request, "can't remove the password"));
+        AlterCredentials request;
+        auto& entry = request.deletions.emplace_back();
+        entry.name = user.name;
+        entry.mechanism = code_of(*identity::scram_hash(credential.mechanism));
+        RETURN_IF_ERROR(alter_credentials(client, request, "can't remove the password"));
     }
     return base::ok();
 }

@@ -9,7 +9,7 @@
 
 namespace cli {
 
-/// A user that logs in by SCRAM.
+/// A user with SCRAM credentials.
 struct ScramUser {
     struct Credential {
         std::string mechanism;  // "SCRAM-SHA-256"
@@ -18,11 +18,10 @@ struct ScramUser {
     std::string name;
     std::vector<Credential> credentials;
 };
-base::Result<std::vector<ScramUser>> scram_users(KafkaClient& client);
+base::Result<std::vector<ScramUser>> list_scram_users(KafkaClient& client);
 
-/// What gives or takes a password. It leaves this machine only salted and stretched, as the cluster
-/// keeps it.
-base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash by,
+/// Sends the password only salted and hashed, in the form that the cluster stores.
+base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash hash,
                           const std::string& password);
 base::Status remove_credentials(KafkaClient& client, const ScramUser& user);
 

@@ -28,8 +28,8 @@ struct Audit {
     base::Status run();
 };
 
-/// Reads the partitions side by side and prints their records in the order of time. It uses
-/// librdkafka's simple consumer, which needs no right to a group.
+/// Merges the partitions and prints their records in time order. It uses librdkafka's simple
+/// consumer, which needs no group ACL.
 class AuditReader {
   public:
     AuditReader(const Audit& options, rd_kafka_t* consumer)
@@ -45,7 +45,7 @@ class AuditReader {
     struct Cursor {
         base::PartitionIndex partition = 0;
         base::Offset next = 0;
-        base::Offset end = 0;  // when the command began
+        base::Offset end = 0;  // when the command started
         std::optional<AuditRecord> head = std::nullopt;
     };
 
@@ -60,15 +60,16 @@ class AuditReader {
     uint64_t dropped_ = 0, unreadable_ = 0;
 };
 
-/// Gets the partition's next record: waits for those before its end, and not for later ones.
+/// Fetches the partition's next record. Waits only for records before `end`.
 base::Status AuditReader::advance(Cursor& cursor) {
     while (!cursor.head && (cursor.next < cursor.end || options_.follow)) {
-        const bool owed = cursor.next < cursor.end;
-        const auto wait_ms = static_cast<int>(owed ? options_.common.timeout().count() : 0);
+        const bool before_end = cursor.next < cursor.end;
+        const auto wait_ms = static_cast<int>(before_end ? options_.common.timeout().count() : 0);
         const RdMessage message(rd_kafka_consume(topic_.get(), cursor.partition, wait_ms));
         if (!message)
-            return owed ? absl::DeadlineExceededError("the audit trail was not read in --timeout")
-                        : base::ok();
+            return before_end
+                       ? absl::DeadlineExceededError("the audit trail was not read in --timeout")
+                       : base::ok();
         if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) cursor.next = cursor.end;
         else if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR)
             return rd_failure(message->err, "can't read the audit trail");
@@ -131,7 +132,7 @@ base::Status AuditReader::run(const PartitionOffsets& begin, const PartitionOffs
     }
 }
 
-/// A filter that can match nothing would read as "nothing happened".
+/// A filter that can never match would suggest that nothing happened.
 base::Status check_audit_operation(const std::string& operation) {
     std::vector<std::string> known{"Login", "Http", "Forward"};
     for (const kafka::Api& api : kafka::apis) known.emplace_back(api.name);
@@ -141,10 +142,10 @@ base::Status check_audit_operation(const std::string& operation) {
         if (absl::StartsWithIgnoreCase(name, operation.substr(0, 4)))
             similar += (similar.empty() ? "" : ", ") + name;
     }
-    return ending_with(Exit::usage,
-                       base::invalid("there is no operation '" + displayable(operation) +
-                                     "'\nGive Login, Http, or the name of a Kafka API such as " +
-                                     (similar.empty() ? "DeleteTopics" : similar) + "."));
+    return with_exit_code(Exit::usage,
+                          base::invalid("there is no operation '" + displayable(operation) +
+                                        "'\nGive Login, Http, or the name of a Kafka API such as " +
+                                        (similar.empty() ? "DeleteTopics" : similar) + "."));
 }
 
 base::Status Audit::run() {

@@ -89,8 +89,8 @@ struct Drain {
         tell(common, *check);
         if (!wait || check->can_restart()) return waited;
         if (waited.ok())
-            return ending_with(Exit::unmet,
-                               base::precondition(check->why_not() + what_helps(*check)));
+            return with_exit_code(Exit::unmet,
+                                  base::precondition(check->why_not() + what_helps(*check)));
         return absl::DeadlineExceededError(check->why_not() +
                                            "\nIt stays drained until it starts again. To end that: "
                                            "moldau broker undrain " +
@@ -137,7 +137,8 @@ struct CanRestart {
         if (found.common.format == Format::json) print_json(check.json());
         else print(check);
         if (check.can_restart()) return base::ok();
-        return ending_with(Exit::unmet, base::precondition(check.headline() + what_helps(check)));
+        return with_exit_code(Exit::unmet,
+                              base::precondition(check.headline() + what_helps(check)));
     }
 
     static void print(const RestartCheck& check) {

@@ -33,8 +33,8 @@ struct CertificateMake {
         const base::TimestampMs now = wall_clock();
         const std::string path = directory + "/" + name + ".pem";
         identity::Holder holder{name, hosts};
-        if (const auto present = read_identity_file(path, now); present.ok() && hosts.empty())
-            holder.hosts = identity::hosts_of(*present->chain.front());
+        if (const auto existing = read_identity_file(path, now); existing.ok() && hosts.empty())
+            holder.hosts = identity::hosts_of(*existing->chain.front());
         std::error_code error;
         std::filesystem::create_directories(directory, error);
         if (error) return base::internal("can't make " + directory + ": " + error.message());
@@ -46,7 +46,7 @@ struct CertificateMake {
     }
 };
 
-/// A file of keys and certificates that somebody has.
+/// A user's file of keys and certificates.
 struct KeyFile {
     std::string path;
     std::string password_path;
@@ -62,20 +62,21 @@ struct KeyFile {
         return line;
     }
     base::Result<identity::Identity> identity() const {
-        ASSIGN_OR_RETURN(const auto opened_by, password());
+        ASSIGN_OR_RETURN(const auto secret, password());
         ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
         const std::array<identity::KeyText, 1> texts{identity::KeyText{path, std::move(text)}};
-        return identity::read_identity(texts, {opened_by, opened_by}, wall_clock());
+        return identity::read_identity(texts, {secret, secret}, wall_clock());
     }
-    /// Those to trust, or else those of its own key.
+    /// The file's trusted certificates, or else the chain of its key.
     base::Result<std::vector<identity::Certificate>> certificates() const {
-        ASSIGN_OR_RETURN(const auto opened_by, password());
+        ASSIGN_OR_RETURN(const auto secret, password());
         ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
-        auto trusted = identity::read_trusted({path, std::move(text)}, opened_by, wall_clock());
-        auto own = identity();
-        // As a trust store, a key store has its key's certificate without the rest of the chain.
-        if (!own.ok() || (trusted.ok() && trusted->size() >= own->chain.size())) return trusted;
-        return std::move(own->chain);
+        auto trusted = identity::read_trusted({path, std::move(text)}, secret, wall_clock());
+        auto key_pair = identity();
+        // Read as a trust store, a key store yields only its leaf certificate, not the chain.
+        if (!key_pair.ok() || (trusted.ok() && trusted->size() >= key_pair->chain.size()))
+            return trusted;
+        return std::move(key_pair->chain);
     }
 };
 
@@ -87,23 +88,23 @@ struct CertificateShow {
         ASSIGN_OR_RETURN(const auto certificates, file.certificates());
         Table table({"SUBJECT", "ISSUER", "DAYS LEFT", "HOSTS"});
         auto json = Json::array();
-        for (const auto& one : certificates) {
-            const std::string subject = identity::subject_of(*one);
-            const std::string issuer = identity::to_text(*X509_get_issuer_name(one.get()));
-            const auto valid = identity::valid_for(*one);
+        for (const auto& certificate : certificates) {
+            const std::string subject = identity::subject_of(*certificate);
+            const std::string issuer = identity::to_text(*X509_get_issuer_name(certificate.get()));
+            const auto valid = identity::valid_for(*certificate);
             const int64_t days = (valid.until - wall_clock()) / ms_per_day;
-            const auto hosts = identity::hosts_of(*one);
+            const auto hosts = identity::hosts_of(*certificate);
             std::string all;
             for (const std::string& host : hosts) all += (all.empty() ? "" : ", ") + host;
             table.add({subject, issuer, std::to_string(days), all.empty() ? "-" : all});
-            const auto spiffe_id = identity::spiffe_id_of(*one);
+            const auto spiffe_id = identity::spiffe_id_of(*certificate);
             json.push_back({{"subject", subject},
                             {"principal", "User:" + subject},
                             {"issuer", issuer},
                             {"valid_from_ms", valid.from},
                             {"valid_until_ms", valid.until},
                             {"hosts", hosts},
-                            {"serial", identity::serial_of(*one)},
+                            {"serial", identity::serial_of(*certificate)},
                             {"spiffe_id", spiffe_id ? Json(*spiffe_id) : Json()}});
         }
         if (common.format == Format::json) print_json(json);
@@ -122,19 +123,21 @@ struct CertificateCheck {
     std::vector<std::string> hosts;
 
     base::Status run() const {
-        const auto own = file.identity();
-        const auto problems =
-            own.ok() ? problems_of(own->chain) : std::vector{base::message(own.status())};
-        const auto warnings = own.ok() ? warnings_of(own->chain) : std::vector<std::string>();
+        const auto key_pair = file.identity();
+        const auto problems = key_pair.ok() ? problems_of(key_pair->chain)
+                                            : std::vector{base::message(key_pair.status())};
+        const auto warnings =
+            key_pair.ok() ? warnings_of(key_pair->chain) : std::vector<std::string>();
         if (common.format == Format::json)
             print_json(
                 {{"good", problems.empty()}, {"problems", problems}, {"warnings", warnings}});
         else if (problems.empty()) std::printf("%s is good\n", file.path.c_str());
-        for (const std::string& one : warnings) std::fprintf(stderr, "warning: %s\n", one.c_str());
+        for (const std::string& warning : warnings)
+            std::fprintf(stderr, "warning: %s\n", warning.c_str());
         if (problems.empty()) return base::ok();
         std::string all;
-        for (const std::string& one : problems) all += (all.empty() ? "" : "\n") + one;
-        return ending_with(Exit::unmet, base::precondition(all));
+        for (const std::string& problem : problems) all += (all.empty() ? "" : "\n") + problem;
+        return with_exit_code(Exit::unmet, base::precondition(all));
     }
 
     std::vector<std::string> problems_of(const Chain& chain) const {

@@ -40,7 +40,7 @@ struct ClusterStatus {
         for (const std::string& one : health.problems()) all += (all.empty() ? "" : "; ") + one;
         for (const std::string& what : health.what_to_do()) all += "\n" + what;
         const bool unavailable = health.state() == State::unavailable;
-        return ending_with(unavailable ? Exit::unmet : Exit::error, base::precondition(all));
+        return with_exit_code(unavailable ? Exit::unmet : Exit::error, base::precondition(all));
     }
 
     /// From the broker that knows most.

@@ -3,7 +3,7 @@
 
 namespace cli {
 
-/// features, and below it upgrade and downgrade.
+/// `moldau cluster features` and its subcommands upgrade and downgrade.
 void add_cluster_features(CLI::App& cluster, Chosen& chosen);
 
 }  // namespace cli

@@ -35,7 +35,7 @@ std::optional<std::string> given_value(const help::Completion& line, const std::
     return found == line.given.end() ? std::nullopt : std::optional(found->second);
 }
 
-/// To the cluster that the command on the line would use.
+/// Connects to the cluster that the command being completed would use.
 base::Result<KafkaClient> connect_for_completion(const help::Completion& line) {
     if (line.command->option("--profile") == nullptr) return base::not_found("it uses no cluster");
     ASSIGN_OR_RETURN(
@@ -50,7 +50,7 @@ base::Result<KafkaClient> connect_for_completion(const help::Completion& line) {
     if (!absl::SimpleAtoi(given_value(line, "--timeout").value_or(""), &seconds)) seconds = 1;
     seconds = std::clamp(seconds, 1U, 600U);
     common.timeout_seconds = seconds;
-    // The shell is frozen meanwhile, and neither DNS nor the reading of a file has a deadline.
+    // The shell is blocked meanwhile, and neither DNS lookups nor file reads have a deadline.
     std::signal(SIGALRM, [](int) { _exit(0); });
     alarm(seconds + 1);
     return KafkaClient::connect(common);
@@ -74,7 +74,7 @@ base::Result<Words> group_names(const help::Completion& line) {
     return out;
 }
 
-/// Of a topic's or a node's configuration.
+/// The keys of a topic's or a node's configuration.
 Words config_keys(const help::Completion& line) {
     const bool of_topic = line.command->path.starts_with("moldau topic ");
     const bool of_node =
@@ -99,7 +99,7 @@ Words values_for(const help::Completion& line, const Words& scenarios) {
     return out;
 }
 
-/// What the shell completes by itself if there is no candidate.
+/// The kind of completion that the shell falls back to if there are no candidates.
 const char* fallback_for(const std::string& value) {
     if (value == "DIR" || value == "DIRECTORY") return "directories";
     for (const char* file : {"FILE", "PATH", "HISTORY", "SCENARIO", "A", "B"})
@@ -125,7 +125,7 @@ void print_completions(const CLI::App& app, const std::vector<std::string>& word
         line.candidates.push_back({std::move(value), ""});
     std::printf("%s\n", fallback_for(line.value));
     for (const auto& [text, description] : line.candidates)
-        // Any client can name a group, and a control character would steer the terminal.
+        // Any client can name a group, and control characters would manipulate the terminal.
         if (!text.empty() && text.starts_with(line.typed) && displayable(text) == text &&
             text.find_first_of("\t\n") == std::string::npos)
             std::printf("%s%s\t%s\n", line.option.c_str(), text.c_str(),

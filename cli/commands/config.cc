@@ -101,7 +101,7 @@ struct Check {
             all += (all.empty() ? "" : "\n") + p.text();
         }
         if (common.format == Format::json) print_json({{"ok", false}, {"problems", json}});
-        return ending_with(Exit::error, base::invalid(all));
+        return with_exit_code(Exit::error, base::invalid(all));
     }
 
     void accept(const std::vector<ListenerRow>& listeners,

@@ -28,7 +28,7 @@ struct GroupSeek {
     void report_limits(const OffsetListing& listing, Position position) const;
 };
 
-/// Taken as an offset, it would make the group skip everything.
+/// Rejects a Unix time given as an offset, which would make the group skip everything.
 base::Status reject_unix_time(const OffsetListing& listing, Position position) {
     if (!position.resembles_unix_time()) return base::ok();
     for (const auto& [partition, found] : listing.resolved)
@@ -74,11 +74,11 @@ base::Result<bool> GroupSeek::check_group(KafkaClient& client) const {
     if (absl::IsNotFound(found.status()) && !topics.empty()) return false;
     RETURN_IF_ERROR(found.status());
     if (found->members.empty()) return true;
-    const std::string why =
+    const std::string reason =
         "group '" + group + "' has " + counted(std::ssize(found->members), "member");
     if (!change.dry_run)
-        return base::precondition("can't reset offsets: " + why + "\nStop its consumers first.");
-    print_warning(why + "; stop its consumers before the reset");
+        return base::precondition("can't reset offsets: " + reason + "\nStop its consumers first.");
+    print_warning(reason + "; stop its consumers before the reset");
     return true;
 }
 
@@ -106,7 +106,7 @@ void GroupSeek::print(const OffsetListing& listing, const TopicOffsets& commits)
     auto rows = Json::array();
     for (const auto& [partition, found] : listing.resolved)
         rows.push_back(row(partition, found.offsets[0], found.range.end - found.offsets[0]));
-    for (const auto& [partition, why] : listing.errors)
+    for (const auto& [partition, reason] : listing.errors)
         rows.push_back(row(partition, Json(), Json()));
     print_partition_rows(common.format, {"TOPIC", "P", "OFFSET", "PREVIOUS", "LAG"}, rows);
 }

@@ -123,7 +123,7 @@ struct Start {
     /// The first user can only be made with the cluster, and without one nobody gets in.
     base::Status turn_security_on(const std::string& path) const {
         const local::Security security(path);
-        if (security.is_on()) return security.turn_on();
+        if (security.is_enabled()) return security.enable();
         if (!secure) return base::ok();
         // Directories that were only prepared, as for disks of their own, have no cluster yet.
         const auto folders = local::find_brokers(path);
@@ -131,7 +131,7 @@ struct Start {
             return base::precondition(path +
                                       " has a cluster that is open\nFor a secured one beside it: "
                                       "--dir and --port.");
-        return security.turn_on();
+        return security.enable();
     }
 
     base::Status start_all() const {

@@ -7,7 +7,7 @@
 namespace cli {
 namespace {
 
-struct Docs {
+struct MetricsDocs {
     static base::Status run() {
         const std::string text = broker::metrics::metrics_markdown();
         std::fwrite(text.data(), 1, text.size(), stdout);
@@ -20,8 +20,8 @@ struct Docs {
 void add_metrics(CLI::App& app, Chosen& chosen) {
     CLI::App* metrics = app.add_subcommand("metrics", "Metrics reference");
     metrics->require_subcommand(1);
-    add_command<Docs>(*metrics, chosen, "docs",
-                      "Print the metrics of this version, as in docs/metrics.md");
+    add_command<MetricsDocs>(*metrics, chosen, "docs",
+                             "Print the metrics of this version, as in docs/metrics.md");
 }
 
 }  // namespace cli

@@ -6,7 +6,7 @@
 #include "cli/cluster/offsets.h"
 #include "cli/terminal/command.h"
 
-// What `group seek` and `topic trim` have in common.
+// Code shared by `group seek` and `topic trim`.
 namespace cli {
 
 struct OffsetChange {

@@ -1,7 +1,7 @@
 #pragma once
 #include "cli/terminal/command.h"
 
-// Options that several commands have.
+// Options shared by several commands.
 namespace cli {
 
 struct Configuration;

@@ -28,7 +28,7 @@ struct Elect {
         ASSIGN_OR_RETURN(const auto elected,
                          client.retry([&] { return elect_leaders(client, which, how); }));
         auto json = nlohmann::ordered_json::array();
-        for (const Elected& one : elected) {
+        for (const ElectedPartition& one : elected) {
             json.push_back({{"topic", one.topic}, {"partition", one.partition}});
             if (common.format == Format::table)
                 std::printf("elected a leader of partition %d of '%s'\n", one.partition,
@@ -41,9 +41,9 @@ struct Elect {
         return base::ok();
     }
 
-    base::Result<ElectedOf> wanted(KafkaClient& client) const {
-        if (topic.empty()) return ElectedOf{};
-        ElectedOf out(std::in_place);
+    base::Result<ElectionScope> wanted(KafkaClient& client) const {
+        if (topic.empty()) return ElectionScope{};
+        ElectionScope out(std::in_place);
         auto& of_topic = out->emplace_back();
         of_topic.topic = topic;
         of_topic.partitions = partitions;

@@ -19,10 +19,6 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kLook{1000};
 
-std::string name_of(const std::string& topic, int32_t partition) {
-    return topic + ":" + std::to_string(partition);
-}
-
 struct MoveCommand {
     Common common;
     std::vector<std::string> partitions;
@@ -81,7 +77,7 @@ struct MoveCommand {
         for (const Move& m : moves) {
             json.push_back({{"topic", m.topic}, {"partition", m.partition}, {"to", m.to}});
             if (common.format == Format::table)
-                std::printf("%s %s to %s\n", name_of(m.topic, m.partition).c_str(), how,
+                std::printf("%s %s to %s\n", format_partition(m.topic, m.partition).c_str(), how,
                             joined(m.to).c_str());
         }
         if (common.format == Format::json) print_json(json);
@@ -161,7 +157,8 @@ struct CancelCommand {
         for (const Wanted& w : wanted) {
             json.push_back({{"topic", w.topic}, {"partition", w.partition}});
             if (common.format == Format::table)
-                std::printf("%s stays where it was\n", name_of(w.topic, w.partition).c_str());
+                std::printf("%s stays where it was\n",
+                            format_partition(w.topic, w.partition).c_str());
         }
         if (common.format == Format::json) print_json(json);
         else if (wanted.empty()) std::printf("nothing moves\n");

@@ -27,11 +27,11 @@ struct AsideFile {
 };
 
 struct AsideFiles {
-    std::vector<AsideFile> readable;  // by topic, partition and first offset
-    base::Status first_error;         // of the others, which must not hide these
+    std::vector<AsideFile> readable;  // sorted by topic, partition and first offset
+    base::Status first_error;         // unreadable files must not hide the readable ones
 };
 
-/// Which files a command is about.
+/// Selects the files that a command operates on.
 struct AsideSelection {
     Common common;
     Configuration configuration;
@@ -102,7 +102,7 @@ struct AsideSelection {
         return out;
     }
 
-    base::Result<AsideFiles> find_some() const {
+    base::Result<AsideFiles> find_nonempty() const {
         ASSIGN_OR_RETURN(auto out, find());
         if (!out.readable.empty()) return out;
         return base::not_found(absl::StrCat(
@@ -156,7 +156,7 @@ struct ShowAside : AsideSelection {
     std::string format = R"(%p\t%o\t%T\t%k\t%h\t%s\n)";
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(auto files, find_some());
+        ASSIGN_OR_RETURN(auto files, find_nonempty());
         SetAsideRecords records([this](const RecordView& record) {
             const std::string text =
                 common.format == Format::json ? record_json(record) : record_text(record, format);
@@ -165,24 +165,27 @@ struct ShowAside : AsideSelection {
         for (const AsideFile& file : files.readable) {
             const auto reader = aside::Reader::open(*disk, file.path);
             files.first_error.Update(reader.ok() ? records.read(*reader) : reader.status());
-            if (!file.header.complete) remark(file.path + " lacks some of the truncated records");
+            if (!file.header.complete)
+                print_remark(file.path + " lacks some of the truncated records");
         }
         if (records.aborted() > 0)
-            remark("left out " + counted(records.aborted(), "aborted record"));
+            print_remark("left out " + counted(records.aborted(), "aborted record"));
         if (records.undecided() > 0)
-            remark("printed " + counted(records.undecided(), "transactional record") +
-                   " whose outcome is unknown");
+            print_remark("printed " + counted(records.undecided(), "transactional record") +
+                         " whose outcome is unknown");
         if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
             return base::internal("the output can't be written");
         return files.first_error;
     }
 
-    static void remark(const std::string& text) { std::fprintf(stderr, "%s\n", text.c_str()); }
+    static void print_remark(const std::string& text) {
+        std::fprintf(stderr, "%s\n", text.c_str());
+    }
 };
 
 struct DeleteAside : AsideSelection {
     base::Status run() const {
-        ASSIGN_OR_RETURN(const auto files, find_some());
+        ASSIGN_OR_RETURN(const auto files, find_nonempty());
         for (const AsideFile& file : files.readable) {
             RETURN_IF_ERROR(disk->remove(file.path));
             if (common.format == Format::table)

@@ -3,7 +3,7 @@
 
 namespace cli {
 
-/// set-aside list, show and delete.
+/// `moldau partition set-aside` with list, show and delete.
 void add_partition_set_aside(CLI::App& partition, Chosen& chosen);
 
 }  // namespace cli

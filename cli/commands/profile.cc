@@ -33,7 +33,7 @@ struct ProfileCreate {
     std::string name;
     std::string bootstrap;
     std::vector<std::string> set;
-    bool ask_password = false;
+    bool prompt_for_password = false;
     bool replace = false;
     bool use = false;
 
@@ -45,7 +45,7 @@ struct ProfileCreate {
                                         "' exists already\nTo overwrite it: --replace");
         ASSIGN_OR_RETURN(ClientProperties properties, collect());
         RETURN_IF_ERROR(check(properties));
-        if (ask_password) {
+        if (prompt_for_password) {
             ASSIGN_OR_RETURN(properties["sasl.password"], read_password("", "Password"));
         }
         RETURN_IF_ERROR(profiles.write(name, properties));
@@ -104,7 +104,7 @@ struct ProfileCreate {
             if (found == properties.end() || found->second.empty()) return std::nullopt;
             return found->second;
         };
-        return access_by(options, wall_clock()).status();
+        return parse_access(options, wall_clock()).status();
     }
 };
 
@@ -216,14 +216,14 @@ void add_profile_create(CLI::App& parent, Chosen& chosen) {
                         "Properties of a client, which are copied into the profile");
     each_once(command->add_option("--set", create->set,
                                   "security.protocol, ssl.* or sasl.*, any number of times"));
-    command->add_flag("--ask-password", create->ask_password,
+    command->add_flag("--ask-password", create->prompt_for_password,
                       "Prompt for sasl.password, or read it from standard input");
     command->add_flag("--replace", create->replace, "Overwrite a profile of that name");
     command->add_flag("--use", create->use, "Also make it the current profile");
 }
 
-/// Those of the commands above count too, as in `cluster features -b HOST upgrade`. Unlike an
-/// option's count, the order of parsing leaves out the environment.
+/// Includes the flags of parent commands, as in `cluster features -b HOST upgrade`. Uses the parse
+/// order because, unlike an option's count, it excludes values from the environment.
 ConnectionFlags connection_flags(const CLI::App& command) {
     const CLI::App* parent = command.get_parent();
     ConnectionFlags out = parent == nullptr ? ConnectionFlags{} : connection_flags(*parent);
@@ -264,15 +264,15 @@ void add_profile(CLI::App& app, Chosen& chosen) {
 }
 
 base::Status apply_profile(CLI::App& app) {
-    if (const auto below = app.get_subcommands(); !below.empty())
-        return apply_profile(*below.front());
+    if (const auto subcommands = app.get_subcommands(); !subcommands.empty())
+        return apply_profile(*subcommands.front());
     if (app.get_option_no_throw("--profile") == nullptr) return base::ok();
     const ConnectionFlags flags = connection_flags(app);
     ASSIGN_OR_RETURN(const ClusterTarget target, choose_target(flags));
     if (target.profile.empty()) return base::ok();
     replace_value(*app.get_option("--bootstrap"), target.bootstrap);
     replace_value(*app.get_option("--command-config"), target.command_config);
-    // Nothing on the command line says which cluster this is.
+    // Nothing on the command line identifies the cluster.
     if (!flags.profile && isatty(STDERR_FILENO) == 1)
         std::fprintf(stderr, "using profile %s (%s)\n", target.profile.c_str(),
                      displayable(target.bootstrap).c_str());

@@ -17,20 +17,20 @@ using AlterQuotas = kafka::AlterClientQuotasRequest;
 using DescribeQuotas = kafka::DescribeClientQuotasRequest;
 
 /// "1000000", "0.5"
-std::string number(double value) {
+std::string quota_value_text(double value) {
     std::array<char, 32> out{};
     std::snprintf(out.data(), out.size(), "%.15g", value);
     return out.data();
 }
 
-/// Whose quotas: a user, a client id, both, or an address.
-struct Entity {
+/// The subject of a quota: a user, a client id, both, or an IP address.
+struct QuotaEntity {
     std::string user, client_id, ip;
     std::vector<std::string> defaults;
 
     struct Part {
         std::string type;
-        std::optional<std::string> name;  // nothing: all that have no quota of their own
+        std::optional<std::string> name;  // nullopt: the default entity
     };
 
     void add_options(CLI::App& command) {
@@ -40,7 +40,7 @@ struct Entity {
         each_once(
             command.add_option("--default", defaults,
                                "user, client-id or ip: those that have no quota of their own"))
-            ->allow_extra_args(false)  // what follows is a quota
+            ->allow_extra_args(false)  // the next word is a quota
             ->check(CLI::IsMember({"user", "client-id", "ip"}));
     }
 
@@ -58,7 +58,7 @@ struct Entity {
 
 struct QuotaSet {
     Common common;
-    Entity entity;
+    QuotaEntity entity;
     std::vector<std::string> values;
     std::vector<std::string> removed;
 
@@ -89,9 +89,9 @@ struct QuotaSet {
 
     static base::Status alter(KafkaClient& client, const AlterQuotas& request) {
         ASSIGN_OR_RETURN(Connection * connection, client.any());
-        ASSIGN_OR_RETURN(const auto answer, connection->call<kafka::AlterClientQuotasResponse>(
-                                                request, client.deadline()));
-        for (const auto& result : answer.entries)
+        ASSIGN_OR_RETURN(const auto response, connection->call<kafka::AlterClientQuotasResponse>(
+                                                  request, client.deadline()));
+        for (const auto& result : response.entries)
             if (result.error_code != kafka::ErrorCode::none)
                 return failure(result.error_code, result.error_message, "can't change the quota");
         return base::ok();
@@ -100,46 +100,47 @@ struct QuotaSet {
 
 struct QuotaList {
     Common common;
-    Entity entity;
+    QuotaEntity entity;
 
-    using Answer = kafka::DescribeClientQuotasResponse;
+    using Response = kafka::DescribeClientQuotasResponse;
 
     base::Status run() const {
-        constexpr int8_t exactly = 0, the_default = 1;
+        constexpr int8_t match_exact = 0, match_default = 1;
         DescribeQuotas request;
         for (const auto& [type, name] : entity.parts())
-            request.components.push_back({type, name ? exactly : the_default, name});
+            request.components.push_back({type, name ? match_exact : match_default, name});
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const Answer answer,
+        ASSIGN_OR_RETURN(const Response response,
                          client.retry([&] { return describe(client, request); }));
-        print(answer);
+        print(response);
         return base::ok();
     }
 
-    static base::Result<Answer> describe(KafkaClient& client, const DescribeQuotas& request) {
+    static base::Result<Response> describe(KafkaClient& client, const DescribeQuotas& request) {
         ASSIGN_OR_RETURN(Connection * connection, client.any());
-        ASSIGN_OR_RETURN(auto answer, connection->call<Answer>(request, client.deadline()));
-        if (answer.error_code != kafka::ErrorCode::none)
-            return failure(answer.error_code, answer.error_message, "can't list quotas");
-        return answer;
+        ASSIGN_OR_RETURN(auto response, connection->call<Response>(request, client.deadline()));
+        if (response.error_code != kafka::ErrorCode::none)
+            return failure(response.error_code, response.error_message, "can't list quotas");
+        return response;
     }
 
-    void print(const Answer& answer) const {
+    void print(const Response& response) const {
         auto json = Json::array();
         Table table({"WHOSE", "QUOTA", "VALUE"});
-        for (const auto& entry : answer.entries.value_or(std::vector<Answer::EntryData>{})) {
-            std::string whose;
-            Json of = Json::object();
+        for (const auto& entry : response.entries.value_or(std::vector<Response::EntryData>{})) {
+            std::string entity_text;
+            Json entity_json = Json::object();
             for (const auto& [type, name] : entry.entity) {
-                whose += (whose.empty() ? "" : ", ") + type + " " + name.value_or("(default)");
-                of[type] = name ? Json(*name) : nullptr;
+                entity_text +=
+                    (entity_text.empty() ? "" : ", ") + type + " " + name.value_or("(default)");
+                entity_json[type] = name ? Json(*name) : nullptr;
             }
             Json values = Json::object();
             for (const auto& [key, value] : entry.values) {
                 values[key] = value;
-                table.add({whose, key, number(value)});
+                table.add({entity_text, key, quota_value_text(value)});
             }
-            json.push_back({{"entity", of}, {"quotas", values}});
+            json.push_back({{"entity", entity_json}, {"quotas", values}});
         }
         if (common.format == Format::json) print_json(json);
         else table.print();

@@ -13,12 +13,12 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// "ann" and "User:ann".
-std::string principal_named(const std::string& name) {
+/// Accepts "ann" and "User:ann".
+std::string user_principal(const std::string& name) {
     return name.empty() || name.starts_with("User:") ? name : "User:" + name;
 }
 
-/// "24 h": from now on, by this machine's clock.
+/// The remaining time by this machine's clock, such as "24 h".
 std::string time_left(base::TimestampMs until) {
     const int64_t ms = until - wall_clock();
     if (ms <= 0) return "expired";
@@ -33,12 +33,12 @@ Json json_of(const DelegationToken& token, bool with_secret) {
     Json out{
         {"token", token.id},          {"owner", token.owner},      {"requester", token.requester},
         {"renewers", token.renewers}, {"issued_ms", token.issued}, {"expires_ms", token.expires},
-        {"ends_ms", token.ends}};
+        {"ends_ms", token.max_expiry}};
     if (with_secret) out["secret"] = token.secret;
     return out;
 }
 
-/// An option for a length of time, in milliseconds.
+/// Adds a duration option whose value is stored in milliseconds.
 CLI::Option* add_period(CLI::App& command, const std::string& name, int64_t& to_ms,
                         const std::string& text) {
     const std::map<std::string, int64_t> units{
@@ -60,12 +60,13 @@ struct TokenCreate {
     int64_t lifetime_ms = 0;
 
     base::Status run() const {
-        std::vector<std::string> others;
-        for (const std::string& name : renewers) others.push_back(principal_named(name));
+        std::vector<std::string> principals;
+        for (const std::string& name : renewers) principals.push_back(user_principal(name));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        // If the answer is lost, it makes another one. The first has gone to nobody, and expires.
+        // If a response is lost, the retry creates a second token. The first stays unused and
+        // expires.
         ASSIGN_OR_RETURN(const DelegationToken token, client.retry([&] {
-            return create_token(client, principal_named(owner), others, lifetime_ms);
+            return create_token(client, user_principal(owner), principals, lifetime_ms);
         }));
         if (common.format == Format::json) {
             print_json(json_of(token, true));
@@ -73,7 +74,7 @@ struct TokenCreate {
         }
         std::printf("created token %s of %s\nsecret: %s\nexpires in %s, if renewed in %s\n",
                     token.id.c_str(), token.owner.c_str(), token.secret.c_str(),
-                    time_left(token.expires).c_str(), time_left(token.ends).c_str());
+                    time_left(token.expires).c_str(), time_left(token.max_expiry).c_str());
         return base::ok();
     }
 };
@@ -86,7 +87,7 @@ struct TokenList {
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const auto tokens,
-                         client.retry([&] { return find_tokens(client, principal_named(owner)); }));
+                         client.retry([&] { return find_tokens(client, user_principal(owner)); }));
         auto json = Json::array();
         std::vector<std::string> head{"TOKEN", "OWNER", "RENEWERS", "EXPIRES IN", "ENDS IN"};
         if (secrets) head.emplace_back("SECRET");
@@ -94,10 +95,10 @@ struct TokenList {
         for (const DelegationToken& token : tokens) {
             json.push_back(json_of(token, secrets));
             std::string renewers;
-            for (const std::string& one : token.renewers)
-                renewers += (renewers.empty() ? "" : ", ") + one;
+            for (const std::string& renewer : token.renewers)
+                renewers += (renewers.empty() ? "" : ", ") + renewer;
             std::vector<std::string> row{token.id, token.owner, renewers.empty() ? "-" : renewers,
-                                         time_left(token.expires), time_left(token.ends)};
+                                         time_left(token.expires), time_left(token.max_expiry)};
             if (secrets) row.push_back(token.secret);
             table.add(std::move(row));
         }
@@ -107,7 +108,7 @@ struct TokenList {
     }
 };
 
-/// renew and expire. The token is named by its id, so that its secret is on no command line.
+/// `renew` and `expire`. They take the token's id, to keep its secret off the command line.
 struct TokenChange {
     Common common;
     bool renews = false;
@@ -123,7 +124,7 @@ struct TokenChange {
                                    " that you may see\nTo see which there are: moldau token list");
         ASSIGN_OR_RETURN(const base::TimestampMs expires,
                          client.retry([&] { return change(client, *token); }));
-        tell(expires);
+        print_result(expires);
         return base::ok();
     }
 
@@ -135,7 +136,7 @@ struct TokenChange {
         return expire_token(client, token, deletes() ? -1 : period_ms);
     }
 
-    void tell(base::TimestampMs expires) const {
+    void print_result(base::TimestampMs expires) const {
         if (common.format == Format::json) {
             if (deletes()) print_json({{"deleted", id}});
             else print_json({{"token", id}, {"expires_ms", expires}});

@@ -66,7 +66,7 @@ struct Create {
                 client.retry([&] { return create_topic(client, topic, if_not_exists); }));
         }
         for (const std::string& name : names)
-            RETURN_IF_ERROR(client.retry([&] { return look_for_new_topic(client, name); }));
+            RETURN_IF_ERROR(client.retry([&] { return check_topic_ready(client, name); }));
         print_done(common.format, names, "created");
         print_idle(pairs);
         return base::ok();

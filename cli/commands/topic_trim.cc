@@ -50,14 +50,14 @@ base::Result<OffsetListing> TopicTrim::plan() const {
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     ASSIGN_OR_RETURN(const auto topics, find_topics(client, {topic}));
     ASSIGN_OR_RETURN(const auto limits, client.retry([&] { return topic_limits(client, topic); }));
-    // A real run sends its request, so that the audit trail has the attempt.
+    // A real run sends its request anyway, so that the audit trail records the attempt.
     if (change.dry_run && !limits.may_delete)
         return failure(kafka::ErrorCode::topic_authorization_failed, "trimming needs DELETE",
                        "topic '" + topic + "'");
     if (limits.only_compacted)
         return base::precondition("'" + topic + "' is compacted" + kTrimPolicyAdvice);
     ASSIGN_OR_RETURN(OffsetListing listing, change.resolve(client, topics, position));
-    // Not taken as the end: the offset of another partition, or a Unix time, would delete all.
+    // Don't clamp to the end: another partition's offset or a Unix time would delete everything.
     for (const auto& [partition, found] : listing.resolved)
         if (position.kind == Position::Kind::offset && position.value > found.range.end)
             return base::precondition(
@@ -75,10 +75,10 @@ base::Status TopicTrim::approve(const OffsetListing& listing) const {
         if (found.offsets[0] > found.range.start) ++partitions;
     }
     // Transaction markers and compacted records have offsets too.
-    const std::string what = "up to " + counted(offsets, "message") + " in " +
-                             counted(partitions, "partition") + " of '" + topic + "'";
-    if (is_interactive()) return confirm("Permanently delete " + what + "?");
-    return base::invalid("this would permanently delete " + what +
+    const std::string summary = "up to " + counted(offsets, "message") + " in " +
+                                counted(partitions, "partition") + " of '" + topic + "'";
+    if (is_interactive()) return confirm("Permanently delete " + summary + "?");
+    return base::invalid("this would permanently delete " + summary +
                          "\nTo do so, add --yes. To see the offsets, add --dry-run.");
 }
 
@@ -94,7 +94,7 @@ void TopicTrim::print(const OffsetListing& listing, const PartitionErrors& faile
     auto rows = Json::array();
     for (const auto& [partition, found] : listing.resolved)
         rows.push_back(row(partition, &found, !failed.contains(partition)));
-    for (const auto& [partition, why] : listing.errors)
+    for (const auto& [partition, reason] : listing.errors)
         rows.push_back(row(partition, nullptr, false));
     print_partition_rows(common.format, {"TOPIC", "P", "START", "PREVIOUS", "END"}, rows);
 }

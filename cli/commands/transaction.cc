@@ -22,16 +22,16 @@ constexpr const char* may_be_coordinated =
     " may still have a coordinator, as not all of them could be asked\nTo see which has no leader: "
     "moldau topic describe __transaction_state";
 
-/// "12 s": since that time, by this machine's clock.
+/// The time elapsed since `time` by this machine's clock, such as "12 s".
 std::string since_text(base::TimestampMs time) {
     if (time < 0) return "-";
     return std::to_string(std::max<int64_t>(0, wall_clock() - time) / ms_per_second) + " s";
 }
 
-Json json_of(const OpenTransaction& one) {
-    return {{"topic", one.partition.first}, {"partition", one.partition.second},
-            {"producer", one.producer_id},  {"epoch", one.producer_epoch},
-            {"start", one.start},           {"last_write_ms", one.last_write}};
+Json json_of(const OpenTransaction& txn) {
+    return {{"topic", txn.partition.first}, {"partition", txn.partition.second},
+            {"producer", txn.producer_id},  {"epoch", txn.producer_epoch},
+            {"start", txn.start},           {"last_write_ms", txn.last_write}};
 }
 
 struct TransactionList {
@@ -59,13 +59,13 @@ struct TransactionList {
         ASSIGN_OR_RETURN(const auto found, list_transactions(client, filters));
         Table table({"TRANSACTIONAL ID", "STATE", "PRODUCER", "COORDINATOR"});
         auto json = Json::array();
-        for (const ListedTransaction& one : found) {
-            table.add({one.id, one.state, std::to_string(one.producer_id),
-                       std::to_string(one.coordinator)});
-            json.push_back({{"transactional_id", one.id},
-                            {"state", one.state},
-                            {"producer", one.producer_id},
-                            {"coordinator", one.coordinator}});
+        for (const ListedTransaction& txn : found) {
+            table.add({txn.id, txn.state, std::to_string(txn.producer_id),
+                       std::to_string(txn.coordinator)});
+            json.push_back({{"transactional_id", txn.id},
+                            {"state", txn.state},
+                            {"producer", txn.producer_id},
+                            {"coordinator", txn.coordinator}});
         }
         print(table, json);
         return base::ok();
@@ -73,23 +73,23 @@ struct TransactionList {
 
     base::Status show_hanging(KafkaClient& client) const {
         ASSIGN_OR_RETURN(const auto partitions, partitions_to_search(client));
-        ASSIGN_OR_RETURN(Hanging all, find_hanging(client, partitions));
+        ASSIGN_OR_RETURN(HangingTransactions all, find_hanging(client, partitions));
         const int64_t idle_ms = open_for_ms(hanging_after_seconds);
         const auto found = idle_for(idle_ms, wall_clock(), std::move(all.found));
         const auto in_doubt = idle_for(idle_ms, wall_clock(), std::move(all.in_doubt));
         Table table({"TOPIC", "P", "PRODUCER", "EPOCH", "START", "LAST WRITE"});
         auto json = Json::array();
-        for (const OpenTransaction& one : found) {
-            table.add({one.partition.first, std::to_string(one.partition.second),
-                       std::to_string(one.producer_id), std::to_string(one.producer_epoch),
-                       std::to_string(one.start), since_text(one.last_write)});
-            json.push_back(json_of(one));
+        for (const OpenTransaction& txn : found) {
+            table.add({txn.partition.first, std::to_string(txn.partition.second),
+                       std::to_string(txn.producer_id), std::to_string(txn.producer_epoch),
+                       std::to_string(txn.start), since_text(txn.last_write)});
+            json.push_back(json_of(txn));
         }
         print(table, json);
-        return whether_all_are_shown(in_doubt, all.untold);
+        return check_complete(in_doubt, all.errors);
     }
 
-    /// Those of the topics that were named, or of all.
+    /// The partitions of the named topics, or of all topics.
     base::Result<std::set<TopicPartition>> partitions_to_search(KafkaClient& client) const {
         std::set<TopicPartition> out;
         const auto add = [&out](const auto& topic) {
@@ -106,11 +106,11 @@ struct TransactionList {
         return out;
     }
 
-    /// Who finds nothing in a list that lacks some would look no further.
-    static base::Status whether_all_are_shown(const std::vector<OpenTransaction>& in_doubt,
-                                              const PartitionErrors& untold) {
+    /// Fails if the list may be incomplete, so that an empty list is not mistaken for an all-clear.
+    static base::Status check_complete(const std::vector<OpenTransaction>& in_doubt,
+                                       const PartitionErrors& errors) {
         std::string text;
-        if (!untold.empty()) text += "\nNot asked about " + errors_text(untold);
+        if (!errors.empty()) text += "\nNot asked about " + errors_text(errors);
         if (!in_doubt.empty())
             text += "\n" + counted(static_cast<int64_t>(in_doubt.size()), "open transaction") +
                     may_be_coordinated;
@@ -134,26 +134,26 @@ struct TransactionDescribe {
         for (const std::string& id : ids) {
             ASSIGN_OR_RETURN(const auto found, describe_transaction(client, id));
             ASSIGN_OR_RETURN(const auto open, open_transactions(client, partitions_of(found)));
-            const auto partitions = in_partitions(found, open);
+            const auto partitions = partition_states(found, open);
             if (common.format == Format::json) all.push_back(json_of(found, partitions));
             else print(found, partitions);
-            if (!open.untold.empty())
+            if (!open.errors.empty())
                 std::fprintf(stderr, "note: not asked about %s\n",
-                             errors_text(open.untold).c_str());
+                             errors_text(open.errors).c_str());
         }
         if (common.format == Format::json) print_json(all);
         return base::ok();
     }
 
     static Json json_of(const DescribedTransaction& found,
-                        const std::vector<InPartition>& in_partitions) {
+                        const std::vector<PartitionTxnState>& states) {
         auto partitions = Json::array();
-        for (const auto& [partition, open, untold] : in_partitions)
+        for (const auto& [partition, open, error] : states)
             partitions.push_back({{"topic", partition.first},
                                   {"partition", partition.second},
                                   {"start", open ? Json(open->start) : Json()},
                                   {"last_write_ms", open ? Json(open->last_write) : Json()},
-                                  {"error", untold.empty() ? Json() : Json(untold)}});
+                                  {"error", error.empty() ? Json() : Json(error)}});
         return {{"transactional_id", found.transactional_id},
                 {"state", found.transaction_state},
                 {"producer", found.producer_id},
@@ -164,7 +164,7 @@ struct TransactionDescribe {
     }
 
     void print(const DescribedTransaction& found,
-               const std::vector<InPartition>& in_partitions) const {
+               const std::vector<PartitionTxnState>& states) const {
         if (found.transactional_id != ids.front()) std::printf("\n");
         std::printf("%s  %s  producer %lld  epoch %d  timeout %d ms",
                     displayable(found.transactional_id).c_str(), found.transaction_state.c_str(),
@@ -173,11 +173,11 @@ struct TransactionDescribe {
         if (is_open(found))
             std::printf("  open for %s", since_text(found.transaction_start_time_ms).c_str());
         std::printf("\n");
-        if (in_partitions.empty()) return;
+        if (states.empty()) return;
         Table table({"TOPIC", "P", "START", "LAST WRITE"});
-        for (const auto& [partition, open, untold] : in_partitions) {
+        for (const auto& [partition, open, error] : states) {
             std::string start = open ? std::to_string(open->start) : "-";
-            if (untold == without_leader || untold == was_deleted) start = untold;
+            if (error == without_leader || error == was_deleted) start = error;
             table.add({partition.first, std::to_string(partition.second), start,
                        since_text(open ? open->last_write : -1)});
         }
@@ -205,23 +205,24 @@ struct TransactionAbort {
     }
 
     static base::Status abort(KafkaClient& client, const std::string& id) {
-        std::optional<base::TimestampMs> began;  // the one that is being aborted
+        std::optional<base::TimestampMs> aborted_start;  // start of the transaction being aborted
         return client.retry([&]() -> base::Status {
             ASSIGN_OR_RETURN(const auto found, describe_transaction(client, id));
             if (is_prepared(found)) return wait_for_markers(client, found);
             if (is_open(found)) {
                 const base::TimestampMs start = found.transaction_start_time_ms;
-                if (began.value_or(start) != start) return base::ok();  // it is the next one
-                began = start;
+                if (aborted_start.value_or(start) != start)
+                    return base::ok();  // a newer transaction
+                aborted_start = start;
                 return fence(client, found);
             }
-            if (began && found.transaction_state != "CompleteCommit") return base::ok();
+            if (aborted_start && found.transaction_state != "CompleteCommit") return base::ok();
             return base::precondition("'" + id + "' has no open transaction: it is in state " +
                                       found.transaction_state);
         });
     }
 
-    /// As a new producer with that id would: the one before it can't go on.
+    /// Fences the current producer, as a new producer with the same transactional id would.
     static base::Status fence(KafkaClient& client, const DescribedTransaction& open) {
         const std::string& id = open.transactional_id;
         kafka::InitProducerIdRequest request;
@@ -229,42 +230,45 @@ struct TransactionAbort {
         request.transaction_timeout_ms = open.transaction_timeout_ms;
         ASSIGN_OR_RETURN(Connection * coordinator,
                          client.coordinator(id, Coordinated::transactional_id));
-        ASSIGN_OR_RETURN(const auto answer, coordinator->call<kafka::InitProducerIdResponse>(
-                                                request, client.deadline()));
-        if (answer.error_code == kafka::ErrorCode::none) return base::ok();
-        return failure(answer.error_code, std::nullopt,
+        ASSIGN_OR_RETURN(const auto response, coordinator->call<kafka::InitProducerIdResponse>(
+                                                  request, client.deadline()));
+        if (response.error_code == kafka::ErrorCode::none) return base::ok();
+        return failure(response.error_code, std::nullopt,
                        "can't abort the transaction of '" + id + "'");
     }
 
-    /// How it ends is decided. kAborted: it may be complete in a moment.
+    /// The outcome is already decided. Returns kAborted if the transaction may complete shortly.
     static base::Status wait_for_markers(KafkaClient& client, const DescribedTransaction& found) {
         ASSIGN_OR_RETURN(const auto open, open_transactions(client, partitions_of(found)));
-        const auto partitions = in_partitions(found, open);
+        const auto partitions = partition_states(found, open);
         std::string text = "the transaction of '" + found.transactional_id + "' is in state " +
                            found.transaction_state +
                            ": its coordinator will complete it once all partitions have a marker";
-        const std::string left = unmarked_text(partitions);
-        if (!left.empty()) text += "\nStill without one: " + left;
-        const bool takes_long = std::ranges::any_of(
-            partitions, [](const InPartition& one) { return one.untold == without_leader; });
-        return takes_long ? base::precondition(text) : absl::AbortedError(text);
+        const std::string unmarked = unmarked_text(partitions);
+        if (!unmarked.empty()) text += "\nStill without one: " + unmarked;
+        const bool has_offline_partition = std::ranges::any_of(
+            partitions,
+            [](const PartitionTxnState& state) { return state.error == without_leader; });
+        return has_offline_partition ? base::precondition(text) : absl::AbortedError(text);
     }
 
     base::Status abort_hanging(KafkaClient& client) const {
-        ASSIGN_OR_RETURN(const TopicPartition where, parse_partition(partition));
-        RETURN_IF_ERROR(client.topic(where.first).status());
-        ASSIGN_OR_RETURN(const Hanging hanging, find_hanging(client, {where}));
-        const auto is_meant = [this](const auto& one) { return one.producer_id == producer_id; };
+        ASSIGN_OR_RETURN(const TopicPartition target, parse_partition(partition));
+        RETURN_IF_ERROR(client.topic(target.first).status());
+        ASSIGN_OR_RETURN(const HangingTransactions hanging, find_hanging(client, {target}));
+        const auto is_requested = [this](const auto& txn) {
+            return txn.producer_id == producer_id;
+        };
         const std::string producer = "producer " + std::to_string(producer_id);
-        const auto found = std::ranges::find_if(hanging.found, is_meant);
+        const auto found = std::ranges::find_if(hanging.found, is_requested);
         if (found == hanging.found.end()) {
-            if (!hanging.untold.empty())
+            if (!hanging.errors.empty())
                 return base::precondition("can't look for hanging transactions in " +
-                                          errors_text(hanging.untold));
-            if (std::ranges::any_of(hanging.in_doubt, is_meant))
+                                          errors_text(hanging.errors));
+            if (std::ranges::any_of(hanging.in_doubt, is_requested))
                 return base::precondition("the transaction of " + producer + may_be_coordinated);
             return base::not_found(producer + " has no hanging transaction in " +
-                                   partition_text(where) +
+                                   partition_text(target) +
                                    "\nTo see all: moldau transaction list --hanging");
         }
         RETURN_IF_ERROR(client.retry([&] { return write_marker(client, *found); }));
@@ -272,7 +276,7 @@ struct TransactionAbort {
             print_json({{"aborted", Json::array({json_of(*found)})}});
         else
             std::printf("aborted the transaction of %s in %s\n", producer.c_str(),
-                        partition_text(where).c_str());
+                        partition_text(target).c_str());
         return base::ok();
     }
 
@@ -287,11 +291,11 @@ struct TransactionAbort {
         ASSIGN_OR_RETURN(const auto topic, client.topic(name));
         const int32_t leader = topic.partitions.at(static_cast<size_t>(number)).leader_id;
         ASSIGN_OR_RETURN(Connection * connection, client.broker(leader));
-        ASSIGN_OR_RETURN(const auto answer, connection->call<kafka::WriteTxnMarkersResponse>(
-                                                request, client.deadline()));
-        for (const auto& of_producer : answer.markers)
-            for (const auto& of_topic : of_producer.topics)
-                for (const auto& p : of_topic.partitions)
+        ASSIGN_OR_RETURN(const auto response, connection->call<kafka::WriteTxnMarkersResponse>(
+                                                  request, client.deadline()));
+        for (const auto& producer_result : response.markers)
+            for (const auto& topic_result : producer_result.topics)
+                for (const auto& p : topic_result.partitions)
                     if (p.error_code != kafka::ErrorCode::none)
                         return failure(p.error_code, std::nullopt,
                                        "can't abort the transaction in " + name + "-" +

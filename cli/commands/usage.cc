@@ -40,7 +40,7 @@ help::Argument describe_argument(const CLI::Option& option) {
     return out;
 }
 
-/// "moldau topic create", under whatever name this program was started.
+/// "moldau topic create", regardless of the executable's name.
 std::string command_path(const CLI::App& command) {
     const CLI::App* parent = command.get_parent();
     return (parent == nullptr ? "" : command_path(*parent) + " ") + command.get_name();
@@ -72,11 +72,12 @@ std::string unknown_word(const CLI::App& app, const CLI::App& command) {
             return start + "; did you mean '" + absl::StrJoin(similar, "' or '") + "'?";
         }
     }
-    const auto below = command.get_subcommands();
-    return below.empty() ? "" : unknown_word(app, *below.front());
+    const auto subcommands = command.get_subcommands();
+    return subcommands.empty() ? "" : unknown_word(app, *subcommands.front());
 }
 
-/// CLI11 prints limits with six decimals, and that of a positive number with 309 digits.
+/// CLI11 prints range limits with six decimals, and a positive number's upper limit with 309
+/// digits.
 std::string with_short_limits(const std::string& message) {
     constexpr std::string_view words = " not in range ";
     const size_t at = message.rfind(words);
@@ -98,8 +99,8 @@ std::string with_short_limits(const std::string& message) {
 }  // namespace
 
 const CLI::App& innermost(const CLI::App& app) {
-    const auto below = app.get_subcommands();
-    return below.empty() ? app : innermost(*below.front());
+    const auto subcommands = app.get_subcommands();
+    return subcommands.empty() ? app : innermost(*subcommands.front());
 }
 
 help::Command describe_command(const CLI::App& command) {
@@ -118,8 +119,8 @@ help::Command describe_command(const CLI::App& command) {
         argument.names.clear();
         out.positionals.push_back(std::move(argument));
     }
-    for (const CLI::App* below : command.get_subcommands({}))
-        out.commands.push_back(describe_command(*below));
+    for (const CLI::App* subcommands : command.get_subcommands({}))
+        out.commands.push_back(describe_command(*subcommands));
     return out;
 }
 

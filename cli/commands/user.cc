@@ -14,8 +14,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// Null: there is no such user.
-const ScramUser* find(const std::vector<ScramUser>& users, const std::string& name) {
+/// Returns null if there is no such user.
+const ScramUser* find_user(const std::vector<ScramUser>& users, const std::string& name) {
     const auto found = std::ranges::find(users, name, &ScramUser::name);
     return found == users.end() ? nullptr : &*found;
 }
@@ -24,7 +24,7 @@ base::Status no_such_user(const std::string& name) {
     return base::not_found("there is no user '" + name + "'\nTo see all: moldau user list");
 }
 
-/// create and password.
+/// `user create` and `user password`.
 struct SetPassword {
     Common common;
     bool is_new = false;
@@ -48,28 +48,28 @@ struct SetPassword {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const auto users, client.retry([&] { return scram_users(client); }));
-        const bool known = find(users, name) != nullptr;
-        if (is_new && known)
+        ASSIGN_OR_RETURN(const auto users, client.retry([&] { return list_scram_users(client); }));
+        const bool exists = find_user(users, name) != nullptr;
+        if (is_new && exists)
             return base::already_exists("there is a user '" + name +
                                         "' already\nTo change the password: moldau user password " +
                                         name);
-        if (!is_new && !known) return no_such_user(name);
+        if (!is_new && !exists) return no_such_user(name);
         std::string password;
         if (generate) {
-            password = draw_secret();
+            password = random_secret();
         } else {
             ASSIGN_OR_RETURN(password, read_password(file, "Password of " + name));
         }
-        // Whoever types may take longer than the time-out.
+        // Reconnect, as typing the password may take longer than the timeout.
         ASSIGN_OR_RETURN(client, KafkaClient::connect(common));
         const auto hash = *identity::scram_hash(mechanism);
         RETURN_IF_ERROR(client.retry([&] { return set_password(client, name, hash, password); }));
-        tell(password);
+        print_result(password);
         return base::ok();
     }
 
-    void tell(const std::string& password) const {
+    void print_result(const std::string& password) const {
         const char* done = is_new ? "created" : "changed";
         if (common.format == Format::json) {
             Json out{{done, name}, {"mechanism", mechanism}};
@@ -87,7 +87,7 @@ struct UserList {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const auto users, client.retry([&] { return scram_users(client); }));
+        ASSIGN_OR_RETURN(const auto users, client.retry([&] { return list_scram_users(client); }));
         auto json = Json::array();
         Table table({"USER", "MECHANISMS"});
         for (const ScramUser& user : users) {
@@ -112,8 +112,8 @@ struct UserDelete {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const auto users, client.retry([&] { return scram_users(client); }));
-        const ScramUser* user = find(users, name);
+        ASSIGN_OR_RETURN(const auto users, client.retry([&] { return list_scram_users(client); }));
+        const ScramUser* user = find_user(users, name);
         if (user == nullptr) return no_such_user(name);
         RETURN_IF_ERROR(remove_credentials(client, *user));
         if (common.format == Format::json) print_json({{"deleted", name}});

@@ -23,8 +23,8 @@ class LineReader {
             only_positionals_ = true;
         } else if (is_option(word)) {
             read_option(word);
-        } else if (const Command* below = out_.command->command(word)) {
-            out_.command = below;
+        } else if (const Command* subcommand = out_.command->command(word)) {
+            out_.command = subcommand;
         } else {
             ++positionals_;
         }
@@ -46,8 +46,8 @@ class LineReader {
         } else if (out_.command->commands.empty()) {
             offer_options();
         } else {
-            for (const Command& one : out_.command->commands)
-                out_.candidates.push_back({one.name, one.description});
+            for (const Command& child : out_.command->commands)
+                out_.candidates.push_back({child.name, child.description});
         }
         return std::move(out_);
     }
@@ -69,9 +69,9 @@ class LineReader {
 
     const Argument* next_positional() const {
         int before = positionals_;
-        for (const Argument& one : out_.command->positionals) {
-            if (one.unlimited || before < one.count) return &one;
-            before -= one.count;
+        for (const Argument& positional : out_.command->positionals) {
+            if (positional.unlimited || before < positional.count) return &positional;
+            before -= positional.count;
         }
         return nullptr;
     }

@@ -13,12 +13,12 @@ struct Candidate {
     std::string description;
 };
 
-/// What may stand at the end of a command line.
+/// The possible completions of a command line's last word.
 struct Completion {
     const Command* command = nullptr;          // the innermost one on the line
     std::map<std::string, std::string> given;  // the options before the cursor, by long name
-    std::vector<Candidate> candidates;         // as far as the tree has them; not filtered
-    std::string value;                         // "TOPIC", "FILE": for the caller to look up
+    std::vector<Candidate> candidates;         // from the command tree; not filtered
+    std::string value;                         // "TOPIC", "FILE": for the caller to resolve
     std::string option;                        // "--topic=", if the value is joined to its option
     std::string typed;                         // the last word, without `option`
 };

@@ -78,14 +78,14 @@ std::string usage_line(const Command& command) {
     std::string out = "Usage: " + command.path;
     if (command.needs_command) return out + " COMMAND\n";
     out += " [OPTIONS]";
-    for (const Argument& one : command.positionals) {
-        const std::string text = with_count(one, one.value);
-        out += one.required ? " " + text : " [" + text + "]";
+    for (const Argument& argument : command.positionals) {
+        const std::string text = with_count(argument, argument.value);
+        out += argument.required ? " " + text : " [" + text + "]";
     }
     return out + (command.commands.empty() ? "\n" : " [COMMAND]\n");
 }
 
-/// All that run the command. Of the commands below it, only the first example of the first few.
+/// All examples that run the command, but only one each for its first few subcommands.
 std::string examples_of(const Command& command) {
     std::string out;
     std::set<std::string> shown;
@@ -109,19 +109,22 @@ std::string examples_of(const Command& command) {
 
 std::string page(const Command& command) {
     std::vector<Row> commands;
-    for (const Command& one : command.commands)
-        commands.push_back({one.name, words_of(one.description)});
+    for (const Command& child : command.commands)
+        commands.push_back({child.name, words_of(child.description)});
     std::vector<Row> positionals;
-    for (const Argument& one : command.positionals) positionals.push_back(row_of(one));
+    for (const Argument& argument : command.positionals) positionals.push_back(row_of(argument));
     std::vector<Row> options;
     std::vector<Row> connection;
     const bool connects = command.option("--profile") != nullptr;
-    for (const Argument& one : command.options) {
-        const auto is_named = [&one](std::string_view name) { return one.has_name(name); };
-        const bool apart = connects && std::ranges::any_of(kConnectionOptions, is_named);
-        (apart ? connection : options).push_back(row_of(one));
+    for (const Argument& argument : command.options) {
+        const auto is_named = [&argument](std::string_view name) {
+            return argument.has_name(name);
+        };
+        const bool is_connection_option =
+            connects && std::ranges::any_of(kConnectionOptions, is_named);
+        (is_connection_option ? connection : options).push_back(row_of(argument));
     }
-    // The parser has --help first.
+    // The parser lists --help first; move it to the end.
     if (!options.empty()) std::rotate(options.begin(), options.begin() + 1, options.end());
     return command.description + "\n\n" + usage_line(command) + section("Commands", commands) +
            section("Arguments", positionals) + section("Options", options) +

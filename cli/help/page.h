@@ -5,7 +5,7 @@
 
 namespace cli::help {
 
-/// What `--help` prints, with the command's entries of examples.txt.
+/// The `--help` text, including the command's entries in examples.txt.
 std::string page(const Command& command);
 
 }  // namespace cli::help

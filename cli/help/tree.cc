@@ -13,7 +13,7 @@ namespace {
 
 using ValueName = std::pair<std::string_view, std::string_view>;
 
-/// For text options whose own name does not say what they take. The first match counts.
+/// Value names for text options whose own name would not do. The first match wins.
 constexpr auto kTextValues = std::to_array<ValueName>({
     {"--set", "KEY=VALUE"},
     {"--bootstrap", "HOST:PORT"},
@@ -81,7 +81,7 @@ std::string value_name(std::string_view type, const Argument& option) {
     return absl::AsciiStrToUpper(name.substr(name.find_first_not_of('-')));
 }
 
-/// Limits of fractions are left out: they only exclude what nobody would type.
+/// Omits floating-point limits, which exclude only implausible values.
 void apply_check(std::string check, Argument& to) {
     constexpr std::string_view whole_numbers = "INT in [";
     if (check.starts_with('{') && check.ends_with('}')) {
@@ -104,15 +104,15 @@ bool Argument::has_name(std::string_view name) const {
     return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-const Command* Command::command(std::string_view wanted) const {
-    for (const Command& one : commands)
-        if (one.name == wanted) return &one;
+const Command* Command::command(std::string_view key) const {
+    for (const Command& child : commands)
+        if (child.name == key) return &child;
     return nullptr;
 }
 
-const Argument* Command::option(std::string_view wanted) const {
-    for (const Argument& one : options)
-        if (one.has_name(wanted)) return &one;
+const Argument* Command::option(std::string_view key) const {
+    for (const Argument& argument : options)
+        if (argument.has_name(key)) return &argument;
     return nullptr;
 }
 

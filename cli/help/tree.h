@@ -3,22 +3,22 @@
 #include <string_view>
 #include <vector>
 
-/// Help, suggestions and completion. They work on this description of the commands, so that they
-/// need not include the parser, which takes long to compile.
+/// Help, suggestions and completion. They use this description of the commands rather than the
+/// parser, whose header is slow to compile.
 namespace cli::help {
 
 /// An option or a positional argument.
 struct Argument {
-    std::vector<std::string> names;  // of an option, with dashes, the short ones first
+    std::vector<std::string> names;  // an option's names with dashes, short ones first
     std::string value;               // "FILE", or a positional's name; empty for a flag
     std::string description;
     std::vector<std::string> choices;
     std::string range;  // "1 to 65535", "at least 0"
     std::string default_value;
-    std::string variable;               // of the environment
+    std::string variable;               // environment variable
     std::vector<std::string> needs;     // other options
     std::vector<std::string> excludes;  // other options
-    int count = 1;                      // of values, if not `unlimited`
+    int count = 1;                      // number of values, unless `unlimited`
     bool unlimited = false;
     bool required = false;
 
@@ -34,13 +34,13 @@ struct Command {
     std::vector<Command> commands;
     bool needs_command = false;
 
-    /// Null if there is none.
-    const Command* command(std::string_view wanted) const;
-    const Argument* option(std::string_view wanted) const;
+    /// These return null if there is no match.
+    const Command* command(std::string_view key) const;
+    const Argument* option(std::string_view key) const;
 };
 
-/// Sets `value`, `choices` and `range` from CLI11's name of a type, such as "INT:INT in [1 - 9]".
-/// The `value` of a positional argument stays.
+/// Sets `value`, `choices` and `range` from a CLI11 type name such as "INT:INT in [1 - 9]". A
+/// positional argument keeps its `value`.
 void apply_type(std::string_view type, Argument& to);
 
 }  // namespace cli::help

@@ -135,8 +135,8 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
         how.arguments.push_back(one);
     };
     const Security security(folder.cluster_path());
-    for (const std::string& one : addresses(member, voters, security.is_on())) set(one);
-    if (security.is_on()) {
+    for (const std::string& one : addresses(member, voters, security.is_enabled())) set(one);
+    if (security.is_enabled()) {
         ASSIGN_OR_RETURN(const auto options, security.broker_options(folder));
         for (const std::string& one : options) set(one);
         how.environment = security.broker_environment();

@@ -94,7 +94,7 @@ void Foreground::tell_ready() const {
     const std::string self = own_name();
     const Security security(path_);
     const std::string config =
-        security.is_on() ? " --command-config " + security.client_path() : std::string();
+        security.is_enabled() ? " --command-config " + security.client_path() : std::string();
     std::printf("ready\n  bootstrap  %s\n", bootstrap.c_str());
     if (!grpc.empty()) std::printf("  grpc       %s\n", grpc.c_str());
     if (const std::string url = console_url(all_.front().settings); !url.empty())
@@ -102,7 +102,7 @@ void Foreground::tell_ready() const {
     std::printf("  data       %s\n  try        %s produce test -b %s%s\n", path_.c_str(),
                 self.c_str(), bootstrap.c_str(), config.c_str());
     if (detach_) std::printf("  stop       %s local stop --dir %s\n", self.c_str(), path_.c_str());
-    if (security.is_on())
+    if (security.is_enabled())
         std::printf("\n%s\n", security.client_settings(bootstrap).value_or("").c_str());
     if (const std::string profile = Profiles().active().value_or(""); !profile.empty())
         std::printf("Commands without -b go to the profile %s, not to this cluster.\n",

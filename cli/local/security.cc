@@ -15,20 +15,20 @@ namespace {
 
 constexpr const char* first_user = "admin";
 constexpr const char* mechanism = "SCRAM-SHA-256";
-/// All brokers have it, so that none has to know how many there are.
+/// All brokers share this name, so none needs to know how many there are.
 constexpr const char* node_name = "moldau-node";
 constexpr const char* token_key_variable = "MOLDAU_DELEGATION_TOKEN_SECRET_KEY";
 
 }  // namespace
 
-bool Security::is_on() const { return std::filesystem::exists(Authority::key_path(path_)); }
+bool Security::is_enabled() const { return std::filesystem::exists(Authority::key_path(path_)); }
 
 base::Result<std::string> Security::first_password() const {
     if (!std::filesystem::exists(users_path())) {
-        const std::string drawn = draw_secret();
+        const std::string password = random_secret();
         RETURN_IF_ERROR(
-            write_file(users_path(), absl::StrCat(first_user, "=", drawn, "\n"), secret_mode));
-        return drawn;
+            write_file(users_path(), absl::StrCat(first_user, "=", password, "\n"), secret_mode));
+        return password;
     }
     ASSIGN_OR_RETURN(const std::string text, base::read_text_file(users_path()));
     ASSIGN_OR_RETURN(const auto users, config::parse_properties(text));
@@ -56,20 +56,20 @@ base::Status Security::write_client_settings() const {
     return write_file(client_path(), text, secret_mode);
 }
 
-base::Status Security::turn_on() const {
+base::Status Security::enable() const {
     if (!std::filesystem::exists(client_path())) RETURN_IF_ERROR(write_client_settings());
     if (!std::filesystem::exists(token_key_path()))
-        RETURN_IF_ERROR(write_file(token_key_path(), draw_secret() + "\n", secret_mode));
-    // Last, as it tells that the rest is there.
+        RETURN_IF_ERROR(write_file(token_key_path(), random_secret() + "\n", secret_mode));
+    // The authority comes last, because its key marks the setup as complete.
     ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, wall_clock()));
-    return authority.keep_certified({first_user, {}}, admin_path(), wall_clock()).status();
+    return authority.ensure_certified({first_user, {}}, admin_path(), wall_clock()).status();
 }
 
 base::Result<std::vector<std::string>> Security::broker_options(const BrokerFolder& folder) const {
     ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, wall_clock()));
     const identity::Holder holder{node_name, {"localhost", "127.0.0.1", "::1"}};
     RETURN_IF_ERROR(
-        authority.keep_certified(holder, folder.certificate_path(), wall_clock()).status());
+        authority.ensure_certified(holder, folder.certificate_path(), wall_clock()).status());
     return std::vector<std::string>{
         "listener.security.protocol.map=CONTROLLER:SSL,SASL_SSL:SASL_SSL",
         "ssl.keystore.location=" + folder.certificate_path(),
@@ -82,7 +82,7 @@ base::Result<std::vector<std::string>> Security::broker_options(const BrokerFold
     };
 }
 
-/// What the user has set goes first.
+/// The user's own variables take precedence.
 std::vector<std::string> Security::broker_environment() const {
     const std::string file_variable = absl::StrCat(token_key_variable, "_FILE");
     const bool is_set =
@@ -92,11 +92,11 @@ std::vector<std::string> Security::broker_environment() const {
 }
 
 base::Result<Access> Security::access() const {
-    return is_on() ? read_access(client_path()) : Access{};
+    return is_enabled() ? read_access(client_path()) : Access{};
 }
 
 base::Result<std::string> Security::client_settings(const std::string& bootstrap) const {
-    ASSIGN_OR_RETURN(const Access own, access());
+    ASSIGN_OR_RETURN(const Access settings, access());
     const std::string trusted = Authority::trust_path(path_);
     return absl::StrCat(
         "kafka-python:\n"
@@ -107,10 +107,10 @@ base::Result<std::string> Security::client_settings(const std::string& bootstrap
         trusted,
         "',\n"
         "                sasl_mechanism='",
-        own.mechanism, "', sasl_plain_username='", own.user,
+        settings.mechanism, "', sasl_plain_username='", settings.user,
         "',\n"
         "                sasl_plain_password='",
-        own.secret,
+        settings.secret,
         "')\n"
         "librdkafka (confluent-kafka, kcat -F):\n"
         "  bootstrap.servers=",
@@ -121,13 +121,13 @@ base::Result<std::string> Security::client_settings(const std::string& bootstrap
         trusted,
         "\n"
         "  sasl.mechanism=",
-        own.mechanism,
+        settings.mechanism,
         "\n"
         "  sasl.username=",
-        own.user,
+        settings.user,
         "\n"
         "  sasl.password=",
-        own.secret,
+        settings.secret,
         "\n"
         "Java:\n"
         "  ",

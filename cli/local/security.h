@@ -8,31 +8,31 @@
 
 namespace cli::local {
 
-/// What `moldau local start --secure` keeps in the cluster's directory, each readable by its owner
-/// alone:
-///   authority.pem      the key that signs the brokers' certificates; ca.pem has what clients trust
+/// The files that `moldau local start --secure` keeps in the cluster's directory, each readable
+/// only by its owner:
+///   authority.pem      the key that signs the brokers' certificates; clients trust ca.pem
 ///   initial.users      the first user's name and password, for the cluster's first start
 ///   client.properties  settings for clients, as that user
-///   admin.pem          a certificate of that user, for gRPC
-///   token.key          what the secrets of delegation tokens are made with
-///   broker-ID/node.pem the certificate of a broker, with its key
+///   admin.pem          that user's certificate, for gRPC
+///   token.key          the key that derives the secrets of delegation tokens
+///   broker-ID/node.pem a broker's certificate and key
 class Security {
   public:
     explicit Security(std::string cluster_path) : path_(std::move(cluster_path)) {}
 
-    /// Whether the cluster was secured, which it stays.
-    bool is_on() const;
-    base::Status turn_on() const;
+    /// Whether the cluster is secured. This can't be undone.
+    bool is_enabled() const;
+    base::Status enable() const;
 
-    /// For the broker, over its server.properties. Makes or renews its certificate.
+    /// Options that override the broker's server.properties. Creates or renews its certificate.
     base::Result<std::vector<std::string>> broker_options(const BrokerFolder&) const;
-    /// For its environment, NAME=VALUE: where it reads secrets from. Others can read options.
+    /// NAME=VALUE pairs that point the broker to its secrets. Options are visible to other users.
     std::vector<std::string> broker_environment() const;
 
     std::string client_path() const { return path_ + "/client.properties"; }
-    /// By client.properties; without any if the cluster is open.
+    /// The settings in client.properties, or the defaults if the cluster is not secured.
     base::Result<Access> access() const;
-    /// For people to paste into programs.
+    /// Settings for users to paste into their programs.
     base::Result<std::string> client_settings(const std::string& bootstrap) const;
 
   private:

@@ -34,15 +34,15 @@ class SecurityTest : public testing::Test {
 };
 
 TEST_F(SecurityTest, AnOpenClusterNeedsNoSettings) {
-    EXPECT_FALSE(security_.is_on());
+    EXPECT_FALSE(security_.is_enabled());
     const auto access = security_.access();
     ASSERT_TRUE(access.ok());
     EXPECT_EQ(access->protocol, config::Protocol::plaintext);
 }
 
-TEST_F(SecurityTest, ItsFirstUserCanLogIn) {
-    ASSERT_TRUE(security_.turn_on().ok());
-    EXPECT_TRUE(security_.is_on());
+TEST_F(SecurityTest, TheInitialUserCanLogIn) {
+    ASSERT_TRUE(security_.enable().ok());
+    EXPECT_TRUE(security_.is_enabled());
     const auto access = security_.access();
     ASSERT_TRUE(access.ok()) << access.status();
     EXPECT_EQ(access->protocol, config::Protocol::sasl_ssl);
@@ -52,17 +52,17 @@ TEST_F(SecurityTest, ItsFirstUserCanLogIn) {
     EXPECT_THAT(*security_.client_settings("localhost:9092"), HasSubstr(access->secret));
 }
 
-TEST_F(SecurityTest, WhatIsThereIsKept) {
-    ASSERT_TRUE(security_.turn_on().ok());
+TEST_F(SecurityTest, KeepsExistingFiles) {
+    ASSERT_TRUE(security_.enable().ok());
     const auto before = *base::read_file(security_.client_path());
     const auto authority = *base::read_file(Authority::key_path(path_));
-    ASSERT_TRUE(security_.turn_on().ok());
+    ASSERT_TRUE(security_.enable().ok());
     EXPECT_EQ(*base::read_file(security_.client_path()), before);
     EXPECT_EQ(*base::read_file(Authority::key_path(path_)), authority);
 }
 
-TEST_F(SecurityTest, SecretsAreTheOwnersAndInNoOption) {
-    ASSERT_TRUE(security_.turn_on().ok());
+TEST_F(SecurityTest, SecretsArePrivateAndNotInOptions) {
+    ASSERT_TRUE(security_.enable().ok());
     const BrokerFolder folder(path_, 0);
     ASSERT_TRUE(folder.prepare(true).ok());
     const auto options = security_.broker_options(folder);
@@ -71,7 +71,8 @@ TEST_F(SecurityTest, SecretsAreTheOwnersAndInNoOption) {
     EXPECT_THAT(security_.broker_environment(),
                 Contains("MOLDAU_DELEGATION_TOKEN_SECRET_KEY_FILE=" + path_ + "/token.key"));
     const std::string secret = security_.access()->secret;
-    for (const std::string& one : *options) EXPECT_EQ(one.find(secret), std::string::npos) << one;
+    for (const std::string& option : *options)
+        EXPECT_EQ(option.find(secret), std::string::npos) << option;
     for (const std::string& file :
          {path_ + "/initial.users", path_ + "/token.key", security_.client_path(),
           Authority::key_path(path_), folder.certificate_path()})

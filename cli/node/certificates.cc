@@ -37,25 +37,26 @@ base::Result<Authority> Authority::open(const std::string& directory, base::Time
         ASSIGN_OR_RETURN(identity::Identity self, read_identity_file(path, now));
         return Authority(std::move(self));
     }
-    identity::Identity made =
+    identity::Identity created =
         identity::make_authority("Moldau " + directory, {now, authority_days});
-    RETURN_IF_ERROR(write_file(trust_path(directory), identity::to_pem(made.chain)));
-    RETURN_IF_ERROR(write_file(path, pem_of(made), secret_mode));
-    return Authority(std::move(made));
+    RETURN_IF_ERROR(write_file(trust_path(directory), identity::to_pem(created.chain)));
+    RETURN_IF_ERROR(write_file(path, pem_of(created), secret_mode));
+    return Authority(std::move(created));
 }
 
 base::Status Authority::certify(const identity::Holder& holder, const std::string& path,
                                 base::TimestampMs now) const {
-    ASSIGN_OR_RETURN(const identity::Identity made,
+    ASSIGN_OR_RETURN(const identity::Identity created,
                      identity::issue(self_, holder, {now, certificate_days}));
-    return write_file(path, pem_of(made), secret_mode);
+    return write_file(path, pem_of(created), secret_mode);
 }
 
-base::Result<bool> Authority::keep_certified(const identity::Holder& holder,
-                                             const std::string& path, base::TimestampMs now) const {
-    const auto present = read_identity_file(path, now);  // an error also once it has expired
-    if (present.ok()) {
-        const auto valid = identity::valid_for(*present->chain.front());
+base::Result<bool> Authority::ensure_certified(const identity::Holder& holder,
+                                               const std::string& path,
+                                               base::TimestampMs now) const {
+    const auto existing = read_identity_file(path, now);  // also fails if it has expired
+    if (existing.ok()) {
+        const auto valid = identity::valid_for(*existing->chain.front());
         if (now < valid.from + (valid.until - valid.from) / 2) return false;
     }
     RETURN_IF_ERROR(certify(holder, path, now));
@@ -77,16 +78,16 @@ base::Result<size_t> Authority::revoke(const std::vector<identity::Certificate>&
             serials = revoked;
         }
     }
-    for (const auto& one : certificates) {
-        if (X509_cmp(one.get(), self_.chain.front().get()) == 0)
+    for (const auto& certificate : certificates) {
+        if (X509_cmp(certificate.get(), self_.chain.front().get()) == 0)
             return base::invalid(
                 "an authority can't revoke itself: remove it from the trust stores");
-        if (X509_verify(one.get(), self_.key.get()) != 1)
-            return base::invalid("the certificate of " + identity::subject_of(*one) +
+        if (X509_verify(certificate.get(), self_.key.get()) != 1)
+            return base::invalid("the certificate of " + identity::subject_of(*certificate) +
                                  " is not signed by " + name +
                                  ", and only its own authority can "
                                  "revoke it");
-        serials.insert(identity::serial_of(*one));
+        serials.insert(identity::serial_of(*certificate));
     }
     RETURN_IF_ERROR(write_file(path, identity::make_crl(self_, serials, now)));
     return serials.size();

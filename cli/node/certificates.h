@@ -8,11 +8,11 @@
 
 namespace cli {
 
-/// The authority of one's own cluster, in files that only their owner may read.
+/// A cluster's private certificate authority, stored in files that only their owner can read.
 class Authority {
   public:
-    /// Of that directory; made, with authority.pem (its key) and ca.pem (for who is to trust it),
-    /// if it has none.
+    /// Opens the authority in `directory`. If there is none, creates authority.pem (its key) and
+    /// ca.pem (the certificate to trust).
     static base::Result<Authority> open(const std::string& directory, base::TimestampMs now);
     static std::string key_path(const std::string& directory) {
         return directory + "/authority.pem";
@@ -20,15 +20,16 @@ class Authority {
     static std::string trust_path(const std::string& directory) { return directory + "/ca.pem"; }
     static std::string crl_path(const std::string& directory) { return directory + "/crl.pem"; }
 
-    /// Writes a new key and a certificate for the holder, in place of what is there.
+    /// Writes a new key and certificate for the holder, replacing any existing file.
     base::Status certify(const identity::Holder& holder, const std::string& path,
                          base::TimestampMs now) const;
-    /// The same if there is none yet, or if half of its time has passed. Whether it did.
-    base::Result<bool> keep_certified(const identity::Holder& holder, const std::string& path,
-                                      base::TimestampMs now) const;
+    /// Calls certify() if the certificate is missing or past half its lifetime. Returns whether it
+    /// did.
+    base::Result<bool> ensure_certified(const identity::Holder& holder, const std::string& path,
+                                        base::TimestampMs now) const;
 
-    /// Adds certificates that it has signed to the revocation list at `path`, which is made if it
-    /// is not there. Returns how many are on it then.
+    /// Adds certificates signed by this authority to the revocation list at `path`, creating the
+    /// list if needed. Returns the number of entries in the list.
     base::Result<size_t> revoke(const std::vector<identity::Certificate>&, const std::string& path,
                                 base::TimestampMs now) const;
 
@@ -38,7 +39,8 @@ class Authority {
     identity::Identity self_;
 };
 
-/// The key of a PEM file with its certificates, its own first, while that is valid.
+/// Reads a key and its certificate chain, leaf first, from a PEM file. Fails unless the leaf is
+/// valid at `now`.
 base::Result<identity::Identity> read_identity_file(const std::string& path, base::TimestampMs now);
 
 }  // namespace cli

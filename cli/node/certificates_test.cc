@@ -28,7 +28,7 @@ class CertificatesTest : public testing::Test {
         const auto authority = Authority::open(path_, now);
         EXPECT_TRUE(authority.ok()) << authority.status();
         const auto written =
-            authority->keep_certified({"node", {"localhost"}}, path_ + "/node.pem", now);
+            authority->ensure_certified({"node", {"localhost"}}, path_ + "/node.pem", now);
         EXPECT_TRUE(written.ok()) << written.status();
         return written.ok() && *written;
     }
@@ -36,17 +36,17 @@ class CertificatesTest : public testing::Test {
     std::string path_;
 };
 
-TEST_F(CertificatesTest, AreRenewedOnceHalfOfTheirTimeHasPassed) {
+TEST_F(CertificatesTest, AreRenewedAfterHalfTheirLifetime) {
     const base::TimestampMs now = wall_clock();
     EXPECT_TRUE(certify(now));
     EXPECT_FALSE(certify(now + 300 * day_ms));
     EXPECT_TRUE(certify(now + 400 * day_ms));
     EXPECT_FALSE(certify(now + 401 * day_ms));
-    // One that has expired, too.
+    // An expired certificate is renewed too.
     EXPECT_TRUE(certify(now + 2000 * day_ms));
 }
 
-TEST_F(CertificatesTest, SayFromWhenToWhenTheyAreValid) {
+TEST_F(CertificatesTest, HaveTheExpectedValidityPeriod) {
     const base::TimestampMs now = wall_clock() / 1000 * 1000;
     ASSERT_TRUE(certify(now));
     const auto found = read_identity_file(path_ + "/node.pem", now);

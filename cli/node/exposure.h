@@ -6,7 +6,7 @@
 
 namespace cli {
 
-/// One way in which a node's configuration leaves it open.
+/// A security gap in a node's configuration.
 struct Exposure {
     std::string kind;     // stable, for scripts: "no-tls"
     std::string subject;  // the listener or option that it concerns
@@ -14,8 +14,8 @@ struct Exposure {
     std::string remedy;
 };
 
-/// All that is still open in a checked configuration. Looks at the modes of the files that it
-/// names; does not see what is stored in the cluster, such as ACLs.
+/// Lists the gaps in a validated configuration, including the modes of the files it names. Does not
+/// see state stored in the cluster, such as ACLs.
 std::vector<Exposure> find_exposures(const broker::Settings&);
 
 }  // namespace cli

@@ -22,16 +22,16 @@ class ImageSources {
     /// `root` is prepended to the images' fixed paths; it is empty except in tests.
     ImageSources(config::ConfigSources& sources, std::string root);
 
-    /// Those that can be parsed. Validation reports the others later.
+    /// The listeners that can be parsed. Validation reports the others later.
     const std::vector<Listener>& listeners() const { return listeners_; }
-    /// From whichever source takes precedence.
+    /// The option's value from the source with the highest precedence.
     std::optional<std::string> option(const std::string& key) const;
-    /// Sets the option by its KAFKA_ variable.
+    /// Sets the option through its KAFKA_ variable.
     void set(const std::string& key, const std::string& value);
-    /// The same, unless a source sets it.
+    /// Like set(), unless a source already sets the option.
     void set_default(const std::string& key, const std::string& value);
 
-    /// Trimmed; nothing if it is unset or empty.
+    /// The trimmed value; nullopt if the variable is unset or empty.
     std::optional<std::string> variable(const std::string& name) const;
     /// Removes a variable that is not an option, and returns its value, or else the first line of
     /// the file that NAME_FILE names.

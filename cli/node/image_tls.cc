@@ -56,7 +56,7 @@ bool has_any_option(const ImageSources& sources, std::initializer_list<const cha
                                [&](const char* key) { return sources.option(key).has_value(); });
 }
 
-/// Names the stores in Bitnami's certs/. False if it has no key store of that type.
+/// Points the ssl.* options to Bitnami's certs/. Returns false if it has no key store of that type.
 bool apply_bitnami_stores(ImageSources& sources, bool pem,
                           const std::optional<std::string>& truststore) {
     const std::string extension = pem ? "pem" : "jks";
@@ -69,7 +69,7 @@ bool apply_bitnami_stores(ImageSources& sources, bool pem,
             sources.set("ssl.key.location",
                         std::filesystem::path(*keystore).replace_extension("key").string());
     }
-    // Named even if it is missing: otherwise every authority of the system would be trusted.
+    // Set even if the file is missing: otherwise all of the system's authorities would be trusted.
     const auto beside =
         std::filesystem::path(*keystore).replace_filename("kafka.truststore." + extension);
     if (!has_any_option(sources, {"ssl.truststore.certificates", "ssl.ca.location"}))

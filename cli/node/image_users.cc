@@ -24,8 +24,8 @@ bool serves_sasl(const ImageSources::Listener& listener) {
     return config::by_sasl(listener.protocol) && !listener.controller;
 }
 
-/// Such a node has no listener for clients, but it creates the first SCRAM users.
-bool is_only_controller(const ImageSources& sources) {
+/// A controller-only node has no client listener, but it creates the initial SCRAM users.
+bool is_controller_only(const ImageSources& sources) {
     return sources.option("process.roles") == "controller";
 }
 
@@ -81,7 +81,7 @@ ImageUsers plain_users_in(const identity::JaasSections& sections, const std::str
     return out;
 }
 
-/// The file is only read if a listener needs it: for other mechanisms it has no users.
+/// Reads the file only if a PLAIN listener needs it: it holds no users for other mechanisms.
 base::Status apply_jaas_file(ImageSources& sources) {
     const auto path = jaas_file_path(sources);
     if (!path) return base::ok();
@@ -141,7 +141,7 @@ base::Result<ImageUsers> consume_broker_user(ImageSources& sources) {
 void apply_bitnami_users(ImageSources& sources, ImageUsers clients, ImageUsers broker) {
     const std::string inter_broker =
         absl::AsciiStrToLower(sources.option("inter.broker.listener.name").value_or("internal"));
-    bool scram = is_only_controller(sources);
+    bool scram = is_controller_only(sources);
     for (const auto& listener : sources.listeners()) {
         scram = scram || enables(sources, listener, "SCRAM");
         if (!lacks_plain_users(sources, listener)) continue;
@@ -157,7 +157,7 @@ void apply_bitnami_users(ImageSources& sources, ImageUsers clients, ImageUsers b
 }  // namespace
 
 base::Status apply_image_users(ImageSources& sources) {
-    if (std::ranges::none_of(sources.listeners(), serves_sasl) && !is_only_controller(sources))
+    if (std::ranges::none_of(sources.listeners(), serves_sasl) && !is_controller_only(sources))
         return base::ok();
     ASSIGN_OR_RETURN(ImageUsers clients,
                      consume_users(sources, "KAFKA_CLIENT_USERS", "KAFKA_CLIENT_PASSWORDS"));

@@ -11,8 +11,8 @@ namespace cli {
 
 namespace {
 
-/// A message with its control characters escaped. Many have names that clients choose, and no name
-/// must begin a line of its own or steer a terminal.
+/// Escapes control characters in log messages. Many contain names chosen by clients, which must not
+/// be able to forge a line or manipulate a terminal.
 class EscapedMessage final : public spdlog::custom_flag_formatter {
   public:
     void format(const spdlog::details::log_msg& message, const std::tm&,

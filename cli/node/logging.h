@@ -3,8 +3,7 @@
 
 namespace cli {
 
-/// Sends the broker's log to standard error, so that standard output has the command's result
-/// alone.
+/// Sends the broker's log to standard error, leaving standard output for the command's result.
 void log_to_stderr(const std::string& level);
 
 }  // namespace cli

@@ -2,19 +2,20 @@
 
 namespace cli {
 
-base::Result<std::vector<Elected>> elect_leaders(KafkaClient& client, const ElectedOf& which,
-                                                 Election how) {
+base::Result<std::vector<ElectedPartition>> elect_leaders(KafkaClient& client,
+                                                          const ElectionScope& scope,
+                                                          Election type) {
     kafka::ElectLeadersRequest request;
-    request.election_type = static_cast<int8_t>(how);
-    request.topic_partitions = which;
+    request.election_type = static_cast<int8_t>(type);
+    request.topic_partitions = scope;
     request.timeout_ms = client.request_timeout_ms();
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::ElectLeadersResponse>(request, client.deadline()));
-    if (answer.error_code != kafka::ErrorCode::none)
-        return failure(answer.error_code, std::nullopt, "can't elect leaders");
-    std::vector<Elected> out;
-    for (const auto& t : answer.replica_election_results)
+    if (response.error_code != kafka::ErrorCode::none)
+        return failure(response.error_code, std::nullopt, "can't elect leaders");
+    std::vector<ElectedPartition> out;
+    for (const auto& t : response.replica_election_results)
         for (const auto& p : t.partition_result) {
             if (p.error_code == kafka::ErrorCode::election_not_needed) continue;
             if (p.error_code != kafka::ErrorCode::none)

@@ -8,15 +8,16 @@
 
 namespace cli {
 
-/// Partitions by topic; nothing: all there are.
-using ElectedOf = decltype(kafka::ElectLeadersRequest::topic_partitions);
+/// Partitions by topic; nullopt means all partitions.
+using ElectionScope = decltype(kafka::ElectLeadersRequest::topic_partitions);
 enum class Election : int8_t { preferred = 0, unclean = 1 };
 
-struct Elected {
+struct ElectedPartition {
     std::string topic;
     int32_t partition = 0;
 };
-/// Those that have another leader now. What the broker refuses is told as failure() has it.
-base::Result<std::vector<Elected>> elect_leaders(KafkaClient&, const ElectedOf&, Election);
+/// Returns the partitions whose leader changed. Reports the broker's errors through failure().
+base::Result<std::vector<ElectedPartition>> elect_leaders(KafkaClient&, const ElectionScope&,
+                                                          Election);
 
 }  // namespace cli

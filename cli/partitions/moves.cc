@@ -13,10 +13,6 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Partition = kafka::MetadataResponse::MetadataResponsePartition;
 
-bool has(const std::vector<int32_t>& ids, int32_t id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
-
 /// Calls `visit` with each move and the partition as it is; not for one that there isn't.
 template <class Visit>
 void for_each(const Moves& moves, const kafka::MetadataResponse& metadata, Visit visit) {
@@ -47,7 +43,7 @@ class Room {
             return std::tuple(rack_taken, here.replicas, id);
         };
         for (const auto& [id, broker] : brokers_)
-            if (id != from && !has(p.replica_nodes, id) && (!best || rank(id) < rank(*best)))
+            if (id != from && !has_broker(p.replica_nodes, id) && (!best || rank(id) < rank(*best)))
                 best = id;
         if (best) add(*best);
         return best;
@@ -65,6 +61,14 @@ class Room {
 };
 
 }  // namespace
+
+std::string format_partition(const std::string& topic, int32_t partition) {
+    return topic + ":" + std::to_string(partition);
+}
+
+bool has_broker(const std::vector<int32_t>& ids, int32_t id) {
+    return std::ranges::find(ids, id) != ids.end();
+}
 
 base::Result<std::pair<std::string, int32_t>> parse_partition(const std::string& text) {
     const size_t colon = text.rfind(':');
@@ -131,7 +135,7 @@ base::Result<Moves> drained(int32_t broker, const kafka::MetadataResponse& metad
     Moves out;
     for (const auto& topic : metadata.topics) {
         for (const auto& p : topic.partitions) {
-            if (!has(p.replica_nodes, broker)) continue;
+            if (!has_broker(p.replica_nodes, broker)) continue;
             const auto instead = room.take(p, broker);
             if (!instead)
                 return base::precondition(
@@ -158,7 +162,7 @@ std::map<std::string, Throttled> throttled_replicas(const Moves& moves,
         Throttled& throttled = out[move.topic];
         for (int32_t id : p.replica_nodes) throttled.leaders.insert(entry(id));
         for (int32_t id : move.to)
-            if (!has(p.replica_nodes, id)) throttled.followers.insert(entry(id));
+            if (!has_broker(p.replica_nodes, id)) throttled.followers.insert(entry(id));
     });
     return out;
 }
@@ -179,7 +183,7 @@ std::map<int32_t, int64_t> bytes_to_come(const Moves& moves,
     for_each(moves, metadata, [&](const Move& move, const Partition& p) {
         const auto size = bytes.find({move.topic, move.partition});
         for (int32_t id : move.to)
-            if (size != bytes.end() && !has(p.replica_nodes, id)) out[id] += size->second;
+            if (size != bytes.end() && !has_broker(p.replica_nodes, id)) out[id] += size->second;
     });
     return out;
 }

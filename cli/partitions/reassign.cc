@@ -20,16 +20,8 @@ const std::vector<std::string> rates = {"leader.replication.throttled.rate",
 const std::vector<std::string> replica_lists = {"leader.replication.throttled.replicas",
                                                 "follower.replication.throttled.replicas"};
 
-std::string name_of(const std::string& topic, int32_t partition) {
-    return topic + ":" + std::to_string(partition);
-}
-
-bool has(const std::vector<int32_t>& ids, int32_t id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
-
 std::vector<int32_t> without(std::vector<int32_t> ids, const std::vector<int32_t>& gone) {
-    std::erase_if(ids, [&](int32_t id) { return has(gone, id); });
+    std::erase_if(ids, [&](int32_t id) { return has_broker(gone, id); });
     return ids;
 }
 
@@ -54,7 +46,7 @@ base::Status fill_in(KafkaClient& client, std::vector<Moving>& moves) {
         m.bytes = size(m, p->leader_id);
         for (int32_t id : m.adding)
             m.copies.push_back(
-                {.broker = id, .in_sync = has(p->isr_nodes, id), .bytes = size(m, id)});
+                {.broker = id, .in_sync = has_broker(p->isr_nodes, id), .bytes = size(m, id)});
     }
     return base::ok();
 }
@@ -170,9 +162,10 @@ base::Status alter_moves(KafkaClient& client, const std::vector<Wanted>& wanted)
         for (const auto& p : t.partitions) {
             if (p.error_code == kafka::ErrorCode::none) continue;
             ++refused;
-            why += (why.empty() ? "" : "\n") +
-                   base::message(failure(p.error_code, p.error_message,
-                                         "can't move " + name_of(t.name, p.partition_index)));
+            why +=
+                (why.empty() ? "" : "\n") +
+                base::message(failure(p.error_code, p.error_message,
+                                      "can't move " + format_partition(t.name, p.partition_index)));
         }
     if (refused == 0) return base::ok();
     if (wanted.size() > 1)

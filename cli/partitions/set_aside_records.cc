@@ -22,15 +22,15 @@ base::Status SetAsideRecords::read(const replication::set_aside::Reader& file) {
             markers[{marker->producer, batch.base_offset()}] = marker->committed;
     });
     const base::Status read = file.each_batch([&](const kafka::BatchView& batch) {
-        if (wanted(file.header().id, batch, markers))
+        if (should_visit(file.header().id, batch, markers))
             status.Update(visit_records(file.header(), batch));
     });
     status.Update(read);
     return status;
 }
 
-bool SetAsideRecords::wanted(const base::TopicPartition& id, const kafka::BatchView& batch,
-                             const Markers& markers) {
+bool SetAsideRecords::should_visit(const base::TopicPartition& id, const kafka::BatchView& batch,
+                                   const Markers& markers) {
     base::Offset& visited_to = visited_to_[{id, batch.leader_epoch()}];
     if (batch.control() || batch.base_offset() < visited_to) return false;
     visited_to = batch.next_offset();
@@ -46,9 +46,9 @@ bool SetAsideRecords::wanted(const base::TopicPartition& id, const kafka::BatchV
 
 base::Status SetAsideRecords::visit_records(const replication::set_aside::Header& header,
                                             const kafka::BatchView& batch) const {
-    const std::string where = "the batch at offset " + std::to_string(batch.base_offset());
+    const std::string context = "the batch at offset " + std::to_string(batch.base_offset());
     const auto codec = batch.codec();
-    if (!codec) return base::data_loss(where + " has an unknown codec");
+    if (!codec) return base::data_loss(context + " has an unknown codec");
     ASSIGN_OR_RETURN(const auto records,
                      kafka::decompress(*codec, batch.records(), max_decompressed_bytes));
     kafka::RecordReader reader(batch, records.bytes());
@@ -61,11 +61,11 @@ base::Status SetAsideRecords::visit_records(const replication::set_aside::Header
                         .key = nullable_text(record.key),
                         .value = nullable_text(record.value),
                         .headers = {}};
-        for (const auto& one : record.headers)
-            view.headers.push_back({one.key, nullable_text(one.value)});
+        for (const auto& record_header : record.headers)
+            view.headers.push_back({record_header.key, nullable_text(record_header.value)});
         visit_(view);
     }
-    return reader.ok() ? base::ok() : base::data_loss(where + ": " + std::string(reader.error()));
+    return reader.ok() ? base::ok() : base::data_loss(context + ": " + std::string(reader.error()));
 }
 
 }  // namespace cli

@@ -9,16 +9,16 @@
 
 namespace cli {
 
-/// The records of set-aside files that are worth producing again: no transaction markers, nothing
-/// that is known to be aborted, and only once what the files of several brokers have in common.
+/// Visits the records in set-aside files that are worth producing again. Skips transaction markers,
+/// records known to be aborted, and duplicates in the files of several brokers.
 class SetAsideRecords {
   public:
     using Visit = std::function<void(const RecordView&)>;
 
     explicit SetAsideRecords(Visit visit) : visit_(std::move(visit)) {}
 
-    /// The files of a partition come in the order of their first offsets. Corrupt batches are
-    /// skipped, and the first is reported.
+    /// Pass a partition's files in the order of their first offsets. Skips corrupt batches and
+    /// reports the first.
     base::Status read(const replication::set_aside::Reader&);
 
     int64_t aborted() const { return aborted_; }
@@ -29,7 +29,7 @@ class SetAsideRecords {
     /// Whether a marker commits, by producer and offset.
     using Markers = std::map<std::pair<base::ProducerId, base::Offset>, bool>;
 
-    bool wanted(const base::TopicPartition&, const kafka::BatchView&, const Markers&);
+    bool should_visit(const base::TopicPartition&, const kafka::BatchView&, const Markers&);
     base::Status visit_records(const replication::set_aside::Header&,
                                const kafka::BatchView&) const;
 

@@ -11,7 +11,7 @@ namespace {
 
 class SetAsideRecordsTest : public ::testing::Test {
   protected:
-    /// One record; in a transaction if it has a producer.
+    /// A batch of one record, transactional if it has a producer.
     static base::Bytes batch(std::string_view value, int64_t producer = -1) {
         kafka::BatchBuilder builder({.compression = {kafka::Codec::lz4, std::nullopt},
                                      .producer_id = {producer},
@@ -22,13 +22,13 @@ class SetAsideRecordsTest : public ::testing::Test {
     static base::Bytes marker(int64_t producer, bool committed) {
         return kafka::build_marker({{producer}, 0, 0, committed}, 1000);
     }
-    /// As one file, whose batches get the offsets from `first` on.
+    /// Reads `batches` as one file whose offsets start at `first`.
     void read(base::Offset first, base::LeaderEpoch epoch, std::vector<base::Bytes> batches) {
         std::string content = replication::set_aside::serialize({.id = {}, .topic = "orders"});
-        for (auto& one : batches) {
-            kafka::BatchEditor(one).set_base_offset(first++);
-            kafka::BatchEditor(one).set_leader_epoch(epoch);
-            content += base::as_text(one);
+        for (auto& bytes : batches) {
+            kafka::BatchEditor(bytes).set_base_offset(first++);
+            kafka::BatchEditor(bytes).set_leader_epoch(epoch);
+            content += base::as_text(bytes);
         }
         io::MemoryDisk disk;
         ASSERT_EQ(io::replace_file(disk, "/file", base::as_bytes(content)), base::ok());
@@ -37,10 +37,11 @@ class SetAsideRecordsTest : public ::testing::Test {
     }
 
     std::string shown;
-    SetAsideRecords records{[this](const RecordView& one) { shown += record_text(one, "%o=%s "); }};
+    SetAsideRecords records{
+        [this](const RecordView& record) { shown += record_text(record, "%o=%s "); }};
 };
 
-TEST_F(SetAsideRecordsTest, WhatSeveralBrokersHaveIsShownOnce) {
+TEST_F(SetAsideRecordsTest, RecordsOfSeveralBrokersAreShownOnce) {
     read(5, 1, {batch("a"), batch("b")});
     read(5, 1, {batch("a"), batch("b"), batch("c")});
     read(5, 2, {batch("other")});

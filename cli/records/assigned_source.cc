@@ -86,23 +86,23 @@ base::Status AssignedSource::maintain() {
     rd_kafka_poll(consumer_, 0);  // drops connection errors, after which librdkafka reconnects
     warn_of_stall();
     if (pending_.partitions.empty() || steady_clock::now() < next_attempt_) return base::ok();
-    const auto began = steady_clock::now();
+    const auto attempt_start = steady_clock::now();
     const auto listing = list_pending();
     if (listing.ok()) RETURN_IF_ERROR(assign(*listing));
     else if (!absl::IsUnavailable(listing.status()) && !absl::IsDeadlineExceeded(listing.status()))
         return listing.status();
     if (pending_.partitions.empty()) return base::ok();
 
-    const std::string why =
+    const std::string reason =
         listing.ok() ? errors_text(listing->errors) : base::message(listing.status());
     const auto now = steady_clock::now();
     if (scan_.is_finished() && now >= deadline_)
-        return absl::DeadlineExceededError("the output is incomplete: can't read " + why);
-    if (!warned_) printer_.warn("waiting for " + why);
+        return absl::DeadlineExceededError("the output is incomplete: can't read " + reason);
+    if (!warned_) printer_.warn("waiting for " + reason);
     warned_ = true;
     // The leader may only be slow, as in a lookup by time on a busy disk.
     constexpr std::chrono::milliseconds max_leader_timeout{16'000};
-    if (now - began >= pending_.leader_timeout)
+    if (now - attempt_start >= pending_.leader_timeout)
         pending_.leader_timeout = std::min(pending_.leader_timeout * 2, max_leader_timeout);
     next_attempt_ = now + std::chrono::milliseconds(500);
     return base::ok();
@@ -137,7 +137,7 @@ base::Status AssignedSource::assign(const OffsetListing& listing) {
     return base::ok();
 }
 
-/// The range may be other than the user expects.
+/// Warns if the range may differ from what the user expects.
 void AssignedSource::warn_of_limits(const OffsetListing& listing) {
     const Position from = pending_.positions[0], until = pending_.positions[1];
     PartitionErrors held_back, too_short;
@@ -174,9 +174,9 @@ void AssignedSource::warn_of_stall() {
 
 bool AssignedSource::on_record(const TopicPartition& partition, base::Offset offset) {
     has_read_ = true;
-    const bool wanted = scan_.on_record(partition, offset);
+    const bool in_range = scan_.on_record(partition, offset);
     pause_if_finished(partition);
-    return wanted;
+    return in_range;
 }
 
 /// Otherwise the rest of a large partition would be fetched while the others are read.

@@ -21,7 +21,7 @@ class ConsumeLoop {
     RecordSource& source_;
     RecordPrinter& printer_;
     const ConsumeLimits& limits_;
-    bool received_ = false;  // a record, in the last batch
+    bool received_ = false;  // the last batch had a record
 };
 
 base::Status ConsumeLoop::run(Signals& signals) {

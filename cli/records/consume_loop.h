@@ -10,7 +10,7 @@
 namespace cli {
 
 struct ConsumeLimits {
-    std::optional<int32_t> count{};        // of printed records
+    std::optional<int32_t> count{};        // maximum number of printed records
     std::optional<double> idle_seconds{};  // without any record; then kDeadlineExceeded
 };
 

@@ -7,10 +7,10 @@
 namespace cli {
 namespace {
 
-using Pattern = std::shared_ptr<const RE2>;
+using Regex = std::shared_ptr<const RE2>;
 
-base::Result<Pattern> compile_pattern(const std::string& text, RE2::Options options,
-                                      const std::string& advice) {
+base::Result<Regex> compile_pattern(const std::string& text, RE2::Options options,
+                                    const std::string& advice) {
     options.set_log_errors(false);
     options.set_dot_nl(true);  // values often have several lines
     auto pattern = std::make_shared<const RE2>(text, options);
@@ -30,11 +30,11 @@ bool occurs_in_record(const RecordView& record, const RE2& pattern) {
            });
 }
 
-bool has_header(const RecordView& record, std::string_view wanted) {
-    const size_t equals = wanted.find('=');
+bool has_header(const RecordView& record, std::string_view condition) {
+    const size_t equals = condition.find('=');
     return std::ranges::any_of(record.headers, [&](const RecordView::Header& header) {
-        return header.name == wanted.substr(0, equals) &&
-               (equals == std::string_view::npos || header.value == wanted.substr(equals + 1));
+        return header.name == condition.substr(0, equals) &&
+               (equals == std::string_view::npos || header.value == condition.substr(equals + 1));
     });
 }
 
@@ -74,13 +74,13 @@ bool RecordFilter::matches(const RecordView& record) const {
 base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,
                                                  const std::vector<std::string>& patterns) {
     const std::string advice = "A pattern must match the whole name, as 'orders.*' does.";
-    std::vector<Pattern> compiled;
+    std::vector<Regex> compiled;
     for (const std::string& text : patterns) {
-        ASSIGN_OR_RETURN(Pattern pattern, compile_pattern(text, {}, advice));
+        ASSIGN_OR_RETURN(Regex pattern, compile_pattern(text, {}, advice));
         compiled.push_back(std::move(pattern));
     }
     std::erase_if(topics, [&](const Topic& topic) {
-        return topic.is_internal || std::ranges::none_of(compiled, [&](const Pattern& pattern) {
+        return topic.is_internal || std::ranges::none_of(compiled, [&](const Regex& pattern) {
                    return RE2::FullMatch(topic.name.value_or(""), *pattern);
                });
     });

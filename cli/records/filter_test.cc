@@ -37,7 +37,7 @@ TEST(RecordFilter, GrepsAllFieldsAndCombinesConditions) {
     EXPECT_FALSE(order_matches({.key = "order-17", .grep = "absent"}));
 }
 
-TEST(RecordFilter, DoesNotTakeNullForEmpty) {
+TEST(RecordFilter, DistinguishesNullFromEmpty) {
     EXPECT_FALSE(RecordFilter::compile({.key = ""})->matches({}));
     EXPECT_FALSE(RecordFilter::compile({.value = ""})->matches({}));
     EXPECT_TRUE(RecordFilter::compile({})->matches({}));

@@ -40,7 +40,7 @@ class LineReader {
     /// The next line without its end (\n or \r\n), the first one also without a UTF-8 byte order
     /// mark. Empty at the end of the stream. kResourceExhausted: the line is too long.
     base::Result<std::optional<std::string>> next();
-    /// Of the last line, from 1.
+    /// The number of the last line read, counting from 1.
     int64_t number() const { return number_; }
 
   private:

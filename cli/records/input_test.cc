@@ -37,7 +37,7 @@ TEST(ParseRecordJson, NeedsOnlyTheValue) {
     EXPECT_EQ(parse_record_json(R"({"value": null, "timestamp": -1})").value(), InputRecord{});
 }
 
-TEST(ParseRecordJson, RejectsWhatItWouldLose) {
+TEST(ParseRecordJson, RejectsMalformedOrLossyInput) {
     for (const char* line :
          {"hello", "[]", "{", R"({"key": "k"})", R"({"value": {"id": 1}})",
           R"({"value": "", "header": []})", R"({"value_base64": "?"})", R"({"value_base64": null})",

@@ -12,10 +12,10 @@
 namespace cli {
 
 /// Writes the records that pass a filter to standard output, and shows the progress of a search on
-/// a terminal. It buffers by itself, so that the caller knows which records have been written.
+/// a terminal. It does its own buffering, so the caller knows which records have been written.
 class RecordPrinter {
   public:
-    /// `text_format`: as record_text() takes it; unused for JSON.
+    /// `text_format` is the format for record_text(); unused for JSON.
     RecordPrinter(RecordFilter filter, Format format, std::string text_format);
 
     void add(const RecordView& record);

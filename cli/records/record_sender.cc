@@ -24,7 +24,7 @@ size_t size_or_zero(const std::optional<std::string>& bytes) { return bytes ? by
 }  // namespace
 
 base::Status RecordSender::open(RdConfig config) {
-    constexpr size_t max_bytes = max_record_bytes + (1 << 20);  // with room for the framing
+    constexpr size_t max_bytes = max_record_bytes + (1 << 20);  // allows for the framing
     config.set("partitioner", "murmur2_random")
         .set("message.max.bytes", std::to_string(max_bytes))
         .set("queue.buffering.max.kbytes", std::to_string(max_bytes >> 10));

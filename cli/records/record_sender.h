@@ -31,7 +31,8 @@ class RecordSender {
     base::Status open(RdConfig config);
     /// Blocks while the queue is full.
     base::Status send(const InputRecord& record, int64_t line);
-    /// Waits until each record is acknowledged or has failed, as it does at message.timeout.ms.
+    /// Waits until each record is acknowledged or has failed, at the latest after
+    /// message.timeout.ms.
     void flush();
     const Deliveries& deliveries() const { return deliveries_; }
 

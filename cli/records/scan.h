@@ -18,7 +18,7 @@ class PartitionScan {
     };
     explicit PartitionScan(Stop stop) : stop_(stop) {}
 
-    /// Returns whether the partition has to be fetched.
+    /// Returns whether the partition needs to be fetched.
     bool add(const TopicPartition& partition, OffsetRange range);
     /// Returns whether the record belongs to the scan.
     bool on_record(const TopicPartition& partition, base::Offset offset);
@@ -27,7 +27,7 @@ class PartitionScan {
     bool is_finished(const TopicPartition& partition) const;
     bool is_finished() const { return unfinished_ == 0 && stop_ != Stop::never; }
     std::vector<TopicPartition> unfinished() const;
-    /// Of the ranges; empty once all of them are read.
+    /// Progress through the ranges; empty once all of them are read.
     std::optional<int> percent() const;
 
   private:

@@ -37,10 +37,10 @@ struct ReadRange {
     bool read_committed = true;
 };
 
-/// Reads by librdkafka's simple consumer, which needs no right to a group. A partition whose leader
-/// is unavailable doesn't delay the others: it is added once it can be. If the range has an end,
-/// maintain() fails with kDeadlineExceeded when only such partitions are left and the timeout of
-/// `common` has passed.
+/// Reads with librdkafka's simple consumer, which needs no group ACL. A partition whose leader is
+/// unavailable doesn't delay the others; it is added later. If the range has an end, maintain()
+/// fails with kDeadlineExceeded when only such partitions are left and the timeout in `common` has
+/// passed.
 std::unique_ptr<RecordSource> assigned_source(rd_kafka_t* consumer, RecordPrinter& printer,
                                               const Common& common, const ReadRange& range);
 

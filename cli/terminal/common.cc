@@ -12,7 +12,7 @@ constexpr const char* exit_key = "moldau/exit";
 
 }  // namespace
 
-base::Status ending_with(Exit code, base::Status failure) {
+base::Status with_exit_code(Exit code, base::Status failure) {
     failure.SetPayload(exit_key, absl::Cord(std::to_string(static_cast<int>(code))));
     return failure;
 }

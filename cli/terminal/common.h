@@ -7,20 +7,20 @@
 
 namespace cli {
 
-/// What `moldau` ends with, so that scripts can tell why.
+/// The exit codes of `moldau`, which let scripts distinguish failures.
 enum class Exit : int {
     ok = 0,
     error = 1,
     usage = 2,
-    unmet = 3,  // what was asked about is not so
+    unmet = 3,  // the checked condition does not hold
     timeout = 4,
 };
 
-/// As ending_with() says. Otherwise, kInvalidArgument: usage. kDeadlineExceeded: timeout. Any other
-/// failure: error.
+/// The code set by with_exit_code(), if any. Otherwise `usage` for kInvalidArgument, `timeout` for
+/// kDeadlineExceeded, and `error` for any other failure.
 Exit exit_code(const base::Status&);
-/// The failure, which ends the program with that code.
-base::Status ending_with(Exit, base::Status failure);
+/// Attaches an exit code to `failure`.
+base::Status with_exit_code(Exit, base::Status failure);
 
 enum class Format : uint8_t { table, json };
 

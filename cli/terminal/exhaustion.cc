@@ -33,7 +33,7 @@ std::terminate_handler default_terminate = nullptr;
         "LimitAS= of systemd).\n");
 }
 
-/// By the text, as the system errors of the standard library and of Boost are unrelated types.
+/// Compares the text, as the standard library's and Boost's system errors are unrelated types.
 bool is_system_error(const std::exception& error, int code) {
     return std::strstr(error.what(), std::strerror(code)) != nullptr;
 }

@@ -2,9 +2,9 @@
 
 namespace cli {
 
-/// From now on a failure to allocate memory or to start a thread, on any thread, ends the process
-/// with an error message that names the limits to check, and exit code 1. It ends as if killed:
-/// an orderly stop needs both. Other uncaught exceptions abort as before.
+/// From now on, a failure to allocate memory or start a thread, on any thread, prints the limits to
+/// check and exits with code 1. There is no clean shutdown, as that needs memory and threads. Other
+/// uncaught exceptions still abort.
 void exit_when_exhausted();
 
 }  // namespace cli

@@ -17,7 +17,7 @@ void throw_on_another_thread(const Error& error) {
     std::thread([&] { throw error; }).join();
 }
 
-TEST(ExhaustionDeathTest, NamesWhatRanOut) {
+TEST(ExhaustionDeathTest, NamesTheExhaustedResource) {
     GTEST_FLAG_SET(death_test_style, "threadsafe");
     const auto failed = testing::ExitedWithCode(1);
     EXPECT_EXIT(throw_on_another_thread(std::bad_alloc()), failed, "error: out of memory");

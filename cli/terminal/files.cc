@@ -12,7 +12,7 @@
 namespace cli {
 namespace {
 
-std::string reason() { return std::generic_category().message(errno); }
+std::string errno_text() { return std::generic_category().message(errno); }
 
 bool write_all(int descriptor, std::string_view text) {
     while (!text.empty()) {
@@ -26,16 +26,16 @@ bool write_all(int descriptor, std::string_view text) {
 }  // namespace
 
 base::Status write_file(const std::string& path, const std::string& text, mode_t mode) {
-    const std::string beside = path + ".new";
-    unlink(beside.c_str());  // what an interrupted command has left may be open to others
-    const int descriptor = open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    if (descriptor < 0) return base::internal("can't write " + beside + ": " + reason());
+    const std::string temporary = path + ".new";
+    unlink(temporary.c_str());  // a file left by an interrupted command may be readable by others
+    const int descriptor = open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+    if (descriptor < 0) return base::internal("can't write " + temporary + ": " + errno_text());
     const bool written = write_all(descriptor, text);
-    const base::Status failure = base::internal("can't write " + beside + ": " + reason());
+    const base::Status failure = base::internal("can't write " + temporary + ": " + errno_text());
     close(descriptor);
     if (!written) return failure;
-    if (std::rename(beside.c_str(), path.c_str()) != 0)
-        return base::internal("can't write " + path + ": " + reason());
+    if (std::rename(temporary.c_str(), path.c_str()) != 0)
+        return base::internal("can't write " + path + ": " + errno_text());
     return base::ok();
 }
 

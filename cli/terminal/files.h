@@ -13,7 +13,7 @@ inline constexpr mode_t secret_mode = 0600;
 /// Replaces a file so that a reader sees the old or the new content. The mode is narrowed by umask.
 base::Status write_file(const std::string& path, const std::string& text, mode_t mode = 0666);
 
-/// By this machine's clock.
+/// The current time by this machine's clock.
 base::TimestampMs wall_clock();
 
 }  // namespace cli

@@ -11,28 +11,28 @@
 namespace cli {
 namespace {
 
-/// The terminal does not show what is typed.
-class Silence {
+/// Disables terminal echo for its lifetime.
+class EchoGuard {
   public:
-    Silence() {
-        tcgetattr(STDIN_FILENO, &before_);
-        termios silent = before_;
+    EchoGuard() {
+        tcgetattr(STDIN_FILENO, &saved_);
+        termios silent = saved_;
         silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
         tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
     }
-    ~Silence() { tcsetattr(STDIN_FILENO, TCSAFLUSH, &before_); }
-    Silence(const Silence&) = delete;
-    Silence& operator=(const Silence&) = delete;
+    ~EchoGuard() { tcsetattr(STDIN_FILENO, TCSAFLUSH, &saved_); }
+    EchoGuard(const EchoGuard&) = delete;
+    EchoGuard& operator=(const EchoGuard&) = delete;
 
   private:
-    termios before_{};
+    termios saved_{};
 };
 
-std::string ask(const std::string& prompt) {
+std::string prompt_without_echo(const std::string& prompt) {
     std::fprintf(stderr, "%s: ", prompt.c_str());
     std::string line;
     {
-        const Silence silence;
+        const EchoGuard guard;
         std::getline(std::cin, line);
     }
     std::fputc('\n', stderr);
@@ -46,8 +46,8 @@ base::Result<std::string> read_password(const std::string& file, const std::stri
     if (!file.empty()) {
         ASSIGN_OR_RETURN(out, base::read_first_line(file));
     } else if (isatty(STDIN_FILENO) == 1) {
-        out = ask(prompt);
-        if (ask("The same again") != out)
+        out = prompt_without_echo(prompt);
+        if (prompt_without_echo("The same again") != out)
             return base::invalid("the two passwords differ; nothing was changed");
     } else {
         ASSIGN_OR_RETURN(out, base::read_first_line(std::cin, "standard input"));

@@ -5,8 +5,8 @@
 
 namespace cli {
 
-/// A password that is on no command line: the first line of `file`; or of standard input, where a
-/// terminal is asked for it, twice and without showing it. kInvalidArgument: there is none.
+/// Reads a password from the first line of `file`, or else from standard input. A terminal is
+/// prompted twice, without echo. Returns kInvalidArgument if the password is empty.
 base::Result<std::string> read_password(const std::string& file, const std::string& prompt);
 
 }  // namespace cli

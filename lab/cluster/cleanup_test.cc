@@ -27,27 +27,27 @@ class TracesTest : public testing::Test {
     kafka::Encoded answer(const kafka::Request& request) {
         switch (request.api->key) {
             case ApiKey::delete_topics:
-                return FakeBroker::to(request, kafka::DeleteTopicsResponse{});
+                return FakeBroker::respond(request, kafka::DeleteTopicsResponse{});
             case ApiKey::find_coordinator: {
                 kafka::FindCoordinatorResponse out;
                 out.host = broker_.endpoint().host;
                 out.port = broker_.endpoint().port;
-                return FakeBroker::to(request, out);
+                return FakeBroker::respond(request, out);
             }
             case ApiKey::describe_groups: {
                 kafka::DescribeGroupsResponse out;
                 auto& group = out.groups.emplace_back();
                 if (++looks_ < 3) group.members.emplace_back();
-                return FakeBroker::to(request, out);
+                return FakeBroker::respond(request, out);
             }
             case ApiKey::delete_groups: {
                 looks_at_deletion_ = looks_;
                 kafka::DeleteGroupsResponse out;
                 out.results.push_back({.group_id = "g", .error_code = refusal_});
-                return FakeBroker::to(request, out);
+                return FakeBroker::respond(request, out);
             }
             default:
-                return FakeBroker::to(request, kafka::MetadataResponse{});
+                return FakeBroker::respond(request, kafka::MetadataResponse{});
         }
     }
     void remove() {

@@ -26,14 +26,14 @@ class ZooKeeperTest : public testing::Test {
     kafka::Encoded answer(const kafka::Request& request, int32_t broker) {
         if (request.api->key == ApiKey::elect_leaders) {
             elected_by_.push_back(broker);
-            return FakeBroker::to(request, kafka::ElectLeadersResponse{});
+            return FakeBroker::respond(request, kafka::ElectLeadersResponse{});
         }
         kafka::MetadataResponse out;
         out.controller_id = controller;
         for (const auto& [id, one] : {std::pair{1, &first_}, std::pair{controller, &second_}})
             out.brokers.push_back(
                 {.node_id = id, .host = one->endpoint().host, .port = one->endpoint().port});
-        return FakeBroker::to(request, out);
+        return FakeBroker::respond(request, out);
     }
 
     const std::vector<ApiKey> apis_{ApiKey::metadata, ApiKey::elect_leaders,

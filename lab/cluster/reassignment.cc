@@ -43,7 +43,7 @@ base::Status Reassignment::move(size_t partition, const std::vector<int32_t>& re
 }
 
 base::Status Reassignment::elect_preferred(size_t partition) const {
-    ElectedOf which(std::in_place);
+    ElectionScope which(std::in_place);
     which->push_back({topic_, {static_cast<int32_t>(partition)}});
     return ask_controller([&](KafkaClient& controller) {
         return elect_leaders(controller, which, Election::preferred).status();

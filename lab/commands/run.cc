@@ -69,12 +69,12 @@ struct LabRun {
     /// A run says nothing of the cluster's promises if it could not be made.
     base::Status run() const {
         const auto settings = this->settings();
-        if (!settings.ok()) return ending_with(Exit::usage, settings.status());
+        if (!settings.ok()) return with_exit_code(Exit::usage, settings.status());
         const std::string directory = report.empty() ? "lab-report/" + settings->scenario.name +
                                                            "-" + std::to_string(settings->seed)
                                                      : report;
         const auto finished = finish(*settings, directory);
-        if (!finished.ok()) return ending_with(Exit::usage, finished.status());
+        if (!finished.ok()) return with_exit_code(Exit::usage, finished.status());
         return tell(*finished, directory);
     }
 
@@ -172,11 +172,11 @@ struct LabRun {
             written.Update(base::internal("the output could not be written"));
         const auto ending = [&](Exit code, const std::string& why) {
             const std::string lacks = written.ok() ? "" : "\n" + base::message(written);
-            return ending_with(code, base::precondition(why + lacks));
+            return with_exit_code(code, base::precondition(why + lacks));
         };
         switch (run.verdict) {
             case lab::Verdict::kept:
-                return written.ok() ? written : ending_with(Exit::usage, written);
+                return written.ok() ? written : with_exit_code(Exit::usage, written);
             case lab::Verdict::broken:
                 return ending(Exit::error, run.why);
             case lab::Verdict::missed:

@@ -91,7 +91,7 @@ base::Status send_burst(const Common& clients, const Burst& burst,
     ASSIGN_OR_RETURN(KafkaClient before, connect());
     const NewTopic topic{.name = burst.topic, .partitions = burst.partitions};
     RETURN_IF_ERROR(before.retry([&] { return create_topic(before, topic, true); }));
-    RETURN_IF_ERROR(before.retry([&] { return look_for_new_topic(before, topic.name); }));
+    RETURN_IF_ERROR(before.retry([&] { return check_topic_ready(before, topic.name); }));
     RETURN_IF_ERROR(produce_burst(clients, burst, interrupted));
     ASSIGN_OR_RETURN(KafkaClient after, connect());
     return find_and_delete_topic(after, topic.name);

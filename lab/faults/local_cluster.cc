@@ -139,7 +139,7 @@ base::Status LocalCluster::start_all() {
     if (error) return base::internal("can't make " + path_ + ": " + error.message());
     if (setup_.secure) {
         const local::Security security(path_);
-        RETURN_IF_ERROR(security.turn_on());
+        RETURN_IF_ERROR(security.enable());
         clients_.command_config = security.client_path();
     }
     std::vector<int32_t> all;

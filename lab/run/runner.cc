@@ -172,7 +172,7 @@ class Run {
 
     static base::Status make_topic(KafkaClient& client, const NewTopic& wanted) {
         RETURN_IF_ERROR(client.retry([&] { return create_topic(client, wanted, true); }));
-        return client.retry([&] { return look_for_new_topic(client, wanted.name); });
+        return client.retry([&] { return check_topic_ready(client, wanted.name); });
     }
 
     lab::Setup setup_of(KafkaClient& client) const {

@@ -1,0 +1,38 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "cli/terminal/command.h"
+#include "nlohmann/json_fwd.hpp"
+#include "security/rights/acl.h"
+
+// Options and output shared by the `moldau acl` subcommands.
+namespace cli {
+
+/// The resources named on the command line, by type.
+struct AclResources {
+    std::vector<std::string> topics, groups, ids, tokens, users;
+    bool cluster = false;
+    std::string kind;  // --resource-pattern-type; empty if not given
+
+    void add_options(CLI::App& command);
+    void add_kind(CLI::App& command, const std::vector<std::string>& kinds);
+    std::vector<rights::Pattern> patterns() const;
+};
+
+/// Accepts "ann", "User:ann" or "Group:analysts".
+std::string acl_principal(const std::string& name);
+
+CLI::Validator acl_operation_validator();
+/// Accepts describe-configs besides DescribeConfigs (Kafka's tools) and describe_configs (rpk).
+std::string with_underscores(std::string text);
+
+/// The lower-case name of an operation, permission, resource type or pattern type.
+template <class Enum>
+std::string lower_name(Enum value) {
+    return CLI::detail::to_lower(std::string(rights::name(value)));
+}
+
+nlohmann::ordered_json json_of(const rights::Acl& acl);
+
+}  // namespace cli
