@@ -2,8 +2,8 @@
 
 namespace config {
 
-/// No option: DescribeConfigs of a broker has this entry only if it is asked for by name, with a
-/// line for each warning about that broker's certificates. Kafka has no request for them.
+/// A pseudo-option that DescribeConfigs of a broker returns only when it is requested by name. Its
+/// value has one line per warning about that broker's certificates, for which Kafka has no API.
 inline constexpr char kCertificateWarnings[] = "moldau.certificate.warnings";
 
 }  // namespace config

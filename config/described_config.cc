@@ -8,7 +8,7 @@ namespace config {
 
 namespace {
 
-/// Kafka stores it as a default of the cluster when that is formed (KIP-966).
+/// Kafka stores this option as a cluster-wide default when the cluster is formed (KIP-966).
 constexpr char min_isr_option[] = "min.insync.replicas";
 
 bool is_set_for_brokers(const ConfigEntry::Synonym& synonym) {
@@ -16,11 +16,11 @@ bool is_set_for_brokers(const ConfigEntry::Synonym& synonym) {
            synonym.source != ConfigSource::dynamic_topic;
 }
 
-/// `broker_option`: the name under which brokers have the option; empty if they don't.
+/// `broker_option`: the name of the corresponding broker option; empty if there is none.
 ConfigEntry described(ConfigEntry entry, std::string_view broker_option) {
     auto& synonyms = entry.synonyms;
     if (std::ranges::any_of(synonyms, is_set_for_brokers)) return entry;
-    // Not log.retention.hours for retention.ms, for example.
+    // Drop the defaults of further synonyms, such as log.retention.hours for retention.ms.
     std::erase_if(synonyms, [&](const auto& synonym) {
         return synonym.source == ConfigSource::fallback && synonym.name != broker_option;
     });

@@ -4,12 +4,12 @@
 #include "config/view.h"
 
 /// Config entries as Kafka 4.4 shows them to clients. The values are those of ConfigView; sources
-/// and synonyms differ where nobody has set the option.
+/// and synonyms differ for options that are not set.
 namespace config {
 
 ConfigEntry described_for_topic(ConfigEntry);
 ConfigEntry described_for_broker(ConfigEntry);
-/// The defaults of all brokers. min.insync.replicas is always among them.
+/// The cluster-wide defaults, which always include min.insync.replicas.
 std::vector<ConfigEntry> described_for_cluster(const ConfigView&);
 
 }  // namespace config

@@ -1,4 +1,4 @@
-// The table of intended differences from Kafka. After a change, renew docs/compatibility.md from
+// The table of intended differences from Kafka. After a change, update docs/compatibility.md from
 // `moldau config differences`.
 #include "config/differences.h"
 

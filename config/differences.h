@@ -38,22 +38,22 @@ struct DifferenceRow {
     enum class Clients : uint8_t { all, librdkafka, librdkafka_and_moldau };
 
     std::string_view name;
-    std::optional<Difference> id = std::nullopt;  // set: disabled.differences takes `name`
+    std::optional<Difference> id = std::nullopt;  // if set, disabled.differences accepts `name`
     Clients clients = Clients::all;
-    std::string_view what;  // Markdown, as are the following
+    std::string_view what;  // Markdown, like `why` and `option`
     std::string_view why;
     std::string_view test;         // PATH::NAME
-    std::string_view option = {};  // switches off a row without `id`; empty: nothing does
+    std::string_view option = {};  // the option that disables a row without `id`, if any
 };
 
-/// Every difference. What is not here is as in Kafka.
+/// All differences. Anything not listed behaves as in Kafka.
 std::span<const DifferenceRow> difference_rows();
-/// The values that disabled.differences takes.
+/// The values that disabled.differences accepts.
 std::vector<std::string> switchable_differences();
 /// The table of docs/compatibility.md.
 std::string differences_markdown();
 
-/// The differences that one node has switched on.
+/// The differences that are enabled on one node.
 class Differences {
   public:
     Differences() : Differences(std::span<const std::string>()) {}

@@ -11,7 +11,7 @@ using base::Option;
 
 constexpr const char* kClassicOnly = "only the classic group protocol is served yet";
 
-/// What groups of each kind have; `kind`: "consumer".
+/// The options common to all group types. `type` is "consumer", for example.
 std::vector<Option> of_members(const std::string& kind) {
     return {
         int32(kind + ".session.timeout.ms", 45'000, kClassicOnly)

@@ -3,8 +3,8 @@
 
 namespace config {
 
-/// What Kafka's tools set of groups. It is kept and shown, and changes nothing: members of classic
-/// groups bring their own settings.
+/// The group configs that Kafka's tools set. They are stored and described but have no effect:
+/// members of classic groups supply their own settings.
 const base::OptionTable& group_options();
 
 }  // namespace config

@@ -97,7 +97,7 @@ std::vector<Option> security() {
     };
 }
 
-/// Not even Kafka changes them at run time.
+/// Options that are read-only in Kafka too.
 std::vector<Option> at_start() {
     return {
         boolean("remote.log.storage.system.enable", false, "tiered storage is not served"),

@@ -16,7 +16,7 @@ constexpr std::string_view kMechanisms[] = {"plain", "scram-sha-256", "scram-sha
 
 char folded(char c) { return c == '_' || c == '-' ? '.' : absl::ascii_tolower(c); }
 
-/// What follows the name and a dot; nothing: the text does not begin so.
+/// Returns the text after "NAME.", or nullopt if the text does not begin with that.
 std::optional<std::string_view> after(std::string_view name, std::string_view text) {
     const bool begins = text.size() > name.size() && text[name.size()] == '.' &&
                         std::ranges::equal(name, text.substr(0, name.size()), {}, folded, folded);
@@ -34,7 +34,7 @@ ListenerKey of_listener(const std::string& listener, std::string_view rest) {
     return out;
 }
 
-/// The listener that the text was probably to begin with; empty: none is near.
+/// The listener whose name the text probably misspells; empty if none is close.
 std::string nearest(std::string_view text, const std::vector<std::string>& listeners) {
     constexpr size_t kSlips = 2, kLongestName = 200;
     size_t least = kSlips + 1;
@@ -65,7 +65,7 @@ base::Result<ListenerKey> parse_listener_key(std::string_view key,
         const auto rest = after(listener, text);
         if (!rest) continue;
         auto found = of_listener(listener, *rest);
-        // The names of two listeners may begin alike: SASL and SASL_SSL.
+        // One listener's name may be a prefix of another's: SASL and SASL_SSL.
         if (find_broker_option(found.option) != nullptr) return found;
         if (!out) out = std::move(found);
     }

@@ -7,10 +7,10 @@
 
 namespace config {
 
-/// What the options of a single listener begin with.
+/// The prefix of per-listener options.
 constexpr std::string_view kOfListeners = "listener.name.";
 
-/// An option that is set for one listener, or for one mechanism of SASL there.
+/// The key of an option that is set for one listener, or for one of its SASL mechanisms.
 struct ListenerKey {
     std::string listener;   // "external"
     std::string mechanism;  // "plain"; empty: all
@@ -20,9 +20,9 @@ struct ListenerKey {
     std::string text() const;
 };
 
-/// Takes a key apart by the listeners that there are. Variables of the environment don't tell '.',
-/// '_' and '-' apart in every image, so that any of them stands for the others in names.
-/// kInvalidArgument names the nearest listener.
+/// Splits a key, given the names of the configured listeners. '.', '_' and '-' are interchangeable
+/// in names, because not every container image distinguishes them in environment variables.
+/// kInvalidArgument suggests the closest listener name.
 base::Result<ListenerKey> parse_listener_key(std::string_view key,
                                              const std::vector<std::string>& listeners);
 

@@ -7,15 +7,15 @@
 
 namespace config {
 
-/// An option as one listener has it: what was set, or else its default; empty: it has neither. The
-/// configuration was checked.
+/// A listener's value for an option, or else the default; empty if there is neither. The
+/// configuration must have been validated.
 std::string text_of(const ListenerView&, std::string_view option);
-/// The same of options that always have a value.
+/// Typed variants, for options that always have a value.
 int64_t number_of(const ListenerView&, std::string_view option);
 bool is_on(const ListenerView&, std::string_view option);
 
-/// Whether the controller listener takes connections with TLS and without: the option
-/// controller.listener.ssl.migration.enable.
+/// Whether the controller listener accepts both TLS and plaintext connections
+/// (controller.listener.ssl.migration.enable).
 bool takes_both(const Configs& static_configs);
 
 }  // namespace config

@@ -33,7 +33,7 @@ base::Status check_tls(const ListenerConfig& listener, const ListenerView& view)
         "moldau certificate make makes one"));
 }
 
-/// Why PLAIN can't be served; empty: it can.
+/// Why PLAIN is unusable on the listener; empty if it is usable.
 std::string plain_problem(const ListenerConfig& listener, const ListenerView& view) {
     constexpr const char* kClusterUsers = "sasl.plain.cluster.users.enable";
     const std::string own = absl::AsciiStrToLower(listener.name);
@@ -52,7 +52,7 @@ std::string plain_problem(const ListenerConfig& listener, const ListenerView& vi
                         tls ? absl::StrCat(" or set ", kClusterUsers, "=true") : "");
 }
 
-/// Why nobody could log in by the mechanism; empty: it can be served.
+/// Why no client could authenticate with the mechanism; empty if it is usable.
 std::string lacking(const std::string& mechanism, const ListenerConfig& listener,
                     const ListenerView& view) {
     if (mechanism == "GSSAPI") return "GSSAPI (Kerberos) is not served; leave it out";

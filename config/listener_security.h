@@ -5,8 +5,8 @@
 
 namespace config {
 
-/// Whether a listener for clients, or the one for nodes, has all that its protocol needs: keys, and
-/// mechanisms that somebody can log in by. The message begins with the option at fault.
+/// Checks that a listener has what its protocol needs: keys, and usable SASL mechanisms. The error
+/// message begins with the option at fault.
 base::Status check_client_listener(const ListenerConfig&, const Configs& static_configs);
 base::Status check_controller_listener(const ListenerConfig&, const Configs& static_configs);
 

@@ -9,7 +9,7 @@ namespace config {
 
 namespace {
 
-/// Blanks at the ends are no part of a value; nothing: there is no other part.
+/// The value without surrounding whitespace; nullopt if it is absent or blank.
 std::optional<std::string> text_of(const Configs& configs, Configs::const_iterator found) {
     if (found == configs.end()) return std::nullopt;
     std::string text = found->second;

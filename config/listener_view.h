@@ -8,23 +8,24 @@
 
 namespace config {
 
-/// The options of security as one listener has them: listener.name.NAME.OPTION goes before OPTION.
-/// Valid as long as the static configs of the node that it is made from.
+/// The security options of one listener: listener.name.NAME.OPTION overrides OPTION. The static
+/// configs must outlive the view.
 class ListenerView {
   public:
-    /// `listener`: its name, in any case.
+    /// `listener`: its name, case-insensitive.
     ListenerView(const Configs& static_configs, std::string_view listener);
-    /// The same for one mechanism of SASL, whose listener.name.NAME.MECHANISM.OPTION goes first.
+    /// The view for one SASL mechanism, in which listener.name.NAME.MECHANISM.OPTION takes
+    /// precedence.
     ListenerView of_mechanism(std::string_view mechanism) const;
 
-    /// As it was set; nothing: it was not, or to nothing.
+    /// The configured value; nullopt if the option is unset or blank.
     std::optional<std::string> set(std::string_view option) const;
-    /// Whether it was set to nothing, which switches some off.
+    /// Whether the option is set to a blank value, which disables some features.
     bool emptied(std::string_view option) const;
-    /// The elements of a list, set or by default.
+    /// The elements of a list option, or of its default.
     std::vector<std::string> list(std::string_view option) const;
-    /// The same for one mechanism of SASL: listener.name.NAME.MECHANISM.OPTION alone counts, as the
-    /// others would hold for mechanisms that they do not fit.
+    /// The value of listener.name.NAME.MECHANISM.OPTION only. There is no fallback, since the less
+    /// specific keys would also apply to mechanisms that they do not fit.
     std::optional<std::string> set(std::string_view mechanism, std::string_view option) const;
 
   private:

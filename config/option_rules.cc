@@ -25,7 +25,7 @@ constexpr UnservedRow kUnserved[] = {
      "it names a Java class"},
 };
 
-/// Protections that a running broker can't begin with. What asks for none is taken of it.
+/// Security settings that a running broker can't enable. Only the neutral value is accepted.
 constexpr UnservedRow kOnlyAtStart[] = {
     {"ssl.client.auth", "none", "it can only be changed by a restart"},
     {"sasl.enabled.mechanisms", "GSSAPI", "it can only be changed by a restart"},
@@ -48,7 +48,7 @@ std::optional<Unserved> unserved(std::string_view option) { return row_of(kUnser
 
 std::optional<std::string> cautious(std::string_view topic_option) {
     if (topic_option == "retention.ms" || topic_option == "retention.bytes") return "-1";
-    if (topic_option == "cleanup.policy") return "";  // neither is done
+    if (topic_option == "cleanup.policy") return "";  // neither delete nor compact
     return std::nullopt;
 }
 

@@ -7,24 +7,24 @@
 
 namespace config {
 
-/// Of an option that belongs to a feature which is not there.
+/// The restriction on an option whose feature is not supported.
 struct Unserved {
-    std::string harmless;  // the value that does without the feature: the only one that is taken
-    std::string why;       // what to say to others
+    std::string harmless;  // the only accepted value, which disables the feature
+    std::string why;       // the reason for rejecting other values
 };
-/// Nothing for other options. By name: one of a topic and one of brokers mean the same.
+/// Returns nullopt for unrestricted options. Topic and broker options of one name share a rule.
 std::optional<Unserved> unserved(std::string_view option);
 
-/// What a topic goes by where its stored value can't be read, as that of a later version, and the
-/// default could delete records. Nothing: the default.
+/// The value that a topic uses if its stored value can't be parsed, as after a downgrade, and the
+/// default could delete records. Returns nullopt if the default is safe.
 std::optional<std::string> cautious(std::string_view topic_option);
 
-/// Whether a value that is set of a broker at run time is kept and shown, but the broker goes by
-/// what it was started with.
+/// Whether a dynamic value of the option is stored and described, while the broker keeps using its
+/// static value.
 bool start_decides(std::string_view broker_option);
 
-/// Why the option does not take the text of a topic or a running broker: parse(), what is
-/// unserved(), and protections that only a start can begin with.
+/// Validates a dynamic topic or broker config. Rejects what parse() rejects, unsupported features,
+/// and security settings that need a restart.
 base::Status check_value(const base::Option&, std::string_view text);
 
 }  // namespace config

@@ -6,7 +6,7 @@
 
 namespace config {
 
-/// What a listener speaks: listener.security.protocol.map.
+/// A listener's security protocol, from listener.security.protocol.map.
 enum class Protocol : uint8_t { plaintext, ssl, sasl_plaintext, sasl_ssl };
 
 constexpr bool by_tls(Protocol p) { return p == Protocol::ssl || p == Protocol::sasl_ssl; }

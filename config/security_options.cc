@@ -18,7 +18,7 @@ using base::OptionScope::broker;
 
 constexpr std::string_view kJaas = "sasl.jaas.config";
 constexpr std::string_view kAuthorizer = "authorizer.class.name";
-/// What StandardAuthorizer was called while there was ZooKeeper.
+/// AclAuthorizer is the name of StandardAuthorizer in clusters with ZooKeeper.
 constexpr std::string_view kAuthorizers[] = {
     "", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "kafka.security.authorizer.AclAuthorizer"};
@@ -239,7 +239,7 @@ base::Status check_url(std::string_view url) {
     return base::invalid("it must begin with https://, http:// or file:");
 }
 
-/// Names of files are shown, and so would be what was meant to be in one: `secret` begins it.
+/// Rejects a file's content, recognized by `secret`, in place of its path: paths are not hidden.
 base::Status check_path(std::string_view path, std::string_view secret) {
     if (path.find(secret) == std::string_view::npos) return base::ok();
     return base::invalid("it is for the name of a file, not for what is in it");

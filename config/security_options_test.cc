@@ -202,7 +202,7 @@ TEST(SecurityOptions, NoMessageHasASecret) {
           "initial.users.file=admin=" + marker, "ssl.keystore.pasword=" + marker,
           "delegation.token.master.key=" + marker,
           "listener.name.plaintext.super.users.password=" + marker,
-          // The lines after one that lacks its backslash.
+          // Continuation lines after a missing backslash.
           marker + "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEA/+==", "\"" + marker + "\";"}) {
         const auto why = told(file);
         EXPECT_THAT(why, HasSubstr("file line 1: ")) << file;

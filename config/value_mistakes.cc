@@ -12,7 +12,7 @@ bool letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
 
 bool of_names(char c) { return letter(c) || (c >= '0' && c <= '9') || c == '.' || c == '-'; }
 
-/// "$HOME" of "$HOME/kafka", "${HOME}" and "$(hostname)" likewise; empty: no variable.
+/// The first shell variable, such as "$HOME", "${HOME}" or "$(hostname)"; empty if there is none.
 std::string_view variable_in(std::string_view text) {
     for (size_t at = text.find('$'); at != std::string_view::npos; at = text.find('$', at + 1)) {
         const char next = at + 1 < text.size() ? text[at + 1] : ' ';
@@ -28,7 +28,7 @@ std::string_view variable_in(std::string_view text) {
     return {};
 }
 
-/// What stands between two marks, with them; empty: nothing.
+/// The first text enclosed by the delimiters, including them; empty if there is none.
 std::string_view between(std::string_view text, std::string_view open, std::string_view close) {
     const auto from = text.find(open);
     if (from == std::string_view::npos) return {};

@@ -4,16 +4,15 @@
 
 namespace config {
 
-/// What a value still has that was meant to be gone before a node reads it: quotes, a variable of a
-/// shell, a template, a placeholder. "$HOME is for a shell to fill in; write what it stands for".
-/// Empty: nothing of that kind.
+/// Describes text that should have been removed or substituted before the node read the value:
+/// quotes, a shell variable, a template or a placeholder. Empty if there is none.
 std::string slip_in(std::string_view value);
 
-/// The same for a directory; also ~, a URI, and {host} where an absolute path would begin.
+/// Like value_mistake(), and also detects ~, a URI, and {host} at the start of a path.
 std::string slip_in_path(std::string_view path);
 
-/// A key that is no option, for messages. What can't be a name is hidden: it may be a line of a
-/// private key or a password, after one that lacks the backslash at its end.
+/// An unknown key, as error messages may show it. Text that can't be an option name is hidden: it
+/// may be a line of a private key or a password that follows a missing backslash.
 std::string shown_key(std::string_view key);
 
 }  // namespace config

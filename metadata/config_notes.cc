@@ -12,7 +12,7 @@ namespace {
 
 constexpr size_t kShown = 100;
 
-/// Why a stored value does not act; empty: it does. `option`: null if this version has none.
+/// Why this version can't use a stored value; empty if it can. `option` is null if it is unknown.
 std::string idle(const base::Option* option, const std::string& name, const std::string& value) {
     if (option == nullptr)
         return name.substr(0, kShown) + " is not known to this version, and has no effect";
@@ -24,7 +24,7 @@ std::string idle(const base::Option* option, const std::string& name, const std:
     return "";
 }
 
-/// Calls on(name, value) for what is not the same in `before`.
+/// Calls on(name, value) for each config that was added or changed.
 template <class On>
 void for_each_new(const config::Configs& before, const config::Configs& after, On on) {
     for (const auto& [name, value] : after)

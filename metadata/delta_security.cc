@@ -1,4 +1,4 @@
-// Records about who may log in, what they may do, and how much.
+// Replays the records of users, delegation tokens, ACLs and quotas.
 #include <cmath>
 #include <utility>
 
@@ -80,7 +80,7 @@ base::Status Delta::set_delegation_token(const v1::DelegationToken& r) {
 void Delta::apply_rights() {
     if (quotas_) next_.quotas_ = std::exchange(quotas_, nullptr);
     if (acls_.empty()) return;
-    // All at once, since each change copies the table.
+    // Apply all changes together, since each update copies the table.
     std::vector<rights::Acl> added, removed;
     for (auto& [acl, stays] : std::exchange(acls_, {})) (stays ? added : removed).push_back(acl);
     next_.acls_ = std::make_shared<const rights::Acls>(

@@ -98,8 +98,8 @@ base::Status check_supported(const v1::Record& r) {
         return newer("a quota of an unknown kind");
     if (!r.has_feature_level() || r.feature_level().level() == 0) return base::ok();
     const int32_t level = r.feature_level().level();
-    if (level < 0 || level > INT16_MAX) return base::ok();  // is refused as what it is
-    // What the records after it mean is unknown here.
+    if (level < 0 || level > INT16_MAX) return base::ok();  // replay rejects it as invalid
+    // This version could not interpret the records that follow an unsupported level.
     const auto why = misfit("this version of Moldau", supported_features(),
                             {{r.feature_level().name(), static_cast<int16_t>(level)}});
     return why ? base::precondition(*why) : base::ok();

@@ -6,9 +6,9 @@
 
 namespace metadata {
 
-/// What a replica's log holds, as reported to the controller while its partition has no leader.
+/// A summary of a replica's log, reported to the controller while the partition has no leader.
 struct LogReport {
-    /// Where the records of one leader epoch end.
+    /// The end offset of one leader epoch.
     struct Epoch {
         base::LeaderEpoch epoch = -1;
         base::Offset end = 0;
@@ -19,13 +19,13 @@ struct LogReport {
 
     base::BrokerId broker{-1};
     base::Offset start = 0;
-    /// The synced end; with write.caching the log end offset.
+    /// The synced end offset, or the log end offset with write.caching.
     base::Offset end = 0;
     /// The newest epochs that have records below `end`, newest first.
     std::vector<Epoch> epochs = {};
     /// Recovery found no sign that synced records are missing.
     bool intact = true;
-    /// It syncs records before it acknowledges them: write.caching is off.
+    /// The replica syncs records before it acknowledges them: write.caching is off.
     bool durable = true;
 
     base::LeaderEpoch last_epoch() const { return epochs.empty() ? -1 : epochs.front().epoch; }

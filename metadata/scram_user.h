@@ -7,7 +7,7 @@
 
 namespace metadata {
 
-/// What the cluster keeps of a user that logs in by SCRAM: a credential for each mechanism.
+/// A SCRAM user, with one stored credential per mechanism.
 struct ScramUser {
     std::map<identity::Hash, identity::ScramCredential> credentials;
 
@@ -18,7 +18,7 @@ struct ScramUser {
 constexpr int8_t mechanism_of(identity::Hash hash) {
     return hash == identity::Hash::sha256 ? 1 : 2;
 }
-/// Nothing for a number without a mechanism.
+/// Returns nullopt for an unknown mechanism number.
 constexpr std::optional<identity::Hash> scram_hash(int32_t mechanism) {
     for (const auto hash : {identity::Hash::sha256, identity::Hash::sha512})
         if (mechanism_of(hash) == mechanism) return hash;

@@ -131,7 +131,7 @@ TEST(SecurityRecords, WhatOnlyANewerVersionKnowsIsNotTakenForDamage) {
             << r.ShortDebugString();
 }
 
-// Bytes as the first version with these records has stored them.
+// The bytes are those written by the first version that had these records.
 TEST(SecurityRecords, StoredOnesKeepTheirMeaning) {
     const std::pair<std::string, v1::Record> stored[] = {
         {"62240a03616e6e10011a1b0a0473616c741204006b65791a0a736572766572206b6579208020",

@@ -95,8 +95,8 @@ base::Status Access::add_mechanism(OfListener& to, const config::ListenerView& o
     return base::ok();
 }
 
-/// Only the controller listener can try a certificate, on other nodes. A listener that reads the
-/// same file waits for its verdict: clients are likely to refuse what nodes refuse.
+/// Only the controller listener can test a new certificate against other nodes. Listeners that read
+/// the same file wait for its result, since clients would probably reject what nodes reject.
 void Access::follow_controller_listener(const std::string& name) {
     const ListenerKeys* controller = keys(name);
     if (controller == nullptr) return;

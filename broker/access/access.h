@@ -23,25 +23,25 @@ class Timer;
 
 namespace broker {
 
-/// Who gets in at which listener: its keys, and how its clients log in.
+/// The authentication setup of each listener: its TLS keys and its SASL mechanisms.
 class Access {
   public:
-    /// kInvalidArgument names the option that can't be right. The settings outlive it.
+    /// kInvalidArgument names the invalid option. The settings must outlive the result.
     static base::Result<std::unique_ptr<Access>> open(const Settings&);
     ~Access();
 
-    /// Null: the listener speaks no TLS.
+    /// Null if the listener does not use TLS.
     ListenerKeys* keys(std::string_view listener) const;
 
-    /// Of each listener that speaks TLS. From any thread.
+    /// One entry per TLS listener. Thread-safe.
     std::vector<CertificateStatus> certificates() const;
 
-    /// Who shows this certificate there; null: it has shown none. kPermissionDenied if it has no
-    /// name that ssl.principal.source asks for, or no rule of ssl.principal.mapping.rules fits.
+    /// The principal of a client certificate; anonymous for null. kPermissionDenied if it has none
+    /// of the names in ssl.principal.source, or no rule of ssl.principal.mapping.rules matches.
     base::Result<Who> owner(std::string_view listener, const X509* certificate) const;
 
-    /// How clients log in there by SASL. `image` gives the newest one, with its users, on the
-    /// thread of the connections that use it.
+    /// The listener's SASL mechanisms. `image` returns the current image, for its users, and is
+    /// called on the thread of the connections that use the rules.
     using GetImage = std::function<metadata::ImagePtr()>;
     identity::LoginRules logins(std::string_view listener, const GetImage& image) const;
 
@@ -53,7 +53,7 @@ class Access {
         std::vector<std::string> mechanisms;
         identity::JaasLogin plain;
         bool plain_cluster_users = false;                            // never without TLS
-        std::unique_ptr<IssuerKeys> issuer;                          // of tokens for OAUTHBEARER
+        std::unique_ptr<IssuerKeys> issuer;                          // for OAUTHBEARER
         std::map<std::string, int64_t, std::less<>> max_session_ms;  // by mechanism
     };
     Access();
@@ -65,9 +65,9 @@ class Access {
     void renew_keys();
 
     std::map<std::string, OfListener, std::less<>> listeners_;
-    ListenerKeys* followed_ = nullptr;    // the controller listener's, if others wait for them
+    ListenerKeys* followed_ = nullptr;    // the controller listener's, if others follow it
     std::string token_key_;               // delegation.token.secret.key
-    std::unique_ptr<io::Shards> shards_;  // null: there is nothing to renew
+    std::unique_ptr<io::Shards> shards_;  // null if there are no keys to renew
     std::unique_ptr<io::Timer> timer_;
 };
 

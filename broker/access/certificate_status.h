@@ -11,11 +11,11 @@ namespace broker {
 struct CertificateStatus {
     std::string listener;
     std::vector<identity::Expiry> expiries;
-    /// Why files that have changed are not in use; empty: they are.
+    /// Why the changed files are not in use; empty if they are.
     std::string keys_rejected;
     std::string crl_rejected;
 
-    /// What an operator has to act on, a sentence each.
+    /// The problems that need an operator's attention, one sentence each.
     std::vector<std::string> warnings(base::TimestampMs now) const {
         std::vector<std::string> out;
         const auto add = [&](const char* event, const std::string& text) {

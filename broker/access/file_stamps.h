@@ -4,7 +4,8 @@
 
 namespace broker {
 
-/// What changes whenever the files do, also where they are links, as in Kubernetes' volumes.
+/// A string that changes whenever one of the files does. Follows symlinks, which Kubernetes volumes
+/// use.
 std::string stamps_of(const std::vector<std::string>& files);
 
 }  // namespace broker

@@ -73,7 +73,7 @@ void IssuerKeys::fetched(const base::Status& status) {
 
 void IssuerKeys::log_change(const base::Status& status) {
     const std::string why = base::message(status);
-    // libcurl adds how long it has tried, which differs each time.
+    // Strip the elapsed time that libcurl appends, which differs on every attempt.
     const std::string failure = why.substr(0, why.find(" after "));
     if (std::exchange(logged_failure_, failure) == failure) return;
     if (status.ok()) spdlog::info("keys for OAUTHBEARER were read from {}", endpoint_.name());

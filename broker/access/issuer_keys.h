@@ -17,16 +17,16 @@ class Timer;
 
 namespace broker {
 
-/// Log-ins by OAUTHBEARER: the issuer's keys, and the rules for a token's claims. It refreshes the
-/// keys on threads of its own, so an issuer that hangs delays nothing else.
+/// OAUTHBEARER authentication: the issuer's keys, and the rules for a token's claims. The keys are
+/// refreshed on dedicated threads, so an issuer that hangs delays nothing else.
 class IssuerKeys {
   public:
     /// Blocks for the first fetch. kInvalidArgument: an option is wrong, or a file has no keys. A
-    /// URL that fails is logged and retried; until it answers no token is accepted.
+    /// URL that fails is logged and retried, and no token is accepted until a fetch succeeds.
     static base::Result<std::unique_ptr<IssuerKeys>> open(const config::ListenerView&);
     ~IssuerKeys();
 
-    /// Log-ins on any thread. Outlives them.
+    /// The mechanism may be used on any thread. This object must outlive its log-ins.
     identity::BeginMechanism logins();
 
   private:
@@ -40,7 +40,7 @@ class IssuerKeys {
     const JwksEndpoint endpoint_;
     const identity::TokenRules rules_;
     std::atomic<std::shared_ptr<const identity::KeySet>> keys_;
-    std::atomic<bool> key_missing_ = false;  // a token has named one since the last fetch began
+    std::atomic<bool> key_missing_ = false;  // an unknown key was seen since the last fetch began
     std::atomic<bool> stopping_ = false;
     std::unique_ptr<io::Shards> shards_;
     // On the shard:

@@ -67,7 +67,7 @@ base::Result<std::string> download_jwks(const std::string& url, const io::tls::M
                                                                     &curl_easy_cleanup);
     CURL* curl = owner.get();
     CHECK(curl != nullptr);
-    // Keys that were asked for over TLS never arrive without it.
+    // Never follow a redirect from https to plain http.
     const char* protocols = url.starts_with("https:") ? "https" : "http,https";
     curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, protocols);

@@ -30,7 +30,7 @@ class JwksEndpoint {
     identity::JaasLogin jaas_;  // empty unless the URL is https
 };
 
-/// Without user, password and query.
+/// Returns the URL without its user, password and query.
 std::string url_without_secrets(std::string_view url);
 
 }  // namespace broker

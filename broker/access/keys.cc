@@ -65,7 +65,8 @@ void ListenerKeys::renew_if_changed() {
 
 void ListenerKeys::renew_keys(const Hooks& hooks) {
     const std::string stamps = stamps_of(loaded()->files);
-    // What was refused may have been half of a renewal, which can end without another stamp.
+    // Retry after a rejection: the renewal may have been incomplete, and can finish without
+    // changing a stamp.
     if (stamps == stamps_ && refused_.empty()) return;
     stamps_ = stamps;
     auto read = this->read();

@@ -16,38 +16,38 @@
 
 namespace broker {
 
-/// The keys that one listener shows, and the certificates that it trusts: its ssl.* options. New
-/// files are taken over for the connections that begin from then on.
+/// One listener's TLS identity and trusted certificates, from its ssl.* options. Changed files are
+/// reloaded, and apply to new connections.
 class ListenerKeys {
   public:
-    /// For libraries that take no context, such as gRPC.
+    /// For libraries that accept no TLS context, such as gRPC.
     struct Pem {
         std::string key;  // not encrypted
         std::string certificates;
-        std::string trusted;  // empty: what the system trusts
+        std::string trusted;  // empty: the system's trust store
     };
-    /// The content of the files at one time.
+    /// A snapshot of the files' content.
     struct Loaded {
         std::shared_ptr<const io::tls::Context> context;
         Pem pem;
-        std::vector<identity::Certificate> chain;  // its own first
+        std::vector<identity::Certificate> chain;  // leaf first
         std::vector<identity::Certificate> trusted;
         std::vector<identity::Expiry> expiries;
-        std::vector<std::string> files;  // that of the key first, unless the key is in an option
+        std::vector<std::string> files;  // the key file first, unless the key is inline
     };
     /// Called by renew_if_changed(); either may be empty.
     struct Hooks {
-        /// An error rejects the renewal, which is tried again at the next call.
+        /// An error rejects the renewal, which is retried on the next call.
         std::function<base::Status(const Loaded& before, const Loaded& after)> try_renewal = {};
-        /// At the end of each call, whether or not anything has changed.
+        /// Runs at the end of each call, whether or not anything has changed.
         std::function<void(const ListenerKeys&)> after_check = {};
     };
 
-    /// kInvalidArgument names the option and the file. The configs outlive it.
+    /// kInvalidArgument names the option and the file. The configs must outlive the result.
     static base::Result<std::unique_ptr<ListenerKeys>> open(const config::Configs&,
                                                             const std::string& listener);
 
-    /// From any thread.
+    /// Thread-safe.
     std::shared_ptr<const Loaded> loaded() const { return now_.load(); }
     std::shared_ptr<const io::tls::Context> context() const { return loaded()->context; }
     /// Null without ssl.crl.location.
@@ -55,8 +55,8 @@ class ListenerKeys {
     CertificateStatus status() const { return *status_.load(); }
     void set_hooks(Hooks hooks) { hooks_ = std::make_shared<const Hooks>(std::move(hooks)); }
 
-    /// Takes over files that have changed, if they are in order; if not, says so in the log, and
-    /// the old ones stay. Warns of what expires. Blocks; one call at a time.
+    /// Reloads changed files if they are valid; otherwise logs why and keeps the old keys. Warns
+    /// about expiring certificates. Blocks; calls must not overlap.
     void renew_if_changed();
 
   private:
@@ -74,8 +74,8 @@ class ListenerKeys {
     std::atomic<std::shared_ptr<const Loaded>> now_;
     std::atomic<std::shared_ptr<const CertificateStatus>> status_;
     std::atomic<std::shared_ptr<const Hooks>> hooks_{std::make_shared<const Hooks>()};
-    std::string stamps_;          // of the files, when they were looked at last
-    std::string refused_;         // why those of now were not taken over
+    std::string stamps_;          // of the files, at the last check
+    std::string refused_;         // why the current files were rejected
     std::string expiry_warning_;  // the last one logged
     base::InstantMs warned_at_ = 0;
 };

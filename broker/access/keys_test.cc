@@ -26,7 +26,7 @@ class ListenerKeysTest : public testing::Test {
         ASSERT_TRUE(made.ok()) << made.status();
         write(identity::to_pem(*made->key) + identity::to_pem(made->chain));
     }
-    /// As tools do it: whoever looks sees the old file or the new one.
+    /// Replaces the file atomically, as certificate tools do.
     void write(const std::string& text) {
         const std::string path = configs["ssl.keystore.location"];
         std::ofstream(path + ".new") << text;
@@ -66,7 +66,7 @@ TEST_F(ListenerKeysTest, KeepsTheOldOneWhileTheNewOneIsOfNoUse) {
     write("half of a fi");
     (*keys)->renew_if_changed();
     EXPECT_EQ((*keys)->context(), before);
-    issue("broker-2");  // another subject than clients and ACLs know
+    issue("broker-2");  // not the subject that clients and ACLs know
     (*keys)->renew_if_changed();
     EXPECT_EQ((*keys)->context(), before);
     issue("broker-1", {"localhost", "broker-1.example.org"});

@@ -13,16 +13,16 @@ namespace {
 
 constexpr std::chrono::milliseconds kWrongPasswordDelay{100};
 
-/// One guest has as many addresses of IPv6 as it likes, but all in one network.
+/// Reduces an IPv6 address to its /64, since one host can use any number of addresses in it.
 std::string network_of(const std::string& address) {
     in6_addr parsed{};
     if (::inet_pton(AF_INET6, address.c_str(), &parsed) != 1) return address;
     return {reinterpret_cast<const char*>(&parsed), sizeof parsed / 2};
 }
 
-/// The user whose credential an unknown name is checked against: always the same for a name, and
-/// chosen by a secret. Users differ in hash and iterations, so any fixed cost would tell them from
-/// unknown names. `users` is not empty.
+/// The user whose credential an unknown name is checked against, chosen by a keyed hash of the
+/// name. Users differ in hash and iterations, so a fixed cost would reveal which names are unknown.
+/// `users` is not empty.
 const metadata::ScramUser& decoy_for(const Passwords::Users& users, const std::string& name) {
     auto at = users.begin();
     const std::string& secret = at->value->credentials.begin()->second.server_key;

@@ -13,10 +13,10 @@
 
 namespace broker {
 
-/// Checks clear-text passwords (HTTP Basic, SASL PLAIN) against the cluster's SCRAM credentials.
-/// Each takes milliseconds of a processor, so they run on the pool, one at a time. After a wrong
-/// password its address is delayed, and no other. An IPv6 network of 64 bits counts as one address.
-/// Lives on the first shard.
+/// Checks clear-text passwords (HTTP Basic, SASL PLAIN) against the cluster's SCRAM credentials. A
+/// check costs milliseconds of CPU, so checks run on the pool, one at a time. A wrong password
+/// delays further checks from its address only. An IPv6 /64 counts as one address. Lives on the
+/// first shard.
 class Passwords {
   public:
     using Users = metadata::PersistentMap<std::string, std::shared_ptr<const metadata::ScramUser>>;
@@ -30,16 +30,16 @@ class Passwords {
         std::string name;
         std::string password;
     };
-    /// An unknown user is `wrong`, after the same work as for a known one. `busy`: over the limits,
-    /// and not checked.
+    /// An unknown user is `wrong`, after the same work as for a known one. `busy`: a limit was
+    /// exceeded, and the password was not checked.
     enum class Verdict : uint8_t { right, wrong, busy };
     using Done = base::Function<void(Verdict)>;
 
-    /// The shards outlive it.
+    /// The shards must outlive this object.
     Passwords(io::Shards& shards, Limits limits) : shards_(shards), limits_(limits) {}
     ~Passwords() { stop(); }
 
-    /// From any shard. `done` runs on the first one, now or later; not after stop().
+    /// Thread-safe. `done` runs on the first shard, possibly inline, and never after stop().
     void check(Attempt, Done done);
     void stop();
 

@@ -18,7 +18,7 @@ class PasswordsTest : public ::testing::Test {
         }
     }
 
-    /// Its verdict is appended to `verdicts_`: + right, - wrong, ! busy.
+    /// Appends the verdict to `verdicts_`: + correct, - wrong, ! busy.
     void check(const std::string& address, const std::string& name, const std::string& password) {
         passwords_.check({address, users_, name, password}, [this](Passwords::Verdict verdict) {
             verdicts_ += "+-!"[static_cast<size_t>(verdict)];
@@ -62,7 +62,7 @@ TEST_F(PasswordsTest, AWrongOneDelaysOnlyItsAddress) {
 }
 
 TEST_F(PasswordsTest, TheQueueIsBoundedForEachNetworkAndInAll) {
-    check("10.0.0.1", "ann", "ann");  // is being checked
+    check("10.0.0.1", "ann", "ann");  // in progress
     for (const char* address : {"2001:db8::1", "2001:db8::2", "2001:db8::3"})
         check(address, "ann", "ann");
     EXPECT_EQ(verdicts_, "!");

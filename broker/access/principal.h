@@ -5,16 +5,16 @@
 
 namespace broker {
 
-/// Who a connection belongs to.
+/// The identity of a connection's client.
 struct Who {
     std::string principal = "User:ANONYMOUS";
     /// "Group:name" principals, from the token of an OAUTHBEARER log-in.
     std::vector<std::string> groups;
-    /// By a delegation token, which may not make others.
+    /// Authenticated by a delegation token, and so not allowed to create further tokens.
     bool by_token = false;
-    /// By SASL, or a certificate of its own: who is told a secret has to be known.
+    /// Authenticated by SASL or a client certificate. Only such clients are sent secrets.
     bool known = false;
-    /// Another broker of the cluster, which has decided on what its client may do.
+    /// Another broker of the cluster, which has already authorized its client's request.
     bool node = false;
 };
 

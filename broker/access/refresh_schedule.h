@@ -15,7 +15,7 @@ class RefreshSchedule {
         int64_t backoff_ms = 0;
         int64_t max_backoff_ms = 0;
     };
-    /// Whatever the options say, the issuer is not polled in a tight loop.
+    /// Keeps the issuer from being polled in a tight loop, whatever the options are.
     static constexpr int64_t min_delay_ms = 10;
 
     explicit RefreshSchedule(const Settings& settings)
@@ -29,15 +29,15 @@ class RefreshSchedule {
             ok ? 0 : std::min(std::max(first_backoff_ms_, 2 * backoff_ms_), max_backoff_ms_);
     }
 
-    /// `key_missing`: a token has named an unknown key since the last fetch. Anybody can send one,
-    /// so it causes at most one fetch per maximum backoff.
+    /// `key_missing`: a token has named an unknown key since the last fetch. Any client can send
+    /// such a token, so it causes at most one fetch per maximum backoff.
     base::InstantMs next(bool key_missing) const {
         if (backoff_ms_ > 0) return last_ + backoff_ms_;
         return last_ + (key_missing ? max_backoff_ms_ : refresh_ms_);
     }
 
   private:
-    /// The options go up to INT64_MAX, which no clock can add.
+    /// The options allow INT64_MAX, which would overflow when added to a time.
     static int64_t bounded(int64_t ms) {
         constexpr int64_t year_ms = int64_t{365} * 86'400'000;
         return std::clamp(ms, min_delay_ms, year_ms);

@@ -17,7 +17,7 @@ base::Status RevocationFile::load(Authorities authorities) {
 }
 
 void RevocationFile::reload_if_changed(Authorities authorities) {
-    // A rejected list may become valid by a change of the authorities.
+    // A rejected list may become valid when the trusted authorities change.
     if (stamps_of({path_}) == stamps_ && rejected_.empty()) return;
     const std::string why = base::message(load(authorities));
     if (why.empty())

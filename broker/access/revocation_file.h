@@ -9,8 +9,8 @@
 
 namespace broker {
 
-/// A listener's ssl.crl.location. It is reloaded apart from the keys, so that a revocation takes
-/// effect while a renewal is rejected.
+/// A listener's ssl.crl.location. It is reloaded independently of the keys, so that a revocation
+/// takes effect even while a renewal is rejected.
 class RevocationFile {
   public:
     using Authorities = std::span<const identity::Certificate>;
@@ -18,14 +18,15 @@ class RevocationFile {
     RevocationFile(std::string listener, std::string path)
         : listener_(std::move(listener)), path_(std::move(path)) {}
 
-    /// kInvalidArgument names the option and the file. Blocks; one call at a time.
+    /// kInvalidArgument names the option and the file. Blocks; calls must not overlap.
     base::Status load(Authorities);
-    /// The same if the file has changed. After an error, which is logged, the last list stays.
+    /// Calls load() if the file has changed. An error is logged, and the previous list stays in
+    /// use.
     void reload_if_changed(Authorities);
-    /// That error; empty: the file is in use.
+    /// The error of the last reload; empty if the file is in use.
     const std::string& rejected() const { return rejected_; }
 
-    /// Has a list once load() has succeeded. From any thread.
+    /// Holds a list once load() has succeeded. Thread-safe.
     std::shared_ptr<const io::tls::Revocations> current() const { return current_; }
 
   private:

@@ -22,11 +22,11 @@ const ScramCredential* credential(const metadata::ScramUser& user, Hash hash) {
     return found == user.credentials.end() ? nullptr : &found->second;
 }
 
-/// How the users of a mechanism look to strangers, and what makes unknown ones look alike.
+/// The data from which credentials for unknown users are faked, so that they resemble real ones.
 struct Known {
-    Users users;  // that the rest was made of
+    Users users;  // from which the fields below were derived
     std::set<identity::ScramLooks> looks;
-    std::string first_key;  // empty: there are none
+    std::string first_key;  // empty if no user has this mechanism
 
     void look_at(const Users& now, Hash hash) {
         if (users.same_as(now)) return;
@@ -40,7 +40,7 @@ struct Known {
             looks.insert(identity::looks_of(*one));
         }
     }
-    /// All nodes have it, and where there are users, no client does.
+    /// A value that all nodes share and, once there are users, no client knows.
     const std::string& secret(const metadata::Image& image) const {
         return first_key.empty() ? image.cluster_id() : first_key;
     }

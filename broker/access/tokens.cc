@@ -18,8 +18,8 @@ std::optional<ScramCredential> Tokens::credential(const metadata::Image& image,
     return made_[id] = make(id);
 }
 
-/// Its salt looks like those of Kafka's tools, as salts of unknown tokens do, and is the same on
-/// all nodes.
+/// The salt is the same on all nodes. Like the fake salts of unknown tokens, it has the format that
+/// Kafka's tools produce.
 ScramCredential Tokens::make(const std::string& id) const {
     const std::string salted = std::to_string(identity::size_of(hash_)) + " salt of " + id;
     return identity::to_credential(

@@ -8,17 +8,17 @@
 
 namespace broker {
 
-/// How holders of delegation tokens log in by one mechanism of SCRAM. Of one shard.
+/// The SCRAM credentials of delegation tokens, for one mechanism. Used by one shard.
 class Tokens {
   public:
-    /// `secret_key`: delegation.token.secret.key; empty: there are no tokens.
+    /// `secret_key`: delegation.token.secret.key; empty if tokens are disabled.
     Tokens(identity::Hash hash, std::string secret_key)
         : hash_(hash), secret_key_(std::move(secret_key)) {}
 
-    /// What proves the token; nothing: there is none.
+    /// Returns nullopt if there is no such token.
     std::optional<identity::ScramCredential> credential(const metadata::Image&,
                                                         const std::string& id);
-    /// Whom it proves.
+    /// The user that the token authenticates.
     static std::optional<identity::Proven> owner(const metadata::Image&, const std::string& id);
 
   private:
@@ -26,7 +26,7 @@ class Tokens {
 
     const identity::Hash hash_;
     const std::string secret_key_;
-    /// Those made so far, as each takes a millisecond or more.
+    /// Cached, since deriving a credential takes a millisecond or more.
     std::map<std::string, identity::ScramCredential> made_;
 };
 

@@ -14,8 +14,8 @@
 #include "kafka/messages/write_txn_markers.h"
 #include "metadata/image.h"
 
-/// The changes that the controller decides. It may deny them too, so their denials are taken from
-/// the response.
+/// The changes that the controller decides. The controller may deny them too, so denials are read
+/// from the response.
 #define MOLDAU_AUDITED_AT_CONTROLLER(X) \
     X(AddRaftVoter)                     \
     X(AlterClientQuotas)                \
@@ -36,8 +36,8 @@
     X(UnregisterBroker)                 \
     X(UpdateFeatures)
 
-/// The changes that a leader or a coordinator makes. Their denials are recorded where the right is
-/// checked, as those of reads are.
+/// The changes that a leader or a coordinator makes. Their denials, like those of reads, are
+/// recorded where the ACL is checked.
 #define MOLDAU_AUDITED_AT_BROKER(X) \
     X(AlterReplicaLogDirs)          \
     X(DeleteGroups)                 \
@@ -53,12 +53,12 @@ struct Change {
     std::string resource_type;
     std::string resource;
     Details details = {};
-    /// Nothing: the response has no result for it.
+    /// Unset if the response has no result for the resource.
     std::optional<kafka::ErrorCode> error = std::nullopt;
 };
 
 struct ChangeSink {
-    const metadata::Image& image;  // from before the change: resolves the ids of topics and tokens
+    const metadata::Image& image;  // before the change; resolves topic and token ids
     std::function<void(Change)> add;
 };
 

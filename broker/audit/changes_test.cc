@@ -14,7 +14,7 @@ using testing::ElementsAre;
 
 constexpr base::TopicId kOrders{0, 7};
 
-/// "topic:orders NONE key=value", in a cluster with that topic.
+/// Formats each change as "topic:orders NONE key=value". The cluster has that topic.
 template <class Request, class Response>
 std::vector<std::string> described(const Request& request, const Response& response) {
     metadata::Delta delta(metadata::Image::empty());

@@ -19,7 +19,7 @@ std::string code_name(int8_t code) {
     return std::string(rights::name(static_cast<Enum>(code)));
 }
 
-/// The resource is the one that the ACL is about, so that the history of a topic has its ACLs.
+/// Uses the ACL's resource as the event's, so that a topic's history includes its ACLs.
 template <class Acl>
 Change acl_change(const Acl& acl, int8_t pattern_type) {
     return {absl::AsciiStrToLower(code_name<rights::ResourceType>(acl.resource_type)),
@@ -56,7 +56,7 @@ std::string scram_mechanism(int8_t code) {
     return code == 1 ? "SCRAM-SHA-256" : code == 2 ? "SCRAM-SHA-512" : "unknown";
 }
 
-/// The request names the token by its secret, and the record by its id.
+/// The request identifies the token by its secret; the audit record uses its id instead.
 void describe_token_change(const base::Bytes& hmac, int64_t period_ms, kafka::ErrorCode error,
                            const ChangeSink& sink) {
     const auto* id = sink.image.token_ids().find(metadata::token_digest(base::as_text(hmac)));
@@ -78,7 +78,7 @@ void describe(const kafka::CreateAclsRequest& request, const kafka::CreateAclsRe
     }
 }
 
-/// Each ACL that was deleted; the filter where that failed or is not known.
+/// Adds each deleted ACL, or the filter if the deletion failed or its result is unknown.
 void describe(const kafka::DeleteAclsRequest& request, const kafka::DeleteAclsResponse& response,
               const ChangeSink& sink) {
     for (size_t i = 0; i < request.filters.size(); ++i) {
@@ -153,7 +153,8 @@ void describe(const kafka::UpdateFeaturesRequest& request,
     for (const auto& update : request.feature_updates) {
         Change change = results.of(
             {"feature", update.feature, {{"level", std::to_string(update.max_version_level)}}});
-        if (!change.error) change.error = response.error_code;  // version 2 has no rows
+        // version 2 has no per-feature results
+        if (!change.error) change.error = response.error_code;
         sink.add(std::move(change));
     }
 }

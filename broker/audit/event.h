@@ -9,21 +9,21 @@
 #include "base/time.h"
 #include "kafka/errors.h"
 
-/// The audit trail: who changed or was denied what, when and from where.
+/// The audit trail: a record of changes, denials and log-ins, with principal, time and address.
 namespace broker::audit {
 
-/// Each has its own queue and its own partition, whose index is the value. So a flood of one kind
-/// neither delays nor pushes out the others.
+/// Each category has its own queue and its own partition, whose index is the enum's value, so a
+/// flood of one category neither delays nor evicts the others.
 enum class Category : uint8_t { changes = 0, offsets = 1, logins = 2, refusals = 3 };
 inline constexpr size_t kCategories = 4;
 std::string_view name(Category);
 
 enum class Outcome : uint8_t {
     succeeded,
-    denied,   // for lack of a right
+    denied,   // by the authorizer
     failed,   // for any other reason
     unknown,  // the change may have been applied
-    dropped,  // stands for events that were not recorded
+    dropped,  // a summary of events that were not recorded
 };
 std::string_view name(Outcome);
 Outcome outcome_of(kafka::ErrorCode);
@@ -48,23 +48,23 @@ struct Event {
     std::string resource = {};
     Outcome outcome = Outcome::succeeded;
     kafka::ErrorCode error = kafka::ErrorCode::none;
-    uint64_t count = 1;  // of the events that it stands for
+    uint64_t count = 1;  // the number of events that this one represents
     Details details = {};
 };
 
 Event login_succeeded(Client, std::string_view mechanism);
-/// The client's principal is the one that it claimed. It must be empty unless that user exists:
-/// people type their password as their name.
+/// The client's principal is the one that it claimed. It must be empty unless that user exists,
+/// because people sometimes type their password into the name field.
 Event login_failed(Client, std::string_view mechanism, std::string_view reason);
 
 Category category_of(const Event&);
 
 /// Truncates the text that clients choose, so that an event has a bounded size.
 void clip(Event&);
-/// Roughly that of its record, and of the event in memory.
+/// The approximate size of the event, both as a record and in memory.
 size_t size_bytes(const Event&);
 
-/// The value of its record, as docs/security.md describes it. Always valid JSON on one line.
+/// The record's value, as docs/security.md describes it. Always valid JSON on one line.
 std::string to_json(const Event&, int32_t broker, std::string_view id);
 
 }  // namespace broker::audit

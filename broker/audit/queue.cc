@@ -12,7 +12,7 @@ namespace {
 
 std::string source_key(const Client& client) { return client.address + " " + client.principal; }
 
-/// Equal for events that differ only in time and details. Text that clients choose has its length.
+/// Equal for events that differ only in time and details. Client-chosen text is length-prefixed.
 std::string fold_key(const Event& event) {
     const Client& client = event.client;
     return fmt::format("{} {} {} {} {} {} {}:{}{}:{}{}", name(event.outcome),

@@ -9,13 +9,13 @@
 
 namespace broker::audit {
 
-/// The results in a response by resource, as their order need not be that of the request.
+/// A response's results, indexed by resource, since their order may differ from the request's.
 class Results {
   public:
-    /// `overall`: the error of the whole response, where it has one.
+    /// `overall`: the response's top-level error, if it has one.
     explicit Results(kafka::ErrorCode overall = kafka::ErrorCode::none) : overall_(overall) {}
 
-    /// Of several results for one key, one that may have changed something counts.
+    /// If a key has several results, one that may have changed something wins.
     void add(const std::string& key, kafka::ErrorCode code) {
         auto& known = results_.try_emplace(key, Result{code, {}}).first->second;
         if (code == kafka::ErrorCode::none ||
@@ -27,7 +27,7 @@ class Results {
         if (code != kafka::ErrorCode::none) results_.at(key).failed.emplace(partition, code);
     }
 
-    /// The change with its result, and with the errors of partitions that differ from that.
+    /// Returns the change with its result, and with the partition errors that differ from it.
     Change of(const std::string& key, Change change) const {
         if (overall_ != kafka::ErrorCode::none) change.error = overall_;
         const auto found = results_.find(key);
@@ -39,7 +39,7 @@ class Results {
                                             kafka::name(code));
         return change;
     }
-    /// The same where the key is the resource's name.
+    /// Uses the resource's name as the key.
     Change of(Change change) const {
         const std::string key = change.resource;
         return of(key, std::move(change));

@@ -15,10 +15,10 @@ namespace {
 
 constexpr int8_t kTopicResource = 2;
 
-/// Includes all that decides whether records are accepted and kept: otherwise a change of the
-/// cluster-wide defaults would reach the topic.
+/// Includes every config that affects whether records are accepted and retained, so that changes of
+/// the cluster-wide defaults can't affect the topic.
 std::map<std::string, std::string> wanted_configs(const config::ConfigView& view) {
-    constexpr int64_t segments = 16;  // retention deletes whole ones
+    constexpr int64_t segments = 16;  // retention deletes whole segments
     const int64_t retention_bytes = view.broker_int("audit.retention.bytes");
     const int64_t segment_bytes = std::min<int64_t>(retention_bytes / segments, 1 << 30);
     const std::string any_time = std::to_string(std::numeric_limits<int64_t>::max());

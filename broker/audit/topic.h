@@ -15,11 +15,11 @@ namespace broker::audit {
 bool enabled(const Settings&);
 
 kafka::CreateTopicsRequest create_topic_request(const Settings&, const metadata::Image&);
-/// Sets the topic's configs as this broker's options say. Nothing if it has them.
+/// A request that aligns the topic's configs with this broker's options; nullopt if they match.
 std::optional<kafka::IncrementalAlterConfigsRequest> update_configs_request(const Settings&,
                                                                             const metadata::Image&);
 
-/// Why no client may make this change; nothing for other resources than the audit topic.
+/// The error for a client that alters the audit topic's configs; nullopt for other resources.
 std::optional<kafka::Error> why_configs_fixed(
     const kafka::AlterConfigsRequest::AlterConfigsResource&);
 std::optional<kafka::Error> why_configs_fixed(

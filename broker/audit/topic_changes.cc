@@ -19,7 +19,7 @@ std::string id_list(const std::vector<int32_t>& ids) {
     return fmt::format("{}", fmt::join(ids, ","));
 }
 
-/// Shown only if the option is known to be no secret. A URL may have a password in it.
+/// Hides the value unless the option is known not to be secret. A URL may contain a password.
 std::string shown_value(const std::string& name, const std::optional<std::string>& value) {
     if (!value) return {};
     const bool has_user_info =
@@ -75,7 +75,7 @@ void describe_config_changes(const Request& request, const Response& response,
     }
 }
 
-/// `key`: the member of `Topic` that names it.
+/// `key`: the member of `Topic` that holds its name.
 template <class Topic>
 void add_partition_results(Results& to, const std::vector<Topic>& topics,
                            std::string Topic::*key = &Topic::name) {
@@ -227,7 +227,7 @@ void describe(const kafka::DeleteGroupsRequest& request,
     Results results;
     for (const auto& row : response.results) results.add(row.group_id, row.error_code);
     for (const auto& group : request.groups_names)
-        // Behind one address, every broker gets the request.
+        // With single.endpoint, every broker receives the request.
         if (auto change = results.of({"group", group}); change.error != ErrorCode::not_coordinator)
             sink.add(std::move(change));
 }

@@ -12,7 +12,7 @@ namespace broker::audit {
 
 namespace {
 
-/// With one more record of the largest size, a batch is below the topic's max.message.bytes.
+/// Leaves space for one more record of maximum size below the topic's max.message.bytes.
 constexpr size_t kFullBatchBytes = 256 << 10;
 constexpr uint64_t kAllWaiters = std::numeric_limits<uint64_t>::max();
 
@@ -31,7 +31,7 @@ Trail::Trail(int32_t broker, base::TimestampMs started, Queue::Limits limits) {
 
 Trail::~Trail() {
     for (Queue& queue : queues_) {
-        log_unwritten(queue);  // which makes room for the counts of its window
+        log_unwritten(queue);  // frees space for the window's summary records
         queue.end_window();
         log_unwritten(queue);
     }

@@ -13,24 +13,25 @@
 
 namespace broker::audit {
 
-/// One broker's events on their way to the topic. Thread-safe: all shards and the HTTP thread
-/// record, and a post for each event would be an unbounded queue. Produce and Fetch take the lock
-/// only when they are denied.
+/// One broker's queues of events that wait to be written to the audit topic. Thread-safe: all
+/// shards and the HTTP thread record events, and a post per event would be an unbounded queue.
+/// Produce and Fetch take the lock only when they are denied.
 class Trail {
   public:
     /// How long a response waits for the record of its change.
     static constexpr base::InstantMs kMaxWaitMs = 1000;
 
     Trail(int32_t broker, base::TimestampMs started, Queue::Limits limits = {});
-    /// Logs what was not written.
+    /// Logs the records that were not written.
     ~Trail();
 
-    /// Does nothing while the image's metadata.version has no audit trail.
+    /// Does nothing unless the image's metadata.version enables the audit trail.
     void record(const metadata::Image&, Event, base::InstantMs now);
-    /// Calls `done` once the changes recorded so far are written, or after kMaxWaitMs; at once
-    /// while writes are stalled. It runs on any thread and under the lock, so it should only post.
+    /// Calls `done` once the changes recorded so far are written, after kMaxWaitMs at the latest,
+    /// and immediately while writes are stalled. `done` runs on any thread and under the lock, so
+    /// it should only post.
     void after_changes_written(base::InstantMs now, base::Function<void()> done);
-    /// By Category.
+    /// Indexed by Category.
     std::array<Counts, kCategories> counts() const;
 
     // For the writer.
@@ -50,7 +51,7 @@ class Trail {
 
   private:
     struct Waiter {
-        uint64_t written = 0;  // of the changes, at which it is done
+        uint64_t written = 0;  // done once this many changes are written
         base::InstantMs deadline = 0;
         base::Function<void()> done;
     };

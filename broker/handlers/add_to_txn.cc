@@ -1,4 +1,4 @@
-// AddPartitionsToTxn and AddOffsetsToTxn: what a transaction is about to write to.
+// AddPartitionsToTxn and AddOffsetsToTxn, which register partitions with a transaction.
 #include <map>
 #include <memory>
 
@@ -26,10 +26,10 @@ using TopicsToAdd = std::vector<kafka::AddPartitionsToTxnTopic>;
 using AddResults = std::vector<AddResponse::TopicResult>;
 
 constexpr kafka::Version with_fencing = 2;    // of both APIs
-constexpr kafka::Version of_leaders = 4;      // who ask on behalf of a produce
-constexpr kafka::Version with_abortable = 5;  // 120
+constexpr kafka::Version of_leaders = 4;      // sent by leaders on behalf of a produce
+constexpr kafka::Version with_abortable = 5;  // TRANSACTION_ABORTABLE
 
-/// `error_of(Partition)` of each, in the order of the request.
+/// Builds the results from `error_of(Partition)`, in the order of the request.
 template <class ErrorOf>
 AddResults results_of(const TopicsToAdd& topics, ErrorOf error_of) {
     AddResults out;
@@ -42,7 +42,7 @@ AddResults results_of(const TopicsToAdd& topics, ErrorOf error_of) {
     return out;
 }
 
-/// Of each topic by its name; leaders have asked their client's rights themselves.
+/// The authorization result by topic name. Empty for leaders, which have authorized their client.
 std::map<std::string, ErrorCode> refusals(const Call& call, const TopicsToAdd& topics) {
     constexpr auto to_write =
         kafka::right(ApiKey::add_partitions_to_txn, Operation::write, ResourceType::topic);
@@ -54,8 +54,8 @@ std::map<std::string, ErrorCode> refusals(const Call& call, const TopicsToAdd& t
     return out;
 }
 
-/// Why one can't be in a transaction. The metadata may be newer on other shards, which is no harm:
-/// clients ask again.
+/// Why the partition can't be added. Other shards may have newer metadata, which is harmless:
+/// clients retry.
 ErrorCode why_not(const Call& call, const std::map<std::string, ErrorCode>& refused,
                   const TransactionPartition& p) {
     const auto forbidden = refused.find(p.topic);
@@ -66,7 +66,7 @@ ErrorCode why_not(const Call& call, const std::map<std::string, ErrorCode>& refu
                                                          : ErrorCode::unknown_topic_or_partition;
 }
 
-/// Adds all partitions or none, or only says of each whether it is there.
+/// Adds all partitions or none. With verify_only, only checks whether each is in the transaction.
 void add_partitions(const CallPtr& call, AddRequest::Transaction asked,
                     base::Function<void(AddResults)> done) {
     transactions::AddPartitions add{.transactional_id = std::move(asked.transactional_id),
@@ -182,7 +182,7 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
                              reply(response);
                          });
     };
-    // Of a group that nobody has looked for, if it is the first.
+    // The offsets topic is missing if no group has looked up its coordinator yet.
     if (call->local.image->topic(offsets_topic)) return go_on();
     auto_create_topics(call, {std::string(offsets_topic)},
                        [go_on = std::move(go_on)](const auto&) mutable { go_on(); });

@@ -15,7 +15,8 @@ namespace {
 
 using Request = kafka::CreateTopicsRequest;
 
-/// As the options that begin so say; by default no more replicas than there are brokers.
+/// Applies the broker options with this prefix. Unless the replication factor is set explicitly, it
+/// is capped at the number of brokers.
 void configure(Request::CreatableTopic& topic, const std::string& options, const Call& call) {
     const auto view = configs(call);
     topic.num_partitions = static_cast<int32_t>(view.broker_int(options + "num.partitions"));
@@ -48,7 +49,8 @@ Request::CreatableTopic creatable(const Call& call, const std::string& name) {
     return topic;
 }
 
-/// Errors that a client which only named a topic does not expect. It retries on error 3.
+/// Errors that a client does not expect when it has only named a topic. They are mapped to
+/// UNKNOWN_TOPIC_OR_PARTITION, which it retries.
 bool is_not_created_yet(kafka::ErrorCode code) {
     using enum kafka::ErrorCode;
     return code == throttling_quota_exceeded || code == request_timed_out || code == not_controller;
@@ -92,7 +94,7 @@ void request_auto_creation(const CallPtr& call, const std::set<std::string>& nam
         std::nullopt, for_client);
 }
 
-/// As in Kafka, a topic is requested once at a time however often clients name it.
+/// As in Kafka, only one creation per topic is in flight, however often clients name it.
 void auto_create_in_background(const CallPtr& call, const std::set<std::string>& names) {
     constexpr size_t max_topics = 1000;
     auto& creating = call->local.auto_creating;

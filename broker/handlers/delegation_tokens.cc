@@ -1,4 +1,5 @@
-// Delegation tokens (KIP-48): described as this broker knows them, changed by the controller.
+// Delegation tokens (KIP-48). The broker describes them from its image; the controller changes
+// them.
 #include <algorithm>
 #include <string>
 #include <tuple>
@@ -18,7 +19,7 @@ using rights::ResourceType;
 
 namespace {
 
-/// Not for who is unknown, where others may read what is sent, and for who has but a token.
+/// Unauthenticated clients, whose traffic others may read, and token holders can't use these APIs.
 bool may_have_tokens(const Call& call) { return call.who->known && !call.who->by_token; }
 
 template <class Request, class Response>
@@ -71,7 +72,8 @@ kafka::DescribeDelegationTokenResponse::DescribedDelegationToken described_token
 
 void create_delegation_token(CallPtr call, kafka::CreateDelegationTokenRequest request,
                              Reply<kafka::CreateDelegationTokenResponse> reply) {
-    // A log-in by token has no groups, and so would escape the ACLs that deny them something.
+    // A token carries no groups, so it would evade the ACLs that deny something to the user's
+    // groups.
     if (!may_have_tokens(*call) || !call->who->groups.empty())
         return reply(refused(request, {ErrorCode::delegation_token_request_not_allowed, {}}));
     BrokerCheck check(*call);

@@ -1,4 +1,4 @@
-// Who gets delegation tokens, and who sees them; what becomes of them the controller's tests tell.
+// Access to delegation tokens. The controller's tests cover their life cycle.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -61,7 +61,7 @@ class DelegationTokens : public testing::Test {
         for (const auto& user : users) request.owners->push_back({"User", user});
         return request;
     }
-    /// What each of the four APIs answers.
+    /// The error code of each of the four APIs.
     std::vector<ErrorCode> answers() {
         return {
             broker.ask(create_delegation_token, kafka::CreateDelegationTokenRequest{}).error_code,
@@ -82,7 +82,7 @@ TEST_F(DelegationTokens, AreNotForStrangersNorForHoldersOfTokens) {
     broker.client = {.principal = "User:ann", .by_token = true, .known = true};
     EXPECT_EQ(answers(), refused);
     broker.client.by_token = false;
-    const auto asked = ErrorCode::request_timed_out;  // the controller, which does not answer
+    const auto asked = ErrorCode::request_timed_out;  // forwarded to the absent controller
     EXPECT_EQ(answers(), (std::vector{asked, asked, asked, ErrorCode::none}));
 }
 

@@ -8,10 +8,10 @@
 #include "broker/handlers/gather.h"
 #include "broker/requests/rights.h"
 
-/// Refusals in answers, for handlers whose clients need rights.
+/// Helpers that put authorization errors into responses.
 namespace broker::handlers {
 
-/// Whether the client has no right to the resource, which was its answer then.
+/// Replies with the authorization error and returns true if the client lacks the right.
 template <class Response>
 bool turned_away(const Call& call, const kafka::Right& right, std::string_view name,
                  Reply<Response>& reply) {
@@ -24,8 +24,7 @@ bool turned_away(const Call& call, const kafka::Right& right, std::string_view n
     return true;
 }
 
-/// Takes the names out of a request that the client has no right to. Returns a row of the answer
-/// for each of them.
+/// Removes the names that the client is not authorized for, and returns a response row for each.
 template <class Row>
 std::vector<Row> take_refused(const Call& call, const kafka::Right& right,
                               std::vector<std::string>& names, std::string Row::*name_of) {
@@ -41,7 +40,7 @@ std::vector<Row> take_refused(const Call& call, const kafka::Right& right,
     return out;
 }
 
-/// Takes the answer to what is left of a request, and adds the rows of what is not.
+/// Wraps `reply` so that the rows of denied resources are appended to the response.
 template <class Response, class Row>
 Reply<Response> adding(std::vector<Row> refused, std::vector<Row> Response::*rows,
                        Reply<Response> reply) {

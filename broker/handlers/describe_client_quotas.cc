@@ -29,7 +29,7 @@ std::map<std::string, std::string> names_of(const rights::QuotaEntity& entity) {
     return out;
 }
 
-/// Why it can't be asked for; nothing if it can.
+/// Returns an error if the filter component is invalid.
 std::optional<Error> refusal(const Component& component) {
     const auto& type = component.entity_type;
     if (type.empty()) return Error{ErrorCode::invalid_request, "Invalid empty entity type."};

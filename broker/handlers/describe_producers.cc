@@ -15,7 +15,7 @@ namespace {
 using kafka::DescribeProducersResponse;
 using ProducersFound = DescribeProducersResponse::TopicResponse::PartitionResponse;
 
-/// A topic of the request, as scatter() wants it.
+/// A topic of the request, in the form that scatter() expects.
 struct AskedPartition {
     std::string name;
     std::vector<int32_t> partitions;
@@ -67,12 +67,12 @@ void describe_producers(CallPtr call, kafka::DescribeProducersRequest request,
     std::vector<AskedPartition> topics;
     std::set<std::pair<std::string, int32_t>> told;
     for (auto& topic : request.topics) {
-        // Each once, or a small request could ask for a huge answer.
+        // Drop duplicates, or a small request could cause a huge response.
         std::erase_if(topic.partition_indexes,
                       [&](int32_t index) { return !told.emplace(topic.name, index).second; });
         topics.push_back({std::move(topic.name), std::move(topic.partition_indexes)});
     }
-    // Whoever has a replica may be asked, so that tools can compare them.
+    // Followers respond too, so that tools can compare replicas.
     const auto place = [&](const AskedPartition& topic, int32_t index) {
         const auto self = call->services.settings.id;
         Resolved at =

@@ -4,7 +4,7 @@
 
 namespace broker::handlers {
 
-/// Clients that ask in versions before `since` don't know that a producer can be fenced (90).
+/// Maps PRODUCER_FENCED to INVALID_PRODUCER_EPOCH for versions before `since`, which lack it.
 inline kafka::ErrorCode told(kafka::ErrorCode error, kafka::Version version, kafka::Version since) {
     return error == kafka::ErrorCode::producer_fenced && version < since
                ? kafka::ErrorCode::invalid_producer_epoch

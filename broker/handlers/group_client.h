@@ -4,7 +4,7 @@
 
 namespace broker::handlers {
 
-/// What coordinators are told of the client.
+/// The client's details, as group coordinators need them.
 inline groups::ClientContext client_of(const Call& call) {
     return {
         .client_id = call.client_id, .host = "/" + call.client_host, .api_version = call.version};

@@ -1,6 +1,6 @@
-// Groups of the protocols that are not served yet (KIP-848, KIP-932). They are advertised all the
-// same, and refused: librdkafka would wait for ever for a broker that has them, and never tell the
-// application. Java's consumers name the setting to change, either way.
+// Group protocols that are not supported yet (KIP-848, KIP-932). Their APIs are advertised and then
+// rejected, because librdkafka would otherwise wait forever for a broker that has them, without
+// notifying the application. Java consumers name the setting to change in either case.
 #include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
@@ -19,7 +19,7 @@ struct HeartbeatRights {
     kafka::Right to_see;   // topics
 };
 
-/// Who lacks a right learns that first.
+/// Authorization errors take precedence over UNSUPPORTED_VERSION.
 template <class Request, class Response>
 void refuse(const Call& call, const Request& request, const HeartbeatRights& rights,
             Reply<Response> reply, const char* why) {

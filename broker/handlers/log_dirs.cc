@@ -1,4 +1,4 @@
-// The APIs about the log directories of a broker.
+// DescribeLogDirs and AlterReplicaLogDirs.
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -53,7 +53,7 @@ DescribeLogDirsResponse describe(const Call& call, const DescribeLogDirsRequest&
         }
         const auto free = call.services.partitions.free_bytes(i);
         if (free.ok()) out.usable_bytes = static_cast<int64_t>(*free);
-        std::error_code unknown;  // then the size is -1
+        std::error_code unknown;  // on error the size is -1
         const auto space = std::filesystem::space(dirs[i], unknown);
         out.total_bytes = static_cast<int64_t>(space.capacity);
         for (auto& [topic, partitions] : by_dir[i])
@@ -62,7 +62,7 @@ DescribeLogDirsResponse describe(const Call& call, const DescribeLogDirsRequest&
     return response;
 }
 
-/// `done(Usages)` on the call's shard, with those of all shards.
+/// Collects the usages of all shards, then calls `done(Usages)` on the call's shard.
 template <class Done>
 void with_usages(const CallPtr& call, Done done) {
     struct State {
@@ -99,7 +99,7 @@ void describe_log_dirs(CallPtr call, DescribeLogDirsRequest request,
                      rights::ResourceType::cluster);
     if (turned_away(*call, to_describe, rights::kClusterName, reply)) return;
     if (!call->relay) return describe_own(std::move(call), std::move(request), std::move(reply));
-    // Brokers mostly call their directories the same; they are told apart by a number before it.
+    // Brokers usually name their directories alike, so each path is prefixed with the broker's id.
     gather(call, request, std::move(reply), describe_own,
            [](DescribeLogDirsResponse& all, const DescribeLogDirsResponse& part,
               base::BrokerId whose) {
@@ -117,7 +117,7 @@ using kafka::ErrorCode;
 /// The directory of each partition, as an index into Partitions::log_dirs().
 using Places = absl::flat_hash_map<base::TopicPartition, size_t>;
 
-/// Replicas stay in the directory that they were made in.
+/// Replicas can't move: only the directory that a replica is already in is accepted.
 ErrorCode answer_to_move(const Call& call, const Places& places, const std::string& to,
                          const std::string& topic, int32_t index) {
     const auto& dirs = call.services.partitions.log_dirs();
@@ -130,7 +130,7 @@ ErrorCode answer_to_move(const Call& call, const Places& places, const std::stri
     return there ? ErrorCode::none : ErrorCode::unsupported_version;
 }
 
-/// `error_of(directory, topic, partition)` of each.
+/// Builds the response from `error_of(directory, topic, partition)`.
 template <class ErrorOf>
 kafka::AlterReplicaLogDirsResponse answer_each(const kafka::AlterReplicaLogDirsRequest& request,
                                                ErrorOf error_of) {

@@ -19,8 +19,8 @@ using kafka::OffsetFetchResponse;
 using rights::Operation;
 using rights::ResourceType;
 
-/// What coordinators are not asked for: groups and topics that the client may not see, and ids that
-/// no topic has. Other topics by id get their names.
+/// Keeps denied groups, denied topics and unknown topic ids away from the coordinators, and adds
+/// their errors to the response. Resolves the other topic ids to names.
 class Untold {
   public:
     Untold(CallPtr call, OffsetFetchRequest& request) : call_(std::move(call)) {
@@ -36,7 +36,7 @@ class Untold {
         }
     }
 
-    /// `response`: to the request as it was left.
+    /// `response`: the coordinators' response to the filtered request.
     void add_to(OffsetFetchResponse& response) {
         for (size_t g = 0; g < topics_.size(); ++g) {
             auto& topics = response.groups.at(g).topics;
@@ -74,8 +74,8 @@ class Untold {
         return true;
     }
 
-    /// Of those that the coordinator has named. A position in a topic that is gone meanwhile has no
-    /// id to be told under.
+    /// Sets the id of a topic that the coordinator returned, and reports whether to keep the topic.
+    /// One that was deleted in the meantime has no id, and is dropped.
     bool tell(Topic& topic) const {
         if (by_id()) {
             const auto known = call_->local.image->topic(topic.name);
@@ -86,7 +86,7 @@ class Untold {
     }
 
     const CallPtr call_;
-    std::vector<std::vector<Topic>> topics_;  // of each group that is left
+    std::vector<std::vector<Topic>> topics_;  // per remaining group
     std::vector<OffsetFetchResponse::OffsetFetchResponseGroup> groups_;
 };
 

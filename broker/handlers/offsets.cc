@@ -1,5 +1,5 @@
-// Committing and deleting the positions of consumer groups: the coordinator of the group answers;
-// here topics get their names, and those that don't exist or are forbidden are sorted out.
+// OffsetCommit, TxnOffsetCommit and OffsetDelete. The group's coordinator does the work; these
+// handlers resolve topic ids, and filter out unknown and denied topics.
 #include <algorithm>
 
 #include "absl/container/flat_hash_map.h"
@@ -25,8 +25,8 @@ using kafka::ErrorCode;
 using rights::Operation;
 using rights::ResourceType;
 
-/// Takes out the partitions that the topic does not have, and answers for them. `topic`: null if
-/// there is none, or none for this client.
+/// Moves the partitions that the topic lacks to `results`, with `code`. `topic` is null if it does
+/// not exist or is denied to the client.
 void take_refused(const metadata::Topic* topic, ErrorCode code, auto& partitions, auto& answers) {
     std::erase_if(partitions, [&](const auto& p) {
         if (topic != nullptr && topic->partition(p.partition_index) != nullptr) return false;
@@ -35,8 +35,8 @@ void take_refused(const metadata::Topic* topic, ErrorCode code, auto& partitions
     });
 }
 
-/// Takes out what names no partition of this cluster or a topic that the client has no right to,
-/// and answers for it. Topics by id get names.
+/// Removes unknown partitions and denied topics from the request, and returns their errors.
+/// Resolves topic ids to names.
 template <class Response>
 Response take_refused(const Call& call, const kafka::Right& right, bool by_id, auto& request) {
     Response refused;
@@ -61,7 +61,7 @@ Response take_refused(const Call& call, const kafka::Right& right, bool by_id, a
     return refused;
 }
 
-/// Takes the coordinator's answer to `request`, and adds what it was not asked about.
+/// Returns a callback that merges `rejected` into the coordinator's response, and replies.
 template <class Response>
 base::Function<void(Response)> adding(CallPtr call, const auto& request, Response refused,
                                       Reply<Response> reply) {
@@ -96,8 +96,7 @@ void offset_commit(CallPtr call, kafka::OffsetCommitRequest request,
 
 namespace {
 
-/// Whether the partition of __consumer_offsets that holds the group may get records of the
-/// transaction.
+/// The check of whether the group's partition of __consumer_offsets is part of the transaction.
 TransactionQuestion question_of(const Call& call, const kafka::TxnOffsetCommitRequest& request,
                                 const base::TopicPartition& partition) {
     constexpr kafka::Version knows_abortable = 4, adds_its_partition = 5;
@@ -110,7 +109,7 @@ TransactionQuestion question_of(const Call& call, const kafka::TxnOffsetCommitRe
             .timeout = std::chrono::milliseconds(call.services.settings.groups.commit_timeout_ms)};
 }
 
-/// Why the client may not commit to the group in the transaction.
+/// Authorizes the transactional id and the group.
 ErrorCode refusal(const Call& call, const kafka::TxnOffsetCommitRequest& request) {
     constexpr auto of_id =
         kafka::right(ApiKey::txn_offset_commit, Operation::write, ResourceType::transactional_id);

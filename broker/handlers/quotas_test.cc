@@ -1,4 +1,4 @@
-// Clients over their quota are told how long to pause.
+// Throttling of clients that exceed their quota.
 #include <gtest/gtest.h>
 
 #include "broker/handlers/handlers.h"
@@ -68,7 +68,7 @@ TEST_F(HandlerQuotas, OfRequestTimeHoldAtOnceAndUntilTheyAreRemoved) {
     using std::chrono::seconds;
     const auto call = broker.call({}, 0);
     EXPECT_FALSE(limits_request_time(*call));
-    set(Quota::request_percentage, "", 10);  // of those that have none of their own
+    set(Quota::request_percentage, "", 10);  // the default for users without their own quota
     EXPECT_TRUE(limits_request_time(*call));
     EXPECT_EQ(throttle_ms(*call, seconds(1), 7), 7) << "a tenth of ten seconds";
     EXPECT_EQ(throttle_ms(*call, seconds(5), 7), 1'000) << "one window at most";
@@ -91,7 +91,7 @@ TEST_F(HandlerQuotas, CountPausesOnce) {
     EXPECT_EQ(counted.ms, 600u);
 }
 
-/// What a connection would do.
+/// A stand-in for the connection.
 struct PausedClient : Answers {
     explicit PausedClient(int32_t busy_ms) : by_time(busy_ms) {}
     int32_t throttle_ms(int32_t ms) override { return std::max(ms, by_time); }

@@ -1,4 +1,4 @@
-// What clients without a right are told, API by API, and that they don't learn what exists.
+// The authorization errors of each API, and that they don't reveal which resources exist.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ constexpr auto no_group = ErrorCode::group_authorization_failed;
 constexpr auto no_cluster = ErrorCode::cluster_authorization_failed;
 constexpr auto no_id = ErrorCode::transactional_id_authorization_failed;
 
-/// All error codes of a response, wherever they stand.
+/// Collects all error codes of a response, at any depth.
 class Codes {
   public:
     template <class Value, class... Versions>
@@ -62,7 +62,7 @@ struct Told {
 struct Need {
     Operation operation;
     ResourceType type;
-    std::string name;  // empty: of the topic that the request is about
+    std::string name;  // empty: the topic of the request
     ErrorCode refusal;
 };
 
@@ -88,7 +88,7 @@ Row row(void (*handler)(CallPtr, Request, Reply<Response>), kafka::Version versi
     return {Request::api.key, ask, std::move(needs)};
 }
 
-/// Asks for partition 0 of the topic, whatever the request calls that.
+/// Adds partition 0 of the topic, whatever the request's fields are called.
 template <class Topics>
 void add(Topics& topics, const std::string& name) {
     auto& topic = topics.emplace_back();
@@ -211,7 +211,7 @@ std::vector<Row> rows() {
                 add(*r.groups[0].topics, name);
             },
             {group(Op::describe), topic(Op::describe)}),
-        // No coordinator is here, which is all that these versions tell then.
+        // There is no coordinator, and these versions then return only that error.
         row(offset_fetch, 7,
             [](auto& r, auto& name) {
                 r.group_id = "g";
@@ -241,7 +241,7 @@ std::vector<Row> rows() {
                 r.group_id = "g";
             },
             {id(Op::write), group(Op::read)}),
-        // This cluster has no transactions, so that no topic is looked at.
+        // This cluster has no transactions, so topics are not checked.
         row(txn_offset_commit, 5,
             [](auto& r, auto& name) {
                 r.transactional_id = "t";
@@ -330,10 +330,10 @@ TEST_F(HandlerRights, AForbiddenTopicLooksLikeAMissingOne) {
     }
 }
 
-// A handler that asks for nothing would be missed here.
+// A handler without a row would go untested.
 TEST_F(HandlerRights, AllApisAreTried) {
-    // What is for everybody, lists that leave out what is forbidden, and delegation tokens, which
-    // have tests of their own.
+    // APIs that need no ACL, listings that omit denied resources, and the delegation token APIs,
+    // which have their own tests.
     std::set<ApiKey> tried{ApiKey::api_versions,
                            ApiKey::describe_cluster,
                            ApiKey::list_groups,
@@ -480,7 +480,7 @@ TEST_F(HandlerRights, SomePartitionsOfATransactionMayBeForbidden) {
     EXPECT_EQ(told.at(1).results_by_partition.at(0).partition_error_code, no_topic);
 }
 
-// As Kafka's clients show them: kafka-topics, kafka-acls and others compare sets.
+// The exact sets matter, because kafka-topics, kafka-acls and other tools compare them.
 TEST(OpenCluster, AllowsAllOperationsThatThereAre) {
     LonelyBroker broker{std::nullopt};
     kafka::MetadataRequest request;

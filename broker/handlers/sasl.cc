@@ -1,4 +1,4 @@
-// How clients log in. On listeners without SASL there is nothing to log in to.
+// SaslHandshake and SaslAuthenticate. Both fail on listeners without SASL.
 #include "broker/handlers/handlers.h"
 #include "broker/requests/client_login.h"
 #include "kafka/messages/sasl_authenticate.h"

@@ -1,4 +1,5 @@
-// ACLs and users: described as this broker knows them, changed by the controller.
+// ACLs, quotas and SCRAM users. The broker describes them from its image; the controller changes
+// them.
 #include <map>
 
 #include "broker/handlers/controlled.h"
@@ -20,15 +21,15 @@ using rights::ResourceType;
 
 namespace {
 
-/// Why the client gets no answer; nothing if it does.
+/// Returns an error if the client lacks the right on the cluster.
 std::optional<Error> refusal_of(const Call& call, const kafka::Right& right) {
     const auto code = refusal(call, right);
     if (code == ErrorCode::none) return std::nullopt;
     return Error{code, "Cluster authorization failed."};
 }
 
-/// The same about ACLs. Tools take error 54 for "there are no ACLs"; MirrorMaker 2 asks at each
-/// interval.
+/// Also fails with SECURITY_DISABLED if there is no authorizer. Tools read that as "there are no
+/// ACLs"; MirrorMaker 2 polls at every sync interval.
 std::optional<Error> acl_refusal(const Call& call, const kafka::Right& right) {
     if (auto error = refusal_of(call, right)) return error;
     if (call.services.settings.authorizer) return std::nullopt;
@@ -54,7 +55,7 @@ rights::AclFilter filter_of(const kafka::DescribeAclsRequest& in) {
             static_cast<rights::Permission>(in.permission_type)};
 }
 
-/// By resource: those of one follow each other.
+/// Groups the ACLs by resource. ACLs of one resource are adjacent in `acls`.
 std::vector<kafka::DescribeAclsResponse::DescribeAclsResource> by_resource(
     const std::vector<rights::Acl>& acls) {
     std::vector<kafka::DescribeAclsResponse::DescribeAclsResource> out;

@@ -26,8 +26,8 @@
 
 namespace broker {
 
-/// Broker 1 without a network: it leads the partition of the topic "orders", and no controller
-/// answers it (7). Handlers are called as by `client` at 10.0.0.1.
+/// Broker 1 without a network. It leads the only partition of the topic "orders", and requests to
+/// the controller fail with REQUEST_TIMED_OUT. Handlers see `client` at 10.0.0.1.
 class LonelyBroker {
   public:
     static constexpr base::TopicId orders{1, 2};
@@ -65,7 +65,7 @@ class LonelyBroker {
 
     Local& local() { return *locals_.front(); }
 
-    /// As the controllers would.
+    /// Applies records as if the controller had committed them.
     void decide(const std::vector<metadata::v1::Record>& records) {
         auto delta = std::make_shared<metadata::Delta>(image_);
         for (const auto& record : records) CHECK(delta->replay(record).ok());
@@ -131,7 +131,7 @@ class LonelyBroker {
     groups::Coordinators groups_{shards_, {}, topics_};
     NothingOutside outside_;
     transactions::Coordinators transactions_{shards_, {}, outside_};
-    std::unique_ptr<io::Shards> network_ = io::Shards::start(1, 1);  // on which nobody calls
+    std::unique_ptr<io::Shards> network_ = io::Shards::start(1, 1);  // never used for a call
     rpc::Forwarder forwarder_{*network_, nullptr};
     controller::Service service_{shards_, shards_.at(0), open_log(), {}};
     ControllerLink controller_{shards_.at(0), service_, nullptr, "a-cluster", base::BrokerId{1}};

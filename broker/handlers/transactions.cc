@@ -1,4 +1,4 @@
-// Questions about transactions: of each transactional id its coordinator knows.
+// ListTransactions and DescribeTransactions, which gather their results from the coordinators.
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -75,7 +75,8 @@ void list_transactions(CallPtr call, kafka::ListTransactionsRequest request,
     ask_all(std::move(call), std::move(request), std::move(reply), list_own_transactions,
             [](Response& all, const Response& part) {
                 if (all.error_code == kafka::ErrorCode::none) all.error_code = part.error_code;
-                all.unknown_state_filters = part.unknown_state_filters;  // the same everywhere
+                // the same from every broker
+                all.unknown_state_filters = part.unknown_state_filters;
                 all.transaction_states.insert(all.transaction_states.end(),
                                               part.transaction_states.begin(),
                                               part.transaction_states.end());
@@ -102,7 +103,7 @@ void describe_transactions(CallPtr call, kafka::DescribeTransactionsRequest requ
     ask_all(std::move(call), std::move(request), std::move(reply), describe_own_transactions,
             [](Response& all, const Response& part) {
                 using State = Response::TransactionState;
-                // All but its coordinator say that they are not.
+                // Every broker but the id's coordinator returns NOT_COORDINATOR.
                 for (const State& one : part.transaction_states) {
                     const auto known = std::ranges::find(
                         all.transaction_states, one.transactional_id, &State::transactional_id);

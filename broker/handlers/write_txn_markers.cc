@@ -16,7 +16,7 @@ using kafka::ErrorCode;
 using kafka::WriteTxnMarkersRequest;
 using kafka::WriteTxnMarkersResponse;
 
-/// Each marker goes to each of its partitions by itself; the answer leaves with the last of them.
+/// Writes each marker to each of its partitions independently, and responds after the last write.
 class Writing : public std::enable_shared_from_this<Writing> {
   public:
     Writing(CallPtr call, WriteTxnMarkersRequest request, Reply<WriteTxnMarkersResponse> reply)
@@ -27,8 +27,8 @@ class Writing : public std::enable_shared_from_this<Writing> {
             kafka::right(kafka::ApiKey::write_txn_markers, rights::Operation::alter,
                          rights::ResourceType::cluster);
         const auto refused = refusal(*call_, to_write);
-        left_ = 1;  // until all are begun
-        // As large as it gets before anything is answered into it.
+        left_ = 1;  // held until all writes have started
+        // Build the whole response first: the callbacks keep references into it.
         for (const auto& marker : request_.markers) {
             auto& out = response_.markers.emplace_back();
             out.producer_id = marker.producer_id;

@@ -17,7 +17,7 @@ constexpr milliseconds kPause{20};
 
 }  // namespace
 
-/// One request, until it is answered.
+/// One request, retried until it gets a response or times out.
 class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
   public:
     Attempt(ControllerLink& link, std::shared_ptr<controller::AnyRequest> request,
@@ -38,20 +38,21 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
         asked_ = link_.service_.standing().leader;
         const auto left = deadline_ - io::monotonic_clock();
         if (left <= 0) return fail(timed_out());
-        // It does not hear any more who leads.
+        // A failed controller service no longer learns of new leaders.
         if (const auto& failure = link_.service_.failure(); failure.code != ErrorCode::none)
             return fail(failure);
         if (link_.service_.standing().active) return ask_here(round);
         if (asked_ && link_.client_ != nullptr && *asked_ != link_.service_.self()) {
             const auto& voters = link_.service_.configuration().voters;
             if (const auto leader = voters.find(*asked_); leader != voters.end()) {
-                // The time is up for another one if this one is only silent.
+                // Use all of the remaining time: if this controller hangs, a leader change ends the
+                // wait.
                 return ask_there(round, leader->second, milliseconds(left));
             }
         }
         wait();
     }
-    /// Another controller leads: the one that was asked will not answer well.
+    /// Resends the request to a new leader, since the previous one can no longer decide it.
     void leader_changed(const std::optional<raft::Member>& leader) {
         if (leader && leader != asked_) go();
     }
@@ -105,7 +106,8 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
         }
         if (outcome.error().code != ErrorCode::unsupported_version)
             return answered(outcome.error(), 0);
-        // Nothing was decided. Which versions it knows it does not say.
+        // Nothing was decided. The error does not list the supported versions, so try the next
+        // lower.
         if (version <= request_->api().versions.from) return fail(too_old());
         const auto older = static_cast<kafka::Version>(version - 1);
         auto& known = link_.newest_known_.try_emplace(request_->api().key, older).first->second;
@@ -113,7 +115,7 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
         go();
     }
     void answered(const Error& error, int64_t index) {
-        // Another node may answer, or this one later.
+        // Retry: another node may become the active controller, or this one later.
         if (error.code == ErrorCode::not_controller) return wait();
         finish(error, index);
     }
@@ -167,7 +169,7 @@ void ControllerLink::begin(const std::shared_ptr<Attempt>& attempt) {
 
 void ControllerLink::standing_changed(const quorum::Standing& now) {
     controller_id_ = now.leader ? now.leader->id : -1;
-    // A controller that was upgraded has stopped, so its term is over.
+    // An upgrade restarts the controller and so ends its term: forget the negotiated versions.
     if (std::exchange(term_, now.term) != now.term) newest_known_.clear();
     for (const auto& attempt : std::set(attempts_)) attempt->leader_changed(now.leader);
 }

@@ -8,11 +8,11 @@ namespace {
 
 using InitialPasswords = std::map<std::string, std::string>;
 
-// Each costs the active controller some milliseconds, during which it does nothing else.
+// Each user blocks the active controller for a few milliseconds.
 constexpr size_t kMaxInitialUsers = 100;
 
-/// Name and password of a line. As in a properties file, the name ends at the first '=' or ':' that
-/// no backslash precedes, or else at the first blank.
+/// Splits a line into name and password. As in a properties file, the name ends at the first
+/// unescaped '=' or ':', or else at the first blank.
 std::pair<std::string, std::string> split_user_line(std::string_view line) {
     const bool has_separator = line.find_first_of("=:") != std::string_view::npos;
     const std::string_view separators = has_separator ? "=:" : " \t";

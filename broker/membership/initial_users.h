@@ -7,9 +7,9 @@
 
 namespace broker {
 
-/// The users of initial.users.file and initial.users with their passwords, by name. A password is
-/// the rest of its line as an editor shows it: trimmed, and without escapes. A node that is not
-/// `new_to_its_cluster` may have lost the file. Errors name lines, never what is in them.
+/// Reads initial.users.file and initial.users into a map from name to password. A password is the
+/// rest of its line, trimmed and without escape processing. The file may be missing unless the node
+/// is `new_to_its_cluster`. Errors give line numbers, never the lines' content.
 base::Result<std::map<std::string, std::string>> read_initial_users(const Settings& settings,
                                                                     bool new_to_its_cluster);
 

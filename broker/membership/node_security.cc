@@ -66,7 +66,7 @@ base::Status check_at_start(const LoadedKeys& keys, const transport::Security::S
     return base::ok();
 }
 
-/// What can be checked without other nodes. Each check counts only if the old keys pass it.
+/// The checks that need no other node. Each applies only if the old keys pass it.
 base::Status check_renewal_alone(const LoadedKeys& before, const LoadedKeys& after,
                                  const transport::Security::Settings& settings) {
     RETURN_IF_ERROR(check_listed(after, settings));
@@ -107,7 +107,7 @@ base::Result<std::shared_ptr<transport::Security>> node_security(const Settings&
     };
     hooks.after_check = [made](const ListenerKeys& now) {
         const auto status = made->renew(keys_of(*now.loaded()), now.revoked());
-        CHECK(status.ok()) << status;  // they were read before
+        CHECK(status.ok()) << status;  // these keys were parsed before
         made->certificates().close_invalid(io::wall_clock());
     };
     keys->set_hooks(std::move(hooks));

@@ -8,8 +8,8 @@
 
 namespace broker {
 
-/// How this node proves who it is to others, and they to it: by the keys of the controller
-/// listener, renewed as they are. Null where that takes no TLS. `access` outlives it.
+/// Mutual TLS between nodes, using the controller listener's keys and following their renewals.
+/// Null if that listener does not use TLS. `access` must outlive the result.
 base::Result<std::shared_ptr<transport::Security>> node_security(const Settings&, const Access&);
 
 }  // namespace broker

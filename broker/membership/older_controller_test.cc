@@ -1,4 +1,4 @@
-// A broker asks a controller that runs an older version of Moldau.
+// Requests from a broker to a controller that runs an older version of Moldau.
 #include <gtest/gtest.h>
 
 #include <future>
@@ -20,7 +20,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kLong{600'000};
 constexpr auto kNewest = kafka::BrokerHeartbeatRequest::api.versions.to;
 
-/// Of two voters the other one leads, and what it is asked waits for the test's answer.
+/// Two voters, of which the other one leads. Calls to it wait until the test responds.
 class OlderController : public testing::Test {
   protected:
     OlderController() {
@@ -72,7 +72,7 @@ class OlderController : public testing::Test {
             version, std::move(client));
         return told->get_future();
     }
-    /// The next call comes in this version, and is answered so.
+    /// Expects the next call to use this version, and responds with `result`.
     void expect_call(kafka::Version version, const CallResult& answer) {
         auto* kept = controller_.take_kept(1).at(0);
         EXPECT_EQ(kept->call.api_version, version);
@@ -109,7 +109,7 @@ TEST_F(OlderController, IsAskedAtTheNewestVersionThatItKnows) {
     expect_call(0, beaten(0));
     EXPECT_TRUE(second.get().ok());
 
-    lead(2);  // it was upgraded meanwhile
+    lead(2);  // as after an upgrade
     auto third = ask(kafka::BrokerHeartbeatRequest{});
     expect_call(kNewest, beaten(kNewest));
     EXPECT_TRUE(third.get().ok());
@@ -138,7 +138,7 @@ TEST_F(OlderController, IsToldWhoseRequestItIs) {
 
 TEST_F(OlderController, IsNotAskedForWhatItWouldTakeForSomethingElse) {
     kafka::UpdateFeaturesRequest request;
-    request.validate_only = true;  // which version 0 can't say
+    request.validate_only = true;  // which version 0 can't express
     auto asked = ask(request, kafka::Version{1});
     expect_call(1, unknown());
     const auto outcome = asked.get();

@@ -1,4 +1,4 @@
-// Who is let in, and to what.
+// Metrics of authentication, authorization, auditing and quotas.
 #include "broker/metrics/table.h"
 #include "security/rights/acls.h"
 

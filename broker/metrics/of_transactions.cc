@@ -7,8 +7,8 @@ namespace broker::metrics {
 
 namespace {
 
-/// Kafka's own margin. A coordinator ends what has timed out sooner, unless a partition lacks a
-/// leader.
+/// The same margin as in Kafka. A coordinator aborts a timed-out transaction sooner than this,
+/// unless a partition has no leader.
 constexpr base::InstantMs late_after_ms = 300'000;
 
 template <class Number>
@@ -18,7 +18,7 @@ Number sum(const Scrape& s, Number TransactionFigures::*figure) {
     return all;
 }
 
-/// For how long each partition led here has had a transaction that should have timed out before.
+/// For each partition led here that has a late transaction, how late it is.
 std::vector<base::InstantMs> late_ms(const Scrape& s) {
     const auto longest = s.settings->transactions.max_timeout_ms + late_after_ms;
     std::vector<base::InstantMs> out;

@@ -5,15 +5,15 @@
 #include "base/ids.h"
 #include "metadata/image.h"
 
-/// What it means that a partition's row has changed.
+/// Helpers that classify changes of a partition's metadata.
 namespace broker::metrics {
 
 inline bool has(const std::vector<base::BrokerId>& ids, base::BrokerId id) {
     return std::ranges::find(ids, id) != ids.end();
 }
 
-/// Why a replica is no longer in sync, by what came after: "fenced" (its broker is out of service),
-/// "shutdown", "moved", or "lagging", which the leader finds.
+/// Infers from the new state why a replica left the ISR: "fenced", "shutdown", "moved", or
+/// "lagging" if the leader removed it.
 inline const char* why_it_left(const metadata::Image& image, const metadata::Partition& after,
                                base::BrokerId id) {
     const auto* broker = image.broker(id);

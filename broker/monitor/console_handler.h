@@ -15,24 +15,24 @@ inline bool console_writes(const Settings& settings) {
     return config::ConfigView(settings.static_configs).broker_bool("console.write");
 }
 
-/// Has the console's paths, /console and those below it, which a monitor only serves. All of it
-/// runs on the monitor's shard.
+/// Handles /console and the paths below it for the monitor's HTTP server. All methods run on the
+/// monitor's shard.
 class Guest {
   public:
     virtual ~Guest() = default;
 
-    /// Whether everybody may have what lies there, as it tells nothing of the cluster.
+    /// Whether the path needs no authentication, because it reveals nothing about the cluster.
     virtual bool open_to_all(const std::string& path) const = 0;
-    /// `request.certificate` is not there any more.
+    /// `request.certificate` is no longer valid at this point.
     virtual void answer(const http::Request& request, std::shared_ptr<const Who>,
                         http::Server::Reply) = 0;
-    /// What the cluster is from now on. At first the delta is empty.
+    /// Delivers a new image. The first call has an empty delta.
     virtual void take(const metadata::ImagePtr&, const metadata::Delta&) = 0;
-    /// The active controller; -1: none is known.
+    /// The active controller; -1 if none is known.
     virtual void set_controller(int32_t id) = 0;
     /// See Registration::on_session.
     virtual void set_in_session(bool) = 0;
-    /// The broker's parts go: it asks nothing of them any more.
+    /// The broker's components are about to be destroyed, and must not be used after this call.
     virtual void let_go() = 0;
 };
 

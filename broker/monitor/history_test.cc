@@ -5,8 +5,8 @@
 namespace broker::monitor {
 namespace {
 
-/// Since when the transaction is open that began at `start`, once metrics are asked for at `now`;
-/// -1: none is.
+/// Scrapes at `now`, and returns since when the transaction at offset `start` has been open; -1 if
+/// none is open.
 base::InstantMs open_since(History& history, base::Offset start, base::InstantMs now) {
     const base::TopicPartition orders{{1, 2}, 3};
     const auto shard = std::make_shared<metrics::ShardFigures>();

@@ -14,27 +14,28 @@
 
 namespace broker::monitor {
 
-/// Who may read what over HTTP. Without an authorizer everybody may read everything; with one, the
-/// probes, and the metrics unless http.metrics.open says otherwise. All else is for those who may
-/// describe the cluster, and show a certificate, or log in by a password (Basic). On the monitor's
-/// shard.
+/// Authenticates and authorizes HTTP requests. Without an authorizer, all paths are public. With
+/// one, only the probes are, and the metrics unless http.metrics.open is false. Other paths need a
+/// client certificate or a Basic password, and the right to describe the cluster. Runs on the
+/// monitor's shard.
 class Visitors {
   public:
     Visitors(const Settings&, const Access&, io::Shards& own);
 
-    /// By its users and ACLs from now on.
+    /// Uses the image's users and ACLs from now on.
     void take(const metadata::ImagePtr&);
 
-    /// Who it is, by a certificate or a log-in; without an authorizer nobody is asked. `done` is
-    /// called now or later; what is no identity is a refusal.
+    /// Authenticates by certificate or password; without an authorizer, every client is anonymous.
+    /// `done` may run inline, and receives the principal or an error response.
     using Identity = base::Expected<std::shared_ptr<const Who>, http::Response>;
     void identify(const http::Request&, base::Function<void(Identity)> done);
 
-    /// `done` is called now or later, with the refusal; nothing: the request may be answered.
+    /// `done` may run inline, and receives an error response, or nullopt if the request is allowed.
     using Done = base::Function<void(std::optional<http::Response>)>;
     void admit(const http::Request&, Done done);
 
-    /// Failed log-ins and denials are logged and counted, and from now on recorded there too.
+    /// Also records failed log-ins and denials in the audit trail. They are always logged and
+    /// counted.
     void set_audit(std::shared_ptr<audit::Trail> trail) { audit_ = std::move(trail); }
     /// `peer`: ADDRESS:PORT.
     void note_denial(const std::string& principal, const std::string& peer,
@@ -44,7 +45,7 @@ class Visitors {
 
   private:
     void note_login(const std::string& principal, const std::string& peer, const char* mechanism);
-    /// `user`: the name that the client gave; empty: none.
+    /// `user`: the name that the client gave, if any.
     void note_failed_login(const std::string& user, const std::string& peer, const char* mechanism,
                            const std::string& reason);
     void record(audit::Event);
@@ -55,9 +56,9 @@ class Visitors {
     const Settings& settings_;
     const Access& access_;
     metadata::ImagePtr image_ = metadata::Image::empty();
-    std::optional<rights::Authorizer> authorizer_;  // nothing: everybody may read everything
+    std::optional<rights::Authorizer> authorizer_;  // unset: all paths are public
     Passwords passwords_;
-    std::shared_ptr<audit::Trail> audit_;  // null: there is none
+    std::shared_ptr<audit::Trail> audit_;  // null if auditing is off
     Repeated logged_;
     uint64_t failed_logins_ = 0;
     uint64_t denials_ = 0;

@@ -22,7 +22,7 @@ class AuditedAnswers final : public Answers {
           describe_(std::move(describe)),
           answers_(std::move(answers)) {}
 
-    /// A request that ends without a response may have changed something all the same.
+    /// A request that ends without a response may still have changed something.
     ~AuditedAnswers() override {
         if (describe_) record({});
     }

@@ -11,24 +11,24 @@
 #include "broker/requests/call.h"
 #include "kafka/header.h"
 
-/// Where changes enter the audit trail: between dispatch and the handlers, which requests of the
-/// Kafka port, of gRPC and of the console all pass.
+/// Records changes in the audit trail. This sits between dispatch and the handlers, which requests
+/// from the Kafka port, gRPC and the console all pass through.
 namespace broker {
 
-/// Adds the changes of a request, given its response without the size; empty: there was none.
+/// Adds a request's changes, given its response without the size prefix (empty if there was none).
 using DescribeChanges = base::Function<void(base::View response, const audit::ChangeSink&)>;
 
-/// Records the changes when the response passes, and holds it back until they are written.
-/// `dry_run`: only denials are recorded.
+/// Wraps the sink so that it records the changes, and holds the response back until they are
+/// written. `dry_run`: only denials are recorded.
 std::shared_ptr<Answers> record_changes(const Call&, const kafka::Api&, bool dry_run,
                                         DescribeChanges, std::shared_ptr<Answers>);
 
-/// `answers`, wrapped if the request changes something that the audit trail records.
+/// Returns the sink, wrapped if the request changes something that the audit trail records.
 template <class Response, class Request>
 std::shared_ptr<Answers> audited(const Call& call, const Request& request,
                                  std::shared_ptr<Answers> answers) {
     if (!call.local.audit) return answers;
-    // The commits of a group's members are consumption.
+    // Commits by group members are ordinary consumption, not changes.
     if constexpr (std::is_same_v<Request, kafka::OffsetCommitRequest>)
         if (request.generation_id_or_member_epoch >= 0) return answers;
     bool dry_run = false;
@@ -41,7 +41,7 @@ std::shared_ptr<Answers> audited(const Call& call, const Request& request,
     auto describe = [request = std::move(kept), version = call.version](
                         base::View frame, const audit::ChangeSink& sink) {
         if (frame.empty()) return audit::describe(request, Response(), sink);
-        // Our own response: no budget must keep it from being read.
+        // This is the broker's own response, so no decoding budget applies.
         constexpr kafka::Budget unlimited{std::numeric_limits<size_t>::max()};
         const bool has_header = kafka::read_response_header(frame, Request::api, version).ok();
         const auto response = kafka::decode<Response>(frame, version, unlimited);

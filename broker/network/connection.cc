@@ -18,26 +18,27 @@ namespace {
 
 using config::Difference;
 
-/// A producer's next request is awaited, to be rejected: after a closed connection librdkafka
-/// requests metadata once, maybe from the frozen broker, but after error 6 until it gets it.
+/// How long to wait for a producer's next request, in order to reject it. After a closed connection
+/// librdkafka requests metadata only once, possibly from the frozen broker; after
+/// NOT_LEADER_OR_FOLLOWER it retries until it succeeds.
 constexpr std::chrono::milliseconds next_produce_wait{100};
-/// A rejected producer backs off. Closing in that silence leaves no request without a response.
+/// A rejected producer backs off. Closing during that pause leaves no request without a response.
 constexpr std::chrono::milliseconds produce_silence{20};
 constexpr base::InstantMs max_close_delay_ms = 200;
-/// For the client to close its side too, counted from its last bytes.
+/// How long the client has to close its side too, counted from the last bytes it sent.
 constexpr base::InstantMs half_closed_timeout_ms = 10'000;
-/// After that a client that has added offsets to its transaction may be stranded.
+/// A client that is silent for this long after AddOffsetsToTxn may be stalled.
 constexpr base::InstantMs stranded_after_ms = 500;
-/// metadata.max.age.ms of librdkafka, for which it keeps a coordinator in mind.
+/// librdkafka's metadata.max.age.ms: how long it caches a coordinator.
 constexpr base::InstantMs coordinator_kept_ms = 900'000;
-/// Of a request whose sender has not logged in.
+/// The maximum request size before authentication.
 constexpr uint32_t most_before_login = 64 << 10;
-/// For a response that others wait for the memory of.
+/// The time allowed for reading a response while other requests wait for its memory.
 constexpr ClientDelay::Limit response_limit{3000, 256 << 10};
 
-/// Acknowledges what has come of a request. A client with Nagle's algorithm on, as librdkafka's
-/// are, sends the rest only then, and the system puts it off by up to 40 ms. With TLS that is the
-/// rule.
+/// Acknowledges a partial request immediately. A client with Nagle's algorithm, such as librdkafka,
+/// sends the rest only after the ACK, which the kernel delays by up to 40 ms. With TLS this is the
+/// common case.
 void ask_for_the_rest(int descriptor) {
     const int on = 1;
     if (descriptor >= 0) ::setsockopt(descriptor, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
@@ -45,11 +46,11 @@ void ask_for_the_rest(int descriptor) {
 
 }  // namespace
 
-/// Where one request's answer goes. If a handler lets go of it without a word, that is a bug there;
-/// the connection is closed, so that its client does not wait for ever.
+/// The destination of one request's response. A handler that drops it without responding has a bug;
+/// the connection is then closed, so that the client does not wait forever.
 class Connection::Slot : public Answers {
   public:
-    /// `limited`: the request, if the time that it takes counts; or else null.
+    /// `limited`: the call if its time counts against a quota, or else null.
     Slot(std::shared_ptr<Connection> connection, Pipeline<Answer>::Slot place,
          const kafka::Api& api, CallPtr limited = nullptr)
         : connection_(std::move(connection)),
@@ -98,15 +99,15 @@ class Connection::Slot : public Answers {
         produce_bytes_ = bytes;
         connection_->produce_window_.begin(bytes);
     }
-    /// The event loop turns to something else; the answer may come later.
+    /// The handler has returned to the event loop; the response may follow later.
     void handled() {
         if (limited_) spend_request_time(*limited_, busy());
         handled_ = true;
     }
 
   private:
-    /// How long the event loop was, since it was asked last. What it does once others have
-    /// finished their part is not known.
+    /// The event loop time spent since the last call. Time spent in later continuations is not
+    /// measured.
     std::chrono::nanoseconds busy() {
         if (handled_) return {};
         const auto now = std::chrono::steady_clock::now();
@@ -181,7 +182,7 @@ bool Connection::may_take_more() const {
 }
 
 bool Connection::admits(kafka::ApiKey key) const {
-    // A Fetch is charged when it completes: those behind it would pass the quota meanwhile.
+    // A Fetch is charged when it completes, so pipelined fetches would bypass the quota.
     if (key == kafka::ApiKey::fetch && fetches_by_quota_) return false;
     const auto effect = effect_of(key);
     return pipeline_.admits(effect) &&
@@ -198,8 +199,8 @@ void Connection::pause(std::chrono::milliseconds time) {
     });
 }
 
-/// Goes on with whatever can go on: begins requests that are there, reads more when all are begun.
-/// Handlers may answer at once, which comes back here: hence the guard and the loop.
+/// Makes all possible progress: starts the buffered requests, then reads more. A handler that
+/// responds inline re-enters this function, hence the guard and the loop.
 void Connection::pump() {
     if (pumping_) return;
     pumping_ = true;
@@ -266,7 +267,7 @@ void Connection::wait_for_memory() {
     });
 }
 
-/// After a SaslHandshake of version 0: a token alone, whose answer is one, too.
+/// After SaslHandshake v0, requests and responses are raw SASL tokens without headers.
 void Connection::take_token(const Frame& frame) {
     const auto answers = std::make_shared<Slot>(
         shared_from_this(), pipeline_.begin(Effect::changes),
@@ -297,7 +298,7 @@ void Connection::note_request(const kafka::Request& request) {
 
 void Connection::begin(Frame frame, const kafka::Request& request) {
     const auto key = request.api->key;
-    // A version that is too new is asked for once more, in one that is not.
+    // An unsupported version is let through, so that the client can retry with a supported one.
     if (login_ && request.version_served && !login_->admits(key))
         return login_->who() ? close("its session has expired, and the client did not log in again")
                              : refuse(std::string(request.api->name) + " before a log-in by SASL");
@@ -364,9 +365,9 @@ void Connection::write() {
 }
 
 void Connection::leader_lost(const LostLeader& lost) {
-    // Of another broker's clients that one takes care.
+    // The relaying broker handles this for its own clients.
     if (!open_ || closing_ != Closing::no || visitor_.origin == Origin::broker) return;
-    // Any broker takes what they send, whomever they mean.
+    // With single.endpoint any broker accepts the client's requests, so the connection can stay.
     if (relay_) return relay_->give_up(lost.id);
     if (!differs(Difference::refresh_on_lost_leader)) return;
     leader_view_->lost(lost, io::monotonic_clock());
@@ -420,7 +421,7 @@ void Connection::continue_close() {
     stream_->end_writing();
 }
 
-/// Of responses that are held in memory, which are those of other brokers.
+/// Applies only to responses held in memory, that is, those relayed from other brokers.
 bool Connection::leaves_response_unread() {
     if (writing_.empty()) return false;
     writing_delay_.look();
@@ -464,8 +465,8 @@ void Connection::look_after(base::InstantMs now) {
     if (!open_) return;
     if (leaves_response_unread())
         return refuse("its client does not read a response while others wait for memory");
-    const auto idle_limit = services_.settings.idle_limit.count();  // negative: none
-    // Nothing in work, or an answer that the client does not take.
+    const auto idle_limit = services_.settings.idle_limit.count();  // negative: no limit
+    // Idle: no request is in progress, or the client is not reading a response.
     const bool idle = pipeline_.size() == 0 || !writing_.empty();
     if (idle && idle_limit >= 0 && now - last_active_ > idle_limit)
         return close("idle for longer than connections.max.idle.ms");
@@ -497,8 +498,8 @@ void Connection::close(const std::string& why) {
     if (relay_) relay_->close();
     if (login_) login_->stop();
     stream_->close();
-    frames_.drop();  // requests in work keep the connection
-    // What closes a connection may be in the middle of it.
+    frames_.drop();  // requests in progress keep this object alive
+    // Deferred, because the caller may be running inside this connection.
     local_.shard.post([self = shared_from_this()] { self->closed_(); });
 }
 

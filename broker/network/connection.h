@@ -18,44 +18,45 @@
 
 namespace broker {
 
-/// Who has connected: a client, or another broker for a client of its own.
+/// The peer of a connection: a client, or another broker that relays for one.
 enum class Origin : uint8_t { client, broker };
 
 struct Visitor {
-    std::string listener;  // its name
+    std::string listener;  // the listener's name
     Origin origin = Origin::client;
-    /// As its certificate, or the other broker, says.
+    /// From the client's certificate, or from the relaying broker.
     std::shared_ptr<const Who> who = Call::anonymous();
-    const identity::LoginRules* logins = nullptr;  // null: it has no SASL to log in by
+    const identity::LoginRules* logins = nullptr;  // null if the listener has no SASL
     Passwords* passwords = nullptr;                // set with `logins`
-    /// As the other broker says; a client names its own by ApiVersions.
+    /// From the relaying broker. A direct client identifies itself in ApiVersions instead.
     config::ClientFamily family = config::ClientFamily::other;
 };
 
-/// One client's connection: cuts requests out of its bytes, gives each to its handler as soon as
-/// its predecessors allow, and sends the answers in order. Lives on one shard.
+/// One client connection. Splits the stream into requests, dispatches each as soon as the earlier
+/// ones allow, and sends the responses in order. Lives on one shard.
 class Connection : public std::enable_shared_from_this<Connection> {
   public:
-    /// Requests of one connection that may be in work or waiting to leave.
+    /// The maximum number of requests that are in progress or whose responses wait to be sent.
     static constexpr size_t most_requests = 128;
-    /// Answer bytes in memory that may wait for a slow reader before no more is read from it.
+    /// Reading stops while this many response bytes wait in memory for a slow reader.
     static constexpr size_t most_answer_bytes = 8 << 20;
 
     Connection(Services&, Local&, std::unique_ptr<io::Stream>, Visitor);
 
-    /// `closed` is called once, on the connection's shard. Before start().
+    /// `closed` is called once, on the connection's shard. Must be set before start().
     void on_close(base::Function<void()> closed) { closed_ = std::move(closed); }
     void start();
-    /// Drops the connection if it has been idle or slow for too long. Once in
+    /// Drops the connection if it has been idle or slow for too long. Called once per
     /// ClientDelay::interval.
     void look_after(base::InstantMs now);
-    /// Closes the connection in order if its client is librdkafka and may wait for that broker.
+    /// Closes the connection gracefully if its client is librdkafka and may be waiting for that
+    /// broker.
     void leader_lost(const LostLeader&);
-    /// Closes the connection in order, unless it carries a group's requests or acks=0 records.
+    /// Closes the connection gracefully, unless it carries a group's requests or acks=0 records.
     void send_away();
-    /// Whether a request or an answer has passed since, or an answer is still owed before its end.
+    /// Whether there was traffic after that time, or the connection is still draining.
     bool served_after(base::InstantMs) const;
-    /// Drops the connection. Answers still owed are not sent.
+    /// Drops the connection without sending outstanding responses.
     void close(const std::string& why);
 
   private:
@@ -82,16 +83,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void wait_for_memory();
     void check_frame();
     bool leaves_response_unread();
-    /// When a group's coordinator is gone, librdkafka may wait for it until any of its connections
-    /// opens or ends (its issue 5511). Its transaction has the group's offsets then, and neither
-    /// goes on nor ends. Ends the connection where it looks like that.
+    /// After a group's coordinator is lost, librdkafka may wait for it until one of its connections
+    /// opens or closes (librdkafka issue 5511). Its transaction then stalls after AddOffsetsToTxn.
+    /// Closes the connection if it shows that pattern.
     void leave_if_stranded(base::InstantMs now);
-    /// An orderly close: produces are rejected, everything that has arrived is answered, and then
-    /// only the sending side ends. Not before `delay` has passed.
+    /// Starts a graceful close: rejects produces, responds to all requests received, and then shuts
+    /// down the sending side, but not before `delay` has passed.
     void begin_close(std::chrono::milliseconds delay);
     void delay_close(std::chrono::milliseconds);
     void continue_close();
-    /// Drops the connection for what the client sent: counted, and told in the log now and then.
+    /// Drops the connection because of the client's behavior. Counted, and logged with a rate
+    /// limit.
     void refuse(const std::string& why);
 
     Services& services_;
@@ -111,20 +113,20 @@ class Connection : public std::enable_shared_from_this<Connection> {
     };
     config::ClientFamily family_;
     const std::shared_ptr<LeaderView> leader_view_ = std::make_shared<LeaderView>();
-    const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that is switched off
-    std::shared_ptr<Relay> relay_;                           // null where nothing is passed on
-    /// Requests are still read when half closed: acks=0 records are stored, and TCP would take back
-    /// unread responses if the socket were closed with bytes in it.
+    const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that difference is disabled
+    std::shared_ptr<Relay> relay_;                           // null unless requests are relayed
+    /// A half-closed connection is still read: acks=0 records must be stored, and closing a socket
+    /// with unread input would make TCP discard responses that the client has not read yet.
     enum class Closing : uint8_t { no, draining, half_closed };
     Closing closing_ = Closing::no;
     base::InstantMs closing_since_ = 0;
     std::unique_ptr<io::Timer> close_delay_;
     bool produces_ = false;
-    bool offsets_added_ = false;              // to a transaction that its client has not ended yet
-    bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in work
+    bool offsets_added_ = false;              // to a transaction that is still open
+    bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in progress
     std::unique_ptr<io::Timer> pause_timer_;  // while the client is over its quota
     base::InstantMs paused_until_ = 0;
-    std::optional<Held> held_;  // read, but its predecessors must finish first
+    std::optional<Held> held_;  // parsed, but waiting for earlier requests
     std::vector<Answer> writing_;
     ClientDelay writing_delay_;
     size_t answer_bytes_ = 0;
@@ -132,7 +134,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     bool pumping_ = false;
     bool open_ = true;
     const base::InstantMs began_ = io::monotonic_clock();
-    std::unique_ptr<io::MemoryBudget::Wait> memory_wait_;  // for the frame that has begun
+    std::unique_ptr<io::MemoryBudget::Wait> memory_wait_;  // for the partially read frame
     base::InstantMs last_active_;
     FrameProgress frame_progress_;
 };

@@ -11,19 +11,19 @@
 
 namespace broker {
 
-/// Counts connections, and how many come a second, against the limits of the broker, the listener
-/// and the address. Pure; of one owner.
+/// Enforces the connection limits of the broker, each listener and each address, and the creation
+/// rates. Pure; not thread-safe.
 class ConnectionCounts {
   public:
-    /// Who would wait for longer is refused: its client has given up by then.
+    /// A connection that would wait longer is refused, since its client would have given up.
     static constexpr int64_t longest_wait_ms = 10'000;
 
     explicit ConnectionCounts(rights::Windows windows) : windows_(windows), rate_(windows) {}
 
     struct Admission {
-        /// The option that refuses it; null: it is counted, and has to be released.
+        /// The option that refuses the connection. If null, it is counted and must be released.
         const char* refused_by = nullptr;
-        /// So many connections have come that it has to wait before anything is read from it.
+        /// How long to wait before reading from it, because the creation rate was exceeded.
         int64_t wait_ms = 0;
     };
     Admission admit(const std::string& listener, const std::string& address,

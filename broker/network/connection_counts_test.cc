@@ -34,8 +34,8 @@ TEST(ConnectionCounts, LetThoseWaitThatComeTooFast) {
     const auto admit = [&](base::InstantMs now) {
         return counts.admit("A", "10.0.0.1", {.rate = 2}, now);
     };
-    for (int i = 0; i < 20; ++i) EXPECT_EQ(admit(kOpened).wait_ms, 0) << i;  // of ten seconds
-    // One after the other, half a second apart.
+    for (int i = 0; i < 20; ++i) EXPECT_EQ(admit(kOpened).wait_ms, 0) << i;  // ten seconds' worth
+    // Further connections are spaced half a second apart.
     for (int i = 1; i <= 20; ++i) EXPECT_EQ(admit(kOpened).wait_ms, i * 500);
     const auto late = admit(kOpened);
     EXPECT_STREQ(late.refused_by, "max.connection.creation.rate");
@@ -72,7 +72,7 @@ TEST(ConnectionLimits, AreThoseOfTheListenerAndTheAddress) {
     EXPECT_EQ(limits("INTERNAL", "10.0.0.1").most_of_address, 20u);
     EXPECT_EQ(limits("INTERNAL", "::1").most_of_address, 30u);
 
-    // At run time, as Kafka's tools set them.
+    // Dynamic values, as Kafka's tools set them.
     metadata::Delta delta{metadata::Image::empty()};
     const auto set = [&](const char* name, const char* value) {
         ASSERT_TRUE(delta.replay(metadata::broker_config_record({-1}, name, value)).ok());

@@ -21,7 +21,7 @@ std::optional<size_t> count_in(std::string_view text) {
     return out;
 }
 
-/// What `10.0.0.7:20,[::1]:5` has for an address.
+/// Finds the address in a list such as `10.0.0.7:20,[::1]:5`.
 std::optional<size_t> override_of(const std::string& overrides, const std::string& address) {
     for (const auto& one : base::split_list(overrides))
         if (io::host_of(one) == address)
@@ -29,7 +29,7 @@ std::optional<size_t> override_of(const std::string& overrides, const std::strin
     return std::nullopt;
 }
 
-/// What the configuration says of that listener alone.
+/// The value of listener.name.NAME.OPTION, without fallback.
 std::optional<size_t> of_listener(const Settings& settings, const std::string& listener,
                                   const char* option) {
     const auto key = config::ListenerKey{absl::AsciiStrToLower(listener), "", option}.text();

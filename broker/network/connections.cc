@@ -19,7 +19,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// Who sends again does so within this, after an answer that says who leads.
+/// A client that retries after learning the new leader does so within this time.
 constexpr milliseconds quiet_for{150};
 constexpr milliseconds quiet_patience{1000};
 /// After a restart all clients log in at once, and many may share an address.
@@ -46,7 +46,7 @@ void Connections::accept(std::unique_ptr<io::Stream> stream, const std::string& 
     auto& home = services_.shards.at(0);
     const std::string address = io::host_of(stream->peer());
     auto& shard = stream->shard();
-    const int descriptor = stream->descriptor();  // a relayed one has none
+    const int descriptor = stream->descriptor();  // negative for a relayed connection
     const bool affordable = descriptor < 0 || io::leaves_enough_for_a_connection(descriptor);
     Visitor visitor{.listener = listener};
     if (relayed != nullptr) {
@@ -82,7 +82,7 @@ Connections::Entry Connections::enter(const Visitor& visitor, const std::string&
     const auto now = io::monotonic_clock();
     auto& local = *locals_.front();
     auto limits = connection_limits(*local.image, services_.settings, visitor.listener, address);
-    // Other brokers come with clients that they have admitted.
+    // The relaying broker has already admitted its client.
     const bool relayed = visitor.origin == Origin::broker;
     if (relayed) limits = {.most = limits.most, .most_of_address = limits.most_of_address};
     const auto admission = counts_.admit(visitor.listener, address, limits, now);
@@ -107,7 +107,7 @@ int64_t Connections::over_quota(const std::string& address) {
                                      io::monotonic_clock());
     };
     const auto wait_ms = count(1);
-    if (wait_ms > 0) count(-1);  // it is not made, so that the next one after that time is
+    if (wait_ms > 0) count(-1);  // a refused connection must not count against later ones
     return wait_ms;
 }
 
@@ -149,11 +149,11 @@ void Connections::secure(const ListenerKeys& keys, std::unique_ptr<io::Stream> s
                     });
 }
 
-/// At most once a second: a scanner must not fill the log.
+/// Logs at most once a second, so that a scanner can't fill the log.
 void Connections::tell_insecure(size_t shard, const Visitor& visitor, const std::string& address,
                                 const base::Status& why) {
     constexpr base::InstantMs warn_every_ms = 1000;
-    if (absl::IsCancelled(why)) return;  // a TCP probe, as of a load balancer
+    if (absl::IsCancelled(why)) return;  // a TCP probe, such as a load balancer's
     auto& local = *locals_[shard];
     record_audit_event(
         local, audit::login_failed({{}, address, visitor.listener}, "TLS", base::message(why)));
@@ -165,7 +165,7 @@ void Connections::tell_insecure(size_t shard, const Visitor& visitor, const std:
                  visitor.listener, address, base::message(why), count);
 }
 
-/// Once: it is the same for all others.
+/// Warns only once, since the cause is the same for all clients.
 void Connections::warn_if_misled(const std::string& listener, const std::string& address) {
     if (told_misled_) return;
     const auto& all = services_.settings.listeners;
@@ -176,7 +176,7 @@ void Connections::warn_if_misled(const std::string& listener, const std::string&
     spdlog::warn("{}", *why);
 }
 
-/// At most once a second: a flood must not fill the log.
+/// Logs at most once a second, so that a flood can't fill the log.
 void Connections::tell_refused(const std::string& address, const std::string& why) {
     ++refused_;
     const auto now = io::monotonic_clock();
@@ -194,7 +194,7 @@ void Connections::admitted(std::unique_ptr<io::Stream> stream, const std::string
     const auto rules =
         visitor.origin == Origin::client ? logins.find(visitor.listener) : logins.end();
     if (rules != logins.end()) {
-        // A certificate beside it says nothing of who logs in.
+        // With SASL, a client certificate does not determine the principal.
         visitor.who = Call::anonymous();
         visitor.logins = &rules->second;
         visitor.passwords = &passwords_;

@@ -6,26 +6,25 @@
 
 namespace broker {
 
-/// Whether a request that has begun to arrive comes fast enough. Pure; asked about once in
-/// ClientDelay::interval.
+/// Checks that a partially received request keeps arriving fast enough. Pure; check() is called
+/// once per ClientDelay::interval.
 class FrameProgress {
   public:
-    /// How fast a large request must come, so that a slow line may send it and a silent one may
-    /// not.
+    /// The minimum rate for a large request: a slow link passes, a silent one does not.
     static constexpr size_t bytes_a_second = 256 << 10;
-    /// While others wait for its memory, a request must not stand still for longer than this,
-    /// by what is still to come. A client whose machine is short of CPU gets on within it.
+    /// How long a request may stall while others wait for its memory, scaled by the bytes still
+    /// missing. A client on a CPU-starved machine makes progress within this time.
     static constexpr ClientDelay::Limit standstill{5000, 64 << 20};
-    /// What counts as getting on.
+    /// The number of bytes that counts as progress.
     static constexpr size_t step = 64 << 10;
 
     struct Frame {
-        /// Its client can send more. Time during which nothing is read is not the client's.
+        /// A read is pending. Time in which the broker does not read is not charged to the client.
         bool expected = false;
         /// Nothing is read because the client does not read its responses.
         bool blocked_by_client = false;
-        size_t large_bytes = 0;  // its size if it holds memory, else 0
-        size_t received = 0;     // of these
+        size_t large_bytes = 0;  // the frame's size if it holds memory, else 0
+        size_t received = 0;     // out of large_bytes
     };
     enum class Verdict : uint8_t { in_time, late, stalled_while_others_wait };
 
@@ -42,7 +41,7 @@ class FrameProgress {
             return Verdict::stalled_while_others_wait;
         return Verdict::in_time;
     }
-    /// The frame is complete.
+    /// Call when the frame is complete.
     void reset() { *this = {}; }
 
   private:

@@ -9,7 +9,7 @@ using Verdict = FrameProgress::Verdict;
 
 class FrameProgressTest : public testing::Test {
   protected:
-    /// How many seconds a frame may go on like that, of 200.
+    /// The number of seconds until a frame at this rate is rejected, at most 200.
     int seconds(size_t large_bytes, size_t bytes_a_second, bool contended) {
         size_t received = 0;
         for (int i = 1; i <= 200; ++i) {

@@ -20,7 +20,7 @@ namespace {
 
 constexpr char kNoMoreQuestions[] = "the broker is stopping";
 
-/// A response with what it has in files. Blocks.
+/// Assembles a response, including the parts that are in files. Blocks.
 base::Result<base::Bytes> read_whole(const kafka::Encoded& frame,
                                      const std::vector<std::vector<storage::FileSlice>>& files) {
     base::Bytes out;
@@ -106,7 +106,7 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
         quota_->cancel();
         relay_->close();
         std::exchange(done_, nullptr)(std::move(answer));
-        // The timer or the relay may be in the middle of it.
+        // Deferred, because this may be running inside the timer or the relay.
         client_.local_.shard.post([self] {
             self->timer_.reset();
             self->relay_.reset();
@@ -116,7 +116,7 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
     }
 
   private:
-    /// A broker that hangs may never answer, but is fenced soon, and then others lead.
+    /// Enforces the timeout, and gives up on fenced brokers: one that hangs may never respond.
     void watch(std::chrono::milliseconds patience) {
         constexpr std::chrono::milliseconds often{1000};
         auto& local = client_.local_;

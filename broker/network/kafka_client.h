@@ -12,27 +12,26 @@
 
 namespace broker {
 
-/// Asks this broker by the Kafka protocol, without a socket, as a client would that knows no other
-/// address: what others lead or coordinate they answer, through a Relay. So a visitor is told and
-/// may do what he may as a client, and nothing else. Lives on one shard, which it outlives.
+/// An in-process Kafka client of this broker. Requests for other leaders and coordinators are
+/// forwarded through a Relay. Callers therefore get exactly the responses and the permissions of an
+/// ordinary client. Runs on one shard, which it must outlive.
 class KafkaClient {
   public:
-    /// Whom it asks for.
+    /// The client on whose behalf a request is sent.
     struct Visitor {
         std::shared_ptr<const Who> who;
         std::string address;  // ADDRESS:PORT
     };
-    /// A response without its size, or why there is none.
+    /// Receives the response without its size prefix, or an error.
     using Done = base::Function<void(base::Result<base::Bytes>)>;
 
     KafkaClient(Services&, Local&);
     ~KafkaClient();
 
-    /// `request` is a whole frame. `done` is called once, later, on the shard. From any thread.
-    /// `patience`: how long the cluster may take.
+    /// `request` is a whole frame. `done` is called once, never inline, on the shard. Thread-safe.
     void ask(const Visitor&, base::Bytes request, Done done,
              std::chrono::milliseconds patience = std::chrono::seconds(10));
-    /// Whoever waits is told so, and whoever asks from now on. Blocks; not from its shard.
+    /// Fails all pending and future requests. Blocks; must not be called on the shard.
     void stop();
 
   private:
@@ -41,7 +40,7 @@ class KafkaClient {
     Services& services_;
     Local& local_;
     std::set<std::shared_ptr<Question>> open_;  // on the shard
-    bool stopped_ = false;                      // likewise
+    bool stopped_ = false;                      // on the shard
 };
 
 }  // namespace broker

@@ -24,14 +24,13 @@ namespace {
 using kafka::ApiKey;
 using rights::Operation;
 
-/// Whether there is somebody who may know more.
+/// Whether another broker may have newer metadata.
 bool may_be_behind(const Call& call) {
     return differs(call, config::Difference::wait_for_new_topic) &&
            call.local.image->brokers().size() > 1 && in_session(call);
 }
 
-/// Nobody knows more of a topic for those that have no right to it: they would see by the time that
-/// it takes whether it exists.
+/// False for a denied topic, since the delay would reveal whether the topic exists.
 bool unknown(const Call& call, const kafka::Right& right, std::string_view topic) {
     return !call.local.image->topic(topic) && may(call, right, topic);
 }
@@ -44,7 +43,7 @@ bool any_unknown(const Call& call, const Topics& topics) {
 }
 
 void ask(const CallPtr& call) {
-    kafka::ListPartitionReassignmentsRequest nothing;  // but the place of the answer in the log
+    kafka::ListPartitionReassignmentsRequest nothing;  // only the response's log position matters
     nothing.timeout_ms = 500;
     nothing.topics.emplace();
     const auto answered = [call](const auto&) {
@@ -87,7 +86,7 @@ bool names_unknown_topic(const Call& call, const kafka::DescribeConfigsRequest& 
 
 bool names_unknown_topic(const Call& call, const kafka::MetadataRequest& in) {
     if (!in.topics) return false;
-    // Who may make a topic finds out whether it is there.
+    // Auto-creation finds out by itself whether the topic exists.
     const bool creates = call.services.settings.auto_create_topics &&
                          (call.version < 4 || in.allow_auto_topic_creation);
     constexpr auto to_describe =

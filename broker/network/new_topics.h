@@ -5,9 +5,9 @@
 
 namespace broker {
 
-// Whether a request names a topic that this broker has not heard of, though others may have told
-// its client of it. Those who produce wait for the topic alone (TopicWaits); those who fetch ask
-// again by themselves, and their other partitions must not wait.
+// Whether a request names a topic that this broker does not know yet, although another broker may
+// have reported it to the client. Produce waits per topic instead (TopicWaits). Fetch does not
+// wait: consumers retry, and their other partitions must not be delayed.
 #define MOLDAU_NAMES_TOPICS(name) \
     bool names_unknown_topic(const Call&, const kafka::name##Request&);
 MOLDAU_NAMES_TOPICS(AddPartitionsToTxn)
@@ -20,14 +20,14 @@ MOLDAU_NAMES_TOPICS(Metadata)
 MOLDAU_NAMES_TOPICS(OffsetForLeaderEpoch)
 #undef MOLDAU_NAMES_TOPICS
 
-/// Those that can.
+/// The request types listed above.
 template <class Request>
 concept MayNameTopics = requires(const Call& call, const Request& request) {
     names_unknown_topic(call, request);
 };
 
-/// Runs `then` on the call's shard once this broker acts by all that the controller had decided
-/// when this was called, or after half a second.
+/// Runs `then` on the call's shard once this broker has applied everything that the controller had
+/// decided at the time of the call, or after half a second.
 void catch_up(const CallPtr&, base::Function<void()> then);
 
 }  // namespace broker

@@ -10,10 +10,10 @@
 
 namespace broker {
 
-/// What the coordinators of transactions have of this broker.
+/// The broker's services for transaction coordinators.
 class TransactionsOutside final : public transactions::Outside {
   public:
-    /// All outlive it. `locals`: by shard.
+    /// All arguments must outlive this object. `locals` is indexed by shard.
     TransactionsOutside(const std::vector<std::unique_ptr<Local>>& locals,
                         ProducerIds& producer_ids, TransactionLinks& links)
         : locals_(locals), producer_ids_(producer_ids), links_(links) {}

@@ -11,12 +11,12 @@ namespace broker::rpc {
 
 namespace {
 
-// A reply holds one batch at least, whatever its size.
+// A reply holds at least one batch, whatever its size.
 constexpr size_t kMostMessageBytes = 128 << 20;
 
 }  // namespace
 
-/// The ways to some of the brokers; on the shard.
+/// One shard's connections to other brokers. Used only on that shard.
 struct Forwarder::Line {
     Line(io::Shard& at, const std::shared_ptr<const transport::Security>& security)
         : shard(at),
@@ -76,7 +76,7 @@ void Forwarder::stream(io::Shard& from, base::BrokerId to, const char* method,
     auto back = [&from, taker, done = std::move(done)](const base::Status& status,
                                                        grpc::ByteBuffer& reply) mutable {
         from.run([status, reply, taker, done = std::move(done)]() mutable {
-            *taker = nullptr;  // here, as it is used here
+            *taker = nullptr;  // destroy it on the shard that uses it
             done(status, reply);
         });
     };

@@ -124,7 +124,8 @@ std::string encode(const std::vector<MarkerToWrite>& markers) {
     return out.SerializeAsString();
 }
 
-/// One after the other: a marker takes more memory than on the wire.
+/// Parses one marker at a time to enforce the limit early: a parsed marker is larger than its
+/// encoding.
 base::Result<std::vector<MarkerToWrite>> read_markers(base::View bytes) {
     std::vector<MarkerToWrite> out;
     Fields fields(bytes);

@@ -19,7 +19,7 @@ namespace broker::rpc {
 
 class Forwarder;
 
-/// AddToTransaction of proto/broker.proto: what a partition's leader asks a coordinator.
+/// AddToTransaction of proto/broker.proto, which a partition's leader sends to a coordinator.
 struct PartitionQuestion {
     std::string transactional_id;
     transactions::Producer producer;
@@ -37,16 +37,16 @@ struct MarkerToWrite {
     base::TopicPartition partition;
     kafka::TransactionMarker marker;
     int16_t transaction_version = 0;
-    /// Only by the leader of this epoch; -1: by any.
+    /// Only the leader in this epoch may write the marker; -1: any leader.
     base::LeaderEpoch leader_epoch = -1;
-    /// Rises with each that the coordinator's broker sends; 0: it has none.
+    /// Increases with each marker that the coordinator's broker sends; 0: unnumbered.
     uint64_t number = 0;
 
     bool operator==(const MarkerToWrite&) const = default;
 };
-/// Of one message.
+/// The limit for one message.
 inline constexpr size_t most_markers = 5000;
-/// The answer to the marker that was the `index`-th of the request.
+/// The result for the marker at `index` in the request.
 struct MarkerWritten {
     size_t index = 0;
     kafka::ErrorCode error = kafka::ErrorCode::none;
@@ -54,7 +54,7 @@ struct MarkerWritten {
     bool operator==(const MarkerWritten&) const = default;
 };
 
-/// The calls between brokers that transactions need, made from any shard; completions run there.
+/// The inter-broker calls for transactions. Callbacks run on the calling shard.
 class TransactionCalls {
   public:
     virtual ~TransactionCalls() = default;
@@ -62,7 +62,7 @@ class TransactionCalls {
     virtual void ask(io::Shard& from, base::BrokerId coordinator, const PartitionQuestion&,
                      std::chrono::milliseconds timeout,
                      base::Function<void(base::Result<PartitionAnswer>)> done) = 0;
-    /// `written` tells of the markers as their answers come, and `done` that no more will.
+    /// `written` reports results as they arrive, and `done` is called after the last of them.
     virtual void write(io::Shard& from, base::BrokerId leader, const std::vector<MarkerToWrite>&,
                        std::chrono::milliseconds timeout,
                        base::Function<void(const std::vector<MarkerWritten>&)> written,
@@ -71,7 +71,7 @@ class TransactionCalls {
 
 std::unique_ptr<TransactionCalls> transaction_calls(Forwarder&);
 
-// The messages. What can't be read is kInvalidArgument.
+// Message codecs. Malformed input yields kInvalidArgument.
 
 std::string encode(const PartitionQuestion&);
 std::string encode(const PartitionAnswer&);

@@ -8,7 +8,7 @@ namespace broker {
 
 namespace {
 
-/// More than it takes the controllers to elect one of them, and that one to fence the broker.
+/// Longer than it takes to elect an active controller and for it to fence the broker.
 constexpr std::chrono::milliseconds kLongestElection{500};
 
 }  // namespace
@@ -17,7 +17,7 @@ void AwaitedElections::lost(base::BrokerId id) {
     if (stopped_ || in_vain_ || !image_->active(id)) return;
     lost_.insert(id);
     any_ = true;
-    // Not anew for each: one that comes and goes would hold up the others for ever.
+    // Don't restart the timer: a flapping broker would hold up the requests forever.
     if (patience_) return;
     patience_ = home_.after(kLongestElection, [this] {
         in_vain_ = true;

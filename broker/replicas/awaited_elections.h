@@ -12,32 +12,31 @@
 
 namespace broker {
 
-/// When a broker's process ends, its clients ask the others at once who leads now. The controller
-/// decides that a moment later. Who is sent to the dead broker again tries that in vain, and asks
-/// anew only after a pause, which doubles each time. So an answer that would name it as a leader
-/// waits for the elections, for half a second at most: there may be nobody who can decide.
+/// When a broker's process ends, its clients immediately request metadata from the others, but the
+/// controller elects new leaders only a moment later. A client that is sent back to the dead broker
+/// fails again and doubles its backoff. So a response that would name that broker as a leader waits
+/// for the elections, for at most half a second, since there may be no controller.
 ///
-/// On the home shard, but for any() and when_over().
+/// All methods but any() and when_over() run on the home shard.
 class AwaitedElections {
   public:
-    /// Who asks while so many wait is answered at once.
+    /// Once this many requests wait, further ones proceed immediately.
     static constexpr size_t kMostWaiting = 10'000;
 
     explicit AwaitedElections(io::Shard& home) : home_(home) {}
 
-    /// The connection to the broker's node broke, while the metadata has it in service.
+    /// The connection to the broker's node broke, although the broker is active in the metadata.
     void lost(base::BrokerId);
-    /// It is there after all.
+    /// The broker is reachable again.
     void found(base::BrokerId);
-    /// Metadata that is in effect on all shards.
+    /// Delivers an image that all shards have applied.
     void changed(metadata::ImagePtr);
-    /// Answers all who wait; nobody waits from now on.
+    /// Releases all waiters. Later requests don't wait.
     void stop();
 
-    /// Whether there are any. If not, nobody need find out whom an answer names.
+    /// Whether any election is awaited. If not, callers need not collect a response's leaders.
     bool any() const { return any_; }
-    /// Runs `done` on `here`, the caller's shard, once nobody is to be elected in place of one of
-    /// `leaders`.
+    /// Runs `done` on `here`, the caller's shard, once none of `leaders` is about to be replaced.
     void when_over(std::set<base::BrokerId> leaders, io::Shard& here, base::Function<void()> done);
 
   private:
@@ -53,9 +52,9 @@ class AwaitedElections {
     io::Shard& home_;
     metadata::ImagePtr image_ = metadata::Image::empty();
     std::set<base::BrokerId> lost_;
-    std::atomic<bool> any_ = false;        // in lost_
-    std::unique_ptr<io::Timer> patience_;  // with the first one that was lost
-    /// It was over before anything was decided. Until something is, nobody waits again.
+    std::atomic<bool> any_ = false;        // whether lost_ is non-empty
+    std::unique_ptr<io::Timer> patience_;  // started by the first lost broker
+    /// The wait expired without a decision. No request waits again until the metadata changes.
     bool in_vain_ = false;
     bool stopped_ = false;
     std::vector<Waiting> waiting_;

@@ -28,7 +28,7 @@ class AwaitedElectionsTest : public testing::Test {
         }
         return delta.apply({1, 1});
     }
-    /// A client asks, and is to be told that this broker leads; how many have been told by now.
+    /// Submits a request whose response names this leader. Returns the number of responses so far.
     int ask(int leader = 1) {
         elections.when_over({BrokerId{leader}}, shards.at(0), [this] { ++told; });
         return told;

@@ -5,7 +5,7 @@
 
 namespace broker {
 
-/// How the broker whose static configs these are compacts its logs, by an image.
+/// This broker's compaction options, from an image and its static configs.
 replication::CleaningOptions cleaning_options(const metadata::Image&, base::BrokerId self,
                                               const config::Configs& statics);
 

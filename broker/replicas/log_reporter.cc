@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kReportTimeout{1000};
 constexpr std::chrono::milliseconds kReportBackoff{100};
-/// Each report may become a record, and all of a request share one entry of the metadata log.
+/// Each report may become a record, and a request's records share one metadata log entry.
 constexpr size_t kMaxReportsPerRequest = 1000;
 
 }  // namespace
@@ -50,7 +50,7 @@ void LogReporter::send() {
 }
 
 void LogReporter::retry(Reports failed) {
-    queued_.merge(failed);  // newer reports stay
+    queued_.merge(failed);  // keeps newer reports
     retry_timer_ = shard_.after(kReportBackoff, [this] { send(); });
 }
 

@@ -14,7 +14,7 @@ class LogReporter {
   public:
     LogReporter(io::Shard&, ControllerLink&, base::BrokerId self);
 
-    /// Replaces a report on the same partition that has not been sent yet. On the shard.
+    /// Replaces any unsent report for the same partition. Must be called on the shard.
     void report(const base::TopicPartition&, const replica::Report&);
 
   private:

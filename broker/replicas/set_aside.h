@@ -5,7 +5,7 @@
 
 namespace broker {
 
-/// The limits on this broker's set-aside records, by an image and its static configs.
+/// The limits on this broker's set-aside records, from an image and its static configs.
 replication::set_aside::Options set_aside_options(const metadata::ImagePtr&, base::BrokerId self,
                                                   const config::Configs& statics);
 

@@ -6,7 +6,7 @@
 #include "groups/topics.h"
 #include "transactions/environment.h"
 
-/// Of a broker in tests that has no others around it.
+/// Stubs for testing a broker in isolation.
 namespace broker {
 
 class NoTopics final : public groups::Topics {

@@ -6,9 +6,9 @@
 
 namespace broker {
 
-/// How long a client has kept the broker waiting with a message that it sends or reads. It is
-/// looked at once in `interval`, and the looks are counted, not the time between them: while this
-/// event loop did not run, the client could not get on either. Pure.
+/// How long a client has kept the broker waiting while sending or reading a message. It counts
+/// ticks, one per `interval`, rather than elapsed time: while the event loop is stalled, the client
+/// can't make progress either. Pure.
 class ClientDelay {
   public:
     static constexpr std::chrono::milliseconds interval{1000};
@@ -16,7 +16,7 @@ class ClientDelay {
     void look() { ms_ += interval.count(); }
     void reset() { ms_ = 0; }
 
-    /// A large message may take longer, or a slow line would never get one through.
+    /// A large message gets more time, so that it can complete on a slow link.
     struct Limit {
         base::InstantMs patience_ms;
         size_t bytes_a_second;

@@ -9,7 +9,7 @@ namespace broker {
 
 ClientUsage::Key ClientUsage::key_of(rights::Quota quota, const rights::Quotas::Limit& limit,
                                      const Client& client) {
-    // A client id may have 32 KiB, and a client may send another with each request.
+    // A client id can be 32 KiB long and differ in every request, so long ones are hashed.
     constexpr size_t max_id_bytes = 256;
     const std::string_view id = limit.by_client_id ? client.client_id : "";
     return Key(

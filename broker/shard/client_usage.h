@@ -13,11 +13,11 @@
 
 namespace broker {
 
-/// What clients with quotas use of this broker, whichever shards they are connected to. From any
-/// thread; whoever has no quota does not come here.
+/// Tracks the quota usage of this broker's clients across all shards. Thread-safe; clients without
+/// a quota never reach it.
 class ClientUsage {
   public:
-    /// Clients choose their ids: beyond so many, those that are idle are forgotten.
+    /// Clients choose their own ids, so idle entries are evicted above this count.
     static constexpr size_t many = 10'000;
 
     explicit ClientUsage(rights::Windows windows) : windows_(windows) {}
@@ -26,14 +26,14 @@ class ClientUsage {
         std::string_view user;
         std::string_view client_id;
     };
-    /// Counts what the client has used. How long it has to pause to come down to the limit, in ms;
-    /// for the time of requests one window at the most, as Kafka has it.
+    /// Records usage, and returns the throttle time in ms that brings the client back to the limit.
+    /// For request time it is capped at one window, as in Kafka.
     int64_t spend(rights::Quota, const rights::Quotas::Limit&, const Client&, double amount,
                   base::InstantMs now);
-    /// What is left of the longest pause that spend() has returned under this very limit, in ms.
+    /// The remainder of the longest pause that spend() has returned under this same limit, in ms.
     int64_t pause_left_ms(rights::Quota, const rights::Quotas::Limit&, const Client&,
                           base::InstantMs now) const;
-    /// The most that can be used at once without a pause.
+    /// The largest amount that can be used at one time without throttling.
     double most_at_once(const rights::Quotas::Limit&) const;
     size_t size() const;
 
@@ -42,7 +42,7 @@ class ClientUsage {
     struct Entry {
         rights::Usage usage;
         double limit = 0;
-        base::InstantMs paused_until = 0;  // under that limit
+        base::InstantMs paused_until = 0;  // valid for `limit`
     };
     static Key key_of(rights::Quota, const rights::Quotas::Limit&, const Client&);
 

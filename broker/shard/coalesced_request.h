@@ -6,11 +6,12 @@
 
 namespace broker {
 
-/// A question that many ask at once, and that is out once at a time. Who comes while it is out
-/// waits for the next one, as the answer may be older than what they ask about. Of one shard.
+/// A request that many callers share, with at most one in flight. Callers that arrive meanwhile
+/// wait for the next one, since the pending response may predate what they need. Used by one shard.
 class SharedQuestion {
   public:
-    /// `then` runs once a question is answered that began later. Whether the caller is to ask it.
+    /// `then` runs when a request that starts after this call completes. Returns true if the caller
+    /// must send that request.
     [[nodiscard]] bool join(base::Function<void()> then) {
         if (stopped_) {
             then();
@@ -20,14 +21,15 @@ class SharedQuestion {
         (out ? next_ : asked_).push_back(std::move(then));
         return !out;
     }
-    /// Runs those who wait for the answer. Whether the caller is to ask again, for the others.
+    /// Runs the completed request's callbacks. Returns true if the caller must send another
+    /// request.
     [[nodiscard]] bool answered() {
         auto done = std::exchange(asked_, std::exchange(next_, {}));
         const bool again = !asked_.empty();
         for (auto& then : done) then();
         return again;
     }
-    /// Nobody waits any more.
+    /// Runs all pending callbacks. Later ones run inline.
     void stop() {
         stopped_ = true;
         for (auto* waiting : {&asked_, &next_})

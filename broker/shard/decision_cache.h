@@ -11,12 +11,12 @@
 
 namespace broker {
 
-/// What an authorizer has decided by the ACLs that are in effect: to search them for each batch
-/// that is sent or fetched would take a tenth of what the rest takes. Of one shard.
+/// Caches the authorizer's decisions under the current ACLs. Searching the ACLs for every produced
+/// or fetched batch would add about a tenth to its cost. Used by one shard.
 class Decisions {
   public:
     static constexpr size_t most = 10'000;
-    /// Of the text in all keys: clients choose the names, also those that they are refused.
+    /// Bounds the total size of the keys, since clients choose the names, including denied ones.
     static constexpr size_t max_bytes = 4 << 20;
 
     rights::Decision decide(const rights::Authorizer& by, const rights::Client& client,
@@ -31,7 +31,7 @@ class Decisions {
         known_.emplace(asked, decision);
         return decision;
     }
-    /// Others are in effect.
+    /// Must be called when the ACLs change.
     void forget() {
         known_.clear();
         bytes_ = 0;
@@ -53,7 +53,7 @@ class Decisions {
     static size_t bytes_of(const View& key) {
         return std::get<0>(key).size() + std::get<1>(key).size() + std::get<2>(key).size();
     }
-    /// Each row of kafka::api_rights has its own.
+    /// Unique for each row of kafka::api_rights.
     static uint32_t code_of(const kafka::Right& right) {
         const auto api = right.api ? static_cast<uint32_t>(*right.api) + 1 : 0;
         return api << 16 | static_cast<uint32_t>(right.operation) << 8 |

@@ -6,14 +6,14 @@
 
 namespace broker {
 
-/// When a broker last left service, as one shard has been told. Pure.
+/// Tracks when a broker last left service, as seen by one shard. Pure.
 class Departures {
   public:
-    /// `after` is in effect from now on, in place of `before`.
+    /// Called when `after` replaces `before`.
     void look(const metadata::Image& before, const metadata::Image& after, base::InstantMs now) {
         for (const auto& [id, was] : before.brokers()) {
             if (!before.active(id)) continue;
-            // One that is back so soon is another process all the same.
+            // A new epoch means that the broker restarted, even if it was never seen fenced.
             if (!after.active(id) || after.broker(id)->epoch != was->epoch) last_ = now;
         }
     }

@@ -8,7 +8,7 @@
 namespace broker {
 namespace {
 
-/// With one broker.
+/// An image with one broker.
 metadata::ImagePtr cluster_of(int64_t epoch, bool fenced = false) {
     metadata::Broker one;
     one.id = base::BrokerId{1};
@@ -19,7 +19,7 @@ metadata::ImagePtr cluster_of(int64_t epoch, bool fenced = false) {
     return delta.apply({1, 1});
 }
 
-/// Whether one is noticed at 50.
+/// Whether the change, applied at time 50, counts as a departure.
 bool departs(const metadata::ImagePtr& before, const metadata::ImagePtr& after) {
     Departures departures;
     departures.look(*before, *after, 50);

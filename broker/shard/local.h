@@ -24,7 +24,7 @@ namespace audit {
 class Trail;
 }
 
-/// What one shard has of its own; used on its thread only.
+/// The state of one shard, used only on its thread.
 struct Local {
     Local(io::Shard& s, const Settings& settings)
         : shard(s), topic_waits(s), fetch_sessions(settings.fetch_sessions) {
@@ -33,39 +33,39 @@ struct Local {
 
     io::Shard& shard;
     metadata::ImagePtr image = metadata::Image::empty();
-    /// Decides by the ACLs of `image`, once there is one; nothing: everybody may do everything.
+    /// Uses the ACLs of `image` once one is applied. If unset, all requests are allowed.
     std::optional<rights::Authorizer> authorizer;
     Decisions decisions;
-    Repeated refusals;  // for want of a right
+    Repeated refusals;  // limits the logging of denials
     Departures departures;
-    /// From now on this shard acts by it.
+    /// Makes the image this shard's current one.
     void act_by(metadata::ImagePtr one) {
         if (authorizer) authorizer->use(one->acls());
         if (one->acls() != image->acls()) decisions.forget();
         departures.look(*image, *one, shard.now());
         image = std::move(one);
     }
-    /// The newest that this node has heard of, or nearly: what any shard's `image` may be by now
-    /// has been put here before. For what other shards' requests bring along, which may know more
-    /// than `image`; and so that nothing is led here any more, though it takes its time until all
-    /// of an image is in effect, that others lead.
+    /// Nearly the newest image that this node has received. An image is stored here before any
+    /// shard applies it, so this is at least as new as every shard's `image`. It serves requests
+    /// from other shards, which may be ahead of `image`, and stops this shard from acting as a
+    /// leader as soon as another is elected, although applying the whole image takes longer.
     metadata::ImagePtr newest = metadata::Image::empty();
-    /// Puts an image there; they come as they are known, and again on their way to `image`.
+    /// Updates `newest`. Each image is passed when it arrives, and again before it is applied.
     void know(const metadata::ImagePtr& one) {
         if (one->position().index > newest->position().index) newest = one;
     }
-    /// Whether the controller hears of this broker, as it was told last; see in_session().
+    /// The last reported state of the broker's session with the controller; see in_session().
     bool in_session = true;
     TopicRules topic_rules;
     TopicWaits topic_waits;
-    std::set<std::string> auto_creating;  // topics for which no client waits
-    SharedQuestion newest_metadata;       // how far the controller has come
+    std::set<std::string> auto_creating;  // topics being created in the background
+    SharedQuestion newest_metadata;       // queries the controller's log position
     FetchSessions fetch_sessions;
     absl::BitGen random;
     metrics::Counters counters;
     std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
-    uint64_t refused = 0;                 // connections dropped for what they sent
-    base::InstantMs warned_at = -1000;    // when one of them was told in the log
+    uint64_t refused = 0;                 // connections dropped for bad input
+    base::InstantMs warned_at = -1000;    // when such a drop was last logged
     base::InstantMs login_warned_at = -1000;
 };
 

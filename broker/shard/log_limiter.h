@@ -9,15 +9,15 @@
 
 namespace broker {
 
-/// Which lines are told in the log where clients can cause any number of them: each at once, then
-/// at most once in a while. Pure; of one shard.
+/// Rate-limits log lines that clients can trigger at will. A line is logged the first time, and
+/// then at most once per interval. Pure; used by one shard.
 class Repeated {
   public:
     static constexpr base::InstantMs every_ms = 60'000;
-    /// Different lines in that time; what is beyond is not told.
+    /// The maximum number of distinct lines per interval. Further ones are not logged.
     static constexpr size_t most = 500;
 
-    /// How often it has come since it was told last, if it is to be told now.
+    /// If the line should be logged now, returns its occurrences since it was last logged.
     std::optional<uint64_t> tell(const std::string& line, base::InstantMs now) {
         if (lines_.size() >= most && !lines_.contains(line))
             absl::erase_if(lines_, [now](const auto& one) { return old(one.second, now); });
@@ -32,7 +32,7 @@ class Repeated {
   private:
     struct Line {
         base::InstantMs told = 0;
-        uint64_t times = 0;  // since then
+        uint64_t times = 0;  // since it was logged
     };
     static bool old(const Line& line, base::InstantMs now) { return now - line.told >= every_ms; }
 

@@ -5,10 +5,9 @@
 
 namespace broker {
 
-/// Memory for large requests and responses. The budgets are separate so that no broker waits for
-/// itself: a request that holds memory here may wait for memory of the broker that answers it, and
-/// that one for memory for its response here. Small messages are bounded by how many a connection
-/// may have in flight.
+/// Memory budgets for large requests and responses. They are separate to avoid deadlock: a request
+/// that holds memory here may wait for memory on the broker that handles it, whose response in turn
+/// waits for memory here. Small messages are bounded by each connection's in-flight limit.
 struct Memory {
     /// `request_bytes`: queued.max.request.bytes.
     explicit Memory(size_t request_bytes)
@@ -17,10 +16,10 @@ struct Memory {
           responses(request_bytes / 2),
           received(request_bytes / 2) {}
 
-    io::MemoryBudget requests;   // of clients
+    io::MemoryBudget requests;   // requests from clients
     io::MemoryBudget forwarded;  // requests that other brokers forward to this one
-    io::MemoryBudget responses;  // those that are not sent from files
-    /// What gRPC has received already, while it waits for one of the others.
+    io::MemoryBudget responses;  // responses that are not sent from files
+    /// Messages that gRPC has already received, while they wait for one of the other budgets.
     io::MemoryBudget received;
 
     uint64_t reserved_in_total() const {

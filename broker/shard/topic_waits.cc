@@ -8,7 +8,7 @@ namespace broker {
 
 namespace {
 
-/// Nodes that are well are hardly ever so far behind each other.
+/// The metadata of healthy nodes rarely lags by this much.
 constexpr base::InstantMs kLongest = 500;
 
 }  // namespace
@@ -31,7 +31,7 @@ void TopicWaits::stop() {
     run_all();
 }
 
-/// Those that still wait do so again, in the same order.
+/// Requests that must keep waiting enqueue themselves again, in the same order.
 void TopicWaits::run_all() {
     timer_.reset();
     for (auto& waiting : std::exchange(waiting_, {})) waiting.again(waiting.since);

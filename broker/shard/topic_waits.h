@@ -9,24 +9,24 @@
 
 namespace broker {
 
-/// Appends to topics that this broker has not heard of. A client learns of a new topic from the
-/// broker that it asked, and may come here sooner than the metadata does; refused, it would pause
-/// and look anew. So they wait for the next image, a moment, and keep their order: the producers'
-/// batches are numbered. Of one shard; on its thread only.
+/// Holds appends to topics that this broker does not know yet. A client may learn of a new topic
+/// from another broker and arrive before the metadata does; if rejected, it would back off and
+/// refresh its metadata. So appends wait briefly for the next image, in order, because batches
+/// carry sequence numbers. Used only on its shard's thread.
 class TopicWaits {
   public:
     explicit TopicWaits(io::Shard& shard) : shard_(shard) {}
 
-    /// Since when a request waits; nothing: it has not yet.
+    /// When a request started to wait; nullopt if it has not waited yet.
     using Since = std::optional<base::InstantMs>;
-    /// Whether it may wait on.
+    /// Whether the request may wait any longer.
     bool may_wait(Since) const;
-    /// `again` runs within image_shown(), or when its time is over.
+    /// `retry` runs within on_new_image(), or when the wait expires.
     void wait(Since, base::Function<void(Since)> again);
 
-    /// Requests are answered by a newer image from here on.
+    /// Called when the shard has applied a newer image.
     void image_shown();
-    /// Nobody waits any more.
+    /// Releases all waiters. Later requests don't wait.
     void stop();
 
   private:
@@ -38,7 +38,7 @@ class TopicWaits {
     void arm();
 
     io::Shard& shard_;
-    std::deque<Waiting> waiting_;  // the longest first
+    std::deque<Waiting> waiting_;  // oldest first
     std::unique_ptr<io::Timer> timer_;
     bool stopped_ = false;
 };

@@ -16,7 +16,7 @@ using testing::IsEmpty;
 
 class TopicWaitsTest : public testing::Test {
   protected:
-    /// As an append does.
+    /// Mimics an append.
     void ask(const std::string& name, TopicWaits::Since since = {}) {
         if (known) done.push_back(name);
         else if (!waits.may_wait(since)) done.push_back(name + " refused");
