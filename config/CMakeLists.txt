@@ -1,12 +1,9 @@
 moldau_library(config
     SOURCES
-        described_config.cc environment.cc foreign_options.cc group_options.cc listener_key.cc listener_security.cc
-        migration.cc options_doc.cc properties.cc property_text.cc server_properties.cc templates.cc topic_options.cc
-        value_mistakes.cc view.cc voters.cc
-    THEN
-        broker_options.cc coordinator_options.cc difference_rows.cc differences.cc
-        listener_options.cc listener_view.cc listeners.cc option_rules.cc
-    APART idle_options.cc security_options.cc
+        broker_options.cc coordinator_options.cc described_config.cc difference_rows.cc differences.cc environment.cc
+        foreign_options.cc group_options.cc idle_options.cc listener_key.cc listener_options.cc listener_security.cc
+        listener_view.cc listeners.cc migration.cc option_rules.cc options_doc.cc properties.cc property_text.cc
+        security_options.cc server_properties.cc templates.cc topic_options.cc value_mistakes.cc view.cc voters.cc
     DEPS base identity rights)
 
 moldau_test(config_test

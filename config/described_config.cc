@@ -17,7 +17,7 @@ bool is_set_for_brokers(const ConfigEntry::Synonym& synonym) {
 }
 
 /// `broker_option`: the name of the corresponding broker option; empty if there is none.
-ConfigEntry described(ConfigEntry entry, std::string_view broker_option) {
+ConfigEntry with_kafka_synonyms(ConfigEntry entry, std::string_view broker_option) {
     auto& synonyms = entry.synonyms;
     if (std::ranges::any_of(synonyms, is_set_for_brokers)) return entry;
     // Drop the defaults of further synonyms, such as log.retention.hours for retention.ms.
@@ -25,9 +25,9 @@ ConfigEntry described(ConfigEntry entry, std::string_view broker_option) {
         return synonym.source == ConfigSource::fallback && synonym.name != broker_option;
     });
     if (broker_option == min_isr_option) {
-        auto of_cluster = synonyms.back();
-        of_cluster.source = ConfigSource::dynamic_default_broker;
-        synonyms.insert(synonyms.end() - 1, std::move(of_cluster));
+        auto cluster_default = synonyms.back();
+        cluster_default.source = ConfigSource::dynamic_default_broker;
+        synonyms.insert(synonyms.end() - 1, std::move(cluster_default));
         entry.source = synonyms.front().source;
     }
     return entry;
@@ -37,13 +37,13 @@ ConfigEntry described(ConfigEntry entry, std::string_view broker_option) {
 
 ConfigEntry described_for_topic(ConfigEntry entry) {
     const auto& inherited = entry.option->synonyms;
-    return described(std::move(entry),
-                     inherited.empty() ? std::string_view() : inherited.front().name);
+    return with_kafka_synonyms(std::move(entry),
+                               inherited.empty() ? std::string_view() : inherited.front().name);
 }
 
 ConfigEntry described_for_broker(ConfigEntry entry) {
     const base::Option& option = *entry.option;
-    return described(std::move(entry), option.name);
+    return with_kafka_synonyms(std::move(entry), option.name);
 }
 
 std::vector<ConfigEntry> described_for_cluster(const ConfigView& view) {

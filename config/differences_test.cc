@@ -18,7 +18,7 @@ std::string source_text(std::string_view path) {
     return text.str();
 }
 
-ClientFamily by_default_names(std::string_view name, std::string_view version) {
+ClientFamily default_family(std::string_view name, std::string_view version) {
     const auto* option = broker_options().find("librdkafka.software.names");
     return client_family(name, version, base::split_list(*option->fallback));
 }
@@ -39,12 +39,12 @@ TEST(Differences, EachRowNamesATestThatExists) {
 }
 
 TEST(Differences, LibrdkafkaIsRecognizedUnderItsWrappers) {
-    EXPECT_EQ(by_default_names("librdkafka", "2.0.2"), ClientFamily::librdkafka);
-    EXPECT_EQ(by_default_names("confluent-kafka-go", "2.3.0"), ClientFamily::librdkafka);
-    EXPECT_EQ(by_default_names("my-app", "1.0-librdkafka-2.3"), ClientFamily::librdkafka);
-    EXPECT_EQ(by_default_names("ClickHouse", "v24.1"), ClientFamily::librdkafka);
+    EXPECT_EQ(default_family("librdkafka", "2.0.2"), ClientFamily::librdkafka);
+    EXPECT_EQ(default_family("confluent-kafka-go", "2.3.0"), ClientFamily::librdkafka);
+    EXPECT_EQ(default_family("my-app", "1.0-librdkafka-2.3"), ClientFamily::librdkafka);
+    EXPECT_EQ(default_family("ClickHouse", "v24.1"), ClientFamily::librdkafka);
     for (const auto* name : {"apache-kafka-java", "kgo", "sarama", "kafka-python", "aiokafka", ""})
-        EXPECT_EQ(by_default_names(name, "1.0"), ClientFamily::other) << name;
+        EXPECT_EQ(default_family(name, "1.0"), ClientFamily::other) << name;
 }
 
 TEST(Differences, ApplyOnlyToTheirClients) {
@@ -57,12 +57,13 @@ TEST(Differences, ApplyOnlyToTheirClients) {
     EXPECT_TRUE(all.applies(Difference::wait_for_election, ClientFamily::other));
 }
 
-TEST(Differences, EachNameSwitchesOffItsOwn) {
+TEST(Differences, EachNameDisablesOnlyItsDifference) {
     for (const auto& name : switchable_differences()) {
-        const Differences others(std::vector{name});
+        const Differences remaining(std::vector{name});
         for (const auto& row : difference_rows()) {
             if (!row.id) continue;
-            EXPECT_EQ(others.applies(*row.id, ClientFamily::librdkafka), row.name != name) << name;
+            EXPECT_EQ(remaining.applies(*row.id, ClientFamily::librdkafka), row.name != name)
+                << name;
         }
     }
 }

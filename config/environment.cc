@@ -100,7 +100,7 @@ std::map<std::string, std::string> values_in_files(const Environment& environmen
     for (const auto& s : settings_in(environment)) {
         if (!s.key.ends_with(key_suffix) || broker_options().find(s.key) != nullptr) continue;
         const auto held = s.key.substr(0, s.key.size() - key_suffix.size());
-        if (held.starts_with(kOfListeners) || broker_options().find(held) != nullptr)
+        if (held.starts_with(kListenerPrefix) || broker_options().find(held) != nullptr)
             out.emplace(s.variable, s.variable.substr(0, s.variable.size() - suffix.size()));
     }
     return out;

@@ -12,19 +12,19 @@ using base::Option;
 constexpr const char* kClassicOnly = "only the classic group protocol is served yet";
 
 /// The options common to all group types. `type` is "consumer", for example.
-std::vector<Option> of_members(const std::string& kind) {
+std::vector<Option> member_options(const std::string& type) {
     return {
-        int32(kind + ".session.timeout.ms", 45'000, kClassicOnly)
+        int32(type + ".session.timeout.ms", 45'000, kClassicOnly)
             .between(int64_t{45'000}, int64_t{60'000}),
-        int32(kind + ".heartbeat.interval.ms", 5000, kClassicOnly)
+        int32(type + ".heartbeat.interval.ms", 5000, kClassicOnly)
             .between(int64_t{5000}, int64_t{15'000}),
-        int32(kind + ".assignment.interval.ms", 1000, kClassicOnly)
+        int32(type + ".assignment.interval.ms", 1000, kClassicOnly)
             .between(int64_t{0}, int64_t{15'000}),
-        boolean(kind + ".assignor.offload.enable", true, kClassicOnly),
+        boolean(type + ".assignor.offload.enable", true, kClassicOnly),
     };
 }
 
-std::vector<Option> of_share_groups() {
+std::vector<Option> share_group_options() {
     return {
         int32("share.record.lock.duration.ms", 30'000, kClassicOnly)
             .between(int64_t{15'000}, int64_t{60'000}),
@@ -40,7 +40,7 @@ std::vector<Option> of_share_groups() {
     };
 }
 
-std::vector<Option> of_streams_groups() {
+std::vector<Option> streams_group_options() {
     return {
         int32("streams.num.standby.replicas", 0, kClassicOnly).between(int64_t{0}, int64_t{2}),
         int32("streams.num.warmup.replicas", 2, kClassicOnly).between(int64_t{0}, int64_t{20}),
@@ -54,8 +54,8 @@ std::vector<Option> of_streams_groups() {
 
 base::OptionTable group_table() {
     std::vector<Option> all;
-    for (auto part : {of_members("consumer"), of_members("share"), of_members("streams"),
-                      of_share_groups(), of_streams_groups()})
+    for (auto part : {member_options("consumer"), member_options("share"),
+                      member_options("streams"), share_group_options(), streams_group_options()})
         for (auto& option : part)
             all.push_back(
                 std::move(option).in(base::OptionScope::group).without_effect(kClassicOnly));

@@ -8,7 +8,7 @@
 namespace config {
 
 /// The prefix of per-listener options.
-constexpr std::string_view kOfListeners = "listener.name.";
+constexpr std::string_view kListenerPrefix = "listener.name.";
 
 /// The key of an option that is set for one listener, or for one of its SASL mechanisms.
 struct ListenerKey {

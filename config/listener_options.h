@@ -16,6 +16,6 @@ bool is_on(const ListenerView&, std::string_view option);
 
 /// Whether the controller listener accepts both TLS and plaintext connections
 /// (controller.listener.ssl.migration.enable).
-bool takes_both(const Configs& static_configs);
+bool accepts_tls_and_plaintext(const Configs& static_configs);
 
 }  // namespace config

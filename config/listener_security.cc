@@ -15,20 +15,20 @@ namespace config {
 
 namespace {
 
-constexpr const char* kEnabled = "sasl.enabled.mechanisms";
+constexpr const char* kEnabledMechanisms = "sasl.enabled.mechanisms";
 
-bool any_of(const ListenerView& view, std::initializer_list<const char*> options) {
+bool is_any_set(const ListenerView& view, std::initializer_list<const char*> options) {
     return std::ranges::any_of(options,
-                               [&](const char* option) { return view.set(option).has_value(); });
+                               [&](const char* option) { return view.get(option).has_value(); });
 }
 
 base::Status check_tls(const ListenerConfig& listener, const ListenerView& view) {
     RETURN_IF_ERROR(identity::check_tls_versions(view.list("ssl.enabled.protocols")));
-    if (any_of(view, {"ssl.keystore.location", "ssl.keystore.key", "ssl.key.location"}))
+    if (is_any_set(view, {"ssl.keystore.location", "ssl.keystore.key", "ssl.key.location"}))
         return base::ok();
     return base::invalid(absl::StrCat(
         "listeners: ", listener.name, " speaks ",
-        by_tls(listener.protocol) ? std::string(name(listener.protocol)) : "SSL too",
+        uses_tls(listener.protocol) ? std::string(name(listener.protocol)) : "SSL too",
         ", but has no key: set ssl.keystore.location to a file that has it and its certificate; "
         "moldau certificate make makes one"));
 }
@@ -36,38 +36,39 @@ base::Status check_tls(const ListenerConfig& listener, const ListenerView& view)
 /// Why PLAIN is unusable on the listener; empty if it is usable.
 std::string plain_problem(const ListenerConfig& listener, const ListenerView& view) {
     constexpr const char* kClusterUsers = "sasl.plain.cluster.users.enable";
-    const std::string own = absl::AsciiStrToLower(listener.name);
-    const bool tls = by_tls(listener.protocol);
+    const std::string listener_name = absl::AsciiStrToLower(listener.name);
+    const bool tls = uses_tls(listener.protocol);
     const bool cluster_users = is_on(view, kClusterUsers);
     if (cluster_users && !tls)
         return absl::StrCat(
             "PLAIN would take the passwords of the cluster's users without TLS: make the listener "
             "SASL_SSL, or set ",
-            ListenerKey{own, "", kClusterUsers}.text(), "=false");
-    if (cluster_users || view.set("PLAIN", "sasl.jaas.config")) return "";
+            ListenerKey{listener_name, "", kClusterUsers}.text(), "=false");
+    if (cluster_users || view.get("PLAIN", "sasl.jaas.config")) return "";
     return absl::StrCat("PLAIN has no users: set ",
-                        ListenerKey{own, "plain", "sasl.jaas.config"}.text(),
+                        ListenerKey{listener_name, "plain", "sasl.jaas.config"}.text(),
                         " to org.apache.kafka.common.security.plain.PlainLoginModule required "
                         "user_NAME=\"PASSWORD\";",
                         tls ? absl::StrCat(" or set ", kClusterUsers, "=true") : "");
 }
 
 /// Why no client could authenticate with the mechanism; empty if it is usable.
-std::string lacking(const std::string& mechanism, const ListenerConfig& listener,
-                    const ListenerView& view) {
+std::string mechanism_problem(const std::string& mechanism, const ListenerConfig& listener,
+                              const ListenerView& view) {
     if (mechanism == "GSSAPI") return "GSSAPI (Kerberos) is not served; leave it out";
     if (mechanism == "PLAIN") return plain_problem(listener, view);
     if (mechanism == "OAUTHBEARER" &&
-        !view.of_mechanism(mechanism).set("sasl.oauthbearer.jwks.endpoint.url"))
+        !view.for_mechanism(mechanism).get("sasl.oauthbearer.jwks.endpoint.url"))
         return "OAUTHBEARER has no keys to verify tokens by: set "
                "sasl.oauthbearer.jwks.endpoint.url";
     return "";
 }
 
 base::Status check_mechanisms(const ListenerConfig& listener, const ListenerView& view) {
-    for (const auto& mechanism : view.list(kEnabled))
-        if (const auto why = lacking(mechanism, listener, view); !why.empty())
-            return base::invalid(absl::StrCat(kEnabled, ": at ", listener.name, ", ", why));
+    for (const auto& mechanism : view.list(kEnabledMechanisms))
+        if (const auto why = mechanism_problem(mechanism, listener, view); !why.empty())
+            return base::invalid(
+                absl::StrCat(kEnabledMechanisms, ": at ", listener.name, ", ", why));
     return base::ok();
 }
 
@@ -75,17 +76,19 @@ base::Status check_mechanisms(const ListenerConfig& listener, const ListenerView
 
 base::Status check_client_listener(const ListenerConfig& listener, const Configs& static_configs) {
     const ListenerView view(static_configs, listener.name);
-    if (by_tls(listener.protocol)) RETURN_IF_ERROR(check_tls(listener, view));
-    if (by_sasl(listener.protocol)) RETURN_IF_ERROR(check_mechanisms(listener, view));
+    if (uses_tls(listener.protocol)) RETURN_IF_ERROR(check_tls(listener, view));
+    if (uses_sasl(listener.protocol)) RETURN_IF_ERROR(check_mechanisms(listener, view));
     return base::ok();
 }
 
 base::Status check_controller_listener(const ListenerConfig& listener,
                                        const Configs& static_configs) {
-    if (!by_tls(listener.protocol) && !takes_both(static_configs)) return base::ok();
+    if (!uses_tls(listener.protocol) && !accepts_tls_and_plaintext(static_configs))
+        return base::ok();
     const ListenerView view(static_configs, listener.name);
     RETURN_IF_ERROR(check_tls(listener, view));
-    if (any_of(view, {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.location"}))
+    if (is_any_set(view,
+                   {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.location"}))
         return base::ok();
     return base::invalid(absl::StrCat(
         "listeners: at ", listener.name,

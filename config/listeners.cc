@@ -14,7 +14,6 @@ namespace {
 
 constexpr const char* kListeners = "listeners";
 constexpr const char* kAdvertised = "advertised.listeners";
-constexpr const char* kProtocols = "listener.security.protocol.map";
 constexpr const char* kSingle = "single.endpoint";
 
 base::Status refused(const char* option, const std::string& why) {
@@ -84,7 +83,7 @@ ListenerConfig opened(const ListenerUri& uri, Protocol protocol = Protocol::plai
 base::Result<Protocol> controller_protocol(const std::string& name, const Protocols& protocols,
                                            const std::vector<ListenerConfig>& clients) {
     const auto said = protocols.find(name);
-    if (said != protocols.end() && by_sasl(said->second))
+    if (said != protocols.end() && uses_sasl(said->second))
         return refused(kProtocols, name +
                                        " is the controller listener, where nodes prove themselves "
                                        "by certificates, not by SASL; make it " +
@@ -95,8 +94,7 @@ base::Result<Protocol> controller_protocol(const std::string& name, const Protoc
         clients, [](const auto& l) { return l.protocol != Protocol::plaintext; });
     if (secured == clients.end()) return Protocol::plaintext;
     std::string all;
-    for (const auto& l : clients)
-        all += l.name + ":" + std::string(metadata::name(l.protocol)) + ",";
+    for (const auto& l : clients) all += l.name + ":" + std::string(config::name(l.protocol)) + ",";
     return refused(kProtocols,
                    secured->name + " is secured, so say how nodes talk to each other: " + all +
                        name + ":SSL (or " + name + ":PLAINTEXT, if nobody else reaches that port)");
@@ -120,9 +118,9 @@ base::Status advertise(const ListenerUri& uri, ListenerConfig& listener,
 
 base::Result<ListenerUri> parse_listener(std::string_view text) {
     auto wrong = [&](const std::string& why) {
-        const auto slip = slip_in(text);
+        const auto mistake = value_mistake(text);
         return base::invalid(std::string(text.substr(0, 200)) + " " + why +
-                             (slip.empty() ? "" : ": " + slip));
+                             (mistake.empty() ? "" : ": " + mistake));
     };
     auto scheme = text.find("://");
     if (scheme == std::string_view::npos || scheme == 0) return wrong("is not NAME://host:port");

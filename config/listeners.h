@@ -9,6 +9,8 @@
 
 namespace config {
 
+constexpr const char* kProtocols = "listener.security.protocol.map";
+
 struct ListenerUri {
     std::string name;
     std::string host;

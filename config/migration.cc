@@ -20,7 +20,6 @@ namespace {
 
 using Fate = MigratedKey::Fate;
 
-constexpr const char* kProtocols = "listener.security.protocol.map";
 constexpr const char* kLogDirs = "/var/lib/moldau";
 
 struct Row {
@@ -50,7 +49,7 @@ Others others_of(const std::vector<Property>& properties) {
 
 /// What the key sets, maybe of one listener; nothing if there is no such listener.
 std::optional<ListenerKey> taken_apart(const std::string& key, const Others& others) {
-    if (!key.starts_with(kOfListeners)) return ListenerKey{"", "", key};
+    if (!key.starts_with(kListenerPrefix)) return ListenerKey{"", "", key};
     const auto parsed = parse_listener_key(key, others.listeners);
     return parsed.ok() ? std::optional(*parsed) : std::nullopt;
 }
@@ -92,7 +91,7 @@ Row judge(const Property& p, const Others& others) {
         return {{p.key, p.line, Fate::used, ""}, p.value, true};  // check_together() refuses it
     const auto& name = key->option;
     if (per_mechanism(name) && !applies_to_mechanism(name, key->mechanism))
-        return row(Fate::ignored, kWithoutMechanism);
+        return row(Fate::ignored, kNeedsMechanismPrefix);
     if (const auto* option = broker_options().find(name)) {
         if (!option->no_effect.empty()) return row(Fate::ignored, option->no_effect);
         const auto parsed = parse(*option, p.value);
@@ -113,7 +112,7 @@ Row judge(const Property& p, const Others& others) {
     if (!nearest.empty())
         return row(Fate::refused, "there is no such option; did you mean " + nearest + "?");
     auto unknown = row(Fate::refused, "there is no such option; leave it out");
-    unknown.out.key = shown_key(p.key);
+    unknown.out.key = printable_key(p.key);
     return unknown;
 }
 

@@ -9,13 +9,13 @@ namespace config {
 
 namespace {
 
-struct UnservedRow {
-    std::string_view option, harmless, why;
+struct RestrictionRow {
+    std::string_view option, neutral_value, why;
 };
-constexpr std::string_view kTiers = "tiered storage is not served";
-constexpr UnservedRow kUnserved[] = {
-    {"remote.storage.enable", "false", kTiers},
-    {"remote.log.storage.system.enable", "false", kTiers},
+constexpr std::string_view kNoTieredStorage = "tiered storage is not served";
+constexpr RestrictionRow kUnsupportedFeatures[] = {
+    {"remote.storage.enable", "false", kNoTieredStorage},
+    {"remote.log.storage.system.enable", "false", kNoTieredStorage},
     {"errors.deadletterqueue.group.enable", "false", "share groups are not served"},
     {"errors.deadletterqueue.topic.name", "", "share groups are not served"},
     {"cordoned.log.dirs", "", "replicas do not move between directories yet"},
@@ -26,41 +26,44 @@ constexpr UnservedRow kUnserved[] = {
 };
 
 /// Security settings that a running broker can't enable. Only the neutral value is accepted.
-constexpr UnservedRow kOnlyAtStart[] = {
+constexpr RestrictionRow kNeedRestart[] = {
     {"ssl.client.auth", "none", "it can only be changed by a restart"},
     {"sasl.enabled.mechanisms", "GSSAPI", "it can only be changed by a restart"},
 };
 
-constexpr std::string_view kDecidedAtStart[] = {
+constexpr std::string_view kFixedAtStart[] = {
     "num.io.threads",         "num.network.threads",   "ssl.client.auth",
     "ssl.cipher.suites",      "ssl.enabled.protocols", "ssl.endpoint.identification.algorithm",
     "sasl.enabled.mechanisms"};
 
-std::optional<Unserved> row_of(std::span<const UnservedRow> rows, std::string_view option) {
-    const auto row = std::ranges::find(rows, option, &UnservedRow::option);
+std::optional<UnsupportedFeature> find_restriction(std::span<const RestrictionRow> rows,
+                                                   std::string_view option) {
+    const auto row = std::ranges::find(rows, option, &RestrictionRow::option);
     if (row == rows.end()) return std::nullopt;
-    return Unserved{std::string(row->harmless), std::string(row->why)};
+    return UnsupportedFeature{std::string(row->neutral_value), std::string(row->why)};
 }
 
 }  // namespace
 
-std::optional<Unserved> unserved(std::string_view option) { return row_of(kUnserved, option); }
+std::optional<UnsupportedFeature> unsupported_feature(std::string_view option) {
+    return find_restriction(kUnsupportedFeatures, option);
+}
 
-std::optional<std::string> cautious(std::string_view topic_option) {
+std::optional<std::string> safe_fallback(std::string_view topic_option) {
     if (topic_option == "retention.ms" || topic_option == "retention.bytes") return "-1";
     if (topic_option == "cleanup.policy") return "";  // neither delete nor compact
     return std::nullopt;
 }
 
-bool start_decides(std::string_view broker_option) {
-    return std::ranges::find(kDecidedAtStart, broker_option) != std::end(kDecidedAtStart);
+bool is_fixed_at_start(std::string_view broker_option) {
+    return std::ranges::find(kFixedAtStart, broker_option) != std::end(kFixedAtStart);
 }
 
 base::Status check_value(const base::Option& option, std::string_view text) {
     RETURN_IF_ERROR(parse(option, text).status());
-    auto rule = unserved(option.name);
-    if (!rule) rule = row_of(kOnlyAtStart, option.name);
-    if (!rule || normalized(option, text) == rule->harmless) return base::ok();
+    auto rule = unsupported_feature(option.name);
+    if (!rule) rule = find_restriction(kNeedRestart, option.name);
+    if (!rule || normalized(option, text) == rule->neutral_value) return base::ok();
     return base::invalid(option.name + "=" + std::string(text.substr(0, 100)) + ": " + rule->why);
 }
 

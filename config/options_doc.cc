@@ -32,7 +32,7 @@ std::string range(const Option& o) {
 }
 
 std::string scope(const Option& o) {
-    if (start_decides(o.name)) return "at start";
+    if (is_fixed_at_start(o.name)) return "at start";
     switch (o.scope) {
         case base::OptionScope::fixed:
             return "at start";
@@ -68,8 +68,9 @@ void list_idle_options(std::string& out) {
     for (const auto& o : idle_options().all()) {
         if (o.scope == base::OptionScope::fixed) continue;
         out += "| `" + o.name + "` | " + o.no_effect;
-        if (const auto rule = unserved(o.name))
-            out += "; only " + (rule->harmless.empty() ? "no value" : "`" + rule->harmless + "`") +
+        if (const auto rule = unsupported_feature(o.name))
+            out += "; only " +
+                   (rule->neutral_value.empty() ? "no value" : "`" + rule->neutral_value + "`") +
                    " is accepted";
         out += " |\n";
     }
@@ -108,11 +109,11 @@ OptionText text_of(const Option& o) {
         o.no_effect.empty())
         out.remarks.push_back("A listener may have its own: `listener.name.NAME." + o.name + "`.");
     if (o.ours) out.remarks.emplace_back("Moldau's own: Kafka has no such option.");
-    if (start_decides(o.name))
+    if (is_fixed_at_start(o.name))
         out.remarks.emplace_back(
             "Accepted at run time too, but a broker uses the value from its start.");
-    if (const auto rule = unserved(o.name))
-        out.remarks.push_back("Only `" + rule->harmless + "` is accepted: " + rule->why + ".");
+    if (const auto rule = unsupported_feature(o.name))
+        out.remarks.push_back("Only `" + rule->neutral_value + "` is accepted: " + rule->why + ".");
     else if (!o.no_effect.empty())
         out.remarks.push_back("Accepted, but without effect: " + o.no_effect + ".");
     return out;

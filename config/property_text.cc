@@ -5,7 +5,7 @@ namespace config {
 namespace {
 
 /// `special` are the characters that would end a key.
-std::string escaped(std::string_view text, std::string_view special = "") {
+std::string escape_property(std::string_view text, std::string_view special = "") {
     std::string out;
     for (const char c : text) {
         const bool first_blank = out.empty() && (c == ' ' || c == '\t' || c == '\f');
@@ -21,7 +21,7 @@ std::string escaped(std::string_view text, std::string_view special = "") {
 }  // namespace
 
 std::string property_line(std::string_view key, std::string_view value) {
-    return escaped(key, " \t\f=:#!") + "=" + escaped(value) + "\n";
+    return escape_property(key, " \t\f=:#!") + "=" + escape_property(value) + "\n";
 }
 
 }  // namespace config

@@ -9,8 +9,8 @@ namespace config {
 /// A listener's security protocol, from listener.security.protocol.map.
 enum class Protocol : uint8_t { plaintext, ssl, sasl_plaintext, sasl_ssl };
 
-constexpr bool by_tls(Protocol p) { return p == Protocol::ssl || p == Protocol::sasl_ssl; }
-constexpr bool by_sasl(Protocol p) {
+constexpr bool uses_tls(Protocol p) { return p == Protocol::ssl || p == Protocol::sasl_ssl; }
+constexpr bool uses_sasl(Protocol p) {
     return p == Protocol::sasl_plaintext || p == Protocol::sasl_ssl;
 }
 

@@ -23,7 +23,7 @@ constexpr std::string_view kAuthorizers[] = {
     "", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "kafka.security.authorizer.AclAuthorizer"};
 
-std::vector<Option> keys() {
+std::vector<Option> key_options() {
     return {
         string("ssl.keystore.location", std::nullopt,
                "File with this node's private key and certificate, as PEM, PKCS12 or JKS."),
@@ -67,7 +67,7 @@ std::vector<Option> keys() {
     };
 }
 
-std::vector<Option> tls() {
+std::vector<Option> tls_options() {
     return {
         string("ssl.client.auth", "none",
                "Whether clients show a certificate. Of a SASL_SSL listener only its own "
@@ -98,7 +98,7 @@ std::vector<Option> tls() {
     };
 }
 
-std::vector<Option> sasl() {
+std::vector<Option> sasl_options() {
     return {
         list("sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512",
              "How clients log in at SASL_PLAINTEXT and SASL_SSL listeners. GSSAPI (Kerberos) is "
@@ -141,7 +141,7 @@ std::vector<Option> sasl() {
     };
 }
 
-std::vector<Option> bearer() {
+std::vector<Option> oauth_options() {
     return {
         string("sasl.oauthbearer.jwks.endpoint.url", std::nullopt,
                "Where the keys are that verify the tokens of OAUTHBEARER, as JWKS: https://, "
@@ -175,7 +175,7 @@ std::vector<Option> bearer() {
     };
 }
 
-std::vector<Option> tokens() {
+std::vector<Option> token_options() {
     constexpr int64_t day_ms = 86'400'000;
     return {
         password(
@@ -197,7 +197,7 @@ std::vector<Option> tokens() {
     };
 }
 
-std::vector<Option> access() {
+std::vector<Option> authorization_options() {
     return {
         string("authorizer.class.name", "",
                "org.apache.kafka.metadata.authorizer.StandardAuthorizer: clients may do what ACLs "
@@ -224,7 +224,7 @@ std::vector<Option> access() {
     };
 }
 
-base::Status check_users(std::string_view jaas) {
+base::Status check_plain_users(std::string_view jaas) {
     ASSIGN_OR_RETURN(const auto login, identity::parse_jaas(jaas));
     if (!login.module.ends_with("PlainLoginModule")) return base::ok();
     const bool any = std::ranges::any_of(
@@ -240,7 +240,7 @@ base::Status check_url(std::string_view url) {
 }
 
 /// Rejects a file's content, recognized by `secret`, in place of its path: paths are not hidden.
-base::Status check_path(std::string_view path, std::string_view secret) {
+base::Status check_is_path(std::string_view path, std::string_view secret) {
     if (path.find(secret) == std::string_view::npos) return base::ok();
     return base::invalid("it is for the name of a file, not for what is in it");
 }
@@ -254,7 +254,8 @@ base::Status check_authorizer(std::string_view name) {
 
 std::vector<Option> security_options() {
     std::vector<Option> out;
-    for (auto part : {keys(), tls(), sasl(), bearer(), tokens(), access()})
+    for (auto part : {key_options(), tls_options(), sasl_options(), oauth_options(),
+                      token_options(), authorization_options()})
         for (auto& option : part) out.push_back(std::move(option));
     return out;
 }
@@ -276,13 +277,13 @@ bool applies_to_mechanism(std::string_view option, std::string_view mechanism) {
 base::Status check_security_text(const Option& option, std::string_view text) {
     if (option.name == "super.users") return rights::super_users(text).status();
     const auto check = [&]() -> base::Status {
-        if (option.name == kJaas) return check_users(text);
+        if (option.name == kJaas) return check_plain_users(text);
         if (option.name == kAuthorizer) return check_authorizer(text);
         if (option.name == "ssl.principal.mapping.rules")
             return identity::PrincipalRules::parse(text).status();
         if (option.name == "sasl.oauthbearer.jwks.endpoint.url") return check_url(text);
-        if (option.name == "initial.users.file") return check_path(text, "=");
-        if (option.name.ends_with(".location")) return check_path(text, "-----BEGIN");
+        if (option.name == "initial.users.file") return check_is_path(text, "=");
+        if (option.name.ends_with(".location")) return check_is_path(text, "-----BEGIN");
         return base::ok();
     };
     const base::Status status = text.empty() ? base::ok() : check();

@@ -16,7 +16,7 @@ bool per_mechanism(std::string_view option);
 /// Whether listener.name.NAME.MECHANISM.OPTION has an effect. `mechanism` is in lower case.
 bool applies_to_mechanism(std::string_view option, std::string_view mechanism);
 /// Why an option that is per_mechanism() is ignored elsewhere.
-constexpr const char* kWithoutMechanism =
+constexpr const char* kNeedsMechanismPrefix =
     "it is read only as listener.name.NAME.plain.sasl.jaas.config, for the users of PLAIN, and as "
     "listener.name.NAME.oauthbearer.sasl.jaas.config, for TLS to the issuer of tokens";
 

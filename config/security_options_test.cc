@@ -20,8 +20,8 @@ base::Result<ServerProperties> configured(
     return read_server_properties({"file", file, environment, {}});
 }
 
-std::string told(const std::string& file,
-                 const std::map<std::string, std::string>& environment = {}) {
+std::string error_of(const std::string& file,
+                     const std::map<std::string, std::string>& environment = {}) {
     const auto properties = configured(file, environment);
     return properties.ok() ? "(accepted)" : base::message(properties.status());
 }
@@ -31,7 +31,7 @@ constexpr const char* kSecured =
     "listener.security.protocol.map=OPEN:PLAINTEXT,EXTERNAL:sasl_ssl,CONTROLLER:SSL\n"
     "ssl.keystore.location=/node.p12\nssl.truststore.location=/ca.pem\n";
 
-TEST(SecurityOptions, ListenersSpeakWhatTheMapSays) {
+TEST(SecurityOptions, ListenersUseTheProtocolMap) {
     const auto p = configured(kSecured);
     ASSERT_TRUE(p.ok()) << p.status();
     EXPECT_EQ(p->listeners[0].protocol, Protocol::plaintext);
@@ -62,7 +62,7 @@ TEST(SecurityOptions, AdvertisedListenersMayLackAHostAndUseTheControllersDefault
     EXPECT_FALSE(p->controller_listener);
 }
 
-TEST(SecurityOptions, RefuseWhatNobodyCouldUseOrEverybody) {
+TEST(SecurityOptions, RejectUnusableAndInsecureSettings) {
     struct Row {
         std::string file, why;
     };
@@ -108,10 +108,10 @@ TEST(SecurityOptions, RefuseWhatNobodyCouldUseOrEverybody) {
              Row{"listener.name.plaintext.plain.ssl.client.auth=none", "leave out plain"},
              Row{"listener.name.plaintext.ssl.engine.factory.class=X", "it names a Java class"},
          })
-        EXPECT_THAT(told(row.file), HasSubstr(row.why)) << row.file;
+        EXPECT_THAT(error_of(row.file), HasSubstr(row.why)) << row.file;
 }
 
-TEST(SecurityOptions, AListenerMayHaveItsOwn) {
+TEST(SecurityOptions, CanBeSetPerListener) {
     const auto p = configured(std::string(kSecured) +
                               "sasl.enabled.mechanisms=SCRAM-SHA-512\n"
                               "listener.name.external.sasl.enabled.mechanisms=PLAIN\n"
@@ -126,9 +126,9 @@ TEST(SecurityOptions, AListenerMayHaveItsOwn) {
     const ListenerView external(configs, "EXTERNAL"), open(configs, "OPEN");
     EXPECT_THAT(external.list("sasl.enabled.mechanisms"), ElementsAre("PLAIN"));
     EXPECT_THAT(open.list("sasl.enabled.mechanisms"), ElementsAre("SCRAM-SHA-512"));
-    EXPECT_EQ(external.set("ssl.keystore.location"), "/other.p12");
-    EXPECT_EQ(open.set("ssl.keystore.location"), "/node.p12");
-    EXPECT_THAT(external.set("PLAIN", "sasl.jaas.config"), testing::Optional(HasSubstr("secret")));
+    EXPECT_EQ(external.get("ssl.keystore.location"), "/other.p12");
+    EXPECT_EQ(open.get("ssl.keystore.location"), "/node.p12");
+    EXPECT_THAT(external.get("PLAIN", "sasl.jaas.config"), testing::Optional(HasSubstr("secret")));
     EXPECT_EQ(text_of(external, "sasl.oauthbearer.sub.claim.name"), "sub") << "by default";
     EXPECT_EQ(text_of(external, "sasl.oauthbearer.expected.issuer"), "") << "it has no default";
     EXPECT_EQ(number_of(external, "connections.max.reauth.ms"), 1000);
@@ -139,7 +139,7 @@ TEST(SecurityOptions, AListenerMayHaveItsOwn) {
     EXPECT_EQ(p->ignored[0].key, "listener.name.external.ssl.keystore.type");
 }
 
-TEST(SecurityOptions, AMechanismMayHaveItsOwn) {
+TEST(SecurityOptions, CanBeSetPerMechanism) {
     const auto p = configured(
         std::string(kSecured) +
         "sasl.enabled.mechanisms=OAUTHBEARER,PLAIN\nsasl.plain.cluster.users.enable=true\n"
@@ -153,20 +153,21 @@ TEST(SecurityOptions, AMechanismMayHaveItsOwn) {
     EXPECT_TRUE(p->ignored.empty());
     const auto configs = p->configs();
     const ListenerView external(configs, "EXTERNAL");
-    const auto bearer = external.of_mechanism("OAUTHBEARER");
-    EXPECT_EQ(bearer.set("sasl.oauthbearer.expected.issuer"), "mechanism");
-    EXPECT_EQ(bearer.set("sasl.oauthbearer.sub.claim.name"), "all");
+    const auto bearer = external.for_mechanism("OAUTHBEARER");
+    EXPECT_EQ(bearer.get("sasl.oauthbearer.expected.issuer"), "mechanism");
+    EXPECT_EQ(bearer.get("sasl.oauthbearer.sub.claim.name"), "all");
     EXPECT_EQ(number_of(bearer, "connections.max.reauth.ms"), 1000);
-    EXPECT_EQ(number_of(external.of_mechanism("PLAIN"), "connections.max.reauth.ms"), 0);
+    EXPECT_EQ(number_of(external.for_mechanism("PLAIN"), "connections.max.reauth.ms"), 0);
 }
 
-TEST(SecurityOptions, WhoLogsInNeedsACertificateOnlyWhereTheListenerSaysSo) {
-    const auto asked = [](const std::string& more) {
+TEST(SecurityOptions, SaslClientsNeedACertificateOnlyIfTheListenerRequiresOne) {
+    const auto client_auth = [](const std::string& more) {
         const auto p = configured(kSecured + ("ssl.client.auth=required\n" + more));
-        return p.ok() ? *ListenerView(p->configs(), "external").set("ssl.client.auth") : told(more);
+        return p.ok() ? *ListenerView(p->configs(), "external").get("ssl.client.auth")
+                      : error_of(more);
     };
-    EXPECT_EQ(asked(""), "none");
-    EXPECT_EQ(asked("listener.name.external.ssl.client.auth=requested"), "requested");
+    EXPECT_EQ(client_auth(""), "none");
+    EXPECT_EQ(client_auth("listener.name.external.ssl.client.auth=requested"), "requested");
 }
 
 TEST(SecurityOptions, NamesOfListenersMayHaveUnderscoresInEveryImage) {
@@ -204,7 +205,7 @@ TEST(SecurityOptions, NoMessageHasASecret) {
           "listener.name.plaintext.super.users.password=" + marker,
           // Continuation lines after a missing backslash.
           marker + "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEA/+==", "\"" + marker + "\";"}) {
-        const auto why = told(file);
+        const auto why = error_of(file);
         EXPECT_THAT(why, HasSubstr("file line 1: ")) << file;
         EXPECT_THAT(why, Not(HasSubstr(marker))) << file;
     }

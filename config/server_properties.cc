@@ -77,9 +77,9 @@ bool names_directories(std::string_view option) {
 }
 
 void Reader::set(const Said& said) {
-    if (said.key.starts_with(kOfListeners)) of_listeners_.push_back(said);
+    if (said.key.starts_with(kListenerPrefix)) of_listeners_.push_back(said);
     else if (per_mechanism(said.key))
-        out_.ignored.push_back({said.key, said.from, kWithoutMechanism});
+        out_.ignored.push_back({said.key, said.from, kNeedsMechanismPrefix});
     else set(said, said.key);
 }
 
@@ -107,7 +107,7 @@ void Reader::set(const Said& said, const std::string& option) {
     if (foreign.answer == Foreign::Answer::refused)
         return problem(from, key + " is not supported: " + foreign.why);
     const auto nearest = broker_options().nearest(option);
-    const auto shown = nearest.empty() ? shown_key(key) : key.substr(0, 200);
+    const auto shown = nearest.empty() ? printable_key(key) : key.substr(0, 200);
     const std::string hint = nearest.empty() ? "" : "; did you mean " + nearest + "?";
     if (unknown == Unknown::ignore)
         out_.ignored.push_back({key, from, "there is no such option" + hint});
@@ -120,19 +120,20 @@ base::Result<std::string> Reader::value_of(const base::Option& option,
     const auto refused = [&](const std::string& why) {
         return base::invalid(option.name + "=" + value.substr(0, 200) + ": " + why);
     };
-    const std::string slip = names_directories(option.name) ? "" : slip_in(value);
+    const std::string mistake = names_directories(option.name) ? "" : value_mistake(value);
     std::string out = value;
     if (takes_templates(option.name)) {
         const auto host = sources_.environment.find(kHostName);
         auto filled = fill_in(value, host == sources_.environment.end() ? "" : host->second);
-        if (!filled.ok()) return refused(slip.empty() ? base::message(filled.status()) : slip);
+        if (!filled.ok())
+            return refused(mistake.empty() ? base::message(filled.status()) : mistake);
         out = *std::move(filled);
     }
     const auto parsed = parse(option, out);
-    if (!parsed.ok()) return slip.empty() ? parsed.status() : refused(slip);
+    if (!parsed.ok()) return mistake.empty() ? parsed.status() : refused(mistake);
     if (names_directories(option.name))
         for (const auto& path : base::split_list(value))
-            if (const auto why = slip_in_path(path); !why.empty()) return refused(why);
+            if (const auto why = path_mistake(path); !why.empty()) return refused(why);
     if (const auto* text = std::get_if<std::string>(&*parsed))
         RETURN_IF_ERROR(check_security_text(option, *text));
     return out;
@@ -217,7 +218,6 @@ void Reader::settle_listeners() {
     add_from("listeners");
     add_from("controller.listener.names");
     names.emplace_back("HTTP");  // http.listener
-    constexpr const char* kProtocols = "listener.security.protocol.map";
     if (view.broker_set(kProtocols)) add_from(kProtocols);
     for (const auto& said : of_listeners_) {
         const auto key = parse_listener_key(said.key, names);
@@ -228,7 +228,7 @@ void Reader::settle_listeners() {
 
 void Reader::settle(const Said& said, const ListenerKey& key) {
     if (per_mechanism(key.option) && !applies_to_mechanism(key.option, key.mechanism)) {
-        out_.ignored.push_back({said.key, said.from, kWithoutMechanism});
+        out_.ignored.push_back({said.key, said.from, kNeedsMechanismPrefix});
         return;
     }
     const bool known = broker_options().find(key.option) != nullptr;
@@ -349,7 +349,7 @@ base::Status Reader::check_cluster(const ConfigView& view) {
     if (own) {
         RETURN_IF_ERROR(check_controller_listener(*own, configs));
         if (!view.broker_string("single.endpoint").empty() &&
-            !view.broker_string("authorizer.class.name").empty() && !by_tls(own->protocol))
+            !view.broker_string("authorizer.class.name").empty() && !uses_tls(own->protocol))
             return base::invalid(
                 "single.endpoint: brokers pass on what clients ask, and with authorizer.class.name "
                 "they have to believe each other who asks: set " +

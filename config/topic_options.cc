@@ -9,7 +9,7 @@ namespace {
 using namespace base::option;
 using base::Option;
 
-constexpr int64_t kForever = INT64_MAX;
+constexpr int64_t kUnlimited = INT64_MAX;
 
 std::vector<Option> retention() {
     return {
@@ -36,7 +36,7 @@ std::vector<Option> retention() {
         int64("min.compaction.lag.ms", 0, "A record is not compacted away before it is this old.")
             .at_least(0)
             .or_else("log.cleaner.min.compaction.lag.ms"),
-        int64("max.compaction.lag.ms", kForever,
+        int64("max.compaction.lag.ms", kUnlimited,
               "A record is eligible for compaction at this age at the latest.")
             .at_least(1)
             .or_else("log.cleaner.max.compaction.lag.ms"),
@@ -77,11 +77,11 @@ std::vector<Option> segments() {
         boolean("preallocate", false, "Reserve a new segment's space on disk at once.")
             .or_else("log.preallocate")
             .without_effect("segments grow as they are written"),
-        int64("flush.messages", kForever, "Sync a partition after this many records.")
+        int64("flush.messages", kUnlimited, "Sync a partition after this many records.")
             .at_least(1)
             .or_else("log.flush.interval.messages")
             .without_effect("every acks=all produce is synced, unless write.caching is on"),
-        int64("flush.ms", kForever, "Sync a partition after this time.")
+        int64("flush.ms", kUnlimited, "Sync a partition after this time.")
             .at_least(0)
             .or_else("log.flush.interval.ms")
             .without_effect("every acks=all produce is synced, unless write.caching is on"),
@@ -112,7 +112,7 @@ std::vector<Option> records() {
             "Timestamp of a record: when the producer created it, or when the broker appended it.")
             .one_of({"CreateTime", "LogAppendTime"})
             .or_else("log.message.timestamp.type"),
-        int64("message.timestamp.before.max.ms", kForever,
+        int64("message.timestamp.before.max.ms", kUnlimited,
               "A record with a timestamp this much before the broker's clock is rejected.")
             .at_least(0)
             .or_else("log.message.timestamp.before.max.ms"),
@@ -189,7 +189,7 @@ std::vector<Option> not_served() {
     };
 }
 
-base::OptionTable table() {
+base::OptionTable topic_table() {
     std::vector<Option> all;
     for (auto part : {retention(), segments(), records(), safety(), not_served()})
         for (auto& option : part) all.push_back(std::move(option).in(base::OptionScope::topic));
@@ -199,7 +199,7 @@ base::OptionTable table() {
 }  // namespace
 
 const base::OptionTable& topic_options() {
-    static const base::OptionTable options = table();
+    static const base::OptionTable options = topic_table();
     return options;
 }
 

@@ -45,7 +45,7 @@ int64_t factor_of(const base::Option& option, const std::string& synonym) {
 std::optional<base::OptionValue> in_force(const ConfigEntry& e) {
     if (!e.value) return std::nullopt;
     if (auto own = parse(*e.option, *e.value); own.ok()) return *std::move(own);
-    if (const auto value = cautious(e.option->name)) return *parse(*e.option, *value);
+    if (const auto value = safe_fallback(e.option->name)) return *parse(*e.option, *value);
     for (const auto& s : e.synonyms) {
         if (!s.value) continue;
         auto next = parse(*e.option, scaled(*s.value, factor_of(*e.option, s.name)));

@@ -18,17 +18,17 @@ struct DelegationToken {
     std::string requester;  // the principal that created it
     std::string digest;     // of its secret; the lookup key
     std::vector<std::string> renewers;
-    base::TimestampMs issued = 0;
-    base::TimestampMs expires = 0;  // extended by renewals
-    base::TimestampMs ends = 0;     // no renewal extends it past this
+    base::TimestampMs issue_time = 0;
+    base::TimestampMs expiry_time = 0;  // extended by renewals
+    base::TimestampMs max_time = 0;     // no renewal extends it past this
 
     /// The owner and the renewers may renew or expire the token.
-    bool renewed_by(std::string_view principal) const {
+    bool can_be_renewed_by(std::string_view principal) const {
         return owner == principal || std::ranges::find(renewers, principal) != renewers.end();
     }
     /// The owner, the renewers and the requester may describe the token.
-    bool seen_by(std::string_view principal) const {
-        return requester == principal || renewed_by(principal);
+    bool is_visible_to(std::string_view principal) const {
+        return requester == principal || can_be_renewed_by(principal);
     }
     bool operator==(const DelegationToken&) const = default;
 };

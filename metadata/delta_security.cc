@@ -10,12 +10,14 @@ namespace metadata {
 
 namespace {
 
-base::Status unfit(const std::string& what) { return base::invalid("metadata record: " + what); }
+base::Status invalid_security_record(const std::string& what) {
+    return base::invalid("metadata record: " + what);
+}
 
 }  // namespace
 
 base::Status Delta::set_scram_credential(const v1::ScramCredential& r) {
-    if (r.user().empty()) return unfit("a credential without a user");
+    if (r.user().empty()) return invalid_security_record("a credential without a user");
     const auto* old = next_.scram_users_.find(r.user());
     ScramUser user = old ? **old : ScramUser{};
     const auto hash = *scram_hash(r.mechanism());
@@ -34,7 +36,8 @@ base::Status Delta::set_scram_credential(const v1::ScramCredential& r) {
 
 base::Status Delta::set_acl(const v1::Acl& r) {
     auto acl = *acl_of(r);
-    if (const auto why = rights::why_invalid(acl); !why.empty()) return unfit(why);
+    if (const auto why = rights::why_invalid(acl); !why.empty())
+        return invalid_security_record(why);
     acls_[std::move(acl)] = !r.removed();
     other_ = true;
     return base::ok();
@@ -45,10 +48,11 @@ base::Status Delta::set_client_quota(const v1::ClientQuota& r) {
     if (r.has_user()) entity.user = r.user();
     if (r.has_client_id()) entity.client_id = r.client_id();
     if (r.has_ip()) entity.ip = r.ip();
-    if (entity == rights::QuotaEntity{}) return unfit("a quota of nobody");
+    if (entity == rights::QuotaEntity{}) return invalid_security_record("a quota of nobody");
     std::optional<double> limit;
     if (r.has_limit()) limit = r.limit();
-    if (limit && !(std::isfinite(*limit) && *limit > 0)) return unfit("a quota out of range");
+    if (limit && !(std::isfinite(*limit) && *limit > 0))
+        return invalid_security_record("a quota out of range");
     if (!quotas_) quotas_ = std::make_shared<rights::Quotas>(*next_.quotas_);
     quotas_->set(*rights::quota(r.name()), entity, limit);
     other_ = true;
@@ -56,7 +60,7 @@ base::Status Delta::set_client_quota(const v1::ClientQuota& r) {
 }
 
 base::Status Delta::set_delegation_token(const v1::DelegationToken& r) {
-    if (r.id().empty()) return unfit("a delegation token without an id");
+    if (r.id().empty()) return invalid_security_record("a delegation token without an id");
     other_ = true;
     if (const auto* old = next_.delegation_tokens_.find(r.id()))
         next_.token_ids_.erase(std::string((*old)->digest));
@@ -69,9 +73,9 @@ base::Status Delta::set_delegation_token(const v1::DelegationToken& r) {
                           .requester = terms.requester(),
                           .digest = terms.digest(),
                           .renewers = {terms.renewers().begin(), terms.renewers().end()},
-                          .issued = terms.issued_ms(),
-                          .expires = terms.expires_ms(),
-                          .ends = terms.ends_ms()};
+                          .issue_time = terms.issued_ms(),
+                          .expiry_time = terms.expires_ms(),
+                          .max_time = terms.ends_ms()};
     next_.token_ids_.put(token.digest, r.id());
     next_.delegation_tokens_.put(r.id(), std::make_shared<const DelegationToken>(std::move(token)));
     return base::ok();
@@ -82,7 +86,8 @@ void Delta::apply_rights() {
     if (acls_.empty()) return;
     // Apply all changes together, since each update copies the table.
     std::vector<rights::Acl> added, removed;
-    for (auto& [acl, stays] : std::exchange(acls_, {})) (stays ? added : removed).push_back(acl);
+    for (auto& [acl, present] : std::exchange(acls_, {}))
+        (present ? added : removed).push_back(acl);
     next_.acls_ = std::make_shared<const rights::Acls>(
         next_.acls_->with(std::move(added)).without(std::move(removed)));
 }

@@ -8,7 +8,7 @@ namespace metadata {
 
 namespace {
 
-base::Status newer(const std::string& what) {
+base::Status needs_newer_version(const std::string& what) {
     return base::precondition("metadata record: " + what +
                               ": start the version of Moldau that wrote it, or a newer one");
 }
@@ -66,21 +66,22 @@ Levels founding_levels(const std::vector<Features>& nodes) {
     for (const auto& [name, range] : supported_features()) {
         int16_t level = range.most;
         for (const Features& node : nodes) {
-            const auto own = node.find(name);
-            level = std::min(level, own == node.end() ? int16_t{0} : own->second.most);
+            const auto supported = node.find(name);
+            level = std::min(level, supported == node.end() ? int16_t{0} : supported->second.most);
         }
         if (level > 0) out[name] = level;
     }
     return out;
 }
 
-std::optional<std::string> misfit(const std::string& who, const Features& features,
-                                  const Levels& levels) {
+std::optional<std::string> why_incompatible(const std::string& node_name, const Features& features,
+                                            const Levels& levels) {
     for (const auto& [name, level] : levels) {
-        const auto own = features.find(name);
-        if (own != features.end() && level >= own->second.least && level <= own->second.most)
+        const auto supported = features.find(name);
+        if (supported != features.end() && level >= supported->second.least &&
+            level <= supported->second.most)
             continue;
-        return "the cluster has " + name + " " + std::to_string(level) + ", and " + who +
+        return "the cluster has " + name + " " + std::to_string(level) + ", and " + node_name +
                " supports " + levels_text(features, name) +
                ": start a version of Moldau that supports " + std::to_string(level);
     }
@@ -88,28 +89,29 @@ std::optional<std::string> misfit(const std::string& who, const Features& featur
 }
 
 base::Status check_supported(const v1::Record& r) {
-    if (r.kind_case() == v1::Record::KIND_NOT_SET) return newer("of an unknown kind");
+    if (r.kind_case() == v1::Record::KIND_NOT_SET) return needs_newer_version("of an unknown kind");
     if (r.has_config() && !v1::ResourceType_IsValid(r.config().resource_type()))
-        return newer("a config of an unknown kind of resource");
+        return needs_newer_version("a config of an unknown kind of resource");
     if (r.has_scram_credential() && !scram_hash(r.scram_credential().mechanism()))
-        return newer("a credential for an unknown mechanism");
-    if (r.has_acl() && !acl_of(r.acl())) return newer("an access control list of an unknown kind");
+        return needs_newer_version("a credential for an unknown mechanism");
+    if (r.has_acl() && !acl_of(r.acl()))
+        return needs_newer_version("an access control list of an unknown kind");
     if (r.has_client_quota() && !rights::quota(r.client_quota().name()))
-        return newer("a quota of an unknown kind");
+        return needs_newer_version("a quota of an unknown kind");
     if (!r.has_feature_level() || r.feature_level().level() == 0) return base::ok();
     const int32_t level = r.feature_level().level();
     if (level < 0 || level > INT16_MAX) return base::ok();  // replay rejects it as invalid
     // This version could not interpret the records that follow an unsupported level.
-    const auto why = misfit("this version of Moldau", supported_features(),
-                            {{r.feature_level().name(), static_cast<int16_t>(level)}});
+    const auto why = why_incompatible("this version of Moldau", supported_features(),
+                                      {{r.feature_level().name(), static_cast<int16_t>(level)}});
     return why ? base::precondition(*why) : base::ok();
 }
 
 std::string levels_text(const Features& features, const std::string& feature) {
-    const auto own = features.find(feature);
-    if (own == features.end()) return "no level of it";
-    const auto& [least, most] = own->second;
-    return std::to_string(least) + (least == most ? "" : " to " + std::to_string(most));
+    const auto supported = features.find(feature);
+    if (supported == features.end()) return "no level of it";
+    const auto& [min, max] = supported->second;
+    return std::to_string(min) + (min == max ? "" : " to " + std::to_string(max));
 }
 
 }  // namespace metadata

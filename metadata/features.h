@@ -63,10 +63,10 @@ bool audit_served(const Image&);
 /// The levels for a new cluster: the highest that all of these nodes support.
 Levels founding_levels(const std::vector<Features>& nodes);
 
-/// Why `node`, which supports `features`, can't be in a cluster with these levels; nullopt if it
+/// Why the node, which supports `features`, can't be in a cluster with these levels; nullopt if it
 /// can. The text names the required level.
-std::optional<std::string> misfit(const std::string& who, const Features& features,
-                                  const Levels& levels);
+std::optional<std::string> why_incompatible(const std::string& node_name, const Features& features,
+                                            const Levels& levels);
 
 /// Returns kFailedPrecondition for a record that only a newer version of Moldau can replay: an
 /// unknown record type, or an unsupported feature level. The message names what is required.

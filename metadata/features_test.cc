@@ -8,16 +8,16 @@
 namespace metadata {
 namespace {
 
-TEST(Features, AMisfitNamesTheLevelThatIsNeeded) {
+TEST(Features, AnIncompatibilityNamesTheRequiredLevel) {
     const Features two{{kMetadataVersion, {1, 2}}};
-    EXPECT_EQ(misfit("node 4", two, {{kMetadataVersion, 2}}), std::nullopt);
-    EXPECT_EQ(misfit("node 4", two, {{kMetadataVersion, 3}}),
+    EXPECT_EQ(why_incompatible("node 4", two, {{kMetadataVersion, 2}}), std::nullopt);
+    EXPECT_EQ(why_incompatible("node 4", two, {{kMetadataVersion, 3}}),
               "the cluster has metadata.version 3, and node 4 supports 1 to 2: start a version of "
               "Moldau that supports 3");
-    EXPECT_EQ(misfit("node 4", two, {{kMetadataVersion, 2}, {"other", 1}}),
+    EXPECT_EQ(why_incompatible("node 4", two, {{kMetadataVersion, 2}, {"other", 1}}),
               "the cluster has other 1, and node 4 supports no level of it: start a version of "
               "Moldau that supports 1");
-    EXPECT_NE(misfit("node 4", {{kMetadataVersion, {3, 4}}}, {{kMetadataVersion, 2}}),
+    EXPECT_NE(why_incompatible("node 4", {{kMetadataVersion, {3, 4}}}, {{kMetadataVersion, 2}}),
               std::nullopt);
 }
 
@@ -46,11 +46,12 @@ TEST(Features, TransactionsAndSecurityNeedTheirLevels) {
 }
 
 TEST(Features, ALevelThatThisVersionLacksIsNotReplayed) {
-    const auto most = supported_features().at(kMetadataVersion).most;
+    const auto max_level = supported_features().at(kMetadataVersion).most;
     Delta delta{Image::empty()};
-    EXPECT_TRUE(delta.replay(feature_record(kMetadataVersion, most)).ok());
-    for (const auto& record : {feature_record(kMetadataVersion, static_cast<int16_t>(most + 1)),
-                               feature_record("unknown.feature", 1)}) {
+    EXPECT_TRUE(delta.replay(feature_record(kMetadataVersion, max_level)).ok());
+    for (const auto& record :
+         {feature_record(kMetadataVersion, static_cast<int16_t>(max_level + 1)),
+          feature_record("unknown.feature", 1)}) {
         const auto status = delta.replay(record);
         EXPECT_TRUE(absl::IsFailedPrecondition(status)) << status;
         EXPECT_NE(base::message(status).find("this version of Moldau supports"), std::string::npos);

@@ -260,9 +260,9 @@ v1::Record token_record(const std::string& id, const std::optional<DelegationTok
     terms->set_owner(token->owner);
     terms->set_requester(token->requester);
     for (const auto& renewer : token->renewers) terms->add_renewers(renewer);
-    terms->set_issued_ms(token->issued);
-    terms->set_expires_ms(token->expires);
-    terms->set_ends_ms(token->ends);
+    terms->set_issued_ms(token->issue_time);
+    terms->set_expires_ms(token->expiry_time);
+    terms->set_ends_ms(token->max_time);
     terms->set_digest(token->digest);
     return r;
 }

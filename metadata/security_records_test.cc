@@ -23,10 +23,10 @@ const DelegationToken token{.owner = "User:ann",
                             .requester = "User:\xff",
                             .digest = "d",
                             .renewers = {"User:ben"},
-                            .issued = 1,
-                            .expires = 2,
-                            .ends = 300};
-const QuotaEntity anybody{.user = "", .client_id = "app", .ip = {}};
+                            .issue_time = 1,
+                            .expiry_time = 2,
+                            .max_time = 300};
+const QuotaEntity default_user{.user = "", .client_id = "app", .ip = {}};
 
 rights::Acl acl(std::string topic, rights::Operation operation = rights::Operation::read) {
     return {{rights::ResourceType::topic, std::move(topic)},
@@ -42,17 +42,17 @@ ImagePtr replayed(const ImagePtr& base, const std::vector<v1::Record>& records) 
     return delta.apply();
 }
 
-ImagePtr with_all() {
+ImagePtr image_with_security() {
     return replayed(Image::empty(),
                     {scram_record("ann", Hash::sha256, credential),
                      scram_record("ann", Hash::sha512, credential), token_record("id", token),
                      acl_record(acl("orders")), acl_record(acl("audit")),
                      quota_record(Quota::producer_byte_rate, ann, 1000),
-                     quota_record(Quota::request_percentage, anybody, 2.5)});
+                     quota_record(Quota::request_percentage, default_user, 2.5)});
 }
 
 TEST(SecurityRecords, SetAndRemove) {
-    const auto image = with_all();
+    const auto image = image_with_security();
     ASSERT_NE(image->scram_users().find("ann"), nullptr);
     EXPECT_EQ((*image->scram_users().find("ann"))->credentials.at(Hash::sha256), credential);
     ASSERT_NE(image->delegation_tokens().find("id"), nullptr);
@@ -60,7 +60,7 @@ TEST(SecurityRecords, SetAndRemove) {
     EXPECT_EQ(*image->token_ids().find("d"), "id");
     EXPECT_EQ(image->acls()->size(), 2u);
     EXPECT_EQ(image->quotas()->of(Quota::producer_byte_rate, ann), 1000);
-    EXPECT_EQ(image->quotas()->of(Quota::request_percentage, anybody), 2.5);
+    EXPECT_EQ(image->quotas()->of(Quota::request_percentage, default_user), 2.5);
 
     const auto next = replayed(
         image, {scram_record("ann", Hash::sha256, std::nullopt), acl_record(acl("orders"), true),
@@ -76,7 +76,7 @@ TEST(SecurityRecords, SetAndRemove) {
         replayed(next, {scram_record("ann", Hash::sha512, std::nullopt)})->scram_users().empty());
 }
 
-TEST(SecurityRecords, OfSeveralChangesOfAnAclTheLastOneHolds) {
+TEST(SecurityRecords, TheLastChangeOfAnAclWins) {
     Delta delta{Image::empty()};
     for (const bool removed : {false, true, false})
         ASSERT_TRUE(delta.replay(acl_record(acl("a"), removed)).ok());
@@ -88,7 +88,7 @@ TEST(SecurityRecords, OfSeveralChangesOfAnAclTheLastOneHolds) {
 }
 
 TEST(SecurityRecords, ASnapshotHasThemAll) {
-    const auto image = with_all();
+    const auto image = image_with_security();
     std::vector<v1::Record> records;
     for_each_record(*image, [&](const v1::Record& r) { records.push_back(r); });
     EXPECT_EQ(records.size(), 7u);
@@ -98,7 +98,7 @@ TEST(SecurityRecords, ASnapshotHasThemAll) {
 }
 
 TEST(SecurityRecords, ADifferenceIsNoticed) {
-    const auto image = with_all();
+    const auto image = image_with_security();
     for (const auto& change :
          {scram_record("ann", Hash::sha256, std::nullopt), token_record("id", std::nullopt),
           acl_record(acl("orders", rights::Operation::write)),
@@ -109,7 +109,7 @@ TEST(SecurityRecords, ADifferenceIsNoticed) {
     }
 }
 
-TEST(SecurityRecords, WhatDoesNotFitIsRefused) {
+TEST(SecurityRecords, InvalidRecordsAreRejected) {
     const auto nan = std::numeric_limits<double>::quiet_NaN();
     for (const auto& r : {scram_record("", Hash::sha256, credential), token_record("", token),
                           acl_record(acl("")), quota_record(Quota::producer_byte_rate, {}, 1),
@@ -119,7 +119,7 @@ TEST(SecurityRecords, WhatDoesNotFitIsRefused) {
             << r.ShortDebugString();
 }
 
-TEST(SecurityRecords, WhatOnlyANewerVersionKnowsIsNotTakenForDamage) {
+TEST(SecurityRecords, RecordsOfANewerVersionAreNotTreatedAsCorrupt) {
     auto credential_record = scram_record("ann", Hash::sha256, credential);
     credential_record.mutable_scram_credential()->set_mechanism(3);
     auto operation = acl_record(acl("a"));
@@ -132,7 +132,7 @@ TEST(SecurityRecords, WhatOnlyANewerVersionKnowsIsNotTakenForDamage) {
 }
 
 // The bytes are those written by the first version that had these records.
-TEST(SecurityRecords, StoredOnesKeepTheirMeaning) {
+TEST(SecurityRecords, StoredRecordsKeepTheirMeaning) {
     const std::pair<std::string, v1::Record> stored[] = {
         {"62240a03616e6e10011a1b0a0473616c741204006b65791a0a736572766572206b6579208020",
          scram_record("ann", Hash::sha256, credential)},
@@ -142,7 +142,7 @@ TEST(SecurityRecords, StoredOnesKeepTheirMeaning) {
         {"6a1f080212066f726465727318032208557365723a616e6e2a012a300338034001",
          acl_record(acl("orders"), true)},
         {"72240a0012036170702212726571756573745f70657263656e74616765290000000000000440",
-         quota_record(Quota::request_percentage, anybody, 2.5)},
+         quota_record(Quota::request_percentage, default_user, 2.5)},
         {"7a2c0a02696412260a08557365723a616e6e1206557365723aff1a08557365723a62656e2001280230ac023a0"
          "164",
          token_record("id", token)},

@@ -33,8 +33,9 @@ base::Result<std::unique_ptr<Access>> Access::open(const Settings& settings) {
         RETURN_IF_ERROR(out->add(settings, l.name, l.protocol));
     if (const auto& cluster = settings.cluster; !cluster.listen.empty())
         RETURN_IF_ERROR(out->add(settings, cluster.listener,
-                                 config::takes_both(settings.static_configs) ? config::Protocol::ssl
-                                                                             : cluster.protocol));
+                                 config::accepts_tls_and_plaintext(settings.static_configs)
+                                     ? config::Protocol::ssl
+                                     : cluster.protocol));
     if (settings.http)
         RETURN_IF_ERROR(out->add(settings, HttpSettings::kListener, settings.http->protocol));
     out->follow_controller_listener(settings.cluster.listener);
@@ -54,7 +55,7 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
                          config::Protocol protocol) {
     const config::ListenerView options(settings.static_configs, listener);
     auto& out = listeners_[listener];
-    if (by_tls(protocol)) {
+    if (uses_tls(protocol)) {
         ASSIGN_OR_RETURN(out.keys, ListenerKeys::open(settings.static_configs, listener));
         auto names = identity::PrincipalRules::parse(
             config::text_of(options, "ssl.principal.mapping.rules"));
@@ -63,12 +64,12 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
         out.names = *std::move(names);
         out.name_sources = options.list("ssl.principal.source");
     }
-    if (!by_sasl(protocol)) return base::ok();
+    if (!uses_sasl(protocol)) return base::ok();
     out.mechanisms = options.list("sasl.enabled.mechanisms");
     out.plain_cluster_users =
-        by_tls(protocol) && config::is_on(options, "sasl.plain.cluster.users.enable");
+        uses_tls(protocol) && config::is_on(options, "sasl.plain.cluster.users.enable");
     for (const std::string& mechanism : out.mechanisms)
-        if (const auto status = add_mechanism(out, options.of_mechanism(mechanism), mechanism);
+        if (const auto status = add_mechanism(out, options.for_mechanism(mechanism), mechanism);
             !status.ok())
             return refused(listener, "sasl.enabled.mechanisms=" + mechanism, base::message(status));
     return base::ok();
@@ -85,7 +86,7 @@ base::Status Access::add_mechanism(OfListener& to, const config::ListenerView& o
     if (mechanism != kPlain)
         return base::invalid(
             "it is not supported; there are SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and OAUTHBEARER");
-    const auto users = options.set(mechanism, "sasl.jaas.config");
+    const auto users = options.get(mechanism, "sasl.jaas.config");
     if (!users && to.plain_cluster_users) return base::ok();
     if (!users)
         return base::invalid(

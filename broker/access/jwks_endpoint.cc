@@ -111,11 +111,11 @@ std::string url_without_secrets(std::string_view url) {
 
 base::Result<JwksEndpoint> JwksEndpoint::open(const config::ListenerView& options) {
     JwksEndpoint out;
-    out.url_ = options.set(kJwksUrl).value_or("");
+    out.url_ = options.get(kJwksUrl).value_or("");
     if (out.url_.empty())
         return base::invalid(std::string(kJwksUrl) +
                              " is not set: without the issuer's keys no token can be verified");
-    const auto jaas = options.set("OAUTHBEARER", "sasl.jaas.config");
+    const auto jaas = options.get("OAUTHBEARER", "sasl.jaas.config");
     if (!jaas || !out.url_.starts_with("https:")) return out;
     ASSIGN_OR_RETURN(out.jaas_, identity::parse_jaas(*jaas));
     RETURN_IF_ERROR(read_stores(out.jaas_).status());

@@ -20,7 +20,7 @@ constexpr base::InstantMs kRepeatExpiryWarningMs = 86'400'000;
 base::Result<std::unique_ptr<ListenerKeys>> ListenerKeys::open(const config::Configs& configs,
                                                                const std::string& listener) {
     std::unique_ptr<ListenerKeys> out(new ListenerKeys(configs, listener));
-    if (auto path = out->options_.set("ssl.crl.location"))
+    if (auto path = out->options_.get("ssl.crl.location"))
         out->crl_.emplace(listener, *std::move(path));
     ASSIGN_OR_RETURN(auto state, out->read());
     if (out->crl_) RETURN_IF_ERROR(out->crl_->load(state->trusted));
@@ -33,7 +33,7 @@ base::Result<std::unique_ptr<ListenerKeys>> ListenerKeys::open(const config::Con
 base::Result<std::shared_ptr<const ListenerKeys::Loaded>> ListenerKeys::read() const {
     ASSIGN_OR_RETURN(
         io::tls::Material found,
-        io::tls::read_material([this](std::string_view option) { return options_.set(option); },
+        io::tls::read_material([this](std::string_view option) { return options_.get(option); },
                                io::wall_clock()));
     if (!found.identity)
         return base::invalid("listener " + listener_ +

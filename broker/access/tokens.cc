@@ -32,8 +32,9 @@ std::optional<identity::Proven> Tokens::owner(const metadata::Image& image, cons
     const auto* found = image.delegation_tokens().find(id);
     if (found == nullptr) return std::nullopt;
     const metadata::DelegationToken& token = **found;
-    return identity::Proven{
-        .name = metadata::split_principal(token.owner).second, .until = token.expires, .token = id};
+    return identity::Proven{.name = metadata::split_principal(token.owner).second,
+                            .until = token.expiry_time,
+                            .token = id};
 }
 
 }  // namespace broker

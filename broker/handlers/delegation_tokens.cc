@@ -34,7 +34,7 @@ void change_token(const CallPtr& call, Request request, Reply<Response> reply) {
 bool is_asked_for(const metadata::DelegationToken& token,
                   const kafka::DescribeDelegationTokenRequest& request) {
     return !request.owners || std::ranges::any_of(*request.owners, [&](const auto& one) {
-        return token.seen_by(one.principal_type + ":" + one.principal_name);
+        return token.is_visible_to(one.principal_type + ":" + one.principal_name);
     });
 }
 
@@ -44,7 +44,7 @@ bool may_see_token(const Call& call, const std::string& id,
                                             ResourceType::delegation_token);
     constexpr auto those_of_owner = kafka::right(ApiKey::describe_delegation_token,
                                                  Operation::describe_tokens, ResourceType::user);
-    return token.seen_by(call.who->principal) || may(call, the_token, id) ||
+    return token.is_visible_to(call.who->principal) || may(call, the_token, id) ||
            may(call, those_of_owner, token.owner);
 }
 
@@ -54,9 +54,9 @@ kafka::DescribeDelegationTokenResponse::DescribedDelegationToken described_token
     std::tie(out.principal_type, out.principal_name) = metadata::split_principal(token.owner);
     std::tie(out.token_requester_principal_type, out.token_requester_principal_name) =
         metadata::split_principal(token.requester);
-    out.issue_timestamp = token.issued;
-    out.expiry_timestamp = token.expires;
-    out.max_timestamp = token.ends;
+    out.issue_timestamp = token.issue_time;
+    out.expiry_timestamp = token.expiry_time;
+    out.max_timestamp = token.max_time;
     out.token_id = id;
     const std::string hmac = metadata::token_hmac(secret_key, id);
     const base::View bytes = base::as_bytes(hmac);

@@ -339,8 +339,8 @@ void ClusterMember::apply_if_outside() {
 void ClusterMember::answered(const base::Result<JoinReply>& reply) {
     if (!reply.ok() || reply->refusal.empty()) return;
     spdlog::debug("node {} rejected our join request: {}", reply->self.id, reply->refusal);
-    const auto why =
-        metadata::misfit("this version of Moldau", metadata::supported_features(), reply->levels);
+    const auto why = metadata::why_incompatible("this version of Moldau",
+                                                metadata::supported_features(), reply->levels);
     if (!why || reply->cluster_id != cluster_id_) return;
     joining_.reset();
     events_.on_failure(base::precondition(*why));
@@ -375,7 +375,7 @@ JoinReply ClusterMember::answer(const JoinRequest& request) {
             "it belongs to cluster " + request.cluster_id + ", this is cluster " + cluster_id_;
     } else if (service_->standing().leader != reply.self) {
         reply.refusal = "not the leader, retry at the active controller";
-    } else if (const auto why = metadata::misfit(asker, request.features, reply.levels)) {
+    } else if (const auto why = metadata::why_incompatible(asker, request.features, reply.levels)) {
         reply.refusal = *why;
     } else if (const auto status = service_->apply({request.self, request.address, request.voter});
                !status.ok()) {

@@ -132,8 +132,8 @@ class Forming {
                                           std::to_string(id) + " where controller " +
                                           std::to_string(reply->self.id) + " answers");
             if (reply->cluster_id.empty()) continue;
-            if (const auto why = metadata::misfit("this version of Moldau",
-                                                  metadata::supported_features(), reply->levels))
+            if (const auto why = metadata::why_incompatible(
+                    "this version of Moldau", metadata::supported_features(), reply->levels))
                 return base::precondition(*why);
             RETURN_IF_ERROR(join(id, reply->cluster_id));
             return true;

@@ -29,9 +29,9 @@ base::Result<transport::Security::Settings> security_settings(const Settings& se
         return who.principal;
     };
     ASSIGN_OR_RETURN(out.super_users, rights::super_users(config::text_of(options, "super.users")));
-    out.mixed = config::takes_both(settings.static_configs);
-    out.dials_tls = config::by_tls(settings.cluster.protocol);
-    out.check_names = !options.emptied("ssl.endpoint.identification.algorithm");
+    out.mixed = config::accepts_tls_and_plaintext(settings.static_configs);
+    out.dials_tls = config::uses_tls(settings.cluster.protocol);
+    out.check_names = !options.is_blank("ssl.endpoint.identification.algorithm");
     out.node_identities = identity::parse_node_identities(
         config::text_of(options, "controller.listener.node.identities"));
     out.own_address = settings.cluster.address;

@@ -46,7 +46,7 @@ base::Result<std::unique_ptr<Monitor>> Monitor::start(const Settings& settings,
     const auto& at = *settings.http;
     http::Server::Options options;
     if (console_writes(settings)) options.posts_to = kConsoleWrites;
-    if (by_tls(at.protocol))
+    if (uses_tls(at.protocol))
         options.tls = [keys = access.keys(HttpSettings::kListener)] { return keys->context(); };
     auto server = http::Server::start(
         *shards, at.host, at.port, options,
@@ -64,7 +64,8 @@ base::Result<std::unique_ptr<Monitor>> Monitor::start(const Settings& settings,
     out->shards_ = std::move(shards);
     out->core_ = std::move(core);
     out->server_ = *std::move(server);
-    spdlog::info("health and metrics are served at {}://{}", by_tls(at.protocol) ? "https" : "http",
+    spdlog::info("health and metrics are served at {}://{}",
+                 uses_tls(at.protocol) ? "https" : "http",
                  io::host_port(at.host.empty() ? "localhost" : at.host, out->server_->port()));
     return out;
 }

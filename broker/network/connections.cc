@@ -34,7 +34,7 @@ Connections::Connections(Services& services, std::vector<std::unique_ptr<Local>>
       counts_(services.settings.quota_windows),
       passwords_(services.shards, kPlainLimits) {
     for (const auto& listener : services.settings.listeners)
-        for (size_t i = 0; i < locals.size() && by_sasl(listener.protocol); ++i)
+        for (size_t i = 0; i < locals.size() && uses_sasl(listener.protocol); ++i)
             of_shard_[i].logins[listener.name] = services.access.logins(
                 listener.name, [&local = *locals[i]] { return local.image; });
 }

@@ -15,7 +15,7 @@ constexpr int64_t least_map_bytes = 1 << 20;
 replication::CleaningOptions cleaning_options(const metadata::Image& image, base::BrokerId self,
                                               const config::Configs& statics) {
     const config::ConfigView configs(image, self, statics);
-    return {// An older version may refuse what compaction leaves of a log that it follows.
+    return {// A follower of an older version may reject a compacted log.
             .on = configs.broker_bool("log.cleaner.enable") && metadata::transactions_served(image),
             .map_bytes = static_cast<uint64_t>(
                 std::max(configs.broker_int("log.cleaner.dedupe.buffer.size"), least_map_bytes)),

@@ -43,8 +43,8 @@ class AccessParser {
 
     base::Result<Access> read() {
         RETURN_IF_ERROR(read_protocol());
-        if (config::by_tls(out_.protocol)) RETURN_IF_ERROR(read_tls());
-        if (config::by_sasl(out_.protocol)) RETURN_IF_ERROR(read_sasl());
+        if (config::uses_tls(out_.protocol)) RETURN_IF_ERROR(read_tls());
+        if (config::uses_sasl(out_.protocol)) RETURN_IF_ERROR(read_sasl());
         return std::move(out_);
     }
 

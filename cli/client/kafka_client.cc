@@ -45,7 +45,7 @@ base::Result<std::unique_ptr<Connection>> Connection::open(const Endpoint& to, c
     if (access.tls) RETURN_IF_ERROR(socket.begin_tls(*access.tls, deadline));
     std::unique_ptr<Connection> out(new Connection(std::move(socket), to, access.tls != nullptr));
     RETURN_IF_ERROR(out->negotiate(deadline));
-    if (config::by_sasl(access.protocol)) RETURN_IF_ERROR(log_in(*out, access, deadline));
+    if (config::uses_sasl(access.protocol)) RETURN_IF_ERROR(log_in(*out, access, deadline));
     return out;
 }
 

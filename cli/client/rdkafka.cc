@@ -61,7 +61,7 @@ void RdConfig::secure(const Access& access) {
                                        {"ssl.certificate.pem", &access.pem.certificates},
                                        {"ssl.key.pem", &access.pem.key}})
         if (!text->empty()) set(option, *text);
-    if (!config::by_sasl(access.protocol)) return;
+    if (!config::uses_sasl(access.protocol)) return;
     set("sasl.mechanism", access.mechanism);
     if (access.mechanism == "OAUTHBEARER") {
         token_ = access.secret;

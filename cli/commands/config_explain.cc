@@ -115,7 +115,7 @@ struct Explain {
     base::Status run() const {
         const bool broker = config::find_broker_option(key) != nullptr;
         const bool topic = config::topic_options().find(key) != nullptr;
-        const bool of_listener = key.starts_with(config::kOfListeners);
+        const bool of_listener = key.starts_with(config::kListenerPrefix);
         if (!broker && !topic && !of_listener) return unknown(key);
         ASSIGN_OR_RETURN(const auto properties, configuration.read());
         const auto configs = properties.configs();

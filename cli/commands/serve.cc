@@ -77,12 +77,12 @@ void warn_of_rack(const broker::Settings& settings) {
 /// gRPC speaks TLS by its own choice, and offers no other.
 void warn_of_grpc(const broker::Settings& settings) {
     const auto& cluster = settings.cluster;
-    if (cluster.listen.empty() ||
-        !(config::takes_both(settings.static_configs) || config::by_tls(cluster.protocol)))
+    if (cluster.listen.empty() || !(config::accepts_tls_and_plaintext(settings.static_configs) ||
+                                    config::uses_tls(cluster.protocol)))
         return;
     const config::ListenerView options(settings.static_configs, cluster.listener);
     for (const char* option : {"ssl.enabled.protocols", "ssl.cipher.suites"})
-        if (options.set(option))
+        if (options.get(option))
             spdlog::warn(
                 "{} has no effect on the controller listener, which speaks TLS 1.2 and 1.3 with "
                 "the cipher suites of gRPC",
@@ -93,11 +93,11 @@ void warn_of_grpc(const broker::Settings& settings) {
 /// controller listener open.
 void warn_of_open_replication(const broker::Settings& settings) {
     const auto& cluster = settings.cluster;
-    if (cluster.listen.empty() || config::by_tls(cluster.protocol)) return;
+    if (cluster.listen.empty() || config::uses_tls(cluster.protocol)) return;
     const config::ListenerView options(settings.static_configs, "");
-    const auto name = absl::AsciiStrToUpper(options.set("inter.broker.listener.name").value_or(""));
+    const auto name = absl::AsciiStrToUpper(options.get("inter.broker.listener.name").value_or(""));
     const bool secured =
-        options.set("security.inter.broker.protocol").value_or("PLAINTEXT") != "PLAINTEXT" ||
+        options.get("security.inter.broker.protocol").value_or("PLAINTEXT") != "PLAINTEXT" ||
         std::ranges::any_of(settings.listeners, [&](const auto& l) {
             return l.name == name && l.protocol != config::Protocol::plaintext;
         });
@@ -111,7 +111,9 @@ void warn_of_open_replication(const broker::Settings& settings) {
 /// A node that restricts its clients must not leave records and SCRAM verifiers to every user of
 /// the machine. Before any thread starts, as the mask can only be read by changing it.
 void restrict_new_files(const broker::Settings& settings) {
-    const auto has_logins = [](const auto& listener) { return config::by_sasl(listener.protocol); };
+    const auto has_logins = [](const auto& listener) {
+        return config::uses_sasl(listener.protocol);
+    };
     if (settings.authorizer || std::ranges::any_of(settings.listeners, has_logins))
         ::umask(::umask(0) | S_IRWXO);
 }

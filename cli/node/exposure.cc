@@ -30,7 +30,7 @@ void check_authorizer(const broker::Settings& settings, Exposures& out) {
 
 void check_issuer(const std::string& listener, const config::ListenerView& options,
                   Exposures& out) {
-    const auto url = options.of_mechanism("OAUTHBEARER").set("sasl.oauthbearer.jwks.endpoint.url");
+    const auto url = options.for_mechanism("OAUTHBEARER").get("sasl.oauthbearer.jwks.endpoint.url");
     if (url && url->starts_with("http://"))
         out.push_back({"issuer-without-tls", listener,
                        "the keys that verify OAuth tokens can be replaced in transit",
@@ -41,9 +41,9 @@ void check_client_listener(const broker::ListenerSettings& listener, const confi
                            Exposures& out) {
     const config::ListenerView options(configs, listener.name);
     const std::string use_sasl_ssl = "map it to SASL_SSL in listener.security.protocol.map";
-    const bool tls = config::by_tls(listener.protocol);
+    const bool tls = config::uses_tls(listener.protocol);
     if (!tls) out.push_back({"no-tls", listener.name, "traffic is not encrypted", use_sasl_ssl});
-    if (config::by_sasl(listener.protocol)) return check_issuer(listener.name, options, out);
+    if (config::uses_sasl(listener.protocol)) return check_issuer(listener.name, options, out);
     if (tls && config::text_of(options, "ssl.client.auth") == "required") return;
     out.push_back({"no-login", listener.name, "clients connect without logging in",
                    tls ? absl::StrCat("set listener.name.", absl::AsciiStrToLower(listener.name),
@@ -55,16 +55,16 @@ void check_controller_listener(const broker::Settings& settings, Exposures& out)
     const auto& cluster = settings.cluster;
     if (cluster.listen.empty()) return;
     const char* const risk = "any peer can act as a node, without TLS";
-    if (!config::by_tls(cluster.protocol)) {
+    if (!config::uses_tls(cluster.protocol)) {
         out.push_back({"open-controller", cluster.listener, risk,
                        "map it to SSL in listener.security.protocol.map"});
         return;
     }
-    if (config::takes_both(settings.static_configs))
+    if (config::accepts_tls_and_plaintext(settings.static_configs))
         out.push_back({"open-controller", cluster.listener, risk,
                        "set controller.listener.ssl.migration.enable=false"});
     if (config::ListenerView(settings.static_configs, cluster.listener)
-            .emptied("ssl.endpoint.identification.algorithm"))
+            .is_blank("ssl.endpoint.identification.algorithm"))
         out.push_back({"no-host-check", cluster.listener,
                        "nodes don't check each other's host names",
                        "set ssl.endpoint.identification.algorithm=https"});
@@ -74,7 +74,7 @@ void check_http_listener(const broker::Settings& settings, Exposures& out) {
     if (!settings.http) return;
     const auto& http = *settings.http;
     const std::string name = broker::HttpSettings::kListener;
-    if (!config::by_tls(http.protocol))
+    if (!config::uses_tls(http.protocol))
         out.push_back(
             {"no-tls", name,
              settings.authorizer ? "passwords and the console are not encrypted"

@@ -47,7 +47,7 @@ void ImageSources::normalize_listener_keys() {
     for (const Listener& listener : listeners_) names.push_back(listener.name);
     std::map<std::string, std::string> normalized;
     for (const auto& [key, value] : options_) {
-        if (!key.starts_with(config::kOfListeners)) continue;
+        if (!key.starts_with(config::kListenerPrefix)) continue;
         if (const auto parsed = config::parse_listener_key(key, names); parsed.ok())
             normalized[parsed->text()] = value;
     }

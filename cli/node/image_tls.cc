@@ -27,7 +27,7 @@ constexpr SecretVariable kSecretVariables[] = {
 
 bool has_tls_listener(const ImageSources& sources) {
     return std::ranges::any_of(sources.listeners(), [](const auto& listener) {
-        return config::by_tls(listener.protocol);
+        return config::uses_tls(listener.protocol);
     });
 }
 

@@ -21,7 +21,7 @@ std::string plain_users_key(const std::string& listener) {
 }
 
 bool serves_sasl(const ImageSources::Listener& listener) {
-    return config::by_sasl(listener.protocol) && !listener.controller;
+    return config::uses_sasl(listener.protocol) && !listener.controller;
 }
 
 /// A controller-only node has no client listener, but it creates the initial SCRAM users.

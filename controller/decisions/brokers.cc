@@ -30,8 +30,9 @@ std::optional<Error> unfit(const State& state, const Broker& broker) {
     for (const auto& [name, levels] : broker.features)
         if (levels.least < 0 || levels.least > levels.most)
             return Error{ErrorCode::invalid_request, "feature " + name + " has no levels"};
-    if (auto why = metadata::misfit("broker " + std::to_string(broker.id.value),
-                                    metadata::features_of(broker), state.image.features()))
+    if (auto why =
+            metadata::why_incompatible("broker " + std::to_string(broker.id.value),
+                                       metadata::features_of(broker), state.image.features()))
         return Error{ErrorCode::unsupported_version, *std::move(why)};
     return std::nullopt;
 }

@@ -45,7 +45,7 @@ int64_t time_to_expiry(const State& state, int64_t asked_ms) {
     return allowed_period(state, "delegation.token.expiry.time.ms", asked_ms);
 }
 
-bool has_expired(const DelegationToken& token, TimestampMs now) { return token.expires <= now; }
+bool has_expired(const DelegationToken& token, TimestampMs now) { return token.expiry_time <= now; }
 
 std::string principal_of(std::string_view type, std::string_view name) {
     return std::string(type) + ":" + std::string(name);
@@ -79,7 +79,7 @@ kafka::Outcome<HeldToken> held_by(const Asker& asker, const State& state, base::
         metadata::token_hmac(metadata::token_secret_key(state.static_configs), *id) != secret)
         return Error{ErrorCode::delegation_token_not_found, {}};
     const auto& token = **state.image.delegation_tokens().find(*id);
-    if (!token.renewed_by(asker.principal))
+    if (!token.can_be_renewed_by(asker.principal))
         return Error{ErrorCode::delegation_token_owner_mismatch, {}};
     return HeldToken{*id, token};
 }
@@ -97,8 +97,8 @@ Decision<Response> expire_after(int64_t period_ms, TimestampMs now, HeldToken he
     if (has_expired(held.token, now))
         return token_refused<Response>(ErrorCode::delegation_token_expired);
     Decision<Response> d;
-    held.token.expires = std::min(held.token.ends, moment_after(now, period_ms));
-    d.response.expiry_timestamp_ms = held.token.expires;
+    held.token.expiry_time = std::min(held.token.max_time, moment_after(now, period_ms));
+    d.response.expiry_timestamp_ms = held.token.expiry_time;
     d.records.push_back(metadata::token_record(held.id, held.token));
     return d;
 }
@@ -131,12 +131,12 @@ Decision<kafka::CreateDelegationTokenResponse> create_token(
         out.error_code = ErrorCode::policy_violation;
     if (out.error_code != ErrorCode::none) return d;
 
-    token.issued = asker.now;
-    token.ends = moment_after(asker.now, lifetime(state, request.max_lifetime_ms));
-    token.expires = std::min(token.ends, moment_after(asker.now, time_to_expiry(state, 0)));
-    out.issue_timestamp_ms = token.issued;
-    out.expiry_timestamp_ms = token.expires;
-    out.max_timestamp_ms = token.ends;
+    token.issue_time = asker.now;
+    token.max_time = moment_after(asker.now, lifetime(state, request.max_lifetime_ms));
+    token.expiry_time = std::min(token.max_time, moment_after(asker.now, time_to_expiry(state, 0)));
+    out.issue_timestamp_ms = token.issue_time;
+    out.expiry_timestamp_ms = token.expiry_time;
+    out.max_timestamp_ms = token.max_time;
     out.token_id = id.to_string();
     const std::string hmac =
         metadata::token_hmac(metadata::token_secret_key(state.static_configs), out.token_id);

@@ -64,9 +64,9 @@ TEST_F(TokenChanges, CreateOneForWhoAsks) {
                                 .requester = "User:ann",
                                 .digest = metadata::token_digest(base::as_text(token.hmac)),
                                 .renewers = {"User:ben"},
-                                .issued = now,
-                                .expires = now + day_ms,
-                                .ends = now + 7 * day_ms}));
+                                .issue_time = now,
+                                .expiry_time = now + day_ms,
+                                .max_time = now + 7 * day_ms}));
 }
 
 // Of the id "a-token" by the key "a secret", as Python's hmac has it.
@@ -112,7 +112,7 @@ TEST_F(TokenChanges, RenewItUntilItEnds) {
         now += 23 * hour_ms;
         EXPECT_EQ(renew(token).error_code, ErrorCode::none) << i;
     }
-    EXPECT_EQ(find(token)->expires, token.max_timestamp_ms);
+    EXPECT_EQ(find(token)->expiry_time, token.max_timestamp_ms);
     now = token.max_timestamp_ms;
     EXPECT_EQ(renew(token).error_code, ErrorCode::delegation_token_expired);
     EXPECT_EQ(expire(token, hour_ms).error_code, ErrorCode::delegation_token_expired);
@@ -121,7 +121,7 @@ TEST_F(TokenChanges, RenewItUntilItEnds) {
 TEST_F(TokenChanges, ExpireItLaterOrAtOnce) {
     const auto token = create();
     EXPECT_EQ(expire(token, hour_ms).expiry_timestamp_ms, now + hour_ms);
-    EXPECT_EQ(find(token)->expires, now + hour_ms);
+    EXPECT_EQ(find(token)->expiry_time, now + hour_ms);
     EXPECT_EQ(expire(token, 0).expiry_timestamp_ms, now);
     EXPECT_EQ(renew(token).error_code, ErrorCode::delegation_token_expired);
     EXPECT_EQ(expire(token, -1).expiry_timestamp_ms, now);

@@ -39,7 +39,7 @@ base::Result<uint32_t> admits(const Roster& roster, const base::Uuid& cluster,
     if (from.id == self.id)
         return absl::PermissionDeniedError("this node itself is " + name(self.id));
     RETURN_IF_ERROR(admits_sender(roster, from));
-    if (auto why = metadata::misfit(name(from.id), hello.features, roster.levels))
+    if (auto why = metadata::why_incompatible(name(from.id), hello.features, roster.levels))
         return base::precondition(*why);
     return version;
 }
