@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-// clang names it otherwise than g++, with which libfmt was compiled.
+// clang mangles this name differently from g++, which compiled libfmt.
 template void fmt::detail::vformat_to<char>(buffer<char>&, basic_string_view<char>,
                                             basic_format_args<FMT_BUFFER_CONTEXT(char)>,
                                             locale_ref);

@@ -5,7 +5,7 @@
 
 namespace base {
 
-/// All that the file holds. kNotFound with its path and the reason.
+/// Reads a whole file. Fails with kNotFound, which names the path and the reason.
 Result<std::string> read_file(const std::string& path);
 
 }  // namespace base

@@ -15,7 +15,7 @@ struct KeyRange {
     bool contains(const std::string& key) const { return key >= from && (!to || key < *to); }
 };
 
-/// The range of the next `count` entries, which must be at least one.
+/// The range of the next `count` entries; `count` must be at least 1.
 template <class Map>
 KeyRange next_range(const Map& map, const std::string& from, size_t count) {
     const auto end =

@@ -8,7 +8,7 @@ namespace base {
 
 namespace {
 
-/// As Java writes a double: 0.3, 1.0, 1.0E-4.
+/// Formats a double as Java does: 0.3, 1.0, 1.0E-4.
 std::string text_of(double v) {
     const double size = std::fabs(v);
     const bool plain = size == 0 || (size >= 1e-3 && size < 1e7);

@@ -6,8 +6,8 @@
 
 namespace base {
 
-/// The text in the one form that Kafka's tools show and compare: `compact,delete`, `true`,
-/// `3600000`, `0.3`. What is no value of the option stays as it is.
+/// The canonical form that Kafka's tools show and compare: `compact,delete`, `true`, `3600000`,
+/// `0.3`. Text that is not a valid value of the option is returned unchanged.
 std::string normalized(const Option&, std::string_view text);
 
 }  // namespace base

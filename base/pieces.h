@@ -8,27 +8,27 @@
 
 namespace base {
 
-/// Bytes that lie in several places, one after the other, as gRPC receives a long message. A view
-/// of them, which is cheap to copy.
+/// A view of a byte sequence that is split across several buffers, as gRPC delivers a long message.
+/// Cheap to copy.
 class Pieces {
   public:
     Pieces() = default;
-    /// Of bytes in one place.
+    /// Views a single buffer.
     Pieces(View whole) : first_(whole), size_(whole.size()) {}
-    /// `pieces` stay where they are while this is used.
+    /// `pieces` must outlive this view.
     explicit Pieces(std::span<const View> pieces);
 
     size_t size() const { return size_; }
-    /// As many of the first bytes as lie in one place; empty only if there are none.
+    /// The longest contiguous prefix; empty only if the view is empty.
     View first() const { return first_; }
     bool empty() const { return size_ == 0; }
-    /// The first `size` bytes, which must be there, if they lie in one place.
+    /// The first `size` bytes if they are contiguous. Requires `size <= size()`.
     std::optional<View> in_place(size_t size) const;
-    /// Copies as many bytes of the front, which must be there.
+    /// Fills `to` with the first bytes. Requires `to.size() <= size()`.
     void copy(MutableView to) const;
-    /// All in one place: where they are, or else copied to `memory`.
+    /// All bytes as one view: in place if they are contiguous, otherwise copied to `memory`.
     View whole(Bytes& memory) const;
-    /// Takes so many bytes off the front, which must be there.
+    /// Removes and returns the first `size` bytes. Requires `size <= size()`.
     Pieces take(size_t size);
 
   private:
@@ -36,11 +36,11 @@ class Pieces {
     void find_first();
 
     View first_;                  // empty only if there are no bytes
-    std::span<const View> next_;  // behind it; the last may hold more than belongs to this
+    std::span<const View> next_;  // after first_; the last may extend beyond this view
     size_t size_ = 0;
 };
 
-/// Takes a varint of 64 bits off the front; nothing if it is cut short or too long.
+/// Consumes a 64-bit varint; nullopt if it is truncated or too long.
 std::optional<uint64_t> take_varint(Pieces& in);
 
 uint32_t crc32c(Pieces);

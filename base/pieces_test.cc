@@ -10,7 +10,7 @@
 namespace base {
 namespace {
 
-/// A text in pieces of that size, with empty ones in between.
+/// Splits `text` into pieces of `size` bytes, with empty pieces in between.
 std::vector<View> cut(std::string_view text, size_t size) {
     std::vector<View> out;
     for (size_t at = 0; at < text.size(); at += size) {

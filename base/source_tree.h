@@ -4,8 +4,8 @@
 
 namespace base {
 
-/// For tests: where `path` of this project's source is. Their own files are compiled without any
-/// absolute path, so that one checkout can use what another one has compiled.
+/// For tests: the absolute location of `path` in the source tree. Test files are compiled without
+/// absolute paths, so that checkouts can share compiled objects.
 std::filesystem::path source_tree(std::string_view path);
 
 }  // namespace base

@@ -38,7 +38,7 @@ Result<std::vector<TextLine>> content_lines(std::string_view text, std::string_v
 
 /// The first line of a file, trimmed: a password. May be empty.
 Result<std::string> read_first_line(const std::string& path);
-/// The same of a stream, which need not end after that line. `name` is for errors.
+/// The same for a stream, which need not end after that line. `name` is used in errors.
 Result<std::string> read_first_line(std::istream& in, const std::string& name);
 
 }  // namespace base

@@ -6,11 +6,11 @@
 
 namespace base {
 
-/// Bytes, or something else, that may go in a time: a bucket that holds what is allowed in a
-/// second, or longer. Time is told.
+/// A token bucket for bytes or any other unit, which holds `burst_s` seconds' worth of its rate.
+/// The caller supplies the time.
 class Throttle {
   public:
-    /// 0: nothing is held back.
+    /// A rate of 0 disables throttling.
     explicit Throttle(int64_t per_s = 0, int64_t holds_s = 1)
         : rate_(std::min(per_s, kMostRate)), holds_s_(holds_s) {}
 
@@ -21,13 +21,13 @@ class Throttle {
     }
     int64_t rate() const { return rate_; }
 
-    /// What has gone; it may be more than was left, and is made up for by waiting.
+    /// Records usage. The balance may become negative; waiting pays it back.
     void spend(int64_t amount, InstantMs now) {
         if (rate_ <= 0) return;
         fill(now);
         left_ -= amount;
     }
-    /// How long until something may go again, in ms; 0: now.
+    /// Milliseconds until the balance is positive again; 0 if it already is.
     int64_t wait_ms(InstantMs now) {
         if (rate_ <= 0) return 0;
         fill(now);
@@ -40,17 +40,18 @@ class Throttle {
         const int64_t passed = now - at_;
         if (rate_ <= 0 || passed <= 0) return;
         const int64_t missing = rate_ * holds_s_ - left_;
-        // What has gone by may be too long to be multiplied.
+        // The elapsed time may be large enough to overflow the multiplication.
         const bool full = passed / 1000 > missing / rate_;
         const int64_t gained =
             full ? missing : rate_ / 1000 * passed + rate_ % 1000 * passed / 1000;
-        // A slow rate gains nothing in a short time: that time is not lost for it.
+        // A low rate earns nothing in a short interval, so let the interval accumulate.
         if (gained == 0 && !full) return;
         at_ = now;
         left_ += std::min(gained, missing);
     }
 
-    static constexpr int64_t kMostRate = int64_t{1} << 40;  // its products don't overflow
+    // keeps multiplications from overflowing
+    static constexpr int64_t kMostRate = int64_t{1} << 40;
 
     int64_t rate_;
     int64_t holds_s_;

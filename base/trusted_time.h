@@ -5,26 +5,26 @@
 
 namespace base {
 
-/// The wall clock, as far as it may decide what can't be undone: which records and positions are
-/// old enough to be deleted. A wall clock can be days ahead for a moment: before a host has heard
-/// of a time server, when a virtual machine is resumed, or by a slip of whoever sets it.
+/// A wall clock for irreversible decisions, such as which records and offsets are old enough to
+/// delete. The system's clock can briefly be days ahead: before the host has reached a time server,
+/// when a virtual machine resumes, or through an operator's mistake.
 ///
-/// This one follows it back at once, as that deletes nothing, and ahead only as fast as the
-/// monotonic clock. A jump that has lasted for `confirm_ms` is taken for the truth: the clock of a
-/// machine that was suspended is right after it.
+/// This clock follows backward jumps immediately, since they delete nothing, but advances only as
+/// fast as the monotonic clock. A forward jump is accepted once it has lasted for `confirm_ms`:
+/// after a suspend, the jump is correct.
 class TrustedTime {
   public:
     static constexpr InstantMs confirm_ms = 3'600'000;
-    /// What is deleted so much too early would have been deleted anyway.
+    /// Smaller jumps are accepted immediately: what they delete would soon be deleted anyway.
     static constexpr InstantMs small_jump_ms = 60'000;
-    /// Between two readings nobody has looked: no more than this of it counts as seen.
+    /// A gap between two readings counts at most this much towards `confirm_ms`.
     static constexpr InstantMs longest_gap_ms = 60'000;
 
     TrustedTime() = default;
-    /// `known`: a time that was trusted before this process began.
+    /// `known` is a time that was trusted before this process started.
     explicit TrustedTime(TimestampMs known) : trusted_(known) {}
 
-    /// What both clocks show now.
+    /// Returns the trusted time, given the current readings of both clocks.
     TimestampMs read(InstantMs now, TimestampMs wall);
 
   private:
@@ -34,7 +34,7 @@ class TrustedTime {
     };
     std::optional<TimestampMs> trusted_;
     std::optional<Reading> last_;
-    InstantMs seen_ms_ = 0;  // for so long the wall clock has been ahead, and has not jumped again
+    InstantMs seen_ms_ = 0;  // how long the wall clock has been ahead without another jump
 };
 
 }  // namespace base

@@ -19,7 +19,7 @@ struct Clocks {
         }
     }
     TimestampMs right() const { return began + now; }
-    /// How far what is trusted is from the right time.
+    /// The difference between the trusted time and the true time.
     InstantMs error() const { return read - right(); }
 
     TrustedTime time;
@@ -77,7 +77,7 @@ TEST(TrustedTime, WhoWasStoppedHasSeenNothingMeanwhile) {
     clocks.pass(hour);
     clocks.off = 10 * day;
     clocks.pass(5000);
-    clocks.now += 5 * hour;  // the process stood still, the machine did not
+    clocks.now += 5 * hour;  // the process was paused, the machine was not
     clocks.pass(5000);
     EXPECT_EQ(clocks.error(), 0);
 }
@@ -85,7 +85,7 @@ TEST(TrustedTime, WhoWasStoppedHasSeenNothingMeanwhile) {
 TEST(TrustedTime, ASuspendedMachineIsBelievedAfterAWhile) {
     Clocks clocks;
     clocks.pass(hour);
-    clocks.off = 7 * day;  // the monotonic clock stood still, too
+    clocks.off = 7 * day;  // the monotonic clock was paused too
     clocks.pass(hour + minute);
     EXPECT_EQ(clocks.error(), 7 * day);
 }

@@ -8,7 +8,7 @@ namespace {
 
 enum class Order : uint8_t { little, big };
 
-/// Of UTF-16; nothing for other texts.
+/// The byte order of UTF-16 text; nullopt for other encodings.
 std::optional<Order> order_of(std::string_view file) {
     if (file.size() < 2) return std::nullopt;
     if (file.starts_with("\xff\xfe") || (file[0] != 0 && file[1] == 0)) return Order::little;

@@ -3,11 +3,11 @@ add_executable(moldau_load load.cc load_consume.cc load_endtoend.cc load_native.
 target_link_libraries(moldau_load PRIVATE moldau_cli_survey moldau_client CLI11::CLI11 nlohmann_json::nlohmann_json
                       PkgConfig::rdkafka Threads::Threads)
 
-# What the machine can do at best, to compare with: no broker in it.
+# The machine's upper limit without a broker, as a baseline.
 add_executable(moldau_pipeline pipeline.cc)
 target_link_libraries(moldau_pipeline PRIVATE Threads::Threads)
 
-# What it takes to sync many partitions, by each log.sync.method.
+# The time to sync many partitions with each log.sync.method.
 add_executable(moldau_syncs syncs.cc)
 target_link_libraries(moldau_syncs PRIVATE moldau_storage Threads::Threads)
 set_target_properties(moldau_syncs PROPERTIES EXCLUDE_FROM_ALL TRUE)

@@ -27,7 +27,7 @@ class NativeProducer final : public Producer {
                    .linger = std::chrono::milliseconds(std::llround(options.linger_ms))}) {}
 
   private:
-    /// Waits for room by itself.
+    /// Blocks until the client's buffer has space.
     bool take(std::string_view key, std::string_view value, Clock::time_point due) override {
         moldau::Message message{.value = value};
         if (key.data() != nullptr) message.key = key;
@@ -51,11 +51,11 @@ class NativeProducer final : public Producer {
     moldau::Producer client_;
 };
 
-/// Where each partition ends now; those without records are left out.
+/// The end offset of each partition that has records.
 std::map<int32_t, int64_t> ends_of(const moldau::Cluster& cluster, const std::string& topic) {
     moldau::Consumer consumer(cluster);
     consumer.assign(topic);
-    // No record is as new.
+    // No record has a timestamp this late.
     consumer.seek(topic, std::chrono::system_clock::now() + std::chrono::hours(24 * 365));
     std::map<int32_t, int64_t> out;
     try {

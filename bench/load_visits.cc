@@ -1,5 +1,5 @@
-// Clients that come, ask for the versions of the APIs, and go: what a broker pays for TLS and
-// log-ins.
+// Clients that connect, send ApiVersions and disconnect. Measures what TLS handshakes and logins
+// cost a broker.
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ namespace {
 
 using identity::Hash;
 
-/// By the same --set options as librdkafka takes them.
+/// Reads the same --set options as librdkafka.
 cli::Access access_of(const Options& options) {
     std::map<std::string, std::string, std::less<>> set;
     for (const std::string& one : options.set)
@@ -39,14 +39,14 @@ cli::Access access_of(const Options& options) {
     return *std::move(access);
 }
 
-/// One after the other, each of a new client.
+/// Opens connections one after another, each as a new client.
 class Visits {
   public:
     Visits(const Options& options, const cli::Access& access, bool log_in)
         : brokers_(cli::parse_endpoints(options.brokers).value()),
           access_(access),
           log_in_(log_in) {
-        access_.protocol = config::Protocol::ssl;  // the log-in is done here
+        access_.protocol = config::Protocol::ssl;  // log_in() does the SASL exchange
     }
 
     void run(Clock::time_point begin, Clock::time_point end) {
@@ -72,7 +72,7 @@ class Visits {
         return log_in_ ? log_in(*connection, deadline) : base::ok();
     }
 
-    /// By SCRAM-SHA-256. What the password is stretched to is kept: the broker does the most of it.
+    /// Uses SCRAM-SHA-256. The salted password is cached, so that the broker does most of the work.
     base::Status log_in(cli::Connection& to, cli::Deadline deadline) {
         kafka::SaslHandshakeRequest request;
         request.mechanism = "SCRAM-SHA-256";
@@ -91,7 +91,7 @@ class Visits {
         return say(to, absl::StrCat(final, ",p=", absl::Base64Escape(proof)), deadline).status();
     }
 
-    /// By "r=NONCE,s=SALT,i=ITERATIONS".
+    /// `first` is the server's first message: "r=NONCE,s=SALT,i=ITERATIONS".
     const std::string& salted(const std::string& first) {
         const std::string by = first.substr(std::min(first.find(",s="), first.size()));
         if (by != salted_by_) {
@@ -129,7 +129,7 @@ class Visits {
 }  // namespace
 
 Report visit(const Options& options, bool log_in) {
-    // On the same machine it gives way to the brokers, and to their other clients.
+    // Yield the CPU to brokers and their other clients on the same machine.
     if (nice(19) < 0) fail("it can't give way to others");
     const cli::Access access = access_of(options);
     const auto begin = Clock::now() + to_duration(options.warmup_seconds);

@@ -7,32 +7,32 @@
 
 namespace bench {
 
-/// The same for all producers: a record counts if it was due inside the window.
+/// Shared by all producers. A record counts if it was due inside the window.
 struct Window {
     Clock::time_point begin;  // the end of the warm-up
     Clock::time_point end;
 };
 
-/// One client that sends, whatever it is: when, what, and what is measured of it.
+/// Paces, generates and measures one producer's records, independent of the client library.
 class Producer {
   public:
     Producer(const Options& options, const Window& window) : options_(options), window_(window) {}
     virtual ~Producer() = default;
     Producer(const Producer&) = delete;
 
-    /// Until the window ends, and all is answered.
+    /// Sends until the window ends, then waits for all deliveries.
     void run();
-    /// After run().
+    /// Valid after run().
     const Report& report() const { return report_; }
     Clock::time_point last() const { return last_; }
 
   protected:
-    /// Gives a record to the client, which calls answered() later, from any thread. Whether its
-    /// buffer has room. A null key is none.
+    /// Passes a record to the client, which later calls on_delivery() from any thread. Returns
+    /// false if the client's buffer is full. A null `key` means no key.
     virtual bool take(std::string_view key, std::string_view value, Clock::time_point due) = 0;
-    /// Waits for all answers.
+    /// Waits for all deliveries.
     virtual void flush() = 0;
-    /// Why it failed; null: it was acknowledged.
+    /// `error` is null if the record was acknowledged.
     void answered(Clock::time_point due, const char* error);
 
     const Options& options_;
@@ -44,12 +44,12 @@ class Producer {
     void send_as_acknowledged();
 
     const Window& window_;
-    std::mutex mutex_;  // of what answers write
+    std::mutex mutex_;  // guards the members that on_delivery() writes
     Report report_;
     Clock::time_point last_;
 };
 
-/// The client is Moldau's own; it comes to the controller listeners of `brokers`.
+/// Uses Moldau's own client, which connects to the controller listeners in `brokers`.
 std::unique_ptr<Producer> native_producer(const Options&, const Window&);
 Report native_consume(const Options&);
 

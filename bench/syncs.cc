@@ -1,6 +1,6 @@
-// How long it takes until what many partitions have appended is on disk, by each log.sync.method:
-// a batch of 1 KiB for each of them, then the syncs of all. Logs and disk are the broker's own;
-// there are no network and no clients.
+// Measures how long it takes to make appends to many partitions durable with each log.sync.method.
+// A round appends a 1 KiB batch to every partition and then syncs them all. It uses the broker's
+// logs and disk code, without network or clients.
 //
 //     moldau_syncs FOLDER [ROUNDS]
 #include <algorithm>
@@ -29,7 +29,7 @@ using storage::SyncMethod;
 
 constexpr size_t record_bytes = 1024;
 constexpr size_t pool_threads = 4;  // num.io.threads
-constexpr int warm_up_rounds = 3;   // the first syncs files, directories and rows
+constexpr int warm_up_rounds = 3;   // the first also syncs files, directories and rows
 
 base::Bytes one_record() {
     kafka::BatchBuilder builder;
@@ -37,7 +37,7 @@ base::Bytes one_record() {
     return std::move(builder).build();
 }
 
-/// So many logs in a folder of their own, which goes with them.
+/// `count` logs in a temporary directory, which the destructor removes.
 class Logs {
   public:
     Logs(const std::string& parent, size_t count, SyncMethod method)
@@ -60,7 +60,7 @@ class Logs {
         disk_->remove_all(folder_).IgnoreError();
     }
 
-    /// Appends to all, and returns how long it took to sync them.
+    /// Appends to every log and returns the time it took to sync them.
     Clock::duration round() {
         for (auto& log : logs_) {
             base::Bytes bytes = batch_;
@@ -105,7 +105,7 @@ class Logs {
         return journal;
     }
 
-    /// As many at a time as the broker's pool has threads.
+    /// Runs the syncs on as many threads as the broker's pool has.
     static void run_each(std::vector<storage::Sync>& syncs) {
         std::atomic<size_t> next = 0;
         std::vector<std::jthread> pool;

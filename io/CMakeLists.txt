@@ -14,7 +14,7 @@ moldau_test(io_test
     DEPS io
     THREADS)
 
-# What the C library's own allocator does, which a sanitizer would replace.
+# Tests the C library's allocator, which a sanitizer would replace.
 moldau_test(heap_test SOURCES heap.cc heap_test.cc)
 target_compile_options(heap_test PRIVATE -fno-sanitize=all)
 target_link_options(heap_test PRIVATE -fno-sanitize=all)

@@ -46,7 +46,7 @@ void MemoryBudget::give_up(Waiter& waiter, Queue::Place place) {
         if (!queue_.remove(place)) return;
         --waiting_;
     }
-    grant();  // those behind it may fit
+    grant();  // later waiters may fit now
 }
 
 void MemoryBudget::grant() {

@@ -14,7 +14,7 @@ namespace io {
 
 class MemoryBudget;
 
-/// Memory reserved in a budget, released when destroyed. On any thread.
+/// Memory reserved in a budget, released on destruction. Usable on any thread.
 class MemoryHold {
   public:
     MemoryHold() = default;
@@ -27,7 +27,7 @@ class MemoryHold {
     }
     ~MemoryHold();
 
-    /// Releases what is above `bytes`.
+    /// Releases the excess over `bytes`.
     void shrink(size_t bytes);
 
     explicit operator bool() const { return budget_ != nullptr; }
@@ -40,14 +40,14 @@ class MemoryHold {
     uint32_t kib_ = 0;
 };
 
-/// Bytes that may be in memory at one time, shared by all shards; MemoryRules and MemoryQueue say
-/// who gets them. Locks only while somebody waits.
+/// A limit on bytes in memory, shared by all shards. MemoryRules and MemoryQueue decide which
+/// reservations are granted. The mutex is used only while reservations are waiting.
 class MemoryBudget {
     struct Waiter;
     using Queue = MemoryQueue<std::shared_ptr<Waiter>>;
 
   public:
-    /// A reservation that waits; it is given up when this is destroyed.
+    /// A pending reservation, cancelled on destruction.
     class Wait {
       public:
         Wait(MemoryBudget& budget, std::shared_ptr<Waiter> waiter, Queue::Place place)
@@ -65,15 +65,15 @@ class MemoryBudget {
     explicit MemoryBudget(size_t bytes) : rules_(bytes), queue_(rules_) {}
     MemoryBudget(const MemoryBudget&) = delete;
 
-    /// Empty if there is no room now or others wait. Never blocks.
+    /// Returns an empty hold if the bytes don't fit or others are waiting. Never blocks.
     MemoryHold reserve(size_t bytes);
-    /// Calls `granted` on `shard`, later, unless the Wait is destroyed first. On that shard.
+    /// Later calls `granted` on `shard`, unless the Wait is destroyed first. Call it on `shard`.
     [[nodiscard]] std::unique_ptr<Wait> wait(size_t bytes, Shard& shard, Granted granted);
 
     bool contended() const { return waiting_ > 0; }
     size_t size() const { return rules_.size(); }
     size_t used() const { return used_.load().all() << 10; }
-    /// All that was ever reserved.
+    /// The sum of all reservations ever granted.
     uint64_t reserved_in_total() const { return total_kib_.load(std::memory_order_relaxed) << 10; }
 
   private:
@@ -81,10 +81,10 @@ class MemoryBudget {
     struct Waiter {
         Shard& shard;
         Granted granted;
-        bool given_up = false;  // on its shard
+        bool given_up = false;  // accessed only on `shard`
     };
 
-    /// 0: all of it.
+    /// A `to_kib` of 0 releases the whole reservation.
     void shrink(uint32_t from_kib, uint32_t to_kib);
     void give_up(Waiter&, Queue::Place);
     void grant();
@@ -94,11 +94,11 @@ class MemoryBudget {
     std::atomic<MemoryUse> used_{MemoryUse{}};
     static_assert(std::atomic<MemoryUse>::is_always_lock_free);
     std::atomic<uint64_t> total_kib_{0};
-    // Counted before a waiter looks for room, and read after room was made: one of the two sees the
-    // other.
+    // Incremented before a waiter checks for space, and read after space is released, so at least
+    // one side sees the other.
     std::atomic<size_t> waiting_{0};
     std::mutex mutex_;
-    Queue queue_;  // by mutex_
+    Queue queue_;  // guarded by mutex_
 };
 
 inline MemoryHold::~MemoryHold() {

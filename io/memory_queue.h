@@ -18,11 +18,11 @@ struct MemoryUse {
     uint64_t all() const { return uint64_t{small} + large; }
 };
 
-/// Which reservations a budget has room for. Pure.
+/// Decides which reservations fit a budget. Pure.
 ///
-/// An eighth of the budget is never given to large reservations, so small ones always get through.
-/// A reservation larger than the rest is granted when no other large one is held. So at most this
-/// is reserved: the budget, or the largest single reservation and an eighth of the budget.
+/// An eighth of the budget is kept from large reservations, so small ones always make progress. A
+/// reservation larger than the rest is granted when no other large one is held. The total is thus
+/// bounded by the budget, or by the largest single reservation plus an eighth of the budget.
 class MemoryRules {
   public:
     explicit MemoryRules(size_t bytes)
@@ -43,14 +43,14 @@ class MemoryRules {
         return use;
     }
 
-    /// For the reservation that is first in line.
+    /// Whether the reservation at the head of the queue fits.
     bool fits(MemoryUse use, uint32_t kib) const {
         const bool in_all = use.all() + kib <= limit_;
         if (small(kib)) return in_all;
         const bool among_large = use.large == 0 || use.large + kib <= limit_ - for_small_;
         return among_large && (in_all || use.small <= for_small_);
     }
-    /// For a small reservation while large ones have waited for longer.
+    /// Whether a small reservation may overtake large ones that have waited longer.
     bool fits_beside_large(MemoryUse use, uint32_t kib) const {
         return use.small + kib <= for_small_;
     }
@@ -61,12 +61,12 @@ class MemoryRules {
     const uint32_t most_small_;
 };
 
-/// Reservations that wait for a budget. Each is granted whole, so none holds a part and waits for
-/// the rest. Pure.
+/// Reservations that wait for a budget. Each is granted whole, so none holds a part while it waits
+/// for the rest. Pure.
 ///
-/// First is the one that has waited longest for its size: those of one size are granted in the
-/// order of their arrival, and a smaller one soon overtakes larger ones. After overdue_ms nobody
-/// overtakes any more, so none is starved.
+/// Priority is waiting time divided by size: equal sizes are granted in arrival order, and a small
+/// reservation soon overtakes larger ones. After overdue_ms a reservation can no longer be
+/// overtaken, so none starves.
 template <class Waiter>
 class MemoryQueue {
   public:
@@ -85,9 +85,9 @@ class MemoryQueue {
         waiting_.emplace(last_, Entry{last_, std::max(kib, 1u), now, std::move(waiter)});
         return last_;
     }
-    /// Whether it was still there.
+    /// Returns whether the entry was still queued.
     bool remove(Place place) { return waiting_.erase(place) > 0; }
-    /// The reservation to be granted now; null if there is none. It stays until it is removed.
+    /// The reservation to grant now, or null. It stays queued until remove().
     const Entry* next(MemoryUse use, base::InstantMs now) const {
         const Entry *first = nullptr, *first_small = nullptr;
         const auto prefer = [now](const Entry*& to, const Entry& entry) {

@@ -13,7 +13,7 @@ namespace {
 
 constexpr uint32_t mib_kib = 1024;
 
-/// A budget of 512 MiB, and those that want a part of it.
+/// A budget of 512 MiB and its queue.
 class MemoryQueueTest : public testing::Test {
   protected:
     void want(const std::string& name, uint32_t kib, base::InstantMs at = 0) {
@@ -21,7 +21,7 @@ class MemoryQueueTest : public testing::Test {
     }
     void hold(uint32_t kib) { use = rules.with(use, kib); }
     void release(uint32_t kib) { use = rules.without(use, kib); }
-    /// Grants all that can be granted.
+    /// Grants every reservation that fits, and returns their names.
     std::vector<std::string> granted(base::InstantMs now = 0) {
         std::vector<std::string> out;
         while (const auto* next = queue.next(use, now)) {
@@ -80,7 +80,7 @@ TEST_F(MemoryQueueTest, ASmallerOneWaitsForLargerOnesAsLongAsIsFairForItsSize) {
     EXPECT_EQ(queue.next(use, 12'000)->waiter, "smaller");
 }
 
-/// A hundred clients have a small request each, again and again.
+/// A hundred clients keep one small request each in flight.
 TEST_F(MemoryQueueTest, SmallOnesDoNotStarveALargeOne) {
     for (int i = 0; i < 100; ++i) hold(5 * mib_kib);
     want("large", 400 * mib_kib);
@@ -103,7 +103,7 @@ TEST_F(MemoryQueueTest, ThoseBehindOneThatLeavesAreNext) {
     EXPECT_EQ(granted(60'000), Names{"behind"});
 }
 
-/// Whatever is wanted, all of it is granted in the end, and the bound holds.
+/// For any mix of sizes, every reservation is eventually granted and the bound holds.
 TEST_F(MemoryQueueTest, NobodyWaitsForEver) {
     for (uint32_t seed = 0; seed < 50; ++seed) {
         std::mt19937 random(seed);

@@ -11,7 +11,7 @@ inline uint64_t size_of(const Piece& piece) {
     return memory ? memory->size() : std::get<FileRange>(piece).size;
 }
 
-/// The pieces of one write, and how far it is.
+/// The pieces of one write, and its progress.
 class PieceWrite {
   public:
     PieceWrite(std::vector<Piece> pieces, base::Function<void(base::Status)> done)
@@ -26,7 +26,7 @@ class PieceWrite {
     static base::Status shorter(const FileRange& range) {
         return base::data_loss(range.file->path() + ": shorter than the part to send");
     }
-    /// Skips pieces that are sent, and lets go of them.
+    /// Skips and releases the pieces that are fully sent.
     void settle() {
         while (!finished() && sent_ == size_of(pieces_[next_])) {
             pieces_[next_++] = base::Slice();
@@ -36,7 +36,7 @@ class PieceWrite {
 
     std::vector<Piece> pieces_;
     size_t next_ = 0;
-    uint64_t sent_ = 0;  // of pieces_[next_]
+    uint64_t sent_ = 0;  // bytes of pieces_[next_]
 
   private:
     base::Function<void(base::Status)> done_;

@@ -19,24 +19,24 @@ namespace io {
 
 namespace {
 
-/// Files are cut to multiples of it: a cut within a page would fill the rest of that page with
-/// zeros, and a socket may still have to send it.
+/// Files are truncated to multiples of this. Truncating within a page would zero the rest of the
+/// page, which a socket may still have to send.
 constexpr uint64_t step_bytes = 8 << 20;
 
-/// Of all descriptors, removed files may hold one in so many, for each file system.
+/// On each file system, removed files may hold the descriptor limit divided by this.
 constexpr uint64_t share_of_descriptors = 16;
 
-/// Whether no other descriptor of the file is open in any process: only then does the system grant
-/// a lease to write.
+/// Whether this is the file's only open descriptor in any process. The kernel grants a write lease
+/// only in that case.
 bool is_open_once(const Descriptor& file) {
-    // Should the file be opened by /proc meanwhile, the signal for that must not end the process.
+    // If the file is opened through /proc meanwhile, the lease's signal must not kill the process.
     ::fcntl(file.get(), F_SETSIG, SIGURG);
     if (::fcntl(file.get(), F_SETLEASE, F_WRLCK) != 0) return false;
     ::fcntl(file.get(), F_SETLEASE, F_UNLCK);
     return true;
 }
 
-/// One step. The size that is left; 0 if it failed, as closing the file frees the rest.
+/// Truncates by one step and returns the new size; 0 on failure, as closing frees the rest.
 uint64_t shorten(const Descriptor& file, uint64_t size) {
     const uint64_t left = (size - 1) / step_bytes * step_bytes;
     return ::ftruncate(file.get(), static_cast<off_t>(left)) == 0 ? left : 0;
@@ -56,7 +56,7 @@ std::chrono::microseconds pause_between_steps(uint64_t waiting, uint64_t free) {
     return std::min(longest, for_all / std::max<int64_t>(1, waiting / step_bytes));
 }
 
-/// Those of one file system, freed one after the other.
+/// The removed files of one file system, freed one after another.
 class RemovedFiles::Queue {
   public:
     Queue() : thread_([this] { free_all(); }) {}
@@ -69,7 +69,7 @@ class RemovedFiles::Queue {
         thread_.join();
     }
 
-    /// Closes it if there are too many.
+    /// Closes the file immediately if the queue is full.
     void add(Descriptor file, uint64_t size) {
         const std::lock_guard lock(mutex_);
         if (files_.size() >= descriptor_limit() / share_of_descriptors) return;
@@ -92,7 +92,7 @@ class RemovedFiles::Queue {
         }
     }
 
-    /// None when stopping.
+    /// Returns a closed descriptor when stopping.
     Removed wait_for_next() {
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [this] { return stopping_ || !files_.empty(); });
@@ -111,7 +111,7 @@ class RemovedFiles::Queue {
         }
     }
 
-    /// False when stopping.
+    /// Returns false when stopping.
     bool pause_after(uint64_t freed, uint64_t free) {
         std::unique_lock lock(mutex_);
         waiting_ -= freed;
@@ -122,9 +122,9 @@ class RemovedFiles::Queue {
     std::mutex mutex_;
     std::condition_variable changed_;
     std::deque<Removed> files_;
-    uint64_t waiting_ = 0;  // bytes yet to be freed, of the file in work too
+    uint64_t waiting_ = 0;  // bytes still to free, including the current file's
     bool stopping_ = false;
-    std::thread thread_;  // last: it uses the others
+    std::thread thread_;  // last, as it uses the other members
 };
 
 RemovedFiles::RemovedFiles() = default;
@@ -138,7 +138,7 @@ void RemovedFiles::close(Descriptor file) {
     try {
         queue_of(info.st_dev).add(std::move(file), size);
     } catch (const std::system_error&) {
-        // No thread could be started: closing the file frees all of it at once.
+        // No thread could be started. Closing the file frees all its space in one step.
     }
 }
 

@@ -11,17 +11,17 @@
 
 namespace io {
 
-/// Frees the space of large removed files in small steps. A file system frees it with the next
-/// commit of its journal, which every sync waits for: 300 ms for 1 GiB on ext4 with `discard`. A
-/// crash in between leaves nothing behind, as the names are gone. Callable from any thread.
+/// Frees the space of large removed files in small steps. A file system frees space in its next
+/// journal commit, which every sync waits for: 300 ms for 1 GiB on ext4 with `discard`. A crash
+/// between steps leaks nothing, as the files are already unlinked. Thread-safe.
 class RemovedFiles {
   public:
     RemovedFiles();
-    /// Frees the rest at once.
+    /// Frees the remaining space immediately.
     ~RemovedFiles();
 
-    /// Closes a file. Its space is freed in steps if it has no name any more and nobody else has it
-    /// open: whoever closes a removed file last frees it.
+    /// Closes a file. Its space is freed in steps if it is unlinked and this is its last open
+    /// descriptor.
     void close(Descriptor file);
 
   private:
@@ -29,12 +29,12 @@ class RemovedFiles {
     Queue& queue_of(dev_t file_system);
 
     std::mutex mutex_;
-    // One for each file system: a disk that hangs does not keep the others from getting space.
+    // One queue per file system, so that a hung disk does not delay freeing space on the others.
     std::map<dev_t, std::unique_ptr<Queue>> queues_;
 };
 
-/// Between two steps, while `waiting` bytes are still to be freed and the file system has `free`
-/// ones: 100 ms, less if all would take longer than half a minute then, and none if space is short.
+/// The pause between two steps, with `waiting` bytes still to free and `free` bytes available on
+/// the file system: 100 ms, less if the backlog would take over 30 s, and zero if space is short.
 std::chrono::microseconds pause_between_steps(uint64_t waiting, uint64_t free);
 
 }  // namespace io

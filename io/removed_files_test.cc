@@ -1,4 +1,4 @@
-// On the real disk, and by way of it, as logs remove their segments.
+// These tests remove files through the real Disk, as logs remove their segments.
 #include "io/removed_files.h"
 
 #include <gtest/gtest.h>
@@ -31,7 +31,7 @@ class RemovedFilesTest : public testing::Test {
     ~RemovedFilesTest() override { fs::remove_all(root_); }
 
     std::string at(const std::string& name) const { return root_ / "partition" / name; }
-    /// One that begins with "begin" and ends with "end", and takes no space in between.
+    /// Creates a sparse file that begins with "begin" and ends with "end".
     std::unique_ptr<File> make(const std::string& name, uint64_t size) {
         auto file = disk_->open(at(name), Open::create_new);
         EXPECT_TRUE(file.ok()) << file.status();
@@ -40,7 +40,7 @@ class RemovedFilesTest : public testing::Test {
         EXPECT_TRUE((*file)->write_at(size - 3, base::as_bytes("end")).ok());
         return *std::move(file);
     }
-    /// What removed files have left that this process has open.
+    /// The remaining size of the removed files that this process has open.
     uint64_t removed_bytes() const {
         uint64_t bytes = 0;
         for (const auto& entry : fs::directory_iterator("/proc/self/fd")) {
@@ -59,12 +59,12 @@ class RemovedFilesTest : public testing::Test {
         EXPECT_TRUE(read.ok()) << read.status();
         return out;
     }
-    /// False after ten seconds.
+    /// Waits for the condition; returns false after ten seconds.
     static bool comes(const std::function<bool()>& state) {
         for (int i = 0; i < 10'000 && !state(); ++i) std::this_thread::sleep_for(milliseconds(1));
         return state();
     }
-    /// Removes another file and waits until it is freed: those removed before it come first.
+    /// Removes another file and waits until it is freed. Files removed earlier are freed first.
     void free_another() {
         const uint64_t before = removed_bytes();
         make("another", medium);
@@ -102,7 +102,7 @@ TEST_F(RemovedFilesTest, HoweverAFileIsRemovedItsSpaceIsFreedInSteps) {
          }},
     };
     for (const auto& [name, remove] : ways) {
-        disk_ = posix_disk();  // nothing is left of the file before
+        disk_ = posix_disk();  // frees the rest of the previous file
         remove();
         EXPECT_TRUE(comes([&] {
             const uint64_t left = removed_bytes();

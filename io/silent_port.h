@@ -11,8 +11,8 @@
 
 namespace io {
 
-/// For tests: a port of 127.0.0.1 that nobody else gets. It refuses connections until it is told to
-/// take them, and then says nothing.
+/// For tests: a reserved port on 127.0.0.1. It refuses connections until start_listening(), and
+/// never sends anything.
 class SilentPort {
   public:
     SilentPort() {
@@ -26,9 +26,9 @@ class SilentPort {
         number_ = ntohs(address.sin_port);
     }
 
-    /// As the kernel does for a process that is paused.
+    /// Lets the kernel complete connections, as it does for a paused process.
     void take_connections() { CHECK(::listen(socket_.get(), 8) == 0); }
-    /// The next connection; none if none comes for long.
+    /// The next connection; a closed descriptor if none arrives within 20 s.
     Descriptor accept() const {
         pollfd waiting{.fd = socket_.get(), .events = POLLIN, .revents = 0};
         const bool came = ::poll(&waiting, 1, 20'000) == 1;

@@ -3,10 +3,10 @@
 
 namespace io {
 
-/// The wall clock by which is decided what is old enough to be deleted: see base::TrustedTime. A
-/// process has one, that has to be read every minute at least. From any thread.
+/// The wall clock that decides what is old enough to delete; see base::TrustedTime. There is one
+/// per process, and it must be read at least once a minute. Thread-safe.
 base::TimestampMs trusted_clock();
-/// Goes on from what the process before has trusted. Without effect once the clock was read.
+/// Resumes from the time that the previous process trusted. No effect after the first read.
 void resume_trusted_clock(base::TimestampMs known);
 
 }  // namespace io

@@ -13,7 +13,7 @@ constexpr std::chrono::milliseconds turn_resolution{1};
 struct ThreadTurns {
     LongestTurn longest;
     LongestTurn::Time cpu_read_at;
-    std::chrono::nanoseconds cpu{0};  // as read then
+    std::chrono::nanoseconds cpu{0};  // the value at cpu_read_at
 
     void read_cpu(LongestTurn::Time now) {
         cpu_read_at = now;

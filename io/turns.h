@@ -1,4 +1,4 @@
-// How long an event loop is busy with one piece of work, while everything else on it waits.
+// Measures turns: how long an event loop runs one task while its other tasks wait.
 #pragma once
 #include <array>
 #include <chrono>
@@ -7,7 +7,7 @@ namespace io {
 
 struct TurnTime {
     std::chrono::nanoseconds elapsed{0};
-    /// Without the time in which the thread was blocked or preempted. Up to 1 ms too much.
+    /// Excludes time in which the thread was blocked or preempted. May be up to 1 ms too high.
     std::chrono::nanoseconds cpu{0};
 };
 
@@ -28,8 +28,9 @@ class LongestTurn {
     std::array<Minute, 2> minutes_;
 };
 
-/// Times one turn of the calling thread's loop, while it exists. It reads the monotonic clock
-/// twice; the thread's CPU clock, which takes a system call, about once a millisecond at most.
+/// Times one turn of the calling thread's loop, from construction to destruction. It reads the
+/// monotonic clock twice, and the thread's CPU clock (a system call) at most about once a
+/// millisecond.
 class TimedTurn {
   public:
     TimedTurn();
@@ -41,7 +42,7 @@ class TimedTurn {
     LongestTurn::Time began_;
 };
 
-/// Of the calling thread, lately. Turns of less than a millisecond count as 0.
+/// The calling thread's longest recent turn. Turns under a millisecond count as 0.
 TurnTime longest_turn();
 
 }  // namespace io

@@ -1,4 +1,4 @@
-# What the simulations of every layer share.
+# Code shared by the simulations of all layers.
 moldau_library(sim
     SOURCES seeds.cc
     DEPS base)

@@ -14,7 +14,7 @@ namespace {
 
 using Run = Function<std::optional<std::string>(const Mutant&)>;
 
-/// In a process of its own, as a CHECK that fails is one way to notice.
+/// Runs in a child process, because a failed CHECK also counts as noticing the mutant.
 bool noticed(const Mutant& mutant, int number, int& on, Run& run) {
     std::fflush(stdout);
     const pid_t child = fork();

@@ -15,10 +15,9 @@ struct Mutant {
     std::string script;  // empty: a seed
 };
 
-/// For tests of simulations: each mutant must be noticed by its seed or script, which must find
-/// nothing without it. `on`: the number of the one that is switched on, from 1; 0: none. What `run`
-/// returns is what went wrong. Asked for `--seeds A..B`, it prints the first of them that notices
-/// each.
+/// Tests a simulation: each mutant must be noticed by its seed or script, which must pass without
+/// the mutant. `active` selects the enabled mutant, counting from 1; 0 is none. `run` returns the
+/// violation that it found. With `--seeds A..B`, prints the first seed that notices each mutant.
 void expect_noticed(const std::vector<Mutant>&, int& on,
                     Function<std::optional<std::string>(const Mutant&)> run);
 

@@ -13,7 +13,7 @@ namespace io::tls {
 
 namespace {
 
-/// Versions before TLS 1.2 are left out, as Java's security policy leaves them out.
+/// Versions before TLS 1.2 are ignored, as they are by Java's security policy.
 base::Status set_protocols(SSL_CTX* context, const std::vector<std::string>& protocols) {
     RETURN_IF_ERROR(identity::check_tls_versions(protocols));
     const auto has = [&](const char* name) { return std::ranges::count(protocols, name) > 0; };
@@ -22,8 +22,8 @@ base::Status set_protocols(SSL_CTX* context, const std::vector<std::string>& pro
     return base::ok();
 }
 
-/// Those of TLS 1.3 have the same names everywhere, and a list of their own. Those that OpenSSL
-/// lacks are left out, such as Java's pseudo suite TLS_EMPTY_RENEGOTIATION_INFO_SCSV.
+/// TLS 1.3 suites have the same names everywhere, and OpenSSL keeps them in a separate list. Suites
+/// that OpenSSL lacks are ignored, such as Java's pseudo suite TLS_EMPTY_RENEGOTIATION_INFO_SCSV.
 base::Status set_ciphers(SSL_CTX* context, const std::vector<std::string>& names) {
     if (names.empty()) return base::ok();
     std::string older, newer;
@@ -37,7 +37,7 @@ base::Status set_ciphers(SSL_CTX* context, const std::vector<std::string>& names
     if (older.empty() && newer.empty())
         return base::invalid("ssl.cipher.suites: OpenSSL doesn't know " + names.front() +
                              (names.size() > 1 ? ", nor any of the others" : ""));
-    // A version that is left with no suite must not be offered.
+    // A version without any suite must not be offered.
     if (newer.empty()) SSL_CTX_set_max_proto_version(context, TLS1_2_VERSION);
     if (older.empty()) SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
     const bool taken =
@@ -71,11 +71,11 @@ void set_trusted(SSL_CTX* context, const std::vector<identity::Certificate>& tru
         return;
     }
     X509_STORE* store = SSL_CTX_get_cert_store(context);
-    // A certificate that is trusted need not be signed by itself.
+    // A trusted certificate need not be self-signed.
     X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
     for (const identity::Certificate& one : trusted) {
         X509_STORE_add_cert(store, one.get());
-        SSL_CTX_add_client_CA(context, one.get());  // clients choose their certificate by it
+        SSL_CTX_add_client_CA(context, one.get());  // helps clients choose their certificate
     }
 }
 
@@ -100,10 +100,10 @@ base::Result<std::shared_ptr<const Context>> Context::make(const Config& config)
     std::shared_ptr<const Context> made(new Context(SSL_CTX_new(TLS_method()), config));
     SSL_CTX* context = made->get();
     CHECK(context != nullptr);
-    // Kafka's requests say their own length, so that a cut can't pass for an end.
+    // Kafka requests carry their length, so truncation is detected without close_notify.
     SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
     SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
-    // A session that is resumed would keep the identity that it began with.
+    // A resumed session would keep its original identity.
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
     SSL_CTX_set_num_tickets(context, 0);

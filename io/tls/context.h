@@ -13,31 +13,30 @@
 
 namespace io::tls {
 
-/// ssl.client.auth: whether a client shows a certificate.
+/// ssl.client.auth: whether clients present a certificate.
 enum class ClientAuth : uint8_t { none, requested, required };
 
 /// A revocation list that is replaced while connections are open; never null once in use.
 using Revocations = std::atomic<std::shared_ptr<const identity::RevocationList>>;
 
 struct Config {
-    const identity::Identity* identity = nullptr;  // a server needs one
-    std::vector<identity::Certificate> trusted;    // none: those that the system trusts
+    const identity::Identity* identity = nullptr;  // required for a server
+    std::vector<identity::Certificate> trusted;    // empty: the system's trust store
     ClientAuth client_auth = ClientAuth::none;
     /// ssl.enabled.protocols: "TLSv1.2", "TLSv1.3".
     std::vector<std::string> protocols = {"TLSv1.2", "TLSv1.3"};
-    /// ssl.cipher.suites, by the names that Java and the RFCs have; none: OpenSSL's choice.
+    /// ssl.cipher.suites, by their Java and RFC names; empty: OpenSSL's defaults.
     std::vector<std::string> cipher_suites;
-    /// Whether a client looks for the server's name in its certificate
-    /// (ssl.endpoint.identification.algorithm).
+    /// Whether a client verifies the server's host name (ssl.endpoint.identification.algorithm).
     bool check_names = true;
-    /// A server refuses clients with these certificates, and disconnects them. Null: none.
+    /// A server rejects and disconnects clients with these certificates. May be null.
     std::shared_ptr<const Revocations> revocations = nullptr;
 };
 
-/// What connections begin with. Those that have begun keep theirs, so that keys can be renewed.
+/// The configuration for new connections. Open connections keep theirs, so keys can be renewed.
 class Context {
   public:
-    /// kInvalidArgument names the setting that can't be right.
+    /// Fails with kInvalidArgument, which names the invalid setting.
     static base::Result<std::shared_ptr<const Context>> make(const Config&);
 
     SSL_CTX* get() const { return context_.get(); }

@@ -1,5 +1,5 @@
 #pragma once
-// What the tests of sessions and of streams share.
+// Helpers shared by the session and stream tests.
 #include <gmock/gmock.h>
 #include <openssl/x509.h>
 
@@ -12,7 +12,7 @@
 
 namespace io::tls {
 
-/// A key with a certificate that is valid whenever the tests run, signed by itself.
+/// A key with a self-signed certificate that is valid whenever the tests run.
 struct Party {
     explicit Party(const std::string& name, const std::string& alternative_names = "")
         : identity(made(name, alternative_names)) {}
@@ -48,7 +48,7 @@ inline std::shared_ptr<const Context> server_context(const Party& server) {
     return make_context(config);
 }
 
-/// Of one that trusts `server` alone.
+/// The configuration of a client that trusts only `server`.
 inline Config client_of(const Party& server) {
     Config config;
     config.trusted.push_back(server.certificate());

@@ -15,12 +15,12 @@ namespace {
 
 using identity::KeyText;
 
-/// Only Java's and librdkafka's words for that do: a typo must not.
+/// Only the values that Java and librdkafka use disable the check; a typo must not.
 bool disables_name_check(const std::string& algorithm) {
     return algorithm.empty() || absl::AsciiStrToLower(algorithm) == "none";
 }
 
-/// The PEM files of a directory that have certificates, as one text. `files` gains their paths.
+/// Concatenates a directory's PEM files that contain certificates, and adds their paths to `files`.
 base::Result<std::string> read_certificates_in(const std::string& directory,
                                                std::vector<std::string>& files) {
     namespace fs = std::filesystem;
@@ -44,7 +44,7 @@ base::Result<std::string> read_certificates_in(const std::string& directory,
     return out;
 }
 
-/// Reads what options say, and keeps the names of the files.
+/// Reads the options, and records the paths of the files that they name.
 class Reader {
   public:
     Reader(const Options& options, base::TimestampMs now) : options_(options), now_(now) {}
@@ -62,7 +62,7 @@ class Reader {
     }
 
   private:
-    /// The text of the file that the option names; nothing if it names none.
+    /// The contents of the file that the option names; nullopt if the option is not set.
     base::Result<std::optional<KeyText>> file(const char* option) {
         const auto path = options_(option);
         if (!path) return std::nullopt;
@@ -79,7 +79,7 @@ class Reader {
 
     using Names = std::initializer_list<const char*>;
 
-    /// Of options that have the text itself, or else of those that name its file.
+    /// Reads the options that hold the text inline, or else those that name a file.
     base::Result<std::vector<KeyText>> texts(Names inline_options, Names file_options) {
         std::vector<KeyText> out;
         for (const char* option : inline_options)

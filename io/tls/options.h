@@ -12,22 +12,23 @@
 
 namespace io::tls {
 
-/// The value of an ssl.* option; nothing: it is not set.
+/// Returns the value of an ssl.* option, or nullopt if it is not set.
 using Options = std::function<std::optional<std::string>(std::string_view option)>;
 
-/// What the ssl.* options and the files that they name say of a listener or a client. Keys and
-/// certificates are taken by Java's names (ssl.keystore.location, ssl.truststore.location, …) and
-/// by librdkafka's (ssl.key.location, ssl.certificate.location, ssl.ca.location).
+/// The TLS setup of a listener or client, read from the ssl.* options and the files they name. Keys
+/// and certificates are accepted under Java's names (ssl.keystore.location,
+/// ssl.truststore.location, …) and librdkafka's (ssl.key.location, ssl.certificate.location,
+/// ssl.ca.location).
 struct Material {
-    std::optional<identity::Identity> identity;  // nothing: it has none to show
-    Config config;                               // all but the identity
-    std::vector<std::string> files;              // that were read, and may be renewed
+    std::optional<identity::Identity> identity;  // nullopt: no key is configured
+    Config config;                               // everything but the identity
+    std::vector<std::string> files;              // the files read, which may be renewed
 };
 
-/// kInvalidArgument names the option, the file and what to do; no secret is in it.
+/// Fails with kInvalidArgument, which names the option, the file and the remedy, but no secret.
 base::Result<Material> read_material(const Options&, base::TimestampMs now);
 
-/// kInvalidArgument names the option that can't be right.
+/// Fails with kInvalidArgument, which names the invalid option.
 base::Result<std::shared_ptr<const Context>> context_of(Material&);
 
 }  // namespace io::tls

@@ -21,7 +21,7 @@ class SecureClient {
         EXPECT_EQ(SSL_write(ssl_.get(), text.data(), static_cast<int>(text.size())),
                   static_cast<int>(text.size()));
     }
-    /// Up to `most` bytes; fewer only where the peer ended.
+    /// Reads `max` bytes; fewer only if the peer closes the connection.
     std::string receive(size_t most) {
         std::string text(most, ' ');
         size_t done = 0, part = 0;
@@ -31,7 +31,7 @@ class SecureClient {
         return text;
     }
 
-    /// Whether the server shakes hands once more. For TLS 1.2: later versions have no such request.
+    /// Whether the server agrees to renegotiate. Only for TLS 1.2: later versions can't.
     bool renegotiates() {
         SSL_clear_options(ssl_.get(), SSL_OP_NO_RENEGOTIATION);
         EXPECT_EQ(SSL_renegotiate(ssl_.get()), 1);

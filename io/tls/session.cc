@@ -17,7 +17,7 @@ namespace {
 
 constexpr size_t kMostInput = 64 << 10;
 
-/// In the words of who has to do something about it.
+/// Describes an OpenSSL error in terms that an operator can act on.
 std::string reason_of(unsigned long error) {
     switch (ERR_GET_REASON(error)) {
         case SSL_R_HTTP_REQUEST:
@@ -104,7 +104,7 @@ std::unique_ptr<Session> Session::of_server(const Context& context) {
     return session;
 }
 
-/// OpenSSL calls it for each certificate of the peer's path.
+/// OpenSSL calls this for each certificate in the peer's chain.
 int Session::refuse_revoked(int verified, X509_STORE_CTX* check) {
     if (verified != 1) return verified;
     const auto* ssl =

@@ -13,45 +13,45 @@
 
 namespace io::tls {
 
-/// TLS without a socket: what the peer sends is put in, what it shall get is taken out.
+/// A TLS session without a socket: the caller feeds it received bytes and sends its output.
 class Session {
   public:
     static std::unique_ptr<Session> of_server(const Context&);
-    /// `host` is the name or address that was dialled.
+    /// `host` is the name or address that the client connected to.
     static std::unique_ptr<Session> of_client(const Context&, const std::string& host);
     ~Session();
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
 
-    /// Whether the handshake is done; if not, the peer has to send more. After an error there may
-    /// still be output(), which tells the peer why.
+    /// Advances the handshake. Returns true when it is complete, false if more input is needed.
+    /// After an error, take_output() may still return an alert for the peer.
     base::Result<bool> shake_hands();
-    /// The certificate that the peer has proved to own; null: it has shown none.
+    /// The peer's verified certificate; null if it presented none.
     identity::Certificate peer_certificate() const;
-    /// Whether the peer has shown a certificate that a revocation list applies to.
+    /// Whether the peer presented a certificate that a revocation list applies to.
     bool revocable() const;
-    /// kUnauthenticated if that certificate, or an authority above it, has been revoked since the
-    /// handshake. Only if revocable().
+    /// Fails with kUnauthenticated if that certificate, or an authority in its chain, has been
+    /// revoked since the handshake. Requires revocable().
     base::Status check_revocation();
 
-    /// How many bytes there are; 0: the peer sends no more; nothing: it has to send more first.
+    /// Returns the number of decrypted bytes: 0 at end of stream, nullopt if more input is needed.
     base::Result<std::optional<size_t>> read(base::MutableView to);
-    /// Encrypts them all. After the handshake.
+    /// Encrypts all bytes. Requires a completed handshake.
     base::Status write(base::View);
     void end_writing();
 
-    /// Where to put what the peer sends, whenever it has to send more.
+    /// The buffer to receive into when more input is needed.
     base::MutableView input();
-    /// So many bytes are there; 0: it sends no more.
+    /// Reports that `bytes` were received into input(); 0 means end of stream.
     void received(size_t bytes);
     size_t output_bytes() const { return wire_.output.size(); }
-    /// What the peer shall get by now.
+    /// Removes and returns the bytes to send to the peer.
     base::Bytes take_output();
 
   private:
     struct Wire {
         base::Bytes buffer;
-        base::View input;  // the part of the buffer that was not taken yet
+        base::View input;  // the unconsumed part of the buffer
         bool ended = false;
         base::Bytes output;
     };
@@ -67,14 +67,14 @@ class Session {
     static int refuse_revoked(int verified, X509_STORE_CTX*);
     base::Status failure() const;
 
-    /// A connection that waits keeps the least, one that is busy gets more.
+    /// The input buffer of an idle connection. It grows while the connection is busy.
     static constexpr size_t kLeastInput = 4 << 10;
 
     Wire wire_;
     size_t next_input_ = kLeastInput;
     std::shared_ptr<const Revocations> revocations_;         // null: there is no list
-    std::weak_ptr<const identity::RevocationList> checked_;  // the last that the peer has passed
-    base::Status revoked_;  // why the handshake refused the peer, if by the list
+    std::weak_ptr<const identity::RevocationList> checked_;  // the last list that the peer passed
+    base::Status revoked_;  // set if the handshake rejected the peer as revoked
     std::unique_ptr<SSL, Free> ssl_;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 using testing::HasSubstr;
 
-/// Hands over what `from` has said, as far as `to` has room for it at once; false: it said nothing.
+/// Moves the output of `from` to `to`, up to one input buffer. Returns false if there was none.
 bool deliver(base::Bytes& said, Session& from, Session& to) {
     const base::Bytes more = from.take_output();
     said.insert(said.end(), more.begin(), more.end());
@@ -36,7 +36,7 @@ class SessionTest : public testing::Test {
         server_ = Session::of_server(of_server);
         client_ = Session::of_client(of_client, host);
     }
-    /// Until both are done, or one has failed: its error.
+    /// Runs until both sides are done, or returns the first error.
     base::Status shake_hands() {
         for (bool done = false; !done;) {
             const auto client = client_->shake_hands();
@@ -51,7 +51,7 @@ class SessionTest : public testing::Test {
         }
         return base::ok();
     }
-    /// What a server has against a client that begins with these bytes.
+    /// The server's error for a client that starts with these bytes.
     std::string refusal_of(const std::string& first) {
         begin(*server_context(broker_), *make_context(client_of(broker_)));
         std::memcpy(server_->input().data(), first.data(), first.size());
@@ -134,7 +134,7 @@ TEST_F(SessionTest, WhoSpeaksWithoutTlsIsToldSo) {
 }
 
 TEST_F(SessionTest, AHelloThatWouldBeTooLongIsNotWaitedFor) {
-    // A record of four bytes, with which a ClientHello of 16 MiB begins.
+    // A four-byte record that starts a ClientHello of 16 MiB.
     const std::string first("\x16\x03\x01\x00\x04\x01\xff\xff\xff", 9);
     EXPECT_THAT(refusal_of(first), HasSubstr("excessive message size"));
 }

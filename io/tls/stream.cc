@@ -13,7 +13,7 @@ namespace io::tls {
 
 namespace {
 
-/// What is encrypted at once, and what is sent at once: a large write must not keep its shard.
+/// Limits on the bytes encrypted per step and sent per turn: a large write must not hog its shard.
 constexpr size_t kStepBytes = 64 << 10;
 constexpr size_t kTurnBytes = 256 << 10;
 constexpr std::chrono::seconds kCheckRevocationEvery{2};
@@ -47,7 +47,7 @@ class Plain : public PieceWrite {
     base::Bytes buffer_;
 };
 
-/// What outstanding operations keep alive when the stream itself is gone.
+/// The state that outstanding operations keep alive after the stream is destroyed.
 class Link : public std::enable_shared_from_this<Link> {
   public:
     Link(std::unique_ptr<Stream> below, std::unique_ptr<Session> session)
@@ -86,11 +86,11 @@ class Link : public std::enable_shared_from_this<Link> {
         base::Function<void(base::Result<size_t>)> done;
     };
 
-    /// How the read has ended; nothing: it waits for the peer.
+    /// Returns the result of the read, or nullopt if it is waiting for the peer.
     std::optional<base::Result<size_t>> try_to_read() {
         if (!below_->is_open()) return base::unavailable("closed");
         auto read = session_->read(reader_->to);
-        flush();  // OpenSSL answers some messages by itself
+        flush();  // OpenSSL responds to some messages itself
         if (!read.ok()) return read.status();
         if (*read) return **read;
         below_->read_some(
@@ -112,8 +112,8 @@ class Link : public std::enable_shared_from_this<Link> {
         done(end);
     }
 
-    /// Encrypts a turn of what is to be written, and sends it. How the write has ended; nothing: it
-    /// goes on when that is sent.
+    /// Encrypts and sends one turn's worth of the write. Returns the result of the write, or
+    /// nullopt if it continues after the send.
     std::optional<base::Status> encrypt() {
         if (!below_->is_open()) return base::unavailable("closed");
         while (!writer_->finished() && session_->output_bytes() < kTurnBytes)
@@ -158,7 +158,7 @@ class Link : public std::enable_shared_from_this<Link> {
     std::optional<Reader> reader_;
     std::optional<Plain> writer_;
     bool sending_ = false;
-    bool ending_ = false;  // once all is sent
+    bool ending_ = false;  // shut down writing once everything is sent
 };
 
 class SecureStream final : public Stream {
@@ -263,7 +263,7 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
 
 }  // namespace
 
-// A session keeps what it needs of its context.
+// A session holds references to the parts of its context that it needs.
 void accept(const Context& context, std::unique_ptr<Stream> stream,
             std::chrono::milliseconds patience, Shaken done) {
     std::make_shared<Handshake>(std::move(stream), Session::of_server(context), std::move(done),

@@ -11,14 +11,14 @@ namespace io::tls {
 /// A stream whose handshake is done.
 struct Secured {
     std::unique_ptr<Stream> stream;
-    identity::Certificate peer;  // what the peer has proved to own; null: it has shown none
+    identity::Certificate peer;  // the peer's verified certificate; null if it presented none
 };
 using Shaken = base::Function<void(base::Result<Secured>)>;
 
-/// Secures a stream as a server, or as the client of `host`, within `patience`. `done` is called
-/// once, on the stream's shard and not inside this call. Errors: kUnavailable, with the reason.
-/// From accept() kCancelled instead if the peer sent nothing at all.
-/// Work that is left when the shards stop is destroyed without a call.
+/// Performs the handshake as a server, or as a client of `host`, within `timeout`. `done` is called
+/// once, on the stream's shard and never inside this call. Fails with kUnavailable and the reason;
+/// accept() fails with kCancelled instead if the peer sent nothing. If the shards stop first,
+/// `done` is destroyed without being called.
 void accept(const Context&, std::unique_ptr<Stream>, std::chrono::milliseconds patience,
             Shaken done);
 void connect(const Context&, std::unique_ptr<Stream>, const std::string& host,

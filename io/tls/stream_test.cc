@@ -11,7 +11,7 @@ using testing::HasSubstr;
 
 class SecureStreamTest : public SocketTest {
   protected:
-    /// Listens, and keeps how each handshake ends.
+    /// Listens, and records the result of each handshake.
     void listen_securely(std::chrono::milliseconds patience = 60s) {
         listen(1, [this, patience](std::unique_ptr<Stream> stream) {
             accept(*server_, std::move(stream), patience, [this](base::Result<Secured> end) {
@@ -99,7 +99,7 @@ TEST_F(SecureStreamTest, WhoSaysNothingIsDropped) {
 TEST_F(SecureStreamTest, AHelloThatTricklesInHasNoMoreTime) {
     listen_securely(20ms);
     Client client(listener_->port());
-    client.send(std::string("\x16\x03\x01\x40\x00", 5));  // 16 KiB are to follow
+    client.send(std::string("\x16\x03\x01\x40\x00", 5));  // announces 16 KiB
     auto why = why_.get_future();
     while (why.wait_for(1ms) != std::future_status::ready)
         ::send(client.descriptor(), "", 1, MSG_NOSIGNAL);  // it may be closed by now

@@ -27,7 +27,7 @@ class ServerVerifier final : public tls::ExternalCertificateVerifier {
 
     bool Verify(tls::TlsCustomVerificationCheckRequest* request,
                 std::function<void(grpc::Status)> callback, grpc::Status* status) override {
-        // gRPC's verifier of names answers at once, as this one does.
+        // gRPC's host name verifier completes synchronously, like this one.
         if (check_names_)
             tls::HostNameCertificateVerifier().Verify(request, std::move(callback), status);
         if (!status->ok()) return true;

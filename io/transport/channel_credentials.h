@@ -6,8 +6,8 @@
 
 namespace transport {
 
-/// For one channel to HOST:PORT by TLS. The server's certificate must also pass `certificates`,
-/// which keeps it on record.
+/// TLS credentials for one channel to HOST:PORT. `certificates` also verifies the server's
+/// certificate, and records the connection.
 std::shared_ptr<grpc::ChannelCredentials> tls_channel_credentials(
     const Keys&, bool check_names, const std::string& address,
     std::shared_ptr<PeerCertificates> certificates);

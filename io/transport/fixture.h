@@ -1,5 +1,5 @@
 #pragma once
-// An authority with what it signs, for tests of connections.
+// A certificate authority for connection tests.
 #include <memory>
 #include <string>
 #include <utility>
@@ -20,14 +20,14 @@ class Authority {
         : identity_(identity::make_authority(name, {from(0), 1000})) {}
 
     std::string trusted() const { return identity::to_pem(identity_.chain); }
-    /// Signed for loopback, valid since so many days, for 30.
+    /// Keys for loopback, valid for 30 days starting `since_days` ago.
     Keys keys(const std::string& name, int since_days = 0,
               const std::vector<std::string>& hosts = {"localhost", "127.0.0.1"}) const {
         const auto made = identity::issue(identity_, {name, hosts}, {from(since_days), 30});
         CHECK(made.ok()) << made.status();
         return {identity::to_pem(*made->key), identity::to_pem(made->chain), trusted()};
     }
-    /// A list with the certificate of these keys on it.
+    /// A revocation list that contains the certificate of `keys`.
     std::shared_ptr<const identity::RevocationList> revoking(const Keys& keys) const {
         const auto chain = identity::read_trusted({"keys", keys.certificates}, std::nullopt, 0);
         const std::string crl =
@@ -35,7 +35,7 @@ class Authority {
         return std::make_shared<const identity::RevocationList>(
             *identity::RevocationList::parse({"crl", crl}, identity_.chain));
     }
-    /// Of one whom that one signed, whose super users it knows, "User:CN=...".
+    /// A Security with keys from this authority. Super users have the form "User:CN=...".
     std::shared_ptr<Security> security(const std::string& name,
                                        std::set<std::string, std::less<>> super_users = {}) const {
         return secure(keys(name), std::move(super_users));
@@ -56,7 +56,7 @@ class Authority {
     }
 
   private:
-    /// An hour before, as clocks differ.
+    /// Starts an hour early, to allow for clock skew.
     static base::TimestampMs from(int since_days) {
         return io::wall_clock() - 3'600'000 - since_days * int64_t{86'400'000};
     }

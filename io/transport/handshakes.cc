@@ -36,14 +36,14 @@ constexpr std::string_view kClosed =
     "certificate that it is shown";
 constexpr base::InstantMs kTellEvery = 600'000;
 
-/// Empty: not known.
+/// Returns an empty string for an unknown message.
 std::string_view meaning_of(std::string_view message) {
     for (const auto& [said, meant] : kMeanings)
         if (message.find(said) != message.npos) return meant;
     return {};
 }
 
-/// Of what is told again and again; OpenSSL has no more reasons than fit here.
+/// Rate-limits repeated messages. The map is bounded by the number of OpenSSL's reasons.
 bool is_new(const std::string& message) {
     static std::mutex mutex;
     static std::map<std::string, base::InstantMs> told_at;
@@ -72,7 +72,7 @@ std::string explained(const std::string& message) {
         const auto meaning = meaning_of(message);
         return std::string(kFailed) + (meaning.empty() ? message : std::string(meaning));
     }
-    // In TLS 1.3, who is not trusted learns no more than this.
+    // In TLS 1.3, an untrusted client sees nothing more than this.
     const bool closed = message.find("Socket closed") != message.npos ||
                         message.find("Connection reset by peer") != message.npos;
     return closed && message.starts_with("failed to connect") ? message + std::string(kClosed)

@@ -3,21 +3,21 @@
 
 #include "base/status.h"
 
-/// What becomes of TLS handshakes that fail. gRPC tells it in OpenSSL's words, of which only some
-/// say what is wrong.
+/// Explains failed TLS handshakes. gRPC reports them with OpenSSL's messages, which often don't say
+/// what is wrong.
 namespace transport {
 
-/// What gRPC says of a connection that did not come about, with what that means.
+/// Adds an explanation to gRPC's message about a failed connection attempt.
 std::string explained(const std::string& message);
 
-/// Whether it is the keys, or TLS as such, on which the two sides don't agree.
+/// Whether the two sides disagree about keys, or about using TLS at all.
 bool failed_handshake(const base::Status&);
-/// Whether the other side has ended the connection before it said anything: it may have stopped, or
-/// wants TLS, or does not trust this side's certificate.
+/// Whether the peer closed the connection before sending anything. It may have stopped, may require
+/// TLS, or may not trust this side's certificate.
 bool closed_at_once(const base::Status&);
 
-/// Tells in our log what gRPC would write to stderr: for a server, the only sign of whom it has
-/// turned away. Each failure is told once in ten minutes. For the whole process, as that of gRPC.
+/// Redirects gRPC's errors from stderr to our log. On a server they are the only sign of a rejected
+/// client. Each distinct failure is logged once in ten minutes. Affects the whole process.
 void log_failed_handshakes();
 
 }  // namespace transport

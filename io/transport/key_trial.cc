@@ -18,8 +18,8 @@ namespace transport {
 
 namespace {
 
-/// No release has this method. A node checks its caller first, so it answers UNIMPLEMENTED only to
-/// another node.
+/// No release has this method. A node authorizes its caller first, so it returns UNIMPLEMENTED only
+/// to another node.
 constexpr char kNoSuchMethod[] = "/moldau.Trial/Keys";
 constexpr std::chrono::milliseconds kTrialTimeout{4000};
 

@@ -14,7 +14,7 @@ namespace transport {
 
 namespace {
 
-/// The type of a TLS record with a handshake. HTTP/2 begins with a letter.
+/// The content type of a TLS handshake record. HTTP/2 begins with a letter.
 constexpr char kHandshake = 0x16;
 constexpr size_t kMostSilent = 1024;
 constexpr std::chrono::minutes kWarnEvery{10};
@@ -39,7 +39,7 @@ base::Result<std::unique_ptr<MixedListener>> MixedListener::start(Options option
         return base::precondition(address + " is not HOST:PORT");
     const std::string host = io::host_of(address);
     std::unique_ptr<MixedListener> out(new MixedListener(std::move(options)));
-    // "::" means all addresses, those of IPv4 too, also where there is no IPv6.
+    // "::" means all addresses, including IPv4, even on a host without IPv6.
     ASSIGN_OR_RETURN(out->listener_, io::listen(*out->shards_, host == "::" ? "" : host,
                                                 static_cast<uint16_t>(port),
                                                 [self = out.get()](io::Shard&, Socket socket) {
@@ -56,7 +56,7 @@ MixedListener::~MixedListener() {
 }
 
 void MixedListener::wait_for_first_byte(Socket socket) {
-    // Not the newcomer: who opens many and says nothing must not keep others out.
+    // Evict the oldest connection, so that many silent connections can't lock out new ones.
     if (silent_.size() >= kMostSilent) {
         silent_.front()->close();
         silent_.pop_front();
@@ -74,7 +74,7 @@ void MixedListener::wait_for_first_byte(Socket socket) {
 void MixedListener::hand_over(Socket& socket) {
     char first = 0;
     if (::recv(socket.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT) != 1) return;
-    boost::system::error_code ignored;  // one that broke already shows at the first read
+    boost::system::error_code ignored;  // a broken socket fails at its first read
     const bool by_tls = first == kHandshake;
     if (!by_tls) {
         ++without_tls_;

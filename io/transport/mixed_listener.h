@@ -14,22 +14,22 @@
 
 namespace transport {
 
-/// An address where nodes connect with TLS and without, while a cluster changes from one to the
-/// other: by the first byte that they send it is known which. Warns of it as long as it is there.
+/// Accepts connections both with and without TLS while a cluster migrates between the two, and
+/// distinguishes them by their first byte. Logs a periodic warning for as long as it exists.
 class MixedListener {
   public:
-    /// Takes over a connected socket that does not block, and from which nothing was read.
+    /// Takes ownership of a connected, non-blocking socket from which nothing has been read.
     using Take = base::Function<void(int socket)>;
     struct Options {
         std::string address;                 // HOST:PORT; port 0: the system chooses
         std::chrono::milliseconds patience;  // for the first byte
-        Take with_tls;                       // both on the listener's own thread
+        Take with_tls;                       // both run on the listener's thread
         Take without_tls;
     };
 
     /// kFailedPrecondition if the address can't be listened on.
     static base::Result<std::unique_ptr<MixedListener>> start(Options);
-    /// Accepts nothing more, and takes no more sockets. Blocks.
+    /// Stops accepting and handing over sockets. Blocks.
     ~MixedListener();
 
     uint16_t port() const { return listener_->port(); }

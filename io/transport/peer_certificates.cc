@@ -77,7 +77,7 @@ void PeerCertificates::add_outgoing(const std::string& address, const VerdictPtr
 template <class Key>
 std::map<Key, base::Status> PeerCertificates::take_invalid(std::map<Key, VerdictPtr>& connections,
                                                            base::TimestampMs now) {
-    std::map<VerdictPtr, VerdictPtr> outdated;  // to the new verdict
+    std::map<VerdictPtr, VerdictPtr> outdated;  // old verdict to new verdict
     std::unique_lock lock(mutex_);
     for (const auto& [key, verdict] : connections)
         if (!verdict->status.ok() || verdict->trust != trust_ || now >= verdict->expires_ms)

@@ -13,9 +13,9 @@
 
 namespace transport {
 
-/// gRPC verifies a certificate once, in the handshake, and knows no revocation list that can
-/// change. This verifies it again, and closes the connections of one that has expired, was revoked
-/// or has lost its authority. From any thread.
+/// gRPC verifies a certificate only during the handshake, and can't reload a revocation list. This
+/// class verifies certificates again, and closes the connections of any that has expired, was
+/// revoked or has lost its authority. Thread-safe.
 class PeerCertificates {
   public:
     /// A peer's certificate, and the outcome of its verification.
@@ -23,26 +23,27 @@ class PeerCertificates {
         std::vector<identity::Certificate> chain;  // the peer's own first
         base::Status status;                       // kUnauthenticated, with the reason
         std::shared_ptr<const identity::Trust> trust;
-        base::TimestampMs expires_ms = 0;  // of the first on its path to expire
+        base::TimestampMs expires_ms = 0;  // the earliest expiry in the chain
     };
     using VerdictPtr = std::shared_ptr<const Verdict>;
 
-    /// Null: the system's authorities are trusted, and gRPC's verification is all there is.
+    /// With null, the system's authorities are trusted and only gRPC verifies certificates.
     void set_trust(std::shared_ptr<const identity::Trust>);
-    /// `pem`: the peer's certificate, then any others that it has sent. kInvalidArgument: no PEM.
+    /// `pem` has the peer's certificate, then any others it sent. kInvalidArgument if it is not
+    /// PEM.
     base::Result<VerdictPtr> verify(const std::string& pem, base::TimestampMs now);
 
     void set_listening_port(uint16_t);
-    /// A connection from `peer`, as gRPC names it ("ipv4:10.0.0.7:41234").
+    /// Records a connection from `peer`, in gRPC's notation ("ipv4:10.0.0.7:41234").
     void add_incoming(const std::string& peer, const VerdictPtr&);
-    /// A connection to HOST:PORT.
+    /// Records a connection to HOST:PORT.
     void add_outgoing(const std::string& address, const VerdictPtr&);
 
     /// Closes the connections whose certificates are not valid at `now`. Blocks.
     void close_invalid(base::TimestampMs now);
 
   private:
-    /// Of outgoing connections: the address, and the serial number of the certificate seen there.
+    /// Identifies outgoing connections: the address and the serial number of its certificate.
     using Target = std::pair<std::string, std::string>;
 
     VerdictPtr verify(std::vector<identity::Certificate> chain, base::TimestampMs now);
@@ -53,8 +54,8 @@ class PeerCertificates {
     std::mutex mutex_;
     std::shared_ptr<const identity::Trust> trust_;
     uint16_t listening_port_ = 0;
-    /// From verified paths, by subject and serial number. A resumed TLS session has only the peer's
-    /// own certificate.
+    /// Intermediate certificates of verified chains, by subject and serial number. A resumed TLS
+    /// session has only the peer's own certificate.
     std::map<std::string, identity::Certificate> intermediates_;
     std::map<std::string, VerdictPtr> incoming_;
     std::map<Target, VerdictPtr> outgoing_;

@@ -6,9 +6,9 @@
 
 namespace transport {
 
-/// The versions of a protocol between nodes that one of them speaks. Whoever opens a stream names
-/// its own; the other side answers with the newest that both speak, and neither sends what that one
-/// lacks. Who speaks only one version says nothing of a range.
+/// The versions of a protocol between nodes that one node supports. The node that opens a stream
+/// sends its range, the other responds with the newest common version, and neither sends anything
+/// that this version lacks. A node that supports only one version sends no range.
 struct ProtocolVersions {
     uint32_t least = 1;
     uint32_t most = 1;
@@ -16,14 +16,14 @@ struct ProtocolVersions {
     bool operator==(const ProtocolVersions&) const = default;
 };
 
-/// One side of a stream, as refusals name it.
+/// One side of a stream. `node` is used in error messages.
 struct Speaker {
     int32_t node = 0;
     ProtocolVersions versions;
 };
 
-/// The newest version that both speak. kFailedPrecondition if there is none: says which of them is
-/// too old.
+/// The newest version that both support. If there is none, kFailedPrecondition names the node that
+/// is too old.
 base::Result<uint32_t> common_version(const Speaker&, const Speaker&);
 
 }  // namespace transport

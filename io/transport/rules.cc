@@ -14,7 +14,7 @@ struct Rule {
     For who;
 };
 
-/// Of every service that a node serves.
+/// Covers every method of every service that a node provides.
 constexpr Rule kRules[] = {
     {"/grpc.health.v1.Health/Check", For::clients},
     {"/grpc.health.v1.Health/Watch", For::clients},

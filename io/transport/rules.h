@@ -3,13 +3,13 @@
 
 namespace transport {
 
-/// Whether a method, "/package.Service/Name", is open to clients with a certificate of their own.
-/// All others are for the nodes of the cluster, also those that are not known here.
+/// Whether clients with their own certificate may call a method, "/package.Service/Name". All other
+/// methods, including unknown ones, are reserved for the cluster's nodes.
 bool open_to_clients(std::string_view method);
-/// Whether it is open to super users who are no nodes.
+/// Whether super users that are not nodes may call the method.
 bool open_to_super_users(std::string_view method);
 
-/// Whether it is known here. Every method of proto/ has to be.
+/// Whether the method has a rule. Every method in proto/ must have one.
 bool has_rule(std::string_view method);
 
 }  // namespace transport

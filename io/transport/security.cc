@@ -17,7 +17,7 @@ namespace transport {
 
 namespace {
 
-/// Of clients that come and go; what is beyond is read again.
+/// Bounds the cache as clients come and go; evicted certificates are parsed again.
 constexpr size_t kMaxHolders = 1024;
 
 base::Result<std::vector<identity::Certificate>> certificates_in(const std::string& pem) {
@@ -156,7 +156,7 @@ Peer peer_of(const grpc::ServerContextBase& context, const Security* security) {
         const auto auth = context.auth_context();
         const Security::Shown shown{property_of(*auth, GRPC_X509_PEM_CERT_PROPERTY_NAME),
                                     property_of(*auth, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME)};
-        // With a certificate it was admitted, and so has a principal.
+        // A caller with a certificate has passed admit(), so it has a principal.
         if (!shown.own.empty()) out = security->identify(shown, address).value_or(Peer());
     }
     out.address = std::move(address);

@@ -23,39 +23,39 @@ class ServerContextBase;
 
 namespace transport {
 
-/// What a process shows to others, and whom it trusts, in PEM.
+/// A process's key and certificates, and the authorities it trusts, in PEM.
 struct Keys {
-    std::string key;           // not encrypted; empty: it has nothing to show
-    std::string certificates;  // its own first, then those that sign it
-    std::string trusted;       // empty: those that the system trusts, which is not for servers
+    std::string key;           // unencrypted; empty: no certificate is presented
+    std::string certificates;  // its own first, then its issuers
+    std::string trusted;       // empty: the system's trust store (not for servers)
 
     bool operator==(const Keys&) const = default;
 };
 
-/// Who calls.
+/// The identity of a caller.
 struct Peer {
     std::string principal = "User:ANONYMOUS";
-    bool known = false;        // it has shown a certificate
-    bool node = false;         // it has proved to be one of this cluster
+    bool known = false;        // it presented a certificate
+    bool node = false;         // it is a verified node of this cluster
     std::string address = {};  // as gRPC names it: "ipv4:10.0.0.7:41234"
 };
 
-/// TLS between nodes, and with clients of their gRPC services: both sides show a certificate. One
-/// for all connections of a node; where there is none, they are open. From any thread.
+/// Mutual TLS between nodes, and with clients of their gRPC services. One instance serves all
+/// connections of a node; without one, connections are plaintext. Thread-safe.
 class Security {
   public:
     struct Settings {
-        /// "User:CN=ann" for a certificate; for servers, who are called by others.
+        /// Maps a caller's certificate to a principal such as "User:CN=ann". Needed by servers.
         std::function<base::Result<std::string>(const X509&)> principal_of;
         std::set<std::string, std::less<>> super_users;
-        bool check_names = true;  // that a certificate is for the address that was dialled
-        /// While a cluster changes to TLS, or back: servers take connections without it too, and
-        /// what this process dials is the one or the other.
+        bool check_names = true;  // verify the server's host name
+        /// While a cluster migrates to or from TLS, servers also accept plaintext (`mixed`), and
+        /// `dials_tls` selects the mode of outgoing connections.
         bool mixed = false;
         bool dials_tls = true;
         std::set<std::string, std::less<>> node_identities = {};  // see identity::NodeCriteria
         std::string own_address = {};       // HOST:PORT of this node's controller listener
-        std::set<std::string> voters = {};  // the same of controller.quorum.voters
+        std::set<std::string> voters = {};  // HOST:PORT from controller.quorum.voters
     };
     /// The certificates that a caller has sent, in PEM.
     struct Shown {
@@ -63,40 +63,40 @@ class Security {
         std::string_view others;
     };
 
-    /// kInvalidArgument: its own certificate, or a trusted one, can't be read.
+    /// Fails with kInvalidArgument if its own or a trusted certificate can't be parsed.
     static base::Result<std::shared_ptr<Security>> make(Settings, Keys);
-    /// The same as this one, but for its keys.
+    /// A copy with different keys.
     base::Result<std::shared_ptr<Security>> with_keys(Keys) const;
 
     /// New connections use these keys, and new calls are checked against them. `revoked` may be
     /// null. Does nothing if both are those in use.
     base::Status renew(Keys, std::shared_ptr<const identity::RevocationList> revoked = nullptr);
-    /// How often the keys have changed: whoever keeps a channel replaces it then.
+    /// The number of key changes so far. Owners of a channel replace it when this changes.
     uint64_t renewals() const;
     Keys keys() const;
 
     bool mixed() const { return settings_.mixed; }
 
-    /// HOST:PORT of the controller listeners in the metadata log.
+    /// Sets HOST:PORT of the controller listeners in the metadata log.
     void set_members(const std::map<base::BrokerId, std::string>& addresses);
-    /// Those and the voters, without this node.
+    /// The addresses of all members and voters except this node.
     std::set<std::string> other_nodes() const;
 
-    /// Whether the caller may call "/package.Service/Method". kUnauthenticated: its certificate is
-    /// no longer valid. kPermissionDenied says what to do.
+    /// Authorizes a call to "/package.Service/Method". Fails with kUnauthenticated if the caller's
+    /// certificate is no longer valid, or with kPermissionDenied and the remedy.
     base::Status admit(Shown, std::string_view method) const;
-    /// Who an admitted caller is. Puts its connection on record in certificates().
+    /// Identifies an admitted caller, and records its connection in certificates().
     base::Result<Peer> identify(Shown, const std::string& address) const;
     PeerCertificates& certificates() const { return *certificates_; }
 
-    /// For one channel to HOST:PORT.
+    /// Credentials for one channel to HOST:PORT.
     std::shared_ptr<grpc::ChannelCredentials> for_channel(const std::string& address) const;
 
   private:
-    /// Replaced as a whole, along with all that was derived from it.
+    /// Replaced as a whole, along with everything derived from it.
     struct State {
         Keys keys;
-        std::shared_ptr<const X509> own;  // null: it has nothing to show
+        std::shared_ptr<const X509> own;  // null if there is no key
         std::shared_ptr<const identity::RevocationList> revoked;
         std::set<std::string> members;
     };
@@ -117,16 +117,16 @@ class Security {
     mutable std::mutex mutex_;
     std::shared_ptr<const State> state_ = std::make_shared<State>();
     uint64_t renewals_ = 0;
-    /// Valid certificates under `state_`: each call of a connection looks its own up.
+    /// Caches the certificates that are valid under `state_`, as every call needs its caller's.
     mutable std::map<std::string, std::shared_ptr<const Holder>, std::less<>> holders_;
 };
 
-/// 0 where connections are open.
+/// Returns 0 for plaintext connections.
 inline uint64_t renewals(const std::shared_ptr<const Security>& security) {
     return security == nullptr ? 0 : security->renewals();
 }
 
-/// Who calls. Where connections are open, nobody has proved anything.
+/// Identifies the caller. On a plaintext connection it is anonymous.
 Peer peer_of(const grpc::ServerContextBase&, const Security*);
 
 }  // namespace transport

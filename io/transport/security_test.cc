@@ -25,10 +25,10 @@ constexpr char kProduce[] = "/moldau.broker.v1.Broker/Produce";
 constexpr char kOfNodes[] = "/moldau.broker.v1.Broker/AddToTransaction";
 constexpr char kTransfer[] = "/moldau.controller.v1.Controller/Transfer";
 constexpr char kWatch[] = "/grpc.health.v1.Health/Watch";
-/// What one learns whom the server does not trust, whether TCP tells of an end or of a reset.
+/// The error that an untrusted client sees, whether TCP reports a close or a reset.
 constexpr char kNotTrusted[] = "does not trust the certificate that it is shown";
 
-/// Answers with the principal that it sees.
+/// Responds with the caller's principal.
 class Answering final : public moldau::broker::v1::Broker::WithRawCallbackMethod_Produce<
                             moldau::broker::v1::Broker::WithRawCallbackMethod_AddToTransaction<
                                 moldau::broker::v1::Broker::Service>> {
@@ -73,7 +73,7 @@ class SecurityTest : public testing::Test {
         server_.reset();
     }
 
-    /// What one who comes anew is answered, or why not.
+    /// Calls on a new connection, and returns the response or the error.
     std::string ask(std::shared_ptr<Security> as, const char* method = kProduce,
                     const std::string& host = "localhost") {
         Caller caller(shards_->at(0), {.security = std::move(as)});
@@ -94,7 +94,7 @@ class SecurityTest : public testing::Test {
     }
 
     std::string address() const { return "localhost:" + std::to_string(server_->port()); }
-    /// Opens a stream that never ends by itself; gives its end.
+    /// Opens a stream that never ends by itself, and returns a future of its final status.
     std::future<base::Status> watch(Caller& caller) {
         std::promise<base::Status> end;
         auto ended = end.get_future();

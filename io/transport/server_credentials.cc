@@ -15,10 +15,11 @@ namespace transport {
 
 namespace {
 
-/// What gRPC asks, on its threads, until the last connection is gone.
+/// State for gRPC's callbacks, which run on its threads until the last connection is closed.
 struct Asked {
     std::shared_ptr<const Security> security;
-    std::optional<uint64_t> renewals;  // that gRPC knows of; it asks for one connection at a time
+    // last passed to gRPC, which fetches for one connection at a time
+    std::optional<uint64_t> renewals;
 };
 
 grpc_ssl_certificate_config_reload_status fetch(void* asked,
@@ -60,7 +61,7 @@ void admit(void* asked, grpc_auth_context* context, const grpc_metadata* metadat
          status.ok() ? nullptr : base::message(status).c_str());
 }
 
-/// gRPC's own class for C++ takes keys once, or from files that it does not check.
+/// gRPC's C++ class accepts keys only once, or from files that it does not validate.
 class Credentials final : public grpc::ServerCredentials {
   public:
     explicit Credentials(std::shared_ptr<const Security> security) {

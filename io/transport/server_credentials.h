@@ -11,9 +11,9 @@ namespace transport {
 
 class Security;
 
-/// For one port; null for open connections. It takes renewed keys for each new connection, and ends
-/// calls that their caller may not make before they reach a service.
-/// kFailedPrecondition: there is no key to show, or nobody to trust.
+/// Credentials for one port; plaintext if the argument is null. Each new connection uses the
+/// current keys, and unauthorized calls are rejected before they reach a service. Fails with
+/// kFailedPrecondition if there is no key or no trusted authority.
 base::Result<std::shared_ptr<grpc::ServerCredentials>> server_credentials(
     std::shared_ptr<const Security>);
 

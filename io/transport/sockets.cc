@@ -17,7 +17,7 @@ namespace transport {
 
 namespace {
 
-/// Empty if it is no IP address.
+/// Returns an empty string unless `address` is an IP address.
 std::string peer_name(const sockaddr* address, socklen_t size) {
     if (address->sa_family != AF_INET && address->sa_family != AF_INET6) return "";
     std::array<char, NI_MAXHOST> host_text{};
@@ -26,7 +26,7 @@ std::string peer_name(const sockaddr* address, socklen_t size) {
                       NI_NUMERICHOST | NI_NUMERICSERV) != 0)
         return "";
     const std::string host = host_text.data();
-    // Also an IPv4 address that is mapped to IPv6, ::ffff:10.0.0.7.
+    // This includes IPv4-mapped IPv6 addresses such as ::ffff:10.0.0.7.
     if (host.find('.') != host.npos && host.find('%') == host.npos)
         return "ipv4:" + host.substr(host.rfind(':') + 1) + ":" + port.data();
     return "ipv6:%5B" + absl::StrReplaceAll(host, {{"%", "%25"}}) + "%5D:" + port.data();
@@ -62,7 +62,7 @@ std::vector<OpenSocket> open_sockets() {
 
 bool shut_down(const OpenSocket& socket) {
     if (socket_at(socket.descriptor) != socket) return false;
-    // The owner may close the descriptor at any time, and its number be reused; a copy stays.
+    // The owner may close the descriptor at any time, and its number be reused, so use a duplicate.
     const int copy = ::fcntl(socket.descriptor, F_DUPFD_CLOEXEC, 0);
     if (copy < 0) return false;
     const bool ended = socket_at(copy) == OpenSocket{copy, socket.peer, socket.local_port} &&

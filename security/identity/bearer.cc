@@ -26,7 +26,7 @@ bool is_value(std::string_view text) {
     });
 }
 
-/// Of "Bearer TOKEN"; empty for another scheme.
+/// Extracts TOKEN from "Bearer TOKEN"; empty for any other scheme.
 std::string_view token_of(std::string_view value) {
     const std::string_view scheme = value.substr(0, value.find(' '));
     constexpr std::string_view kBearer = "bearer";

@@ -18,20 +18,20 @@ struct BearerLogin {
 base::Result<BearerLogin> parse_bearer(std::string_view message);
 std::string to_message(const BearerLogin&);
 
-/// The server's side of one log-in.
+/// The server side of one OAUTHBEARER exchange.
 class BearerServer {
   public:
-    /// verify_jwt() with the listener's keys and rules.
+    /// Calls verify_jwt() with the listener's keys and rules.
     using Verify = std::function<base::Result<Token>(std::string_view token)>;
 
     explicit BearerServer(Verify verify) : verify_(std::move(verify)) {}
 
-    /// The answer to the client's next message: empty if its token is taken. If not, the client is
-    /// told in an answer like any other, and its next message fails with the reason.
+    /// Returns the response to the client's next message: empty if the token is accepted. A
+    /// rejection is sent as an ordinary response, and the following message fails with the reason.
     base::Result<std::string> answer(std::string_view message);
 
     bool done() const { return state_ == State::done; }
-    /// Once done.
+    /// Requires done().
     const Token& token() const { return token_; }
 
   private:

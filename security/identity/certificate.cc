@@ -16,10 +16,10 @@
 namespace identity {
 namespace {
 
-/// OpenSSL takes a certificate as mutable to count references and to cache its extensions.
+/// OpenSSL needs a mutable certificate to count references and to cache its extensions.
 X509* for_openssl(const X509& certificate) { return const_cast<X509*>(&certificate); }
 
-/// Frees the text.
+/// Copies a string that OpenSSL allocated, and frees it.
 std::string adopt_text(char* text) {
     std::string out = text == nullptr ? "" : text;
     OPENSSL_free(text);

@@ -40,12 +40,12 @@ struct AlternativeNames {
     bool operator==(const AlternativeNames&) const = default;
 };
 AlternativeNames alternative_names_of(const X509&);
-/// Its DNS names, then its IP addresses.
+/// The certificate's DNS names, then its IP addresses.
 std::vector<std::string> hosts_of(const X509&);
 /// An X.509 SVID has exactly one URI, which starts with spiffe://.
 std::optional<std::string> spiffe_id_of(const X509&);
 
-/// The name in the certificate that makes it valid for a host name or address, maybe a wildcard.
+/// The name in the certificate, possibly a wildcard, that matches a host name or address.
 std::optional<std::string> name_matching(const X509&, const std::string& host);
 
 /// The side of a TLS connection.

@@ -30,7 +30,7 @@ std::string digest(Hash hash, std::string_view bytes) {
 
 std::string hmac(Hash hash, std::string_view key, std::string_view bytes) {
     std::string out(size_of(hash), '\0');
-    // A null key would mean "the same as before".
+    // To OpenSSL, a null key means "reuse the previous key".
     const char* from = key.empty() ? "" : key.data();
     CHECK(HMAC(function_of(hash), from, static_cast<int>(key.size()), bytes_of(bytes), bytes.size(),
                bytes_of(out), nullptr) != nullptr);

@@ -10,24 +10,24 @@
 
 namespace identity {
 
-/// When a certificate or a revocation list ends.
+/// The expiry of a certificate or a revocation list.
 struct Expiry {
     std::string_view kind;  // "own", "chain", "trusted" or "crl"
-    std::string subject;    // of a CRL: its issuer
-    std::string serial;     // of a CRL: empty
+    std::string subject;    // for a CRL, its issuer
+    std::string serial;     // empty for a CRL
     base::TimestampMs expires_ms = 0;
-    /// When it should have been replaced: 30 days earlier, or in the last fifth of a shorter life,
-    /// after tools that renew automatically have had their turn. Of a CRL: when it ends.
+    /// When a replacement is due: 30 days before expiry, or in the last fifth of a shorter
+    /// lifetime, by which time automatic renewal should have run. For a CRL, the expiry itself.
     base::TimestampMs due_ms = 0;
 };
 
-/// Of a key's chain, and of the trusted certificates. A trusted one is left out if its authority
-/// is there again, with the same key and a later end.
+/// The expiries of a key's chain and of the trusted certificates. A trusted certificate is omitted
+/// if another has the same subject and key and expires later.
 std::vector<Expiry> expiries_of(std::span<const Certificate> chain,
                                 std::span<const Certificate> trusted);
 std::vector<Expiry> expiries_of(const RevocationList&);
 
-/// A sentence on the most urgent of those that are due, and how many more are; empty: none is.
+/// Describes the most urgent expiry that is due, and counts the others; empty if none is due.
 std::string expiry_warning(std::span<const Expiry>, base::TimestampMs now);
 
 }  // namespace identity

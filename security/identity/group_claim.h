@@ -13,14 +13,14 @@ namespace identity {
 /// Microsoft Entra ID puts at most 200 groups in a token.
 constexpr size_t kMaxGroups = 200;
 constexpr size_t kMaxGroupNameBytes = 256;
-constexpr size_t kMaxGroupBytes = 12 << 10;  // of all names
+constexpr size_t kMaxGroupBytes = 12 << 10;  // total size of all names
 
 /// The groups in a token's claim, sorted and unique; none if the claim is absent. `path` is a
 /// claim's name, or nested names joined by dots ("realm_access.roles"); names may contain dots. A
 /// string is one group.
 ///
-/// A claim that is malformed, too large or incomplete is an error: to drop a group would evade the
-/// ACLs that deny it something.
+/// A claim that is malformed, too large or incomplete is an error: dropping a group would bypass
+/// the ACLs that deny it access.
 base::Result<std::vector<std::string>> groups_in_claim(const nlohmann::json& claims,
                                                        std::string_view path);
 

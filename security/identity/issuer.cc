@@ -15,7 +15,7 @@
 namespace identity {
 namespace {
 
-/// As RFC 5280 has it for a common name, and DNS for a host.
+/// The limits of RFC 5280 for a common name, and of DNS for a host name.
 constexpr size_t kLongestName = 64;
 constexpr size_t kLongestHost = 253;
 
@@ -34,7 +34,7 @@ void set_serial(X509* to) {
     CHECK(BN_to_ASN1_INTEGER(drawn.get(), X509_get_serialNumber(to)) != nullptr);
 }
 
-/// A key, and a certificate for it that nobody has signed yet.
+/// Creates a key and an unsigned certificate for it.
 Identity begin(const std::string& common_name, const Validity& validity) {
     Identity made;
     made.key.reset(EVP_EC_gen("P-256"));
@@ -61,10 +61,10 @@ void add_extension(X509* to, X509* signer, int kind, const char* value) {
     X509_EXTENSION_free(extension);
 }
 
-/// By hand, as OpenSSL's text form has commas and colons of its own.
+/// Builds the extension directly, because commas and colons are special in OpenSSL's text form.
 base::Status add_hosts(X509* to, const std::vector<std::string>& hosts) {
     if (hosts.empty()) return base::ok();
-    const QuietErrors quiet;  // a name is no address
+    const QuietErrors quiet;  // host names fail to parse as addresses
     const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(GENERAL_NAMES_new());
     for (const std::string& host : hosts) {
         ASN1_OCTET_STRING* address = a2i_IPADDRESS(host.c_str());

@@ -9,21 +9,22 @@
 
 namespace identity {
 
-/// From when to when a certificate is valid.
+/// The validity period of a certificate.
 struct Validity {
     base::TimestampMs from = 0;
     int32_t days = 0;
 };
 
-/// An authority that signs the certificates of a cluster, with a key on P-256.
+/// Creates a cluster's certificate authority, with a P-256 key.
 Identity make_authority(const std::string& common_name, const Validity&);
 
 struct Holder {
     std::string common_name;
-    std::vector<std::string> hosts;  // names and addresses where it is reached; a client has none
+    std::vector<std::string> hosts;  // host names and addresses; empty for a client
 };
-/// A key on P-256 with a certificate that `authority` signs, for servers and clients alike, as a
-/// node is both. kInvalidArgument: a name that can't stand in a certificate.
+/// Creates a P-256 key and a certificate signed by `authority`. It is valid for both servers and
+/// clients, as a node is both. Fails with kInvalidArgument if a name is not allowed in a
+/// certificate.
 base::Result<Identity> issue(const Identity& authority, const Holder&, const Validity&);
 
 }  // namespace identity

@@ -14,7 +14,7 @@ using testing::HasSubstr;
 
 constexpr Validity kYear{kTestNow - 1000, 365};
 
-/// What OpenSSL says of a certificate at a time, if it trusts the authority alone.
+/// OpenSSL's verdict on a certificate at `now`, if it trusts only `authority`.
 std::string verified(const Identity& authority, const Identity& one, base::TimestampMs now) {
     X509_STORE* store = X509_STORE_new();
     X509_STORE_add_cert(store, authority.chain.front().get());

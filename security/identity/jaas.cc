@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t kLongestJaas = 1u << 20;
 
-/// java.io.StreamTokenizer, as Kafka sets it up.
+/// Behaves like java.io.StreamTokenizer as Kafka configures it.
 class Tokens {
   public:
     enum class Locate : uint8_t { by_character, by_line };
@@ -24,7 +24,7 @@ class Tokens {
         return base::invalid("line " + std::to_string(line) + ": " + why);
     }
 
-    /// Where the next one begins, counted from 1.
+    /// The position of the next token, counted from 1.
     size_t position() {
         skip();
         return at_ + 1;
@@ -38,7 +38,7 @@ class Tokens {
         ++at_;
         return true;
     }
-    /// A word or a quoted text; false if there is none, or if its quote does not end.
+    /// Consumes a word or quoted string; false if there is none, or if the quote is not closed.
     bool take_text(std::string& out) {
         if (end()) return false;
         out.clear();
@@ -54,7 +54,7 @@ class Tokens {
                c == '.';
     }
 
-    /// Blanks and comments.
+    /// Skips white space and comments.
     void skip() {
         while (at_ < text_.size()) {
             const std::string_view rest = text_.substr(at_);
@@ -81,7 +81,8 @@ class Tokens {
         return false;
     }
 
-    /// What follows a backslash: a letter as in C, up to three octal digits, or itself.
+    /// Decodes the text after a backslash: a C escape letter, up to three octal digits, or a
+    /// literal.
     char escaped() {
         constexpr std::string_view kLetters = "abfnrtv";
         constexpr std::string_view kMeant = "\a\b\f\n\r\t\v";

@@ -7,20 +7,21 @@
 
 namespace identity {
 
-/// One login module of sasl.jaas.config: what a client logs in with, or what a listener knows.
+/// One login module of sasl.jaas.config: a client's credentials, or a listener's users.
 struct JaasLogin {
     std::string module;
     std::map<std::string, std::string> options;
 
-    /// Null if it has none.
+    /// Returns null if the option is absent.
     const std::string* find(const std::string& option) const;
 };
 
-/// `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b";` as
-/// Java reads it. Errors tell where, never what is written there: that may be a password.
+/// Parses `org.apache.kafka.common.security.plain.PlainLoginModule required username="a"
+/// password="b";` as Java does. Errors give the position but never the text, which may be a
+/// password.
 base::Result<JaasLogin> parse_jaas(std::string_view text);
 
-/// An option, quoted so that parse_jaas() and Java read the same value.
+/// Formats an option, quoted so that parse_jaas() and Java read the same value.
 std::string to_jaas(std::string_view option, std::string_view value);
 
 }  // namespace identity

@@ -12,8 +12,8 @@ namespace identity {
 /// The login modules of a JAAS file, by the name of their section.
 using JaasSections = std::map<std::string, std::vector<JaasLogin>>;
 
-/// `KafkaServer { MODULE required user_ann="secret"; };`, any number of times. Errors have the
-/// line, never its text.
+/// Parses any number of sections like `KafkaServer { MODULE required user_ann="secret"; };`. Errors
+/// give the line number, never its text.
 base::Result<JaasSections> parse_jaas_file(std::string_view text);
 
 }  // namespace identity

@@ -1,5 +1,5 @@
-// Java's own key store: the format, and the cipher of its keys, as
-// sun.security.provider.JavaKeyStore and KeyProtector have them.
+// Reads Java's JKS key stores. The format and the key cipher follow
+// sun.security.provider.JavaKeyStore and KeyProtector.
 #include <openssl/evp.h>
 #include <openssl/pkcs12.h>
 #include <openssl/x509.h>
@@ -21,7 +21,7 @@ std::string sha1(const std::string& bytes) {
     return out;
 }
 
-/// As Java's characters: UTF-16, big-endian.
+/// Encodes the password as Java's characters: big-endian UTF-16.
 std::string utf16(const std::string& password) {
     unsigned char* out = nullptr;
     int size = 0;
@@ -33,7 +33,7 @@ std::string utf16(const std::string& password) {
     return text;
 }
 
-/// Reads fields until one goes beyond the end; from then on, all are empty.
+/// Reads consecutive fields. Once one extends past the end, all further fields are empty.
 class Fields {
   public:
     explicit Fields(std::string_view bytes) : rest_(bytes) {}
@@ -58,7 +58,7 @@ class Fields {
     bool truncated_ = false;
 };
 
-/// An EncryptedPrivateKeyInfo by Java's cipher: salt, key XOR a stream of digests, and a digest.
+/// Decrypts an EncryptedPrivateKeyInfo in Java's cipher: salt, key XOR a digest stream, digest.
 PrivateKey opened(std::string_view wrapped, const std::string& given) {
     const auto* at = reinterpret_cast<const unsigned char*>(wrapped.data());
     const Owned<X509_SIG, X509_SIG_free> parsed(
@@ -95,14 +95,13 @@ base::Status read_entry(Fields& fields, const Opening& opening, Found& found) {
     constexpr uint32_t kTrusted = 2;
     const auto tag = fields.number<uint32_t>();
     fields.bytes(fields.number<uint16_t>());  // its alias
-    fields.number<int64_t>();                 // when it was made
+    fields.number<int64_t>();                 // its creation time
     if (!fields.truncated() && tag != kKey && tag != kTrusted)
         return base::invalid("is damaged: it has an entry of an unknown kind");
     if (tag == kTrusted) return read_certificate(fields, true, found);
     const std::string_view wrapped = fields.bytes(fields.number<uint32_t>());
     const auto certificates = fields.number<uint32_t>();
-    // Of a key in a trust store, Java trusts its own certificate, but not the authorities behind
-    // it.
+    // For a key in a trust store, Java trusts the key's own certificate but not its issuers.
     for (uint32_t i = 0; i < certificates && !fields.truncated(); ++i)
         RETURN_IF_ERROR(read_certificate(fields, opening.keys || i == 0, found));
     if (!opening.keys || fields.truncated()) return base::ok();
@@ -120,13 +119,13 @@ base::Status read_jks(std::string_view bytes, const Opening& opening, Found& fou
     if (opening.keys && !opening.store_password)
         return base::invalid("needs a password: set " + opening.setting());
     Fields fields(bytes);
-    fields.number<uint32_t>();  // the magic that told the format
+    fields.number<uint32_t>();  // the magic number, already checked
     const auto version = fields.number<uint32_t>();
     const auto entries = fields.number<uint32_t>();
     if (!fields.truncated() && version != 2)
         return base::invalid("is a JKS key store of version " + std::to_string(version) +
                              "; only 2 is supported");
-    // The digest first, as a wrong password for the store tells more than one for a key.
+    // Check the digest first: a wrong store password is a more useful error than a key's.
     const size_t content = bytes.size() < kSha1 ? 0 : bytes.size() - kSha1;
     const bool changed = opening.store_password &&
                          !same_secret(bytes.substr(content),

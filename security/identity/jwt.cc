@@ -25,14 +25,14 @@ using Json = nlohmann::json;
 using Number = Owned<BIGNUM, BN_free>;
 
 constexpr size_t kLongestToken = 512u << 10;
-/// It is parsed before anything is known of who sent it, and takes 60 times its size meanwhile.
+/// The header is parsed before authentication, and parsing needs 60 times its size in memory.
 constexpr size_t kLongestHeader = 64u << 10;
 constexpr size_t kLongestSet = 1u << 20;
 constexpr size_t kMostKeys = 1000;
 
 struct Curve {
     const char* name;
-    size_t size;  // of a coordinate
+    size_t size;  // bytes per coordinate
 };
 constexpr Curve kCurves[] = {{"P-256", 32}, {"P-384", 48}, {"P-521", 66}};
 
@@ -65,7 +65,7 @@ Json parsed_json(std::string_view text) {
     return Json::parse(text.begin(), text.end(), nullptr, /*allow_exceptions=*/false);
 }
 
-/// Empty if it is missing or no string.
+/// Returns an empty string if the member is missing or not a string.
 std::string text_of(const Json& object, const std::string& name) {
     const auto found = object.find(name);
     return found != object.end() && found->is_string() ? found->get<std::string>() : "";
@@ -92,13 +92,13 @@ std::shared_ptr<EVP_PKEY> made(const char* kind, OSSL_PARAM_BLD* fields) {
 std::shared_ptr<EVP_PKEY> rsa_key(const Json& jwk) {
     const auto modulus = decode_part(text_of(jwk, "n"));
     const auto exponent = decode_part(text_of(jwk, "e"));
-    // 2,048 to 8,192 bits: fewer are not safe, more take long to verify.
+    // 2,048 to 8,192 bits: shorter keys are unsafe, longer ones are slow to verify.
     if (!modulus || !exponent || modulus->size() < 256 || modulus->size() > 1025 ||
         exponent->empty() || exponent->size() > 8)
         return nullptr;
     const Number n = to_number(*modulus);
     const Number e = to_number(*exponent);
-    // With 1 as exponent, anybody can sign.
+    // An exponent of 1 makes signatures trivial to forge.
     if (BN_is_odd(e.get()) == 0 || BN_is_one(e.get()) != 0) return nullptr;
     const Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free> fields(OSSL_PARAM_BLD_new());
     OSSL_PARAM_BLD_push_BN(fields.get(), OSSL_PKEY_PARAM_RSA_N, n.get());
@@ -106,7 +106,7 @@ std::shared_ptr<EVP_PKEY> rsa_key(const Json& jwk) {
     return made("RSA", fields.get());
 }
 
-/// As long as the curve has it: some issuers leave out zeros at its beginning, or add one.
+/// Pads or trims to the curve's size: some issuers omit leading zeros, or add one.
 std::optional<std::string> coordinate(const Json& jwk, const char* name, const Curve& curve) {
     const auto bytes = decode_part(text_of(jwk, name));
     if (!bytes || bytes->empty() || bytes->size() > curve.size + 1) return std::nullopt;
@@ -121,7 +121,7 @@ std::shared_ptr<EVP_PKEY> curve_key(const Json& jwk, const Curve& curve) {
     const auto x = coordinate(jwk, "x", curve);
     const auto y = coordinate(jwk, "y", curve);
     if (!x || !y) return nullptr;
-    const std::string point = '\x04' + *x + *y;  // not compressed
+    const std::string point = '\x04' + *x + *y;  // uncompressed form
     const Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free> fields(OSSL_PARAM_BLD_new());
     OSSL_PARAM_BLD_push_utf8_string(fields.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.name, 0);
     OSSL_PARAM_BLD_push_octet_string(fields.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(),
@@ -139,7 +139,7 @@ std::shared_ptr<EVP_PKEY> edwards_key(const Json& jwk) {
     return {key, EVP_PKEY_free};
 }
 
-/// Its key is null if no token here can be signed with it.
+/// The result's `key` is null if the JWK can't verify any supported token.
 KeySet::Key key_of(const Json& jwk) {
     KeySet::Key key{text_of(jwk, "kid"), text_of(jwk, "alg"), "", nullptr};
     const std::string use = text_of(jwk, "use");
@@ -157,7 +157,7 @@ KeySet::Key key_of(const Json& jwk) {
     return key;
 }
 
-/// A signature by a curve as OpenSSL takes it: two numbers in DER, not one after the other.
+/// Converts an ECDSA signature from two concatenated numbers to the DER that OpenSSL expects.
 std::string to_der(const std::string& signature) {
     const size_t half = signature.size() / 2;
     Number r = to_number(signature.substr(0, half));
@@ -181,7 +181,7 @@ bool signed_by(const KeySet::Key& key, const Algorithm& algorithm, std::string_v
         shown = to_der(signature);
     }
     const Owned<EVP_MD_CTX, EVP_MD_CTX_free> context(EVP_MD_CTX_new());
-    EVP_PKEY_CTX* settings = nullptr;  // the context's
+    EVP_PKEY_CTX* settings = nullptr;  // owned by the context
     const EVP_MD* hash = algorithm.hash != nullptr ? algorithm.hash() : nullptr;
     if (EVP_DigestVerifyInit(context.get(), &settings, hash, nullptr, key.key.get()) != 1)
         return false;
@@ -214,7 +214,7 @@ base::Status check_signature(const Json& header, std::string_view text,
     return base::invalid("the token's signature is wrong");
 }
 
-/// Seconds since 1970 as milliseconds; nothing if that is no time.
+/// Converts a claim in seconds since 1970 to milliseconds; nullopt if it is not a valid time.
 std::optional<base::TimestampMs> time_of(const Json& claims, const char* name) {
     const auto found = claims.find(name);
     if (found == claims.end() || !found->is_number()) return std::nullopt;
@@ -223,7 +223,7 @@ std::optional<base::TimestampMs> time_of(const Json& claims, const char* name) {
     return static_cast<base::TimestampMs>(seconds * 1000);
 }
 
-/// A string or a list of them; nothing if it is something else.
+/// Reads a claim that is a string or a list of strings; nullopt for any other type.
 std::optional<std::vector<std::string>> list_of(const Json& claims, const std::string& name) {
     const auto found = claims.find(name);
     if (found == claims.end()) return std::vector<std::string>();
@@ -237,7 +237,7 @@ std::optional<std::vector<std::string>> list_of(const Json& claims, const std::s
     return all;
 }
 
-/// In a text, blanks separate them (RFC 6749); it may be empty, as Keycloak writes that.
+/// In a string, spaces separate the scopes (RFC 6749). It may be empty, as in Keycloak's tokens.
 std::optional<std::vector<std::string>> scopes_of(const Json& claims, const std::string& name) {
     const auto found = claims.find(name);
     if (found == claims.end() || !found->is_string()) return list_of(claims, name);
@@ -290,7 +290,7 @@ base::Result<Token> check_claims(const Json& claims, const TokenRules& rules,
         return base::invalid("the token's scopes are malformed: blank, or one twice");
     token.scopes = *std::move(scopes);
     if (rules.groups_claim.empty()) return token;
-    // Only in the scope do blanks separate names: "Domain Users" is one group.
+    // Spaces separate names only in the scope claim: "Domain Users" is one group.
     const bool by_scope = rules.groups_claim == rules.scope_claim;
     const Json scope = Json::object({{rules.scope_claim, token.scopes}});
     ASSIGN_OR_RETURN(token.groups, groups_in_claim(by_scope ? scope : claims, rules.groups_claim));

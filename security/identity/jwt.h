@@ -9,19 +9,19 @@
 #include "base/status.h"
 #include "base/time.h"
 
-/// JSON Web Tokens (RFC 7519) that are signed with a private key, by RS, PS or ES 256, 384 or 512,
-/// or EdDSA. Those without a signature, or with one by a shared secret, are never taken.
+/// JSON Web Tokens (RFC 7519) signed with a private key, using RS, PS or ES 256, 384 or 512, or
+/// EdDSA. Unsigned tokens and tokens signed with a shared secret are always rejected.
 namespace identity {
 
 /// The public keys of an issuer: a JSON Web Key Set (RFC 7517).
 class KeySet {
   public:
-    /// Keys of kinds that no token here may be signed with are left out; none left is an error.
+    /// Ignores keys of unsupported types, and fails if no key remains.
     static base::Result<KeySet> parse(std::string_view json);
 
     struct Key {
-        std::string id;         // empty: it has none
-        std::string algorithm;  // empty: any that fits its kind, as RS256 fits RSA
+        std::string id;         // may be empty
+        std::string algorithm;  // empty: any that suits the key type, such as RS256 for RSA
         std::string curve;      // empty: RSA; "OKP": Ed25519 or Ed448
         std::shared_ptr<EVP_PKEY> key;
     };
@@ -33,7 +33,7 @@ class KeySet {
 
 /// The settings sasl.oauthbearer.*, with their defaults.
 struct TokenRules {
-    std::vector<std::string> audiences;  // empty: only tokens that name none
+    std::vector<std::string> audiences;  // empty: accept only tokens without an audience
     std::string issuer;                  // empty: any
     std::string subject_claim = "sub";
     std::string scope_claim = "scope";
@@ -41,17 +41,17 @@ struct TokenRules {
     base::TimestampMs clock_skew_ms = 30'000;
 };
 
-/// What a token says that was verified.
+/// The claims of a verified token.
 struct Token {
     std::string principal;
-    /// Its claim exp; if that has passed by this clock, the end of the allowed clock skew.
+    /// The exp claim or, if that has already passed, the end of the allowed clock skew.
     base::TimestampMs expires = 0;
     std::vector<std::string> scopes;
     std::vector<std::string> groups = {};  // sorted, without "Group:"
 };
 
-/// kNotFound: the set has no key for it, and a newer one may. Any other error is final; no error
-/// has the token in it.
+/// Fails with kNotFound if the set has no key for the token; a newer set may have one. Any other
+/// error is final. Errors never contain the token.
 base::Result<Token> verify_jwt(std::string_view token, const KeySet&, const TokenRules&,
                                base::TimestampMs now);
 

@@ -28,7 +28,7 @@ using testing::Not;
 constexpr const char* kClaims =
     R"({"sub":"anna","iat":1797999990,"exp":1798000060,"scope":["b","a"]})";
 
-/// A key that signs tokens, of each kind once for all tests.
+/// A key that signs tokens.
 struct Signer {
     PrivateKey key;
     std::string algorithm;
@@ -295,7 +295,7 @@ TEST(JwtTest, ClaimsHaveTheirRules) {
 }
 
 TEST(JwtTest, IssuersWriteCoordinatesOfAnyLength) {
-    // Every second one on P-521 begins with a zero, which is left out; or there is one too many.
+    // Half of all P-521 coordinates start with a zero byte, which size 0 omits; 67 adds one.
     for (const int size : {0, 0, 0, 0, 67}) {
         const Signer signer = curve_signer("ES512", "P-521", size);
         EXPECT_THAT(verified(token_of(signer), set_of(signer.jwk)), HasSubstr("anna"))

@@ -6,7 +6,7 @@
 
 namespace identity {
 
-/// When tests of keys take place: 2026-12-23 04:26:40 UTC.
+/// The current time in key tests: 2026-12-23 04:26:40 UTC.
 constexpr base::TimestampMs kTestNow = 1'798'000'000'000;
 constexpr int64_t kDay = 86'400;
 
@@ -17,7 +17,7 @@ struct Pair {
 
 struct Wanted {
     std::string common_name = "broker";
-    const Pair* signer = nullptr;  // none: itself
+    const Pair* signer = nullptr;  // null: self-signed
     int64_t from = -kDay;          // seconds from kTestNow
     int64_t to = kDay;
     std::string alternative_names = {};  // "DNS:a,DNS:b"
@@ -25,7 +25,7 @@ struct Wanted {
     std::string extended_usage = {};  // "serverAuth,clientAuth"; empty: not restricted
 };
 
-/// A key on P-256 and its certificate.
+/// Creates a P-256 key and its certificate.
 Pair make_pair(const Wanted& wanted = {});
 std::string to_pem(const Certificate&);
 

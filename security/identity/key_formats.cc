@@ -83,7 +83,7 @@ PrivateKey to_key(const X509_SIG& encrypted, const std::string& password) {
                                       with_legacy(), nullptr));
     };
     Pkcs8 plain = decrypted(password.data());
-    // In PKCS12, no password and an empty one make two keys.
+    // In PKCS12, a missing password and an empty one derive different keys.
     if (!plain && password.empty()) plain = decrypted(nullptr);
     return PrivateKey(plain ? EVP_PKCS82PKEY(plain.get()) : nullptr);
 }

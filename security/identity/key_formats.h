@@ -13,7 +13,7 @@
 
 struct X509_sig_st;
 
-/// The formats of keys.h. What they say of an error continues the name of the text: "is truncated".
+/// The parsers behind keys.h. Their errors are meant to follow the input's name: "is truncated".
 namespace identity {
 
 template <auto free>
@@ -27,8 +27,8 @@ struct Freed {
 template <class T, auto free>
 using Owned = std::unique_ptr<T, Freed<free>>;
 
-/// Leaves OpenSSL's queue of errors, which belongs to the thread, as it was: a connection on the
-/// same thread would take what is in it for its own.
+/// Restores OpenSSL's thread-local error queue on destruction. Otherwise a connection on the same
+/// thread would mistake leftover errors for its own.
 class QuietErrors {
   public:
     QuietErrors();
@@ -37,17 +37,17 @@ class QuietErrors {
     QuietErrors& operator=(const QuietErrors&) = delete;
 };
 
-/// What is wanted of a text, and what opens it.
+/// Selects what to read from a store, and holds the passwords.
 struct Opening {
-    bool keys = false;  // else only certificates to trust
+    bool keys = false;  // false: read only the certificates to trust
     std::optional<std::string> store_password;
     std::optional<std::string> key_password;
 
-    /// The setting that has the store's password.
+    /// The name of the setting that holds the store's password.
     std::string setting() const {
         return keys ? "ssl.keystore.password" : "ssl.truststore.password";
     }
-    /// What opens a key in a store.
+    /// The password for a key in the store.
     std::string password_of_key() const {
         return key_password ? *key_password : store_password.value_or("");
     }
@@ -62,19 +62,19 @@ base::Status read_pem(std::string_view text, const Opening&, Found&);
 base::Status read_pkcs12(std::string_view bytes, const Opening&, Found&);
 base::Status read_jks(std::string_view bytes, const Opening&, Found&);
 
-/// What `write` writes to a BIO.
+/// Returns the text that `write` writes to a BIO.
 std::string written(const std::function<void(BIO*)>& write);
 /// "2026-12-23 04:26:40 UTC"
 std::string date_text(base::TimestampMs);
 
-/// Of DER; nothing if it is none.
+/// These parse DER, and return null if it is invalid.
 Certificate to_certificate(std::string_view der);
 PrivateKey to_key(std::string_view pkcs8);
-/// EncryptedPrivateKeyInfo, also by ciphers that only the legacy provider has.
+/// These decrypt an EncryptedPrivateKeyInfo, including ciphers that only the legacy provider has.
 PrivateKey to_key(std::string_view encrypted, const std::string& password);
 PrivateKey to_key(const X509_sig_st& encrypted, const std::string& password);
 
-/// Whether a file asks for so many rounds of a password's function that reading it would hang.
+/// Whether the key derivation has so many iterations that reading the file would hang.
 bool too_many_rounds(const X509_ALGOR& encryption);
 constexpr long kMostRounds = 5'000'000;
 

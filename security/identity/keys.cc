@@ -17,7 +17,7 @@ namespace identity {
 namespace {
 
 constexpr size_t kMostBytes = 8u << 20;
-/// A new certificate is used at once, also where the clock is behind that of who signed it.
+/// Allows a new certificate to be used immediately even if this clock is behind the issuer's.
 constexpr base::TimestampMs kClockSkewMs = 60'000;
 
 std::string date(const ASN1_TIME* time) {
@@ -60,7 +60,7 @@ base::Status read(const KeyText& text, const Opening& opening, Found& found) {
         return base::invalid(
             "is a JCEKS key store, which is not supported: convert it by keytool -importkeystore "
             "-srcstoretype JCEKS -deststoretype PKCS12");
-    // DER: a sequence whose length is no letter.
+    // DER: a SEQUENCE with a long-form length, which can't be an ASCII character.
     if (bytes.size() > 1 && bytes[0] == '\x30' && (bytes[1] & 0x80) != 0) {
         if (Certificate single = opening.keys ? nullptr : to_certificate(bytes); single) {
             found.certificates.push_back(std::move(single));
@@ -82,8 +82,8 @@ bool signs(const Certificate& issuer, const Certificate& other) {
            X509_verify(other.get(), X509_get0_pubkey(issuer.get())) == 1;
 }
 
-/// Those of `from` that sign the last one of `chain`, and each other. An authority that was renewed
-/// may be there twice: the one that is valid longest counts.
+/// Extends `chain` with the issuers of its last certificate, moved out of `from`. A renewed
+/// authority may appear twice; the certificate that expires last is used.
 void complete(std::vector<Certificate>& chain, std::vector<Certificate>& from) {
     while (X509_check_issued(chain.back().get(), chain.back().get()) != X509_V_OK) {
         Certificate* issuer = nullptr;

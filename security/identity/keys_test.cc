@@ -40,7 +40,7 @@ base::Result<Identity> identity_of(const std::string& text, const KeyPasswords& 
     return read_identity({&from, 1}, passwords, kTestNow);
 }
 
-/// What is wrong with it, which must not tell a secret.
+/// Returns the error message, and checks that it contains no secret.
 std::string refusal(const std::string& text, const KeyPasswords& passwords = {}) {
     const auto identity = identity_of(text, passwords);
     if (identity.ok()) return "nothing";

@@ -7,7 +7,7 @@ namespace identity {
 
 namespace {
 
-/// A client that logs in again sooner would do nothing else.
+/// Limits how often a client may re-authenticate.
 constexpr int64_t kShortestSessionMs = 1000;
 
 }  // namespace

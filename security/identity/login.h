@@ -12,62 +12,62 @@
 
 namespace identity {
 
-/// How clients log in at a listener.
+/// A listener's SASL configuration.
 struct LoginRules {
-    /// By their names, as sasl.enabled.mechanisms has them.
+    /// Keyed by the names in sasl.enabled.mechanisms.
     std::map<std::string, BeginMechanism, std::less<>> mechanisms;
-    /// connections.max.reauth.ms, by mechanism; absent or 0: only the end of a proof ends a
-    /// session.
+    /// connections.max.reauth.ms by mechanism. If absent or 0, a session ends only when its
+    /// credential expires.
     std::map<std::string, int64_t, std::less<>> max_session_ms;
 };
 
-/// Who a connection belongs to, from its first SaslHandshake on: the state that Kafka's SASL keeps,
-/// with log-ins that are repeated before a session ends.
+/// The SASL state of one connection from its first SaslHandshake on, including re-authentication
+/// before the session expires.
 class Login {
   public:
-    /// The rules outlive it.
+    /// `rules` must outlive this object.
     explicit Login(const LoginRules& rules) : rules_(rules) {}
 
     enum class Handshake : uint8_t {
         accepted,
-        unknown_mechanism,  // the client is told which there are, and the connection ends
-        illegal_state,      // in the middle of a log-in, or nobody asked for another one
+        unknown_mechanism,  // the client gets the enabled mechanisms and is disconnected
+        illegal_state,      // a login is in progress, or re-authentication is not expected
     };
     Handshake begin(std::string_view mechanism, base::InstantMs now);
 
     struct Answer {
         std::string token;
-        /// How long the session lasts from now on; 0: there is no end, or the log-in goes on.
+        /// The session's lifetime from now; 0 if it is unlimited or the login is incomplete.
         int64_t lifetime_ms = 0;
     };
-    /// The answer to a token of the client. After an error the connection ends; its text may be
-    /// shown to the client.
+    /// Returns the response to a client's token. After an error the connection must be closed; the
+    /// message is safe to show to the client.
     base::Result<Answer> answer(std::string_view token, base::InstantMs now,
                                 base::TimestampMs wall);
-    /// See Mechanism::deferred(). Instead of answer(), accept() follows if the password is right.
+    /// See Mechanism::deferred(). If the password is right, call accept() instead of respond().
     std::optional<PlainLogin> deferred(std::string_view token) const {
         return under_way() ? exchange_->deferred(token) : std::nullopt;
     }
-    /// Ends the log-in that is under way, and begins a session. Errors as those of answer().
+    /// Completes the login in progress and starts a session. Fails like respond().
     base::Result<Answer> accept(const Proven&, base::InstantMs now, base::TimestampMs wall);
 
-    /// A token is to come.
+    /// Whether another token is expected.
     bool under_way() const { return exchange_ != nullptr; }
-    /// Whether other requests are served now: somebody has logged in, and is to do so again only
-    /// later.
+    /// Whether other requests may be served: a user is logged in, the session has not expired, and
+    /// no re-authentication is in progress.
     bool serves(base::InstantMs now) const;
-    /// Who has logged in; nothing: nobody yet.
+    /// The authenticated user; nullopt before the first successful login.
     const std::optional<Proven>& who() const { return who_; }
 
   private:
     base::Status check_same(const Proven&) const;
 
     const LoginRules& rules_;
-    std::string mechanism_;  // of `who_`
+    std::string mechanism_;  // the mechanism that authenticated `user_`
     std::optional<Proven> who_;
     std::optional<base::InstantMs> ends_;
-    base::InstantMs since_ = 0;  // the last log-in
-    std::string wanted_;         // the mechanism of the log-in that is under way
+    base::InstantMs since_ = 0;  // the time of the last login
+    std::string wanted_;         // the mechanism of the login in progress
     std::unique_ptr<Mechanism> exchange_;
 };
 

@@ -12,7 +12,7 @@ using Handshake = Login::Handshake;
 
 constexpr base::TimestampMs kWall = 1'800'000'000'000;
 
-/// A token with a name and an end, which needs no signature here.
+/// A server that accepts any token as `name`'s, without checking a signature.
 BearerServer bearer_of(const std::string& name, base::TimestampMs expires) {
     return BearerServer([=](std::string_view) -> base::Result<Token> {
         return Token{.principal = name, .expires = expires, .scopes = {}, .groups = {"ops"}};
@@ -48,7 +48,7 @@ class LoginTest : public testing::Test {
         "user_bob=\"other\";");
     ScramCredential anna_ = to_credential(Hash::sha256, "secret", "salt", kLeastIterations);
     base::TimestampMs expires_ = kWall + 60'000;
-    std::optional<Proven> token_;  // that anna has
+    std::optional<Proven> token_;  // anna's delegation token
     LoginRules rules_;
     Login login_{rules_};
     base::InstantMs now_ = 0;

@@ -15,37 +15,37 @@
 
 namespace identity {
 
-/// A client that has proved who it is.
+/// The result of a successful authentication.
 struct Proven {
-    std::string name;  // of the principal, without "User:"
-    /// When the proof ends; nothing: never.
+    std::string name;  // the principal's name, without "User:"
+    /// When the credential expires; nullopt if it never does.
     std::optional<base::TimestampMs> until;
-    std::string token = {};  // the id of the delegation token that was shown; empty: none
+    std::string token = {};  // the id of the delegation token used, if any
     std::vector<std::string> groups = {};  // without "Group:"
-    bool cluster_user = false;             // by the password of one of the cluster's users
+    bool cluster_user = false;             // authenticated by a cluster user's password
 };
 
-/// The server's side of one log-in by one mechanism of SASL.
+/// The server side of one SASL exchange.
 class Mechanism {
   public:
     virtual ~Mechanism() = default;
-    /// The answer to the client's next message. An error ends the log-in; its text may be shown to
-    /// the client, and does not tell whether a user exists.
+    /// Returns the response to the client's next message. An error ends the exchange; its message
+    /// is safe to show to the client, and does not reveal whether the user exists.
     virtual base::Result<std::string> answer(std::string_view message) = 0;
-    /// Nothing: the client has to say more.
+    /// Returns nullopt until the exchange is complete.
     virtual std::optional<Proven> proven() const = 0;
-    /// The name and password in the client's next message, if only the cluster's users can prove
-    /// them. That takes too long for answer(), so the caller checks them instead.
+    /// The user name and password in the client's next message, if they must be checked against the
+    /// cluster's users. That is too slow for respond(), so the caller checks them instead.
     virtual std::optional<PlainLogin> deferred(std::string_view) const { return std::nullopt; }
 };
 using BeginMechanism = std::function<std::unique_ptr<Mechanism>()>;
 
-/// How PLAIN fails, whether or not the user exists.
+/// PLAIN's error message, whether or not the user exists.
 inline constexpr char kWrongPassword[] = "the user or the password is wrong";
-/// PLAIN, with the users of the listener's sasl.jaas.config. `cluster_users`: every other log-in is
-/// deferred.
+/// PLAIN with the users of the listener's sasl.jaas.config. With `cluster_users`, all other logins
+/// are deferred.
 std::unique_ptr<Mechanism> plain(const JaasLogin& listener, bool cluster_users = false);
-/// Whom a delegation token proves, by its id; nothing: there is none.
+/// Returns the owner of the delegation token with this id; nullopt if there is no such token.
 using TokenOwner = std::function<std::optional<Proven>(const std::string& id)>;
 std::unique_ptr<Mechanism> scram(ScramServer, TokenOwner = {});
 std::unique_ptr<Mechanism> bearer(BearerServer);

@@ -15,8 +15,8 @@
 namespace identity {
 namespace {
 
-/// The names that denote the holder alone. A subject without a common name does not: an authority
-/// may give the same one, or an empty one, to all.
+/// The names that identify the holder uniquely. A subject without a common name does not: an
+/// authority may give the same subject, or an empty one, to all certificates.
 std::vector<std::string> holder_names(const X509& certificate) {
     std::vector<std::string> out = alternative_names_of(certificate).dns;
     if (auto id = spiffe_id_of(certificate)) out.push_back(*std::move(id));
@@ -31,7 +31,7 @@ std::string subject_without_common_name(const X509& certificate) {
     return to_text(*name);
 }
 
-/// A wildcard counts only if this node has it too: a company's may be on all of its machines.
+/// A wildcard counts only if this node has it too: a company may use one on all of its machines.
 bool is_for_cluster_host(const X509& shown, const X509& own, const NodeCriteria& criteria) {
     const auto own_hosts = hosts_of(own);
     return std::ranges::any_of(criteria.hosts, [&](const std::string& host) {
@@ -40,7 +40,7 @@ bool is_for_cluster_host(const X509& shown, const X509& own, const NodeCriteria&
     });
 }
 
-/// Of two certificates with the same subject.
+/// Requires that both certificates have the same subject.
 bool has_same_holder(const X509& shown, const X509& own, const NodeCriteria& criteria) {
     if (X509_cmp(&shown, &own) == 0) return true;
     if (const auto id = spiffe_id_of(own)) return id == spiffe_id_of(shown);
@@ -50,8 +50,8 @@ bool has_same_holder(const X509& shown, const X509& own, const NodeCriteria& cri
     return names == alternative_names_of(shown) && (named || names != AlternativeNames());
 }
 
-/// Whether the principal denotes this holder alone, and is no name that a mapping rule gives to
-/// the certificates of others too.
+/// Whether the principal identifies only this holder, rather than being a name that a mapping rule
+/// also gives to other certificates.
 bool principal_names_holder(const X509& shown, const std::string& principal, const X509& own) {
     const std::string name = principal.substr(principal.find(':') + 1);
     if (std::ranges::count(holder_names(shown), name) > 0) return true;

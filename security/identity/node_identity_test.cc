@@ -10,7 +10,7 @@ namespace {
 
 class NodeIdentityTest : public testing::Test {
   protected:
-    /// `principal`: as a mapping rule has it; empty: the subject.
+    /// `principal` is the result of a mapping rule; if empty, the subject is used.
     bool is_node(const Wanted& wanted, const std::string& principal = "") const {
         const Pair shown = make_pair(wanted), node = make_pair(own);
         const std::string name = principal.empty() ? subject_of(*shown.certificate) : principal;

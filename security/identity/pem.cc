@@ -1,5 +1,4 @@
-// PEM, also as text in a setting, where its lines may be joined by blanks or by \n as two
-// characters.
+// Reads PEM. Inside a setting, its lines may be joined by spaces or by a literal backslash and n.
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
@@ -15,10 +14,10 @@ constexpr std::string_view kDashes = "-----";
 
 struct Block {
     std::string label;               // "PRIVATE KEY"
-    std::vector<std::string> lines;  // what lay between blanks
+    std::vector<std::string> lines;  // the body, split at white space
 };
 
-/// What blanks, real or written as \n, separate.
+/// Splits at white space, including escaped line ends.
 std::vector<std::string> lines_of(std::string_view body) {
     std::vector<std::string> lines;
     bool within = false;
@@ -36,7 +35,7 @@ std::vector<std::string> lines_of(std::string_view body) {
     return lines;
 }
 
-/// Takes the next block off the text; none: the text has no further one.
+/// Consumes the next block of `text`; nullopt if there is none.
 base::Result<std::optional<Block>> next_block(std::string_view& text) {
     const size_t begin = text.find(kBegin);
     if (begin == std::string_view::npos) return std::optional<Block>();
@@ -55,7 +54,7 @@ base::Result<std::optional<Block>> next_block(std::string_view& text) {
     return std::optional<Block>(std::move(block));
 }
 
-/// The bytes of a block without headers; nothing if they are damaged.
+/// Decodes a block without headers; nullopt if it is not valid Base64.
 std::optional<std::string> der_of(const Block& block) {
     std::string all;
     for (const std::string& line : block.lines) all += line;
@@ -68,7 +67,7 @@ int give_password(char* to, int size, int, void* password) {
     return static_cast<int>(given.copy(to, given.size()));
 }
 
-/// RSA PRIVATE KEY, EC PRIVATE KEY and the like, which may be encrypted by two headers.
+/// Reads the traditional formats, such as RSA PRIVATE KEY. Two headers mark an encrypted key.
 PrivateKey older_key(const Block& block, bool encrypted, std::string password) {
     std::string pem = std::string(kBegin) + block.label + std::string(kDashes) + "\n";
     size_t first = 0;

@@ -19,19 +19,19 @@ struct FreeParts {
 };
 using Bags = std::unique_ptr<STACK_OF(PKCS12_SAFEBAG), FreeBags>;
 
-/// A password as OpenSSL takes it. An empty one is written in two ways, of which null is one.
+/// A password in OpenSSL's form. An empty password has two encodings, one of which is null.
 struct Given {
     const char* text;
     int size;
 };
 
-/// What the bags hold, before it is known what to take of it.
+/// The contents of all bags, before the relevant certificates are selected.
 struct Content {
     std::vector<PrivateKey> keys;
-    std::vector<Certificate> trusted;  // marked so by Java
-    std::vector<Certificate> of_keys;  // a key's own, by its attribute localKeyId
+    std::vector<Certificate> trusted;  // marked as trusted by Java
+    std::vector<Certificate> of_keys;  // a key's own, identified by the localKeyId attribute
     std::vector<Certificate> others;
-    bool has_key = false;  // also one that was not asked for
+    bool has_key = false;  // set even if keys were not requested
     bool unopened = false;
 };
 
@@ -95,7 +95,7 @@ bool too_many_rounds(const PKCS7& part) {
            identity::too_many_rounds(*part.d.encrypted->enc_data->algorithm);
 }
 
-/// Whether the password is right, in the way in which an empty one was written.
+/// Verifies the password. An empty one is switched to the encoding that the store uses.
 bool opens(PKCS12* store, Given& password) {
     if (PKCS12_mac_present(store) == 0) return true;
     const ASN1_INTEGER* rounds = nullptr;
@@ -110,7 +110,7 @@ bool opens(PKCS12* store, Given& password) {
 }  // namespace
 
 base::Status read_pkcs12(std::string_view bytes, const Opening& opening, Found& found) {
-    // The structure is made first, as it carries the context to all that it decrypts.
+    // Create the structure first, as it passes the library context to everything it decrypts.
     PKCS12* parsed = PKCS12_init_ex(NID_pkcs7_data, with_legacy(), nullptr);
     const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
     const bool whole = d2i_PKCS12(&parsed, &at, static_cast<long>(bytes.size())) != nullptr;
@@ -141,9 +141,8 @@ base::Status read_pkcs12(std::string_view bytes, const Opening& opening, Found& 
             "has a private key that its password does not open: set "
             "ssl.key.password to the one that the key was given");
     found.keys = std::move(content.keys);
-    // Java trusts what was put in to be trusted and a key's own certificate, but not the
-    // authorities behind that. Other programs don't mark the former, so there it is what lies in a
-    // store without a key.
+    // Java trusts certificates marked as trusted and a key's own certificate, but not its issuers.
+    // Other tools don't set that mark, so all certificates of a store without a key are trusted.
     const bool all = opening.keys || (content.trusted.empty() && !content.has_key);
     found.certificates = std::move(content.trusted);
     std::ranges::move(content.of_keys, std::back_inserter(found.certificates));

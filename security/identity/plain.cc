@@ -27,7 +27,7 @@ std::string to_message(const PlainLogin& login) {
 
 bool knows(const JaasLogin& listener, const PlainLogin& login) {
     const std::string* expected = listener.find("user_" + login.user);
-    // Hashes, as they tell nothing about the length either.
+    // Compare hashes, so that timing does not reveal the password's length either.
     const bool same = same_secret(digest(Hash::sha256, login.password),
                                   digest(Hash::sha256, expected != nullptr ? *expected : ""));
     return same && expected != nullptr && !expected->empty();

@@ -7,7 +7,7 @@
 
 namespace identity {
 
-/// SASL's PLAIN (RFC 4616): one message, user and password as they are.
+/// SASL PLAIN (RFC 4616): a single message with the user and password in clear text.
 struct PlainLogin {
     std::string user;
     std::string password;
@@ -15,8 +15,8 @@ struct PlainLogin {
 base::Result<PlainLogin> parse_plain(std::string_view message);
 std::string to_message(const PlainLogin&);
 
-/// Whether the listener's JAAS text has this user with this password: user_anna="secret". Takes as
-/// long for a user that it does not have.
+/// Whether the listener's JAAS text has this user with this password: user_anna="secret". Takes the
+/// same time for an unknown user.
 bool knows(const JaasLogin& listener, const PlainLogin& login);
 
 }  // namespace identity

@@ -18,7 +18,7 @@ void skip_blanks(std::string_view& text) {
     text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
 }
 
-/// Takes the text before the next slash that has no backslash off, and the slash.
+/// Consumes `text` through the next unescaped slash, and returns the part before it.
 std::optional<std::string> before_slash(std::string_view& text) {
     for (size_t i = 0; i < text.size(); ++i) {
         if (text[i] == '\\') {
@@ -32,8 +32,8 @@ std::optional<std::string> before_slash(std::string_view& text) {
     return std::nullopt;
 }
 
-/// In the other case. Beyond ASCII, that takes UTF-8 and the system's table of letters, which may
-/// not be installed.
+/// Converts to upper or lower case. Non-ASCII letters need valid UTF-8 and the C.UTF-8 locale,
+/// which may not be installed.
 std::string in_case(const std::string& text, bool upper) {
     std::string out = upper ? absl::AsciiStrToUpper(text) : absl::AsciiStrToLower(text);
     static const locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
@@ -124,7 +124,7 @@ std::string PrincipalRules::replaced(const Rule& rule,
             out += from[++i];
         } else if (from[i] == '$' && digit(i + 1) &&
                    static_cast<size_t>(from[i + 1] - '0') < groups.size()) {
-            // As many digits as there are groups for: with one group, $12 is that and a 2.
+            // Consume digits while they name a group: with one group, $12 is $1 followed by 2.
             auto group = static_cast<size_t>(from[++i] - '0');
             while (digit(i + 1) &&
                    group * 10 + static_cast<size_t>(from[i + 1] - '0') < groups.size())

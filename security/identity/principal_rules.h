@@ -13,15 +13,15 @@ class RE2;
 
 namespace identity {
 
-/// ssl.principal.mapping.rules: which name of a principal a certificate's subject becomes.
+/// ssl.principal.mapping.rules: maps a certificate's subject to a principal name.
 class PrincipalRules {
   public:
-    /// DEFAULT, or RULE:regex/replacement/ and then maybe L or U, separated by commas; no rule at
-    /// all is DEFAULT, the whole subject.
+    /// Parses comma-separated rules: DEFAULT, or RULE:regex/replacement/ with an optional L or U.
+    /// Empty text means DEFAULT, which keeps the whole subject.
     static base::Result<PrincipalRules> parse(std::string_view text);
 
-    /// By the first rule that matches the whole subject. Nothing: none does, and who has it is
-    /// refused.
+    /// Applies the first rule that matches the whole subject. Returns nullopt if none does, in
+    /// which case the client is rejected.
     std::optional<std::string> apply(const std::string& subject) const;
 
   private:

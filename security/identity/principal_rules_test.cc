@@ -8,7 +8,7 @@ namespace {
 
 using testing::HasSubstr;
 
-/// What becomes of the subject; "(refused)" if no rule matches.
+/// The mapped name, or "(refused)" if no rule matches.
 std::string mapped(std::string_view rules, const std::string& subject) {
     const auto parsed = PrincipalRules::parse(rules);
     if (!parsed.ok()) return "invalid: " + base::message(parsed.status());

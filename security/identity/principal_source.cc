@@ -9,7 +9,7 @@
 namespace identity {
 namespace {
 
-/// Not one that could be mistaken for a subject or a SPIFFE id.
+/// The first name, unless it could be mistaken for a subject or a SPIFFE id.
 std::optional<std::string> first_plain_name(const std::vector<std::string>& names) {
     if (names.empty() || names.front().find_first_of("=:") != std::string::npos)
         return std::nullopt;
@@ -36,7 +36,7 @@ std::optional<std::string> principal_name_of(const X509& certificate,
         auto name = name_from(certificate, source);
         // Kafka accepts an empty subject. As a fallback it would escape the ACLs of a real name.
         if (name && (!name->empty() || sources.size() == 1)) return name;
-        // So would another name of a certificate whose SPIFFE id is not valid.
+        // The same goes for any fallback from an invalid SPIFFE id.
         if (source == "spiffe" && claims_spiffe_id(certificate)) break;
     }
     return std::nullopt;

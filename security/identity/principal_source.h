@@ -7,9 +7,9 @@
 
 namespace identity {
 
-/// The name of a certificate that ssl.principal.mapping.rules is applied to: from the first of
-/// `sources` (ssl.principal.source: subject, spiffe, dns, email) that it has, if any. Every
-/// certificate has a subject, though maybe an empty one.
+/// The name that ssl.principal.mapping.rules is applied to, taken from the first of `sources`
+/// (ssl.principal.source: subject, spiffe, dns, email) that the certificate has. Every certificate
+/// has a subject, though it may be empty.
 std::optional<std::string> principal_name_of(const X509&, std::span<const std::string> sources);
 
 }  // namespace identity

@@ -10,7 +10,7 @@ namespace {
 
 using Names = Owned<GENERAL_NAMES, GENERAL_NAMES_free>;
 
-/// Null if it has none.
+/// Returns null if the certificate has none.
 Names alternative_names(const X509& certificate) {
     return Names(static_cast<GENERAL_NAMES*>(
         X509_get_ext_d2i(&certificate, NID_subject_alt_name, nullptr, nullptr)));

@@ -8,7 +8,7 @@
 namespace identity {
 namespace {
 
-/// What keeps a certificate with these names from taking the place of one for a and b.
+/// The error when a certificate with these names replaces one for the hosts a and b.
 std::string obstacle(const char* common_name, const char* names, bool subject, bool alternatives) {
     const Pair before = make_pair({.common_name = "node", .alternative_names = "DNS:a,DNS:b"});
     const Pair after = make_pair({.common_name = common_name, .alternative_names = names});

@@ -27,9 +27,9 @@ class RevocationList {
     /// kUnauthenticated names the first certificate of the chain that is revoked.
     base::Status check(std::span<const Certificate> chain) const;
 
-    /// Revoked serial numbers, as serial_of() has them, by the name of their issuer.
+    /// Revoked serial numbers, in the format of serial_of(), by issuer name.
     const std::map<std::string, std::set<std::string>>& serials() const { return serials_; }
-    /// When each issuer has promised a newer CRL, if it has.
+    /// The nextUpdate time of each issuer whose CRL has one.
     const std::map<std::string, base::TimestampMs>& next_updates() const { return next_updates_; }
     size_t size() const;
 

@@ -15,7 +15,7 @@ namespace identity {
 namespace {
 
 constexpr size_t kLongestMessage = 16u << 10;
-/// A server may have been told to take more than Kafka does, but not so many that its client hangs.
+/// A client accepts more iterations than Kafka allows, but not so many that it would hang.
 constexpr int kMostIterationsOfOthers = 1'000'000;
 constexpr const char* kRefused = "wrong user name or password";
 
@@ -44,7 +44,7 @@ base::Status check_accepted(std::string_view answer) {
     return base::invalid("the server refuses the log-in: " + std::string(answer.substr(2)));
 }
 
-/// As many bytes as wanted, at least 64, the same for the same text.
+/// Derives at least `size` (and at least 64) pseudo-random bytes from `secret` and `text`.
 std::string random_bytes(std::string_view secret, const std::string& text, size_t size) {
     std::string out = hmac(Hash::sha512, secret, text);
     while (out.size() < size)
@@ -52,18 +52,18 @@ std::string random_bytes(std::string_view secret, const std::string& text, size_
     return out;
 }
 
-/// What an unknown name is answered with: always the same, and like that of some user.
+/// A fake credential for an unknown name. It is deterministic, and resembles a real user's.
 ScramCredential made_up(Hash hash, std::string_view secret, const ScramName& who,
                         const std::set<ScramLooks>& all) {
-    // One salt for a user and a token of the same name would tell that there is neither.
+    // If a user and a token of the same name shared a salt, that would reveal that neither exists.
     const std::string name =
         std::to_string(size_of(hash)) + (who.token ? " token " : " user ") + who.name;
-    ScramLooks looks;  // as all tokens have them
+    ScramLooks looks;  // all tokens use the defaults
     if (!who.token && !all.empty()) {
         const auto chosen = static_cast<unsigned char>(hmac(Hash::sha512, secret, name).front());
         looks = *std::next(all.begin(), static_cast<ptrdiff_t>(chosen % all.size()));
     }
-    // When the looks change, so does the salt, as if the user had got another password.
+    // The salt changes with the parameters, as it would if the user had a new password.
     const std::string random = random_bytes(
         secret,
         std::to_string(looks.iterations) + " " + std::to_string(looks.salt_size) + " " + name,
@@ -94,7 +94,7 @@ base::Result<ScramCredential> to_credential_of_salted(Hash hash, std::string_vie
 }
 
 std::string to_salt(std::string_view random) {
-    // 130 bits as a number with the digits 0-9a-z, which Java's BigInteger.toString(36) writes.
+    // Writes 130 bits in base 36, like Java's BigInteger.toString(36).
     CHECK(random.size() >= 17);
     const std::unique_ptr<BIGNUM, decltype(&BN_free)> number(
         BN_bin2bn(reinterpret_cast<const unsigned char*>(random.data()), 17, nullptr), &BN_free);
@@ -109,7 +109,7 @@ std::string to_salt(std::string_view random) {
 
 ScramLooks looks_of(const ScramCredential& credential) {
     const std::string& salt = credential.salt;
-    // 130 bits with the digits 0-9a-z: 25 or 26 of them, seldom fewer.
+    // 130 bits in base 36 have 25 or 26 digits, rarely fewer.
     const auto digit = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };
     const bool of_kafka =
         salt.size() > 20 && salt.size() <= 26 && std::all_of(salt.begin(), salt.end(), digit);

@@ -8,18 +8,18 @@
 #include "base/status.h"
 #include "security/identity/crypto.h"
 
-/// SCRAM-SHA-256 and SCRAM-SHA-512 without channel binding: RFC 5802 and 7677, as Kafka's clients
-/// speak them.
+/// SCRAM-SHA-256 and SCRAM-SHA-512 without channel binding (RFC 5802 and 7677), as Kafka's clients
+/// implement them.
 namespace identity {
 
-/// Of "SCRAM-SHA-256"; nothing for other mechanisms.
+/// The hash of a mechanism such as "SCRAM-SHA-256"; nullopt for other mechanisms.
 std::optional<Hash> scram_hash(std::string_view mechanism);
 
-/// Those that a user may be given; Kafka's clients take no fewer either.
+/// The iteration counts allowed for a user. Kafka's clients enforce the same minimum.
 constexpr int kLeastIterations = 4096;
 constexpr int kMostIterations = 16384;
 
-/// What a server keeps of a user. The password can't be had from it.
+/// The credential that a server stores for a user. The password can't be recovered from it.
 struct ScramCredential {
     std::string salt;
     std::string stored_key;
@@ -29,47 +29,47 @@ struct ScramCredential {
     bool operator==(const ScramCredential&) const = default;
 };
 ScramCredential to_credential(Hash, std::string_view password, std::string salt, int iterations);
-/// Of the salted password, which is what AlterUserScramCredentials carries. As in Kafka it may be
-/// of any length but 0: an empty one would let everybody in.
+/// Builds a credential from the salted password that AlterUserScramCredentials carries. As in
+/// Kafka, any length but 0 is allowed: an empty one would let any client log in.
 base::Result<ScramCredential> to_credential_of_salted(Hash, std::string_view salted_password,
                                                       std::string salt, int iterations);
-/// A salt like those that Kafka's tools make, of at least 17 random bytes.
+/// Makes a salt in the format of Kafka's tools from at least 17 random bytes.
 std::string to_salt(std::string_view random);
 
-/// What the server shows of a user before any proof. Unknown names must look like users, whose
-/// iterations and salts come from the tools that made them.
+/// The properties of a credential that the server reveals before authentication. Unknown names must
+/// resemble real users, whose iterations and salts depend on the tool that created them.
 struct ScramLooks {
     int iterations = kLeastIterations;
-    size_t salt_size = 0;  // 0: a salt of Kafka's tools; else of random bytes
+    size_t salt_size = 0;  // 0: the format of Kafka's tools; otherwise a count of random bytes
 
     auto operator<=>(const ScramLooks&) const = default;
 };
 ScramLooks looks_of(const ScramCredential&);
 
-/// Who logs in.
+/// The name that a client logs in with.
 struct ScramName {
     std::string name;
     /// The name is a delegation token's id, and its password is that token's HMAC in Base64.
     bool token = false;
 };
 
-/// The server's side of one log-in.
+/// The server side of one SCRAM exchange.
 class ScramServer {
   public:
-    /// The credential of a name; nothing if there is none.
+    /// Returns the credential for a name, or nullopt if there is none.
     using Lookup = std::function<std::optional<ScramCredential>(const ScramName&)>;
 
-    /// `nonce`: printable, without commas, new each time, of at least 128 random bits.
-    /// `cluster_secret` makes the salts of unknown names: the same on all nodes and after a
-    /// restart, and known to no client. `looks`: those of all users of the mechanism.
+    /// `nonce` must be fresh, printable, free of commas, and have at least 128 random bits.
+    /// `cluster_secret` derives the salts of unknown names; it must be the same on all nodes and
+    /// across restarts, and unknown to clients. `parameters` are those of the mechanism's users.
     ScramServer(Hash, std::string nonce, std::string cluster_secret, Lookup,
                 std::set<ScramLooks> looks = {});
 
-    /// The answer to the client's next message. After an error there is none: its text may be shown
-    /// to the client, and does not tell whether the user exists.
+    /// Returns the response to the client's next message. An error ends the exchange; its message
+    /// is safe to show to the client, and does not reveal whether the user exists.
     base::Result<std::string> answer(std::string_view message);
 
-    /// The last answer says that the client is who it claims to be.
+    /// Whether the exchange has authenticated the client.
     bool done() const { return state_ == State::done; }
     const ScramName& who() const { return who_; }
 
@@ -88,20 +88,20 @@ class ScramServer {
     ScramName who_;
     ScramCredential credential_;
     bool known_ = false;
-    std::string header_;  // as the client's last message must repeat it
-    std::string so_far_;  // what both sides sign
+    std::string header_;  // the client's final message must repeat it
+    std::string so_far_;  // the AuthMessage that both sides sign
 };
 
-/// The client's side: of brokers that dial others, and of tools.
+/// The client side, for tools and for brokers that connect to other brokers.
 class ScramClient {
   public:
-    /// `nonce`: as the server's.
+    /// `nonce` has the same requirements as the server's.
     ScramClient(Hash, ScramName, std::string password, std::string nonce);
 
     std::string first() const;
-    /// The proof, for the server's first answer.
+    /// Returns the final message, with the proof, given the server's first message.
     base::Result<std::string> prove(std::string_view server_first);
-    /// Whether the server knows the user too: only then is it the right one.
+    /// Verifies the server's signature, which proves that it has the user's credential.
     base::Status check(std::string_view server_final) const;
 
   private:
@@ -111,7 +111,7 @@ class ScramClient {
     ScramName who_;
     std::string password_;
     std::string nonce_;
-    std::string signature_;  // that the server must show; empty before the proof
+    std::string signature_;  // expected from the server; empty before prove()
 };
 
 }  // namespace identity

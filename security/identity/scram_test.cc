@@ -41,7 +41,7 @@ struct Example {
     const char* proof;
     const char* signature;
 };
-// RFC 7677, section 3; and the same log-in with SHA-512, computed by Python's hashlib.
+// RFC 7677, section 3, and the same login with SHA-512, computed by Python's hashlib.
 const Example kExamples[] = {
     {Hash::sha256, "dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=",
      "6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="},
@@ -77,7 +77,7 @@ TEST(ScramTest, TheExampleOfTheStandard) {
     }
 }
 
-/// How a log-in ends: "in", or the server's error.
+/// Returns "in" if the login succeeds, or else the server's error.
 std::string log_in(const Users& users, const ScramName& who, const std::string& password) {
     ScramServer server = users.server(Hash::sha256);
     ScramClient client(Hash::sha256, who, password, "client-nonce");

@@ -5,16 +5,16 @@
 
 namespace identity {
 
-/// A name in a message of SASL, where commas are =2C and equals signs =3D. Nothing for any other =,
-/// for control characters, and for an empty name.
+/// Decodes a name in a SASL message, where =2C is a comma and =3D an equals sign. Returns nullopt
+/// for any other =, for control characters, and for an empty name.
 std::optional<std::string> from_saslname(std::string_view text);
 std::string to_saslname(std::string_view name);
 
-/// Takes `key` and the value up to the next comma off the text. Nothing if it begins otherwise.
+/// Consumes `key` and the value up to the next comma; nullopt if `text` does not start with `key`.
 std::optional<std::string_view> take_attribute(std::string_view& text, std::string_view key);
 
-/// Takes "n,[a=authzid]," off a client's first message: no channel binding. Nothing if that is not
-/// its beginning; else the authzid, which may be empty.
+/// Consumes "n,[a=authzid]," (no channel binding) from a client's first message. Returns the
+/// authzid, which may be empty, or nullopt if the message starts differently.
 std::optional<std::string> take_gs2_header(std::string_view& message);
 
 }  // namespace identity

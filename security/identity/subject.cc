@@ -13,7 +13,7 @@
 namespace identity {
 namespace {
 
-/// Those of RFC 2253; null for others, which have their number.
+/// The RFC 2253 keyword of an attribute type; null for types that are written as an OID.
 const char* keyword(int type) {
     switch (type) {
         case NID_commonName:
@@ -52,8 +52,8 @@ bool is_text(const ASN1_STRING* value) {
     }
 }
 
-/// The bytes as UTF-8, whatever their type says: so does Java, and a name must be the same for
-/// both.
+/// Treats the bytes as UTF-8 regardless of their ASN.1 type. Java does too, and names must match
+/// Java's.
 std::string escaped(std::string_view bytes) {
     constexpr std::string_view kBlanks = " \r";
     const size_t first = std::min(bytes.find_first_not_of(kBlanks), bytes.size());
@@ -111,7 +111,7 @@ std::string attribute(const X509_NAME_ENTRY* entry) {
 }  // namespace
 
 std::string to_text(const X509_NAME& name) {
-    std::vector<std::string> sets;  // of attributes, which mostly have one each
+    std::vector<std::string> sets;  // attribute sets (RDNs), usually of one attribute each
     int set = -1;
     for (int i = 0; i < X509_NAME_entry_count(&name); ++i) {
         const X509_NAME_ENTRY* entry = X509_NAME_get_entry(&name, i);

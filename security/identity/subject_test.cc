@@ -14,7 +14,7 @@ struct Subject {
     const char* der;  // in hexadecimal digits
     const char* text;
 };
-// The texts are what new X500Principal(der).getName() of Java 17 gives.
+// The texts are the output of new X500Principal(der).getName() in Java 17.
 // clang-format off
 constexpr Subject kSubjects[] = {
     {"308185310b300906035504061302435a3110300e06035504080c07426f68656d6961310e300c06035504070c0550726168613118301606035504090c0f4e612050c599c3ad6b6f70c49b2031310f300d060355040a0c064d6f6c646175310a3008060355040b0c0161310a3008060355040b0c01623111300f06035504030c0862726f6b65722d31", "CN=broker-1,OU=b,OU=a,O=Moldau,STREET=Na Příkopě 1,L=Praha,ST=Bohemia,C=CZ"},

@@ -7,8 +7,8 @@
 
 namespace identity {
 
-/// ssl.enabled.protocols must have TLSv1.2 or TLSv1.3. Java's names of older versions may stand
-/// beside them, and have no effect.
+/// ssl.enabled.protocols must contain TLSv1.2 or TLSv1.3. Java's names of older versions are
+/// allowed beside them, and have no effect.
 inline base::Status check_tls_versions(const std::vector<std::string>& names) {
     const auto supported = [](const std::string& name) {
         return name == "TLSv1.2" || name == "TLSv1.3";

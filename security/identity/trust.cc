@@ -12,7 +12,7 @@
 namespace identity {
 namespace {
 
-/// The certificates on it belong to others.
+/// Frees the stack but not its certificates, which it does not own.
 void free_stack(STACK_OF(X509) * stack) { sk_X509_free(stack); }
 
 std::string verification_error(X509_STORE_CTX* check, const X509& certificate) {

@@ -12,15 +12,16 @@
 
 namespace identity {
 
-/// Verifies certificates outside of a TLS handshake. Immutable; from any thread.
+/// Verifies certificates outside a TLS handshake. Immutable and thread-safe.
 class Trust {
   public:
     /// `revoked` may be null.
     explicit Trust(std::span<const Certificate> authorities,
                    std::shared_ptr<const RevocationList> revoked = nullptr);
 
-    /// The path from the first of `chain`, by way of the others, to a trusted certificate.
-    /// kUnauthenticated: there is none, or one on it is revoked or not valid at `now`.
+    /// Returns the path from the first certificate of `chain`, through the others, to a trusted
+    /// one. Fails with kUnauthenticated if there is none, or if a certificate on it is revoked or
+    /// not valid at `now`.
     base::Result<std::vector<Certificate>> verify(std::span<const Certificate> chain,
                                                   base::TimestampMs now) const;
 

@@ -12,7 +12,7 @@ namespace {
 
 using Names = std::span<const std::string_view>;
 
-// In the order of the codes, which have no gap. 0 is no code of anything.
+// Indexed by code. Codes are contiguous, and 0 is never valid.
 constexpr auto resource_types =
     std::to_array<std::string_view>({"UNKNOWN", "ANY", "TOPIC", "GROUP", "CLUSTER",
                                      "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"});
@@ -30,7 +30,7 @@ std::string_view name_in(Names names, Code code) {
     return names[at < names.size() ? at : 0];
 }
 
-/// Whether they differ in case and underscores only.
+/// Whether the names are equal, ignoring case and underscores.
 bool same_name(std::string_view constant, std::string_view text) {
     for (const char c : text) {
         if (c == '_') continue;
@@ -50,7 +50,7 @@ std::optional<Code> code_in(Names names, std::string_view text) {
 }
 
 bool unknown(std::string_view name) { return name == "UNKNOWN"; }
-/// Of what only filters have.
+/// Whether the name can't appear in an ACL, only in a filter.
 bool for_filters(std::string_view name) { return unknown(name) || name == "ANY"; }
 
 std::string invalid(std::string_view what, std::string_view name) {

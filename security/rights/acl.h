@@ -5,11 +5,11 @@
 #include <string>
 #include <string_view>
 
-/// Who may do what. All of it is pure, with Kafka's rules, codes and names.
+/// Authorization and quotas, with Kafka's rules, codes and names. All code here is pure.
 namespace rights {
 
-/// The codes are those of the protocol. One that came from there may have no name here; see
-/// why_invalid().
+/// The values are the protocol's codes. A code from a request may have no name here; see
+/// validation_error().
 enum class ResourceType : int8_t {
     any = 1,  // in filters only
     topic = 2,
@@ -21,7 +21,7 @@ enum class ResourceType : int8_t {
 };
 enum class PatternType : int8_t {
     any = 1,    // in filters only
-    match = 2,  // in filters only: all patterns that a name falls under
+    match = 2,  // in filters only: all patterns that cover a name
     literal = 3,
     prefixed = 4,
 };
@@ -48,14 +48,14 @@ enum class Permission : int8_t {
     allow = 3,
 };
 
-/// As Kafka prints them, "TRANSACTIONAL_ID"; "UNKNOWN" for a code without a name.
+/// The name as Kafka prints it, such as "TRANSACTIONAL_ID"; "UNKNOWN" for a code without one.
 std::string_view name(ResourceType);
 std::string_view name(PatternType);
 std::string_view name(Operation);
 std::string_view name(Permission);
 
-/// From a name as kafka-acls takes and prints them: "DescribeConfigs", "DESCRIBE_CONFIGS", in any
-/// case. Nothing: there is no such name.
+/// Parses a name as kafka-acls accepts or prints it, ignoring case: "DescribeConfigs",
+/// "DESCRIBE_CONFIGS". Returns nullopt for an unknown name.
 std::optional<ResourceType> resource_type(std::string_view);
 std::optional<PatternType> pattern_type(std::string_view);
 std::optional<Operation> operation(std::string_view);
@@ -64,9 +64,9 @@ std::optional<Permission> permission(std::string_view);
 inline constexpr std::string_view kClusterName = "kafka-cluster";  // the one resource of its type
 inline constexpr std::string_view kWildcard = "*";                 // any resource, any host
 inline constexpr std::string_view kAnyone = "User:*";
-inline constexpr std::string_view kGroupPrefix = "Group:";  // of the principal of a group of users
+inline constexpr std::string_view kGroupPrefix = "Group:";  // starts the principal of a user group
 
-/// Names of resources: one, all ("*", literal), or those that begin so.
+/// Matches one resource name, all names (the literal "*"), or all names with a prefix.
 struct Pattern {
     ResourceType type{};
     std::string name;
@@ -89,20 +89,20 @@ struct Acl {
     auto operator<=>(const Acl&) const = default;
 };
 
-/// Why it can't be created, in Kafka's words (INVALID_REQUEST); empty: it can.
+/// Kafka's INVALID_REQUEST message for an invalid ACL; empty if it is valid.
 std::string why_invalid(const Acl&);
-/// The same with a check of its address range, which ACLs that older releases stored need not pass.
+/// Also checks the address range, which ACLs stored by older releases need not satisfy.
 std::string why_not_creatable(const Acl&);
 
-/// Whether it is for an address range or a group. Releases before 0.3.0 ignore such an ACL.
+/// Whether the ACL is for an address range or a group. Releases before 0.3.0 ignore such an ACL.
 bool names_range_or_group(const Acl&);
 
 /// "ResourcePattern(resourceType=TOPIC, name=orders, patternType=LITERAL)", as kafka-acls lists it.
 std::string to_string(const Pattern&);
-/// "(principal=User:ann, host=*, operation=READ, permissionType=ALLOW)", which follows it there.
+/// "(principal=User:ann, host=*, operation=READ, permissionType=ALLOW)", as kafka-acls lists it.
 std::string entry_string(const Acl&);
 
-/// What DescribeAcls and DeleteAcls ask for. Nothing, or `any`: all of them.
+/// The filter of DescribeAcls and DeleteAcls. A field that is nullopt or `any` matches everything.
 struct AclFilter {
     ResourceType type = ResourceType::any;
     std::optional<std::string> name;
@@ -113,11 +113,11 @@ struct AclFilter {
     Permission permission = Permission::any;
 
     bool matches(const Acl&) const;
-    /// Whether it matches any ACL of the pattern.
+    /// Whether the filter can match an ACL with this pattern.
     bool matches(const Pattern&) const;
 };
 
-/// Why it can't be asked for (INVALID_REQUEST): it has a code without a name. Empty: it can.
+/// The INVALID_REQUEST message for a filter with an unknown code; empty if it is valid.
 std::string why_invalid(const AclFilter&);
 
 }  // namespace rights

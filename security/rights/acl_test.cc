@@ -66,7 +66,7 @@ TEST(Acl, ChecksWhatIsCreated) {
     EXPECT_EQ(why([](Acl& a) { a.pattern = {ResourceType::cluster, "kafka-cluster"}; }), "");
 }
 
-/// The names of the patterns that a filter finds.
+/// The names of the patterns that a filter matches.
 std::string found(const AclFilter& filter) {
     std::string out;
     for (const auto& [name, kind] : {std::pair{"orders", PatternType::literal},

@@ -73,7 +73,7 @@ Acls Acls::without(std::vector<Acl> acls) const { return changed(std::move(acls)
 
 Acls Acls::changed(std::vector<Acl> acls, bool add) const {
     for (const Acl& acl : acls) CHECK(why_invalid(acl).empty()) << why_invalid(acl);
-    // In the order of the rows and their entries, so that one pass merges them.
+    // Sort in the order of the rows and their entries, so that one pass merges them.
     std::ranges::sort(acls, [](const Acl& a, const Acl& b) {
         return std::tuple(order(a.pattern), std::string_view(a.principal),
                           std::string_view(a.host)) < std::tuple(order(b.pattern),
@@ -100,7 +100,7 @@ Acls Acls::changed(std::vector<Acl> acls, bool add) const {
 }
 
 void Acls::link() {
-    std::vector<uint32_t> prefixes;  // that cover the row, the shortest first
+    std::vector<uint32_t> prefixes;  // the rows that cover this one, shortest first
     for (uint32_t at = 0; at < rows_.size(); ++at) {
         const auto& [pattern, entries] = *rows_[at].resource;
         const auto covers = [&](uint32_t row) {

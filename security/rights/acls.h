@@ -20,11 +20,11 @@ constexpr Operations bit(Operation operation) {
     return static_cast<Operations>(1U << static_cast<unsigned>(operation));
 }
 
-/// All ACLs, found by the resource that they apply to. Immutable: any thread reads it, and a
-/// changed copy shares what is the same.
+/// All ACLs, indexed by the resource they apply to. Immutable, so any thread may read it; a
+/// modified copy shares the unchanged resources.
 class Acls {
   public:
-    /// What one principal may and may not do from one host.
+    /// The operations allowed and denied to one principal from one host.
     struct Entry {
         std::string principal;
         std::string host;
@@ -36,16 +36,16 @@ class Acls {
     };
     struct Resource {
         Pattern pattern;
-        std::vector<Entry> entries;  // by principal and host; none is without operations
+        std::vector<Entry> entries;  // sorted by principal and host; each has an operation
 
-        /// Null: there is none.
+        /// Returns null if there is no such entry.
         const Entry* entry(std::string_view principal, std::string_view host) const;
         std::span<const Entry> entries_of(std::string_view principal) const;
         bool operator==(const Resource&) const = default;
     };
 
-    /// These take only what why_invalid() has nothing against. An ACL that is there already, and
-    /// one to remove that is not there, changes nothing.
+    /// These require ACLs without a validation_error(). Adding an existing ACL or removing a
+    /// missing one has no effect.
     Acls with(std::vector<Acl>) const;
     Acls without(std::vector<Acl>) const;
 
@@ -54,8 +54,8 @@ class Acls {
     std::vector<Acl> matching(const AclFilter&) const;
     bool operator==(const Acls&) const;
 
-    /// Calls `use` with each resource whose pattern covers the name: first itself, then its
-    /// prefixes from the longest on, then "*".
+    /// Calls `use` with each resource whose pattern covers the name: the exact match first, then
+    /// prefixes from longest to shortest, then "*".
     template <class Use>
     void each_on(ResourceType type, std::string_view name, Use use) const {
         const uint32_t all = wildcard(type);
@@ -64,8 +64,8 @@ class Acls {
         if (all != kNone) use(*rows_[all].resource);
     }
 
-    /// Whether `allows` is true of a resource of the type, and `denies` neither of it nor of a
-    /// prefix that covers it.
+    /// Whether some resource of the type satisfies `allows`, while neither it nor a prefix that
+    /// covers it satisfies `denies`.
     template <class Allows, class Denies>
     bool has_open(ResourceType type, Allows allows, Denies denies) const {
         for (const Row& row : rows_) {
@@ -88,8 +88,8 @@ class Acls {
     Acls changed(std::vector<Acl>, bool add) const;
     void link();
     uint32_t wildcard(ResourceType type) const { return wildcards_[static_cast<size_t>(type)]; }
-    /// Of the rows of this type whose name is not greater, the last; kNone if there is none. All
-    /// prefixes of the name are among its parents, or it is one itself.
+    /// The last row of this type whose name is not greater than `name`, or kNone. Every prefix of
+    /// `name` is that row or one of its ancestors.
     uint32_t last_up_to(ResourceType, std::string_view name) const;
 
     std::vector<Row> rows_;  // by type and name; a prefix before the literal of the same name

@@ -12,7 +12,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-/// On the topic "orders", or with "ord~" on all that begin so.
+/// An ACL on a topic ("orders") or, with a trailing tilde ("ord~"), on a prefix.
 Acl acl(std::string name, std::string principal = "User:ann",
         Operation operation = Operation::read) {
     const bool prefix = name.ends_with('~');
@@ -24,7 +24,7 @@ Acl acl(std::string name, std::string principal = "User:ann",
             Permission::allow};
 }
 
-/// The patterns that cover a name, written in the same way.
+/// The patterns that cover a name, in the same notation.
 std::vector<std::string> on(const Acls& acls, std::string_view name,
                             ResourceType type = ResourceType::topic) {
     std::vector<std::string> out;
@@ -55,7 +55,7 @@ TEST(Acls, FindsTheWildcardOnceAndLast) {
     EXPECT_THAT(on(acls, "!"), ElementsAre("*"));
     EXPECT_THAT(on(acls, "*"), ElementsAre("*"));
     EXPECT_THAT(on(acls, "b", ResourceType::group), IsEmpty());
-    // A prefix that looks like it is none.
+    // The prefix "*" is not the wildcard.
     EXPECT_THAT(on(Acls{}.with({acl("*~")}), "a"), IsEmpty());
 }
 

@@ -11,7 +11,7 @@ namespace rights {
 class AddressRange {
   public:
     /// "10.0.0.7", "10.0.0.0/8", "2001:db8::/32". Bits beyond the prefix are ignored, as in Kafka.
-    /// Nothing for any other text; host names are never resolved.
+    /// Returns nullopt for any other text; host names are never resolved.
     static std::optional<AddressRange> parse(std::string_view);
 
     /// No IPv6 range contains an IPv4 address, not even "::/0".
@@ -22,7 +22,7 @@ class AddressRange {
     bool is_ipv4() const;
 
     std::array<uint8_t, 16> bytes_{};  // IPv4 in its mapped form
-    uint8_t prefix_bits_ = 0;          // of all 128
+    uint8_t prefix_bits_ = 0;          // out of 128, also for IPv4
 };
 
 }  // namespace rights

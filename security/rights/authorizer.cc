@@ -9,7 +9,7 @@ namespace rights {
 
 namespace {
 
-/// The operations that decide on one, if an ACL allows or denies them.
+/// The operations whose ALLOW or DENY ACLs apply to a requested operation.
 struct Deciding {
     Operations allowed;
     Operations denied;
@@ -30,7 +30,7 @@ class Asker {
   public:
     explicit Asker(const Client& client) : client_(client) {}
 
-    /// Calls `use` with each entry that is for it.
+    /// Calls `use` with each entry of the resource that applies to the client.
     template <class Use>
     void each_entry(const Acls::Resource& resource, Use use) const {
         const auto visit = [&](std::string_view principal) {
@@ -58,7 +58,7 @@ class Asker {
     mutable std::optional<AddressRange> address_;  // parsed once an entry needs it
 };
 
-/// By an ACL of the entry, of which `found` are the operations that decide on `asked`.
+/// A decision made by `entry`. `found` has the entry's operations that apply to `requested`.
 Decision by_acl(bool allowed, const Acls::Resource& resource, const Acls::Entry& entry,
                 Operations found, Operation asked) {
     const bool same = (found & bit(asked)) != 0;
@@ -143,8 +143,7 @@ Operations Authorizer::allowed(const Client& client, ResourceType type,
 
 Decision Authorizer::decide_on_any(const Client& client, Operation operation,
                                    ResourceType type) const {
-    // Only "*" covers the empty name. Who may do it there may do it anywhere, and who is denied it
-    // nowhere.
+    // Only "*" covers the empty name, so an ACL that decides for it decides for every name.
     const Decision on_all = decide(client, operation, type, "");
     if (on_all.allowed || on_all.reason == Decision::Reason::acl ||
         on_all.reason == Decision::Reason::not_loaded)

@@ -12,26 +12,26 @@
 
 namespace rights {
 
-/// Who asks, and from where.
+/// The principal and origin of a request.
 struct Client {
     std::string_view principal;           // "User:ann"
-    std::string_view host;                // the text of its IP address
+    std::string_view host;                // its IP address as text
     std::span<const std::string> groups;  // "Group:analysts"
 };
 
-/// Whether somebody may do something, and what decided it.
+/// Whether an operation is allowed, and the reason.
 struct Decision {
     enum class Reason : uint8_t {
         super_user,
         acl,
         none_allows,   // ACLs apply to the resource, but none of them allows it
         none_applies,  // there is no ACL for the resource: allow.everyone.if.no.acl.found decides
-        not_loaded,    // refused for now: the client may try again
+        not_loaded,    // denied for now; the client may retry
     };
 
     bool allowed = false;
     Reason reason = Reason::none_allows;
-    /// The ACL that decided, if one did. Valid as long as the authorizer.
+    /// The deciding ACL, if any. Valid for the lifetime of the authorizer.
     const Acls::Resource* resource = nullptr;
     const Acls::Entry* entry = nullptr;
     Operation operation{};
@@ -40,7 +40,7 @@ struct Decision {
     std::optional<Acl> acl() const;
 };
 
-/// What decided, for people: "super user", "no ACL allows it", or the ACL as kafka-acls lists it.
+/// The reason as text: "super user", "no ACL allows it", or the ACL as kafka-acls lists it.
 std::string to_string(const Decision&);
 
 /// Kafka's StandardAuthorizer.
@@ -52,32 +52,32 @@ class Authorizer {
         bool allow_if_no_acl = false;  // allow.everyone.if.no.acl.found
     };
 
-    /// Without ACLs, as none are loaded yet, only super users are let in.
+    /// While `acls` is null (not loaded yet), only super users are allowed.
     Authorizer(Settings settings, std::shared_ptr<const Acls> acls)
         : settings_(std::move(settings)), acls_(std::move(acls)) {}
-    /// Other ACLs hold from now on.
+    /// Replaces the ACLs.
     void use(std::shared_ptr<const Acls> acls) { acls_ = std::move(acls); }
 
-    /// By its own principal, or by that of one of its groups.
+    /// Whether the client's principal, or one of its groups, is a super user.
     bool is_super_user(const Client&) const;
     Decision decide(const Client&, Operation, ResourceType, std::string_view name) const;
-    /// All that the client may do, as fields of authorized operations tell it.
+    /// All operations allowed to the client, as in the authorized_operations fields of responses.
     Operations allowed(const Client&, ResourceType, std::string_view name) const;
-    /// Whether there may be a resource of the type that the client may do it on, by any name.
+    /// Whether the client may perform the operation on at least one name of this resource type.
     Decision decide_on_any(const Client&, Operation, ResourceType) const;
 
   private:
-    /// If the ACLs need not be asked.
+    /// Decides the cases that need no ACL lookup.
     std::optional<Decision> decide_without_acls(const Client&) const;
 
     Settings settings_;
     std::shared_ptr<const Acls> acls_;
 };
 
-/// What can be done to a resource of the type.
+/// The operations that apply to a resource type.
 Operations operations_of(ResourceType);
 
-/// The value of super.users: "User:CN=b1,O=x;User:admin". An error names what is no principal.
+/// Parses super.users: "User:CN=b1,O=x;User:admin". The error names the invalid entry.
 base::Result<Authorizer::Principals> super_users(std::string_view);
 
 }  // namespace rights

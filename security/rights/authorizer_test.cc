@@ -106,12 +106,12 @@ TEST(Authorizer, MatchesPrincipalsAndAddressesExactly) {
     EXPECT_FALSE(may(authorizer, Operation::read, "orders", {"Group:ann", "10.0.0.1"}));
     EXPECT_TRUE(may(authorizer, Operation::write, "orders", {"User:bob", "10.0.0.2"}));
     EXPECT_FALSE(may(authorizer, Operation::write));
-    // There are no patterns within a name.
+    // Names don't support wildcards.
     EXPECT_FALSE(
         may(with({{allow, Operation::read, "orders", literal, "User:a*"}}), Operation::read));
 }
 
-// Java leaves no zeros out, so ACLs that come from Kafka name addresses of IPv6 in full.
+// Java does not abbreviate zeros, so ACLs from Kafka spell out IPv6 addresses in full.
 TEST(Authorizer, FindsAddressesAsKafkaHasThem) {
     constexpr Client client{"User:ann", "2001:db8::a07"};
     for (const std::string host : {"2001:db8::a07", "2001:db8:0:0:0:0:0:a07"}) {
@@ -163,7 +163,7 @@ TEST(Authorizer, TheWildcardGroupIsEveryClientWithAGroup) {
     EXPECT_TRUE(may(authorizer, Operation::write, "orders", ann));
 }
 
-// KAFKA-14435: an ACL on one topic closed the others.
+// KAFKA-14435: an ACL on one topic denied access to the others.
 TEST(Authorizer, WhatHasNoAclIsOpenIfThatIsSet) {
     const Authorizer::Settings open{.super_users = {}, .allow_if_no_acl = true};
     EXPECT_TRUE(may(with({}, open), Operation::read));
@@ -222,11 +222,11 @@ TEST(Authorizer, FindsOneTopicThatIsNotDenied) {
     EXPECT_FALSE(may_any({one, {deny, Operation::write, "orders", prefixed}}));
     EXPECT_FALSE(may_any({one, some, {deny, Operation::all, "or", prefixed}}));
     EXPECT_FALSE(may_any({one, some, {deny, Operation::write, "*", literal, "User:*"}}));
-    // Others that begin so are left.
+    // Other names with the prefix remain allowed.
     EXPECT_TRUE(may_any({some, {deny, Operation::write, "ord"}}));
     EXPECT_TRUE(may_any({some, {deny, Operation::write, "orders", prefixed}}));
     EXPECT_TRUE(may_any({{allow, Operation::write, "*"}, {deny, Operation::write, "o", prefixed}}));
-    // Names without an ACL are left, unless there is one for all.
+    // Names without an ACL remain allowed, unless there is a wildcard ACL.
     EXPECT_TRUE(may_any({{deny, Operation::write, "orders"}}, true));
     EXPECT_FALSE(may_any({{allow, Operation::read, "*"}}, true));
 }
@@ -250,7 +250,7 @@ TEST(Authorizer, ReadsSuperUsersAsNamesWithCommas) {
     EXPECT_FALSE(super_users("User:admin;bob").ok());
 }
 
-/// What Authorizer does, as the rules say it, with a look at each ACL.
+/// A reference implementation of Authorizer that scans every ACL.
 class Naive {
   public:
     Naive(std::vector<Acl> acls, bool open) : acls_(std::move(acls)), open_(open) {}
@@ -302,7 +302,7 @@ class Naive {
     bool open_;
 };
 
-/// Names of few letters, so that they are often prefixes of each other.
+/// Generates names from a small alphabet, so that they are often prefixes of each other.
 class Draw {
   public:
     explicit Draw(uint64_t seed) : random_(seed) {}

@@ -10,7 +10,7 @@ constexpr auto names = std::to_array<std::string_view>(
     {"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate",
      "connection_creation_rate"});
 
-constexpr std::string_view everyone_else;  // the default's name
+constexpr std::string_view everyone_else;  // the default entity's name
 
 }  // namespace
 
@@ -42,8 +42,8 @@ const double* Quotas::find(Quota quota, const Key& key) const {
 std::optional<Quotas::Limit> Quotas::of_client(Quota quota, std::string_view user,
                                                std::string_view client_id) const {
     if (limits_.at(static_cast<size_t>(quota)).empty()) return std::nullopt;
-    // The first that is set holds (ClientQuotaManager).
-    const Name anybody;  // not told apart by it
+    // The first match wins, as in Kafka's ClientQuotaManager.
+    const Name anybody;  // this component is not part of the key
     const Key order[] = {
         {user, client_id, anybody},
         {user, everyone_else, anybody},

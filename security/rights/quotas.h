@@ -15,11 +15,11 @@ enum class Quota : uint8_t {
     producer_byte_rate,
     consumer_byte_rate,
     request_percentage,        // 100: one thread is busy with the client all the time
-    controller_mutation_rate,  // partitions created or deleted a second
-    connection_creation_rate,  // of an address
+    controller_mutation_rate,  // partitions created or deleted per second
+    connection_creation_rate,  // per IP address
 };
 inline constexpr size_t kQuotas = 5;
-/// Kafka's: "producer_byte_rate".
+/// Kafka's name for the quota, such as "producer_byte_rate".
 std::string_view name(Quota);
 std::optional<Quota> quota(std::string_view name);
 
@@ -28,7 +28,7 @@ inline std::string_view user_of(std::string_view principal) {
     return principal.substr(principal.find(':') + 1);
 }
 
-/// Whom a quota was set for. An empty name is the default: all that have none of their own.
+/// The entity that a quota is set for. An empty name is the default for all without their own.
 struct QuotaEntity {
     std::optional<std::string> user;  // "ann", without its type
     std::optional<std::string> client_id;
@@ -37,14 +37,14 @@ struct QuotaEntity {
     auto operator<=>(const QuotaEntity&) const = default;
 };
 
-/// The quotas that are set, and which of them holds for a client.
+/// The configured quotas, and the lookup of the one that applies to a client.
 class Quotas {
   public:
-    /// Nothing removes it.
+    /// A `limit` of nullopt removes the quota.
     void set(Quota, const QuotaEntity&, std::optional<double> limit);
-    /// What was set for just this entity.
+    /// The limit set for exactly this entity.
     std::optional<double> of(Quota, const QuotaEntity&) const;
-    /// Calls `use(quota, entity, limit)` with all that is set, in an order of their own.
+    /// Calls `use(quota, entity, limit)` for every configured quota, in a deterministic order.
     template <class Use>
     void each(Use use) const {
         for (size_t i = 0; i < limits_.size(); ++i)
@@ -56,13 +56,13 @@ class Quotas {
 
     struct Limit {
         double limit = 0;
-        /// What is counted together: all that this user, this client id, or both of them use.
+        /// Whether usage is tracked per user, per client id, or per combination of both.
         bool by_user = false;
         bool by_client_id = false;
 
         bool operator==(const Limit&) const = default;
     };
-    /// Nothing: there is no limit.
+    /// These return nullopt if there is no limit.
     std::optional<Limit> of_client(Quota, std::string_view user, std::string_view client_id) const;
     std::optional<double> of_address(std::string_view ip) const;
 

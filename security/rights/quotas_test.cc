@@ -26,7 +26,7 @@ TEST(Quotas, WithoutOneThereIsNoLimit) {
 }
 
 TEST(Quotas, TheMostSpecificHolds) {
-    // From the first that holds to the last, each with what is counted together.
+    // In order of precedence, each with the key by which usage is tracked.
     struct Row {
         QuotaEntity entity;
         bool by_user;

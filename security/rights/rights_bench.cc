@@ -29,7 +29,7 @@ Acls all(Shape shape) {
     return Acls{}.with(std::move(out));
 }
 
-/// Each time on another topic by another client, so that little of it is in the processor's cache.
+/// Every iteration uses another topic and client, so that little is in the CPU cache.
 void decide(benchmark::State& state) {
     const auto shape = static_cast<Shape>(state.range(0));
     const Authorizer authorizer({.super_users = {"User:admin"}, .allow_if_no_acl = false},

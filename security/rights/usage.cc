@@ -25,10 +25,10 @@ Usage::Measured Usage::measured(base::InstantMs now) const {
         amount += window.amount;
         oldest = std::min(oldest, window.start);
     }
-    // Windows in which nothing was used count too: a client that begins may not seem fast.
+    // Unused windows count too, so that a new client does not appear fast.
     const int64_t missing = windows_.count - 1 - (now - oldest) / windows_.ms;
     const int64_t ms = now - oldest + std::max<int64_t>(missing, 0) * windows_.ms;
-    // Where only one window counts, none of it may have gone by.
+    // With a single window, no time may have elapsed yet.
     return {amount, std::max<int64_t>(ms, 1)};
 }
 
@@ -40,7 +40,7 @@ double Usage::per_second(base::InstantMs now) const {
 int64_t Usage::throttle_ms(double limit, base::InstantMs now) const {
     const double rate = per_second(now);
     if (rate <= limit) return 0;
-    constexpr double most = INT32_MAX;  // as responses tell it
+    constexpr double most = INT32_MAX;  // the range of throttle_time_ms
     return std::llround(
         std::min((rate - limit) / limit * static_cast<double>(measured(now).ms), most));
 }
@@ -51,10 +51,10 @@ double Usage::most_at_once(double limit) const {
 
 namespace {
 
-constexpr int64_t kPartition = 1'000'000;  // in the bucket, as rates have fractions
+constexpr int64_t kPartition = 1'000'000;  // bucket units per partition: rates are fractional
 
 int64_t filled(double partitions_per_s) {
-    constexpr double most = 1'000'000;  // is no limit, and neither is what can't be counted
+    constexpr double most = 1'000'000;  // effectively unlimited, and avoids overflow
     return std::max<int64_t>(std::llround(std::min(partitions_per_s, most) * kPartition), 1);
 }
 

@@ -13,26 +13,25 @@ struct Windows {
     int64_t ms = 1000;
 };
 
-/// What is used a second of something that has a quota, as Kafka measures it: over the last
-/// windows, the present one included. Limits are told each time, so that a changed one holds at
-/// once.
+/// Measures a rate for a quota as Kafka does: over the most recent windows, including the current
+/// one. The limit is passed to each call, so a changed limit applies immediately.
 class Usage {
   public:
     explicit Usage(Windows windows = {}) : windows_(windows) {}
 
-    /// A negative amount takes back what was counted, as of a fetch that is answered empty.
+    /// A negative amount undoes earlier usage, as for a fetch that gets an empty response.
     void add(double amount, base::InstantMs now);
     double per_second(base::InstantMs now) const;
-    /// How long the client has to pause to come down to the limit; 0: it keeps to it.
+    /// How long the client must pause to fall back to the limit; 0 if it is within the limit.
     int64_t throttle_ms(double limit, base::InstantMs now) const;
-    /// The most that can be used at once without a pause. A fetch is cut to it: one that is larger
-    /// would be refused for ever (KAFKA-9677).
+    /// The largest amount that can be used in one step without throttling. Fetches are capped at
+    /// this size, as a larger one would be throttled forever (KAFKA-9677).
     double most_at_once(double limit) const;
 
   private:
     struct Window {
         base::InstantMs start = 0;
-        base::InstantMs last = 0;  // when something was added
+        base::InstantMs last = 0;  // the time of the last add()
         double amount = 0;
     };
     struct Measured {
@@ -42,20 +41,20 @@ class Usage {
     Measured measured(base::InstantMs now) const;
 
     Windows windows_;
-    std::vector<Window> kept_;  // a ring, with one more than are counted
+    std::vector<Window> kept_;  // a ring with one more window than is counted
     size_t present_ = 0;
 };
 
-/// controller_mutation_rate: a bucket of partitions to create or delete. A request is let through
-/// while something is left, however much it takes, so that large ones can pass at all (KIP-599).
+/// controller_mutation_rate: a token bucket of partitions to create or delete. A request of any
+/// size is admitted while the balance is positive, so that large ones can pass at all (KIP-599).
 class Mutations {
   public:
     explicit Mutations(double partitions_per_s, Windows windows = {});
 
     void set_rate(double partitions_per_s, base::InstantMs now);
-    /// How long to wait before it is tried again, in ms; 0: it may go, and is counted.
+    /// Charges the request and returns 0 if it is admitted; otherwise returns the ms to wait.
     int64_t ask(int64_t partitions, base::InstantMs now);
-    /// Of versions that know no refusal: counts it, and returns how long the client has to pause.
+    /// For request versions that can't be rejected: charges it, and returns the throttle time.
     int64_t spend(int64_t partitions, base::InstantMs now);
 
   private:

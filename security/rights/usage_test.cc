@@ -37,7 +37,7 @@ TEST(Usage, OverTheLimitIsMadeUpForByAPause) {
     usage.add(15'000, start);
     EXPECT_EQ(usage.throttle_ms(1500, start), 0);
     EXPECT_EQ(usage.throttle_ms(1000, start), 5'000);
-    // A changed limit holds at once (KAFKA-9658).
+    // A changed limit applies immediately (KAFKA-9658).
     EXPECT_EQ(usage.throttle_ms(500, start), 20'000);
 }
 

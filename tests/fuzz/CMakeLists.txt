@@ -1,8 +1,8 @@
-# The targets that need more than one layer below; the others lie beside what they test. Fuzz targets
-# take clang's libFuzzer; ./dev fuzz builds and runs them.
+# Fuzz targets that span layers; the others are beside the code they test. They need clang's libFuzzer; ./dev fuzz
+# builds and runs them.
 option(MOLDAU_FUZZ "Build the fuzz targets, with clang" OFF)
 if(MOLDAU_FUZZ)
-    # What is under test is compiled once more, so that it reports what it covers.
+    # The code under test is compiled again, with coverage instrumentation.
     function(fuzz_target name)
         cmake_parse_arguments(arg "" "" "SOURCES;DEPS" ${ARGN})
         list(TRANSFORM arg_SOURCES PREPEND ${CMAKE_SOURCE_DIR}/)
@@ -48,7 +48,7 @@ if(MOLDAU_FUZZ)
         DEPS moldau_proto moldau_base)
 endif()
 
-# What fuzzing found is tried again in every test run, with any compiler.
+# Every test run replays the corpus, with any compiler.
 foreach(pair broker_request=broker metadata_rows=quorum group_records=groups identity=identity
              metadata_records=metadata properties=config
              meta_properties=broker raft_message=quorum replication_message=replication_streams)

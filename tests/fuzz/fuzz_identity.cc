@@ -1,7 +1,7 @@
-// What strangers and users hand to security/identity/. The first byte says which part reads the
-// rest: k a key store, s a log-in by SCRAM, b one by OAUTHBEARER, w a set of keys and a token, c
-// the claims of a token that is signed, r mapping rules and a subject, j JAAS text, p a log-in by
-// PLAIN. Lines separate several. It is refused with a message, or makes sense; nobody gets in
+// Fuzzes the parsers of security/identity/. The first byte selects what the rest is: k a key store,
+// s a SCRAM login, b an OAUTHBEARER login, w a key set and a token, c the claims of a signed token,
+// r mapping rules and a subject, j JAAS text, p a PLAIN login. Newlines separate multiple parts.
+// Input must be rejected with a message or give a consistent result, and no login may succeed
 // without a secret.
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
@@ -79,7 +79,7 @@ void verify_token(std::string_view lines) {
 
 unsigned char* octets_of(std::string& s) { return reinterpret_cast<unsigned char*>(s.data()); }
 
-/// Signs what the fuzzer could not.
+/// Signs the claims, since the fuzzer can't produce a valid signature.
 class Issuer {
   public:
     Issuer() : key_(EVP_RSA_gen(2048)) {

@@ -1,5 +1,5 @@
-// lab_report_of DIRECTORY: writes there the report of the run that standard input has, as
-// report.json has it.
+// lab_report_of DIRECTORY: reads a run in the format of report.json from standard input, and writes
+// its report to DIRECTORY.
 #include <cstdio>
 #include <iostream>
 #include <iterator>

@@ -1,4 +1,4 @@
-// What tools for administration ask, beside topics and configs.
+// Requests of admin tools, other than those for topics and configs.
 #include "kafka/messages/alter_replica_log_dirs.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/create_acls.h"
@@ -33,7 +33,7 @@ using kafka::ErrorCode;
 
 class AdminTest : public NodeTest {
   protected:
-    /// Commits a position, as soon as the group's coordinator is there.
+    /// Commits an offset, retrying until the group's coordinator is ready.
     void commit(const std::string& group, const std::string& topic) {
         kafka::FindCoordinatorRequest find;
         find.coordinator_keys = {group};
@@ -101,7 +101,7 @@ TEST_F(AdminTest, ThereAreNoTransactions) {
     EXPECT_EQ(described.transaction_states.at(0).error_code, ErrorCode::transactional_id_not_found);
 }
 
-/// librdkafka asks in version 2, and tells the application only of errors of authorization.
+/// librdkafka uses version 2, and reports only authorization errors to the application.
 TEST_F(AdminTest, TransactionalProducersAreToldWhichLevelTheyNeed) {
     kafka::UpdateFeaturesRequest older;
     older.feature_updates = {

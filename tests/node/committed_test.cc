@@ -1,4 +1,4 @@
-// What consumers with isolation.level=read_committed get.
+// Fetches with isolation.level=read_committed.
 #include "kafka/messages/describe_producers.h"
 #include "kafka/messages/list_offsets.h"
 #include "tests/node/transactional.h"
@@ -85,9 +85,9 @@ TEST_F(CommittedTest, WhatWasAbortedLongAgoIsTold) {
     producer.end(false);
     producer.put("b");
     producer.end(true);
-    read(committed(3, 20'000));  // until the last marker is there
+    read(committed(3, 20'000));  // waits for the last marker
     stop();
-    start();  // from now on it is in the store
+    start();  // the aborted transaction now comes from the store
     const auto got = read(committed(0));
     EXPECT_EQ(got.aborted_transactions, (Aborted{{first, 0}}));
     EXPECT_EQ(got.last_stable_offset, 4);

@@ -1,4 +1,4 @@
-// What clients get of compacted topics.
+// Compacted topics as clients see them.
 #include "kafka/messages/delete_records.h"
 #include "kafka/messages/incremental_alter_configs.h"
 #include "tests/node/transactional.h"
@@ -61,8 +61,8 @@ class CompactedTest : public NodeTest {
     }
 };
 
-/// All that may be read of the first partition is removed, as it has no keys. For a client that
-/// gets no further there, each fetch begins with the empty batch that is left.
+/// Compaction removes all readable records of the first partition, as they have no keys. For a
+/// client that is stuck there, every fetch begins with the remaining empty batch.
 TEST_F(CompactedTest, APartitionWithoutRecordsKeepsBackNoOther) {
     create_topic("t", 2, {{"segment.bytes", "1024"}, {"retention.ms", "-1"}});
     const std::string large(900, 'x');  // a segment each
@@ -89,7 +89,7 @@ TEST_F(CompactedTest, APartitionWithoutRecordsKeepsBackNoOther) {
     EXPECT_EQ(values_in(partitions.at(1).records->bytes()), std::vector<std::string>{large});
 }
 
-/// The Reader of kafka-go panics at two in a row.
+/// kafka-go's Reader panics on two consecutive empty batches.
 TEST_F(CompactedTest, NoEmptyBatchIsSentBeforeALaterRecord) {
     create_topic("t", 1, {{"segment.bytes", "1024"}, {"retention.ms", "-1"}});
     const std::string large(900, 'x');  // a segment each
@@ -106,7 +106,7 @@ TEST_F(CompactedTest, NoEmptyBatchIsSentBeforeALaterRecord) {
     }
 }
 
-/// As the log advises where a segment is corrupt and no other replica has it.
+/// The broker's log recommends this if a segment is corrupt and no other replica has it.
 TEST_F(CompactedTest, RecordsCanBeDeletedWhileThePolicyHasDelete) {
     create_topic("t", 1, {{"retention.ms", "-1"}});
     for (const char* value : {"a", "b"}) put(value, 0);

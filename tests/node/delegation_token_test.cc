@@ -1,4 +1,4 @@
-// A client gets a delegation token, and others log in with it until it is gone.
+// A client creates a delegation token, and others log in with it until it expires.
 #include "absl/strings/escaping.h"
 #include "kafka/messages/create_delegation_token.h"
 #include "kafka/messages/expire_delegation_token.h"

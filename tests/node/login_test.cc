@@ -1,4 +1,4 @@
-// What a listener with SASL lets through, and when.
+// The requests that a SASL listener accepts before and after authentication.
 #include <span>
 #include <thread>
 
@@ -16,7 +16,7 @@ using kafka::ErrorCode;
 
 class LoginTest : public NodeTest {
   protected:
-    /// Each test starts it anew, with these settings and its own.
+    /// Each test restarts the node, with these settings plus its own.
     LoginTest() {
         stop();
         settings_.listeners.front().protocol = config::Protocol::sasl_plaintext;
@@ -46,7 +46,7 @@ class LoginTest : public NodeTest {
     static size_t brokers(Peer& peer) {
         return peer.call<kafka::MetadataResponse>(kafka::MetadataRequest{}, 12).brokers.size();
     }
-    /// As clients send it after a handshake of version 0.
+    /// Writes a token without a request header, as clients do after SaslHandshake version 0.
     static void write_alone(Peer& peer, const std::string& text) {
         base::Bytes frame(4);
         base::store_be(frame.data(), static_cast<int32_t>(text.size()));

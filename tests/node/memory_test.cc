@@ -1,4 +1,4 @@
-// Requests and replies that need more memory than there is, and clients that hold it.
+// Requests and responses that exceed the memory budget, and clients that hold on to memory.
 #include <grpcpp/grpcpp.h>
 
 #include <thread>

@@ -87,13 +87,14 @@ TEST_F(SecurityTest, AclsAreCreatedDescribedAndDeleted) {
         EXPECT_EQ(result.error_code, ErrorCode::none);
     EXPECT_EQ(acls(), 2u);
     kafka::DeleteAclsRequest remove;
-    remove.filters = {{2, "orders", 2, std::nullopt, std::nullopt, 1, 1}};  // all that match it
+    // all ACLs that apply to it
+    remove.filters = {{2, "orders", 2, std::nullopt, std::nullopt, 1, 1}};
     const auto removed = client().call<kafka::DeleteAclsResponse>(remove, 3);
     EXPECT_EQ(removed.filter_results.at(0).matching_acls.size(), 2u);
     EXPECT_EQ(acls(), 0u);
 }
 
-// KIP-525 tells what a topic was created with.
+// KIP-525: the response contains the configs of the new topic.
 TEST_F(SecurityTest, ConfigsOfANewTopicAreForThoseWhoMaySeeThem) {
     stop();
     settings_.authorizer.emplace().allow_if_no_acl = true;

@@ -13,10 +13,10 @@
 
 namespace tests {
 
-/// A transactional producer, as its requests are. By default of version 2 (KIP-890).
+/// Sends the requests of a transactional producer, by default with transaction version 2 (KIP-890).
 class Transactional {
   public:
-    /// `peer` outlives it.
+    /// `peer` must outlive this object.
     explicit Transactional(Peer& peer) : peer_(peer) {
         kafka::FindCoordinatorRequest find;
         find.key_type = 1;
@@ -40,7 +40,7 @@ class Transactional {
         });
         EXPECT_EQ(error, kafka::ErrorCode::none);
     }
-    /// Writes to the topic t; `with_id`: the request names its transactional id.
+    /// Produces to topic t. With `with_id`, the request includes the transactional id.
     kafka::ErrorCode put(const std::string& value, kafka::Version version = 12,
                          int32_t partition = 0, bool with_id = true) {
         kafka::BatchBuilder builder({.producer_id = id,
@@ -69,7 +69,7 @@ class Transactional {
                 .partition_error_code;
         });
     }
-    /// The markers come behind the answer.
+    /// The markers are written after the response.
     kafka::ErrorCode end(bool commit, kafka::Version version = 5) {
         const kafka::EndTxnRequest request{.transactional_id = transactional_id_,
                                            .producer_id = id.value,
@@ -88,7 +88,7 @@ class Transactional {
     int32_t sequence = 0;
 
   private:
-    /// Until it is no passing error.
+    /// Repeats `attempt` while it returns a retriable error.
     template <class Ask>
     static kafka::ErrorCode patiently(Ask ask) {
         using kafka::ErrorCode;

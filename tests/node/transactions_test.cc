@@ -11,7 +11,7 @@ class TransactionsTest : public NodeTest {
   protected:
     TransactionsTest() { create_topic("t", 2); }
 
-    /// What a consumer of committed records gets of a partition, aborted records among it.
+    /// The values that a read_committed fetch returns, including those of aborted records.
     std::vector<std::string> stable(int32_t partition, int64_t from, size_t records) {
         auto request = fetch("t", partition, from, 5000);
         request.isolation_level = 1;
@@ -45,7 +45,7 @@ TEST_F(TransactionsTest, ANewClientsPartitionsAreAddedByItsRecords) {
     EXPECT_EQ(producer.end(false, 5), ErrorCode::none);
 }
 
-/// Flink's committer uses the writer's producer id and epoch on a connection of its own.
+/// Flink's committer uses the writer's producer id and epoch on a separate connection.
 TEST_F(TransactionsTest, AConnectionOlderThanTheWritersMayCommit) {
     auto newer = connect();
     Transactional writer(newer);
@@ -72,7 +72,7 @@ TEST_F(TransactionsTest, AnOlderClientsPartitionsMustBeInItsTransaction) {
     EXPECT_EQ(stable(1, 2, 1), (std::vector<std::string>{"b"}));
 }
 
-/// As Kafka's tools do for all brokers.
+/// Sets the cluster-wide default, as Kafka's tools do.
 TEST_F(TransactionsTest, VerificationMayEndAtRunTime) {
     EXPECT_EQ(producer.put("a", 9), ErrorCode::invalid_txn_state);
     constexpr int8_t of_brokers = 4;
@@ -114,7 +114,7 @@ TEST_F(TransactionsTest, OneRequestHasBatchesOfOneProducer) {
         EXPECT_EQ(partition.error_code, ErrorCode::invalid_producer_id_mapping);
 }
 
-/// As `kafka-transactions abort` does where no coordinator knows of the transaction.
+/// `kafka-transactions abort` does this if no coordinator knows the transaction.
 TEST_F(TransactionsTest, AnOperatorsMarkerEndsWhatIsOpen) {
     EXPECT_EQ(producer.put("a", 12), ErrorCode::none);
     kafka::WriteTxnMarkersRequest request;

@@ -1,5 +1,5 @@
-# The replica core against the controller's real decisions: that spans folders, so it is here.
-# Not linked to the core, as the mutants have another.
+# Runs the replica core against the controller's real decisions, so it spans folders. The parts are not linked to the
+# core, because the mutants use a modified copy of it.
 add_library(replica_sim_parts OBJECT
     sim/cluster.cc sim/ghost.cc sim/log.cc sim/metadata.cc
     sim/simulation.cc sim/simulation_damage.cc sim/simulation_faults.cc sim/simulation_links.cc)
@@ -10,7 +10,7 @@ target_link_libraries(replica_sim_parts PUBLIC moldau_options moldau_sim moldau_
 add_executable(replica_sim replica_sim.cc)
 target_link_libraries(replica_sim PRIVATE replica_sim_parts moldau_replica)
 set(seeds ${MOLDAU_SEEDS})
-# Those that found something.
+# Seeds that have found a bug.
 foreach(seed 10653 11693 20933 31779 32912 40965 48622 155370 158745 824 2360 6296
              7183 89581 98504)
     list(APPEND seeds --seeds ${seed})
@@ -22,7 +22,7 @@ moldau_test(replica_stories_test
     DEPS replica replica_sim_parts
     LABELS sim)
 
-# The core once more, with faults that can be switched on; see mutants/mutants.txt.
+# A copy of the core with faults that can be switched on; see mutants/mutants.txt.
 moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/replication/replica replica
     follower.cc in_sync.cc leader.cc replica.cc report.cc)
 moldau_test(replica_mutants_test

@@ -1,5 +1,5 @@
-# The simulation once more, with faults in the controller's election by logs. This copy takes the place of the
-# library's, which is an object of its own there.
+# The same simulation, with faults in the controller's election by logs. The mutated copy replaces the library's, which
+# is a separate object file.
 moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/controller controller log_election.cc)
 moldau_test(election_mutants_test
     SOURCES ../mutants/mutants_test.cc ${mutated}

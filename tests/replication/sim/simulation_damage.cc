@@ -1,4 +1,4 @@
-// What happens to the disks of nodes that are down, and the promise that covers it.
+// Damage to the disks of stopped nodes, and the guarantee that covers it.
 #include <algorithm>
 
 #include "tests/replication/sim/simulation.h"
@@ -7,7 +7,7 @@ namespace replica::sim {
 
 namespace {
 
-/// A session, and a few round trips.
+/// A session timeout plus a few round trips.
 constexpr InstantMs kToRecover = 700;
 constexpr InstantMs kToCatchUp = 5'000;
 
@@ -15,7 +15,7 @@ constexpr InstantMs kToCatchUp = 5'000;
 
 void Simulation::harm(Node& node) {
     if (!node.log) return;
-    // Mostly one node at a time, which is what the promise covers.
+    // Usually only one node is damaged at a time, which is what the guarantee covers.
     const bool another = std::ranges::any_of(cluster_->nodes(), [&](const auto& other) {
         return other.second.harmed && other.first != node.id;
     });
@@ -31,16 +31,16 @@ void Simulation::harm(Node& node) {
     }
     const Offset records = node.log->end() - node.log->start();
     const Offset lost = world_.below(1 + (kind == 2 ? records : std::min<Offset>(records, 10)));
-    // A clean stop stores where the log ends.
+    // A clean stop records the log end offset.
     cluster_->damage(node, node.log->end() - lost, node.clean_epoch >= 0 || world_.chance(50));
-    // In the drill only: of a sole complete replica it would take an operator.
+    // Only in the drill: corrupting the only complete replica would need an operator to recover.
     if (!quiet_ || kind != 4) return;
     node.log->corrupt_last_epoch();
-    // Below the recovery point the stored epochs count, not those of the batches.
+    // Below the recovery point, the stored epochs are used instead of those in the batches.
     node.stored_high_watermark = std::min(node.stored_high_watermark, node.log->end() - 1);
 }
 
-/// Copies are taken, and unreadable logs repaired, or replaced where others have everything.
+/// Takes backups, and repairs unreadable logs or replaces them if other replicas are complete.
 void Simulation::look_after_disks() {
     Node& node = any();
     if (!node.log) return;
@@ -56,8 +56,8 @@ void Simulation::look_after_disks() {
     cluster_->reopen(node, spared && world_.chance(70));
 }
 
-/// A healthy cluster under load loses power. One node stays dark, or is damaged and returns at any
-/// time. The others must have a leader soon, and the ghost sees to it that nothing is lost.
+/// A healthy cluster under load loses power. One node stays down, or is damaged and returns at any
+/// time. The others must elect a leader soon, and the ghost checks that nothing is lost.
 void Simulation::drill() {
     const auto replicas = metadata_->row().replicas;
     if (!metadata_->log_reports() || !knobs_.durable || knobs_.unclean || replicas.size() < 3 ||
