@@ -23,7 +23,7 @@ TEST(FileTest, IsReadWhole) {
     EXPECT_FALSE(read_file("/proc/self/stat").value().empty()) << "its size is said to be 0";
 }
 
-TEST(FileTest, ItIsSaidWhyItCantBe) {
+TEST(FileTest, ErrorsNameThePathAndTheCause) {
     EXPECT_EQ(read_file("/none").status(),
               not_found("can't read /none: No such file or directory"));
     EXPECT_EQ(read_file("/").status(), not_found("can't read /: Is a directory"));

@@ -50,30 +50,30 @@ Pieces Pieces::take(size_t size) {
 
 void Pieces::skip(size_t size) {
     while (size > 0) {
-        const size_t here = std::min(first_.size(), size);
-        first_ = first_.subspan(here);
-        size_ -= here;
-        size -= here;
+        const size_t chunk = std::min(first_.size(), size);
+        first_ = first_.subspan(chunk);
+        size_ -= chunk;
+        size -= chunk;
         if (first_.empty()) find_first();
     }
 }
 
 std::optional<uint64_t> take_varint(Pieces& in) {
     std::array<std::byte, 10> bytes{};
-    const size_t most = std::min(bytes.size(), in.size());
-    in.copy(std::span(bytes).first(most));
-    View rest = View(bytes).first(most);
+    const size_t max_bytes = std::min(bytes.size(), in.size());
+    in.copy(std::span(bytes).first(max_bytes));
+    View rest = View(bytes).first(max_bytes);
     const auto value = take_varint(rest, bytes.size());
-    if (value) in.take(most - rest.size());
+    if (value) in.take(max_bytes - rest.size());
     return value;
 }
 
 uint32_t crc32c(Pieces in) {
     uint32_t crc = 0;
     while (!in.empty()) {
-        const auto here = in.first();
-        crc = crc32c_extend(crc, here);
-        in.take(here.size());
+        const auto chunk = in.first();
+        crc = crc32c_extend(crc, chunk);
+        in.take(chunk.size());
     }
     return crc;
 }

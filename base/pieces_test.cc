@@ -11,7 +11,7 @@ namespace base {
 namespace {
 
 /// Splits `text` into pieces of `size` bytes, with empty pieces in between.
-std::vector<View> cut(std::string_view text, size_t size) {
+std::vector<View> split(std::string_view text, size_t size) {
     std::vector<View> out;
     for (size_t at = 0; at < text.size(); at += size) {
         out.push_back(as_bytes(text.substr(at, size)));
@@ -26,10 +26,10 @@ std::string text_of(const Pieces& pieces) {
     return std::string(as_text(out));
 }
 
-TEST(PiecesTest, AreReadAsOneWhereverTheyWereCut) {
+TEST(PiecesTest, ReadsTheSameBytesForAnySplit) {
     const std::string text = "all that was sent";
     for (size_t size = 1; size <= text.size(); ++size) {
-        const auto parts = cut(text, size);
+        const auto parts = split(text, size);
         for (size_t first = 0; first <= text.size(); ++first) {
             Pieces rest{std::span(parts)};
             const Pieces front = rest.take(first);
@@ -40,9 +40,9 @@ TEST(PiecesTest, AreReadAsOneWhereverTheyWereCut) {
     }
 }
 
-TEST(PiecesTest, OneThatIsCutEndsWhereItWasCut) {
+TEST(PiecesTest, ATakenPrefixEndsAtItsSize) {
     const std::string text = "abcdef";
-    const auto parts = cut(text, 2);
+    const auto parts = split(text, 2);
     Pieces rest{std::span(parts)};
     rest.take(1);
     Pieces middle = rest.take(3);
@@ -52,11 +52,11 @@ TEST(PiecesTest, OneThatIsCutEndsWhereItWasCut) {
     EXPECT_TRUE(middle.empty());
 }
 
-TEST(PiecesTest, AVarintMayLieInSeveral) {
+TEST(PiecesTest, AVarintMaySpanPieces) {
     Bytes bytes;
     put_varint(bytes, 300'000);
     bytes.push_back(std::byte{7});
-    const auto parts = cut(as_text(bytes), 1);
+    const auto parts = split(as_text(bytes), 1);
     Pieces rest{std::span(parts)};
     EXPECT_EQ(take_varint(rest), 300'000u);
     EXPECT_EQ(rest.size(), 1u);

@@ -5,7 +5,7 @@
 namespace base {
 namespace {
 
-TEST(ThrottleTest, LetsThroughWhatItsRateAllows) {
+TEST(ThrottleTest, LimitsThroughputToItsRate) {
     Throttle throttle;
     EXPECT_EQ(throttle.wait_ms(5'000), 0) << "no bound";
     throttle.set_rate(1000, 5'000);

@@ -18,7 +18,7 @@ class TrustedTime {
     /// Smaller jumps are accepted immediately: what they delete would soon be deleted anyway.
     static constexpr InstantMs small_jump_ms = 60'000;
     /// A gap between two readings counts at most this much towards `confirm_ms`.
-    static constexpr InstantMs longest_gap_ms = 60'000;
+    static constexpr InstantMs max_gap_ms = 60'000;
 
     TrustedTime() = default;
     /// `known` is a time that was trusted before this process started.
@@ -34,7 +34,7 @@ class TrustedTime {
     };
     std::optional<TimestampMs> trusted_;
     std::optional<Reading> last_;
-    InstantMs seen_ms_ = 0;  // how long the wall clock has been ahead without another jump
+    InstantMs ahead_ms_ = 0;  // how long the wall clock has been ahead without another jump
 };
 
 }  // namespace base

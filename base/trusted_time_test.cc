@@ -5,119 +5,119 @@
 namespace base {
 namespace {
 
-constexpr TimestampMs began = 1'700'000'000'000;
+constexpr TimestampMs start_time = 1'700'000'000'000;
 constexpr InstantMs minute = 60'000;
 constexpr InstantMs hour = 60 * minute;
 constexpr InstantMs day = 24 * hour;
 
 /// Both clocks, read every five seconds as a broker does.
 struct Clocks {
-    void pass(InstantMs ms) {
+    void advance(InstantMs ms) {
         for (const InstantMs until = now + ms; now < until;) {
             now += 5000;
-            read = time.read(now, right() + off);
+            read = time.read(now, true_time() + offset);
         }
     }
-    TimestampMs right() const { return began + now; }
+    TimestampMs true_time() const { return start_time + now; }
     /// The difference between the trusted time and the true time.
-    InstantMs error() const { return read - right(); }
+    InstantMs error() const { return read - true_time(); }
 
     TrustedTime time;
     InstantMs now = 0;
-    InstantMs off = 0;
+    InstantMs offset = 0;
     TimestampMs read = 0;
 };
 
 TEST(TrustedTime, IsTheWallClockAsLongAsThatIsSteady) {
     Clocks clocks;
-    clocks.pass(day);
+    clocks.advance(day);
     EXPECT_EQ(clocks.error(), 0);
     for (const InstantMs correction : {-300, 100, 30'000}) {
-        clocks.off = correction;
-        clocks.pass(5000);
+        clocks.offset = correction;
+        clocks.advance(5000);
         EXPECT_EQ(clocks.error(), correction);
     }
 }
 
-TEST(TrustedTime, AJumpThatGoesBackWasNone) {
+TEST(TrustedTime, IgnoresABriefForwardJump) {
     Clocks clocks;
-    clocks.pass(hour);
-    clocks.off = 10 * day;
-    clocks.pass(10'000);
+    clocks.advance(hour);
+    clocks.offset = 10 * day;
+    clocks.advance(10'000);
     EXPECT_EQ(clocks.error(), 0);
-    clocks.off = 0;
-    clocks.pass(5000);
+    clocks.offset = 0;
+    clocks.advance(5000);
     EXPECT_EQ(clocks.error(), 0);
 }
 
-TEST(TrustedTime, AJumpThatLastsIsBelieved) {
+TEST(TrustedTime, AcceptsALastingJump) {
     Clocks clocks;
-    clocks.pass(hour);
-    clocks.off = 10 * day;
-    clocks.pass(59 * minute);
+    clocks.advance(hour);
+    clocks.offset = 10 * day;
+    clocks.advance(59 * minute);
     EXPECT_EQ(clocks.error(), 0);
-    clocks.pass(2 * minute);
+    clocks.advance(2 * minute);
     EXPECT_EQ(clocks.error(), 10 * day);
 }
 
-TEST(TrustedTime, ASecondJumpHasToLastAsLong) {
+TEST(TrustedTime, ASecondJumpRestartsTheConfirmation) {
     Clocks clocks;
-    clocks.pass(hour);
-    clocks.off = 10 * day;
-    clocks.pass(50 * minute);
-    clocks.off = 20 * day;
-    clocks.pass(50 * minute);
+    clocks.advance(hour);
+    clocks.offset = 10 * day;
+    clocks.advance(50 * minute);
+    clocks.offset = 20 * day;
+    clocks.advance(50 * minute);
     EXPECT_EQ(clocks.error(), 0);
-    clocks.pass(11 * minute);
+    clocks.advance(11 * minute);
     EXPECT_EQ(clocks.error(), 20 * day);
 }
 
-TEST(TrustedTime, WhoWasStoppedHasSeenNothingMeanwhile) {
+TEST(TrustedTime, APausedProcessDoesNotConfirmAJump) {
     Clocks clocks;
-    clocks.pass(hour);
-    clocks.off = 10 * day;
-    clocks.pass(5000);
+    clocks.advance(hour);
+    clocks.offset = 10 * day;
+    clocks.advance(5000);
     clocks.now += 5 * hour;  // the process was paused, the machine was not
-    clocks.pass(5000);
+    clocks.advance(5000);
     EXPECT_EQ(clocks.error(), 0);
 }
 
-TEST(TrustedTime, ASuspendedMachineIsBelievedAfterAWhile) {
+TEST(TrustedTime, AcceptsTheJumpAfterASuspend) {
     Clocks clocks;
-    clocks.pass(hour);
-    clocks.off = 7 * day;  // the monotonic clock was paused too
-    clocks.pass(hour + minute);
+    clocks.advance(hour);
+    clocks.offset = 7 * day;  // the monotonic clock was paused too
+    clocks.advance(hour + minute);
     EXPECT_EQ(clocks.error(), 7 * day);
 }
 
-TEST(TrustedTime, FollowsBackAtOnceAndAheadAgainAfterAWhile) {
+TEST(TrustedTime, FollowsBackwardImmediatelyAndForwardAfterADelay) {
     Clocks clocks;
-    clocks.pass(hour);
-    clocks.off = -10 * day;
-    clocks.pass(5000);
+    clocks.advance(hour);
+    clocks.offset = -10 * day;
+    clocks.advance(5000);
     EXPECT_EQ(clocks.error(), -10 * day);
-    clocks.off = 0;
-    clocks.pass(5000);
+    clocks.offset = 0;
+    clocks.advance(5000);
     EXPECT_EQ(clocks.error(), -10 * day);
-    clocks.pass(hour + minute);
+    clocks.advance(hour + minute);
     EXPECT_EQ(clocks.error(), 0);
 }
 
-TEST(TrustedTime, AStartGoesOnFromWhatWasKnownBefore) {
+TEST(TrustedTime, ResumesFromTheLastTrustedTime) {
     Clocks clocks;
-    clocks.time = TrustedTime(began - 30'000);
-    clocks.off = 10 * day;
-    clocks.pass(5000);
+    clocks.time = TrustedTime(start_time - 30'000);
+    clocks.offset = 10 * day;
+    clocks.advance(5000);
     EXPECT_LT(clocks.error(), 0) << "a clock that is wrong from the start";
-    clocks.off = 0;
-    clocks.pass(5000);
+    clocks.offset = 0;
+    clocks.advance(5000);
     EXPECT_EQ(clocks.error(), 0);
 
     Clocks after_a_week;
-    after_a_week.time = TrustedTime(began - 7 * day);
-    after_a_week.pass(50 * minute);
+    after_a_week.time = TrustedTime(start_time - 7 * day);
+    after_a_week.advance(50 * minute);
     EXPECT_LT(after_a_week.error(), -6 * day);
-    after_a_week.pass(11 * minute);
+    after_a_week.advance(11 * minute);
     EXPECT_EQ(after_a_week.error(), 0);
 }
 

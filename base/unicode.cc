@@ -40,20 +40,21 @@ void append_utf8(std::string& out, uint32_t c) {
 bool valid_utf8(std::string_view s) {
     for (size_t i = 0; i < s.size();) {
         auto lead = static_cast<uint8_t>(s[i++]);
-        int more = lead < 0x80       ? 0
-                   : lead >> 5 == 6  ? 1
-                   : lead >> 4 == 14 ? 2
-                   : lead >> 3 == 30 ? 3
-                                     : -1;
-        if (more < 0 || s.size() - i < static_cast<size_t>(more)) return false;
-        uint32_t c = more == 0 ? lead : lead & (0x3fu >> more);
-        for (int k = 0; k < more; ++k) {
+        int trailing = lead < 0x80       ? 0
+                       : lead >> 5 == 6  ? 1
+                       : lead >> 4 == 14 ? 2
+                       : lead >> 3 == 30 ? 3
+                                         : -1;
+        if (trailing < 0 || s.size() - i < static_cast<size_t>(trailing)) return false;
+        uint32_t c = trailing == 0 ? lead : lead & (0x3fu >> trailing);
+        for (int k = 0; k < trailing; ++k) {
             auto next = static_cast<uint8_t>(s[i++]);
             if (next >> 6 != 2) return false;
             c = c << 6 | (next & 0x3f);
         }
-        constexpr uint32_t kLeast[] = {0, 0x80, 0x800, 0x10000};
-        if (c < kLeast[more] || c > 0x10ffff || (c >= 0xd800 && c <= 0xdfff)) return false;
+        constexpr uint32_t kMinCodePoint[] = {0, 0x80, 0x800, 0x10000};
+        if (c < kMinCodePoint[trailing] || c > 0x10ffff || (c >= 0xd800 && c <= 0xdfff))
+            return false;
     }
     return true;
 }
@@ -73,11 +74,12 @@ std::string as_utf8(std::string_view file) {
     std::string out;
     for (size_t at = 0; at + 1 < file.size(); at += 2) {
         const uint32_t high = unit(at);
-        const bool two = high >= 0xd800 && high <= 0xdbff && at + 3 < file.size() &&
-                         unit(at + 2) >= 0xdc00 && unit(at + 2) <= 0xdfff;
+        const bool is_pair = high >= 0xd800 && high <= 0xdbff && at + 3 < file.size() &&
+                             unit(at + 2) >= 0xdc00 && unit(at + 2) <= 0xdfff;
         if (at == 0 && high == mark) continue;
-        append_utf8(out, two ? 0x10000 + ((high - 0xd800) << 10) + (unit(at + 2) - 0xdc00) : high);
-        if (two) at += 2;
+        append_utf8(out,
+                    is_pair ? 0x10000 + ((high - 0xd800) << 10) + (unit(at + 2) - 0xdc00) : high);
+        if (is_pair) at += 2;
     }
     if (file.size() % 2 != 0) out += '\xff';
     return out;

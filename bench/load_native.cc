@@ -28,23 +28,23 @@ class NativeProducer final : public Producer {
 
   private:
     /// Blocks until the client's buffer has space.
-    bool take(std::string_view key, std::string_view value, Clock::time_point due) override {
+    bool try_send(std::string_view key, std::string_view value, Clock::time_point due) override {
         moldau::Message message{.value = value};
         if (key.data() != nullptr) message.key = key;
         try {
             client_.send(options_.topic, message, [this, due](const moldau::Delivery& delivery) {
-                answered(due, delivery.error == nullptr ? nullptr : delivery.error->what());
+                on_delivery(due, delivery.error == nullptr ? nullptr : delivery.error->what());
             });
-        } catch (const moldau::Error& why) {
-            fail(why.what());
+        } catch (const moldau::Error& exception) {
+            fail(exception.what());
         }
         return true;
     }
     void flush() override {
         try {
             client_.flush(std::chrono::minutes(1));
-        } catch (const moldau::Error& why) {
-            fail(why.what());
+        } catch (const moldau::Error& exception) {
+            fail(exception.what());
         }
     }
 
@@ -96,8 +96,8 @@ std::unique_ptr<Producer> native_producer(const Options& options, const Window& 
 Report native_consume(const Options& options) {
     try {
         return read_all(options);
-    } catch (const moldau::Error& why) {
-        fail(why.what());
+    } catch (const moldau::Error& exception) {
+        fail(exception.what());
     }
 }
 

@@ -49,11 +49,11 @@ class RdProducer final : public Producer {
         const Clock::time_point due{
             Clock::duration(static_cast<int64_t>(reinterpret_cast<intptr_t>(message->_private)))};
         const bool failed = message->err != RD_KAFKA_RESP_ERR_NO_ERROR;
-        static_cast<RdProducer*>(self)->answered(due,
-                                                 failed ? rd_kafka_err2str(message->err) : nullptr);
+        static_cast<RdProducer*>(self)->on_delivery(
+            due, failed ? rd_kafka_err2str(message->err) : nullptr);
     }
 
-    bool take(std::string_view key, std::string_view value, Clock::time_point due) override {
+    bool try_send(std::string_view key, std::string_view value, Clock::time_point due) override {
         const auto error = rd_kafka_producev(
             client_.get(), RD_KAFKA_V_TOPIC(options_.topic.c_str()),
             RD_KAFKA_V_PARTITION(RD_KAFKA_PARTITION_UA), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
@@ -102,7 +102,7 @@ void Producer::run() {
     flush();
 }
 
-void Producer::answered(Clock::time_point due, const char* error) {
+void Producer::on_delivery(Clock::time_point due, const char* error) {
     const auto now = Clock::now();
     const std::lock_guard lock(mutex_);
     if (error != nullptr) {
@@ -128,7 +128,7 @@ bool Producer::send(Payloads& payloads, int64_t record, Clock::time_point due) {
     const uint64_t number = options_.keys > 0 ? key_of(record, options_.keys) : 0;
     std::string_view key;
     if (options_.keys > 0) key = {reinterpret_cast<const char*>(&number), sizeof number};
-    return take(key, {value, payloads.size()}, due);
+    return try_send(key, {value, payloads.size()}, due);
 }
 
 void Producer::send_as_acknowledged() {

@@ -26,8 +26,8 @@ using identity::Hash;
 /// Reads the same --set options as librdkafka.
 cli::Access access_of(const Options& options) {
     std::map<std::string, std::string, std::less<>> set;
-    for (const std::string& one : options.set)
-        set.insert(absl::StrSplit(one, absl::MaxSplits('=', 1)));
+    for (const std::string& entry : options.set)
+        set.insert(absl::StrSplit(entry, absl::MaxSplits('=', 1)));
     auto access = cli::parse_access(
         [&set](std::string_view name) -> std::optional<std::string> {
             const auto found = set.find(name);
@@ -50,16 +50,17 @@ class Visits {
     }
 
     void run(Clock::time_point begin, Clock::time_point end) {
-        for (size_t turn = 0; Clock::now() < end; ++turn) {
-            const auto came = Clock::now();
-            const base::Status status = visit(brokers_[turn % brokers_.size()]);
-            const auto went = Clock::now();
+        for (size_t attempt = 0; Clock::now() < end; ++attempt) {
+            const auto started = Clock::now();
+            const base::Status status = visit(brokers_[attempt % brokers_.size()]);
+            const auto finished = Clock::now();
             if (!status.ok()) {
                 if (report_.errors++ == 0) report_.first_error = base::message(status);
-            } else if (went >= begin && went <= end) {
+            } else if (finished >= begin && finished <= end) {
                 ++report_.records;
                 report_.latency_us.add(static_cast<uint64_t>(
-                    std::chrono::duration_cast<std::chrono::microseconds>(went - came).count()));
+                    std::chrono::duration_cast<std::chrono::microseconds>(finished - started)
+                        .count()));
             }
         }
     }
@@ -76,53 +77,55 @@ class Visits {
     base::Status log_in(cli::Connection& to, cli::Deadline deadline) {
         kafka::SaslHandshakeRequest request;
         request.mechanism = "SCRAM-SHA-256";
-        ASSIGN_OR_RETURN(const auto answer,
+        ASSIGN_OR_RETURN(const auto response,
                          to.call<kafka::SaslHandshakeResponse>(request, deadline));
-        if (answer.error_code != kafka::ErrorCode::none)
-            return cli::failure(answer.error_code, {}, "SCRAM-SHA-256");
+        if (response.error_code != kafka::ErrorCode::none)
+            return cli::failure(response.error_code, {}, "SCRAM-SHA-256");
         const std::string bare = absl::StrCat("n=", access_.user, ",r=", cli::random_secret());
-        ASSIGN_OR_RETURN(const std::string first, say(to, "n,," + bare, deadline));
+        ASSIGN_OR_RETURN(const std::string first, authenticate(to, "n,," + bare, deadline));
         const std::string final = "c=biws," + first.substr(0, first.find(','));
         const std::string client_key = identity::hmac(Hash::sha256, salted(first), "Client Key");
         std::string proof = identity::hmac(Hash::sha256, identity::digest(Hash::sha256, client_key),
                                            absl::StrCat(bare, ",", first, ",", final));
         for (size_t i = 0; i < proof.size(); ++i)
             proof[i] = static_cast<char>(proof[i] ^ client_key[i]);
-        return say(to, absl::StrCat(final, ",p=", absl::Base64Escape(proof)), deadline).status();
+        return authenticate(to, absl::StrCat(final, ",p=", absl::Base64Escape(proof)), deadline)
+            .status();
     }
 
     /// `first` is the server's first message: "r=NONCE,s=SALT,i=ITERATIONS".
     const std::string& salted(const std::string& first) {
-        const std::string by = first.substr(std::min(first.find(",s="), first.size()));
-        if (by != salted_by_) {
-            const std::vector<std::string> parts = absl::StrSplit(by, absl::MaxSplits(',', 2));
+        const std::string parameters = first.substr(std::min(first.find(",s="), first.size()));
+        if (parameters != salted_for_) {
+            const std::vector<std::string> parts =
+                absl::StrSplit(parameters, absl::MaxSplits(',', 2));
             std::string salt;
             int iterations = 0;
             if (parts.size() != 3 || !absl::Base64Unescape(parts[1].substr(2), &salt) ||
                 !absl::SimpleAtoi(parts[2].substr(2), &iterations))
                 fail("not an answer of SCRAM: " + first);
-            salted_ = identity::stretched(Hash::sha256, access_.secret, salt, iterations);
-            salted_by_ = by;
+            salted_ = identity::pbkdf2(Hash::sha256, access_.secret, salt, iterations);
+            salted_for_ = parameters;
         }
         return salted_;
     }
 
-    static base::Result<std::string> say(cli::Connection& to, const std::string& text,
-                                         cli::Deadline deadline) {
+    static base::Result<std::string> authenticate(cli::Connection& to, const std::string& text,
+                                                  cli::Deadline deadline) {
         kafka::SaslAuthenticateRequest request;
         const base::View bytes = base::as_bytes(text);
         request.auth_bytes.assign(bytes.begin(), bytes.end());
-        ASSIGN_OR_RETURN(const auto answer,
+        ASSIGN_OR_RETURN(const auto response,
                          to.call<kafka::SaslAuthenticateResponse>(request, deadline));
-        if (answer.error_code != kafka::ErrorCode::none)
-            return cli::failure(answer.error_code, answer.error_message, "the log-in fails");
-        return std::string(base::as_text(answer.auth_bytes));
+        if (response.error_code != kafka::ErrorCode::none)
+            return cli::failure(response.error_code, response.error_message, "the log-in fails");
+        return std::string(base::as_text(response.auth_bytes));
     }
 
     std::vector<cli::Endpoint> brokers_;
     cli::Access access_;
     bool log_in_;
-    std::string salted_, salted_by_;
+    std::string salted_, salted_for_;
     Report report_;
 };
 
@@ -137,10 +140,10 @@ Report visit(const Options& options, bool log_in) {
     std::vector<Visits> visits(static_cast<size_t>(options.producers),
                                Visits(options, access, log_in));
     std::vector<std::thread> threads;
-    for (Visits& one : visits) threads.emplace_back([&, begin, end] { one.run(begin, end); });
+    for (Visits& client : visits) threads.emplace_back([&, begin, end] { client.run(begin, end); });
     for (std::thread& thread : threads) thread.join();
     Report out;
-    for (const Visits& one : visits) out.add(one.report());
+    for (const Visits& client : visits) out.add(client.report());
     out.seconds = options.seconds;
     return out;
 }

@@ -29,11 +29,11 @@ class Producer {
   protected:
     /// Passes a record to the client, which later calls on_delivery() from any thread. Returns
     /// false if the client's buffer is full. A null `key` means no key.
-    virtual bool take(std::string_view key, std::string_view value, Clock::time_point due) = 0;
+    virtual bool try_send(std::string_view key, std::string_view value, Clock::time_point due) = 0;
     /// Waits for all deliveries.
     virtual void flush() = 0;
     /// `error` is null if the record was acknowledged.
-    void answered(Clock::time_point due, const char* error);
+    void on_delivery(Clock::time_point due, const char* error);
 
     const Options& options_;
 

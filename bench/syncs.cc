@@ -66,7 +66,7 @@ class Logs {
             base::Bytes bytes = batch_;
             CHECK(log->append(bytes, 0, 1).ok());
         }
-        const auto began = Clock::now();
+        const auto start = Clock::now();
         std::vector<storage::Sync> syncs;
         for (auto& log : logs_) syncs.push_back(*log->take_sync());
         const bool together = shared_ && std::ranges::all_of(syncs, [&](const storage::Sync& s) {
@@ -77,10 +77,10 @@ class Logs {
         } else {
             run_each(syncs);
         }
-        const auto took = Clock::now() - began;
+        const auto elapsed = Clock::now() - start;
         for (size_t i = 0; i < logs_.size(); ++i) logs_[i]->synced(syncs[i], base::ok());
         write_back_if_due();
-        return took;
+        return elapsed;
     }
 
   private:
@@ -91,9 +91,9 @@ class Logs {
     storage::Journal* share(SyncMethod method) {
         if (method == SyncMethod::partition) return nullptr;
         if (method == SyncMethod::filesystem) {
-            auto way = storage::sync_by_volume(*disk_, folder_);
-            CHECK(way.ok()) << way.status();
-            shared_ = *std::move(way);
+            auto volume_sync = storage::sync_by_volume(*disk_, folder_);
+            CHECK(volume_sync.ok()) << volume_sync.status();
+            shared_ = *std::move(volume_sync);
             return nullptr;
         }
         const auto directory = [this](const base::TopicPartition& id) { return directory_of(id); };

@@ -186,7 +186,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "`sasl.enabled.mechanisms` defaults to SCRAM, and OAUTHBEARER never accepts unsigned "
              "tokens. Nodes authenticate to each other by certificate only",
      .why = "There is no Kerberos, and an unsigned token proves nothing",
-     .test = "security/identity/jwt_test.cc::TokensWithoutASignatureAreNeverTaken"},
+     .test = "security/identity/jwt_test.cc::RejectsUnsignedTokens"},
     {.name = "token-clock-skew",
      .what = "A token that has expired by less than `sasl.oauthbearer.clock.skew.seconds` gives a "
              "session for the rest of that time, not one that is over at once",
@@ -199,7 +199,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "revoked-credentials",
      .what = "Deleting a user or a delegation token closes its connections",
      .why = "Access ends at once",
-     .test = "tests/node/delegation_token_test.cc::OutlivesAStartButNotItsEnd"},
+     .test = "tests/node/delegation_token_test.cc::SurvivesARestartButNotExpiry"},
     {.name = "acl-checks",
      .what =
          "The controller checks a request by the `super.users` of the client's broker, which has "

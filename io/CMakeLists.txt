@@ -5,12 +5,9 @@ moldau_library(io
     DEPS base Boost::headers Threads::Threads)
 
 moldau_test(io_test
-    SOURCES
-        disk_test.cc file_watch_test.cc host_test.cc listener_test.cc
-        memory_budget_test.cc memory_queue_test.cc posix_disk_test.cc
-        process_test.cc removed_files_test.cc run_on_test.cc shard_test.cc
-        socket_test.cc turns_test.cc volatile_bytes_test.cc
-    APART descriptors_test.cc memory_disk_test.cc
+    SOURCES descriptors_test.cc disk_test.cc file_watch_test.cc host_test.cc listener_test.cc memory_budget_test.cc
+            memory_disk_test.cc memory_queue_test.cc posix_disk_test.cc process_test.cc removed_files_test.cc
+            run_on_test.cc shard_test.cc socket_test.cc turns_test.cc volatile_bytes_test.cc
     DEPS io
     THREADS)
 

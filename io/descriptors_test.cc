@@ -3,24 +3,13 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <functional>
-
+#include "io/child_fixture.h"
 #include "io/posix_disk.h"
 
 namespace io {
 namespace {
-
-/// Runs `body` in a child process, whose limits are its own, and returns its result.
-int in_child(const std::function<int()>& body) {
-    const pid_t child = ::fork();
-    if (child == 0) ::_exit(body());
-    int status = 0;
-    EXPECT_EQ(::waitpid(child, &status, 0), child);
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
 
 void set_limit(rlim_t soft, rlim_t hard) {
     const rlimit limit{soft, hard};

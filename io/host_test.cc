@@ -36,7 +36,7 @@ TEST_F(CpuLimit, OfAContainerWithVersion2) {
     EXPECT_EQ(limit(), 1.5);
 }
 
-TEST_F(CpuLimit, TheLeastOfAllGroupsAbove) {
+TEST_F(CpuLimit, IsTheMinimumOfAllAncestorGroups) {
     write("proc/self/cgroup", "0::/system.slice/moldau.service");
     write("sys/fs/cgroup/system.slice/moldau.service/cpu.max", "max 100000");
     write("sys/fs/cgroup/system.slice/cpu.max", "200000 100000");

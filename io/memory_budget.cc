@@ -16,13 +16,13 @@ MemoryHold MemoryBudget::reserve(size_t bytes) {
 std::unique_ptr<MemoryBudget::Wait> MemoryBudget::wait(size_t bytes, Shard& shard,
                                                        Granted granted) {
     auto waiter = std::make_shared<Waiter>(Waiter{shard, std::move(granted)});
-    Queue::Place place = 0;
+    Queue::Ticket ticket = 0;
     {
         const std::scoped_lock lock(mutex_);
         ++waiting_;
-        place = queue_.add(waiter, MemoryRules::kib(bytes), monotonic_clock());
+        ticket = queue_.add(waiter, MemoryRules::kib(bytes), monotonic_clock());
     }
-    auto wait = std::make_unique<Wait>(*this, std::move(waiter), place);
+    auto wait = std::make_unique<Wait>(*this, std::move(waiter), ticket);
     grant();
     return wait;
 }
@@ -39,11 +39,11 @@ void MemoryHold::shrink(size_t bytes) {
     if (budget_ != nullptr && kib < kib_) budget_->shrink(std::exchange(kib_, kib), kib);
 }
 
-void MemoryBudget::give_up(Waiter& waiter, Queue::Place place) {
-    waiter.given_up = true;
+void MemoryBudget::cancel(Waiter& waiter, Queue::Ticket ticket) {
+    waiter.cancelled = true;
     {
         const std::scoped_lock lock(mutex_);
-        if (!queue_.remove(place)) return;
+        if (!queue_.remove(ticket)) return;
         --waiting_;
     }
     grant();  // later waiters may fit now
@@ -55,7 +55,7 @@ void MemoryBudget::grant() {
         if (waiter == nullptr) return;
         auto& shard = waiter->shard;
         shard.post([waiter = std::move(waiter), hold = std::move(hold)]() mutable {
-            if (!waiter->given_up) waiter->granted(std::move(hold));
+            if (!waiter->cancelled) waiter->granted(std::move(hold));
         });
     }
 }
@@ -71,7 +71,7 @@ std::pair<std::shared_ptr<MemoryBudget::Waiter>, MemoryHold> MemoryBudget::take_
     } while (!used_.compare_exchange_weak(use, rules_.with(use, next->kib)));
     const uint32_t kib = next->kib;
     auto waiter = next->waiter;
-    queue_.remove(next->place);
+    queue_.remove(next->ticket);
     --waiting_;
     total_kib_.fetch_add(kib, std::memory_order_relaxed);
     return {std::move(waiter), MemoryHold(*this, kib)};

@@ -50,15 +50,15 @@ class MemoryBudget {
     /// A pending reservation, cancelled on destruction.
     class Wait {
       public:
-        Wait(MemoryBudget& budget, std::shared_ptr<Waiter> waiter, Queue::Place place)
-            : budget_(budget), waiter_(std::move(waiter)), place_(place) {}
+        Wait(MemoryBudget& budget, std::shared_ptr<Waiter> waiter, Queue::Ticket ticket)
+            : budget_(budget), waiter_(std::move(waiter)), ticket_(ticket) {}
         Wait(const Wait&) = delete;
-        ~Wait() { budget_.give_up(*waiter_, place_); }
+        ~Wait() { budget_.cancel(*waiter_, ticket_); }
 
       private:
         MemoryBudget& budget_;
         const std::shared_ptr<Waiter> waiter_;
-        const Queue::Place place_;
+        const Queue::Ticket ticket_;
     };
     using Granted = base::Function<void(MemoryHold)>;
 
@@ -81,12 +81,12 @@ class MemoryBudget {
     struct Waiter {
         Shard& shard;
         Granted granted;
-        bool given_up = false;  // accessed only on `shard`
+        bool cancelled = false;  // accessed only on `shard`
     };
 
     /// A `to_kib` of 0 releases the whole reservation.
     void shrink(uint32_t from_kib, uint32_t to_kib);
-    void give_up(Waiter&, Queue::Place);
+    void cancel(Waiter&, Queue::Ticket);
     void grant();
     std::pair<std::shared_ptr<Waiter>, MemoryHold> take_next();
 

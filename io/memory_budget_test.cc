@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t mib = 1 << 20;
 
-TEST(MemoryBudget, GrantsLaterWhatDoesNotFitNow) {
+TEST(MemoryBudget, GrantsAWaitingReservationAfterARelease) {
     FakeShards shards;
     MemoryBudget budget(64 * mib);
     auto held = budget.reserve(50 * mib);
@@ -34,7 +34,7 @@ TEST(MemoryBudget, GrantsLaterWhatDoesNotFitNow) {
     EXPECT_EQ(budget.used(), 0u);
 }
 
-TEST(MemoryBudget, AWaitThatIsGivenUpLeavesNothingBehind) {
+TEST(MemoryBudget, ACancelledWaitLeaksNothing) {
     FakeShards shards;
     MemoryBudget budget(64 * mib);
     auto held = budget.reserve(50 * mib);
@@ -49,7 +49,7 @@ TEST(MemoryBudget, AWaitThatIsGivenUpLeavesNothingBehind) {
     EXPECT_EQ(budget.used(), 0u);
 }
 
-TEST(MemoryBudget, ReleasesWhatAHoldIsShrunkBy) {
+TEST(MemoryBudget, ShrinkingAHoldReleasesMemory) {
     MemoryBudget budget(64 * mib);
     auto hold = budget.reserve(60 * mib);
     hold.shrink(mib);

@@ -26,14 +26,14 @@ struct MemoryUse {
 class MemoryRules {
   public:
     explicit MemoryRules(size_t bytes)
-        : limit_(kib(bytes)), for_small_(std::max(1u, limit_ / 8)), most_small_(limit_ / 32) {}
+        : limit_(kib(bytes)), small_reserve_(std::max(1u, limit_ / 8)), max_small_(limit_ / 32) {}
 
     static uint32_t kib(size_t bytes) {
-        constexpr size_t most = std::numeric_limits<uint32_t>::max() / 2;
-        return static_cast<uint32_t>(std::min((bytes + 1023) / 1024, most));
+        constexpr size_t max_kib = std::numeric_limits<uint32_t>::max() / 2;
+        return static_cast<uint32_t>(std::min((bytes + 1023) / 1024, max_kib));
     }
     size_t size() const { return size_t{limit_} << 10; }
-    bool small(uint32_t kib) const { return kib <= most_small_; }
+    bool small(uint32_t kib) const { return kib <= max_small_; }
     MemoryUse with(MemoryUse use, uint32_t kib) const {
         (small(kib) ? use.small : use.large) += kib;
         return use;
@@ -45,20 +45,20 @@ class MemoryRules {
 
     /// Whether the reservation at the head of the queue fits.
     bool fits(MemoryUse use, uint32_t kib) const {
-        const bool in_all = use.all() + kib <= limit_;
-        if (small(kib)) return in_all;
-        const bool among_large = use.large == 0 || use.large + kib <= limit_ - for_small_;
-        return among_large && (in_all || use.small <= for_small_);
+        const bool fits_total = use.all() + kib <= limit_;
+        if (small(kib)) return fits_total;
+        const bool fits_large = use.large == 0 || use.large + kib <= limit_ - small_reserve_;
+        return fits_large && (fits_total || use.small <= small_reserve_);
     }
     /// Whether a small reservation may overtake large ones that have waited longer.
     bool fits_beside_large(MemoryUse use, uint32_t kib) const {
-        return use.small + kib <= for_small_;
+        return use.small + kib <= small_reserve_;
     }
 
   private:
     const uint32_t limit_;
-    const uint32_t for_small_;
-    const uint32_t most_small_;
+    const uint32_t small_reserve_;
+    const uint32_t max_small_;
 };
 
 /// Reservations that wait for a budget. Each is granted whole, so none holds a part while it waits
@@ -70,9 +70,9 @@ class MemoryRules {
 template <class Waiter>
 class MemoryQueue {
   public:
-    using Place = uint64_t;
+    using Ticket = uint64_t;
     struct Entry {
-        Place place;
+        Ticket ticket;
         uint32_t kib = 0;
         base::InstantMs since = 0;
         Waiter waiter;
@@ -80,20 +80,20 @@ class MemoryQueue {
 
     explicit MemoryQueue(const MemoryRules& rules) : rules_(rules) {}
 
-    Place add(Waiter waiter, uint32_t kib, base::InstantMs now) {
+    Ticket add(Waiter waiter, uint32_t kib, base::InstantMs now) {
         ++last_;
         waiting_.emplace(last_, Entry{last_, std::max(kib, 1u), now, std::move(waiter)});
         return last_;
     }
     /// Returns whether the entry was still queued.
-    bool remove(Place place) { return waiting_.erase(place) > 0; }
+    bool remove(Ticket ticket) { return waiting_.erase(ticket) > 0; }
     /// The reservation to grant now, or null. It stays queued until remove().
     const Entry* next(MemoryUse use, base::InstantMs now) const {
         const Entry *first = nullptr, *first_small = nullptr;
         const auto prefer = [now](const Entry*& to, const Entry& entry) {
             if (to == nullptr || before(entry, *to, now)) to = &entry;
         };
-        for (const auto& [place, entry] : waiting_) {
+        for (const auto& [ticket, entry] : waiting_) {
             prefer(first, entry);
             if (rules_.small(entry.kib)) prefer(first_small, entry);
         }
@@ -107,13 +107,13 @@ class MemoryQueue {
 
     static bool before(const Entry& a, const Entry& b, base::InstantMs now) {
         const auto waited_a = now - a.since, waited_b = now - b.since;
-        if (std::max(waited_a, waited_b) >= overdue_ms) return a.place < b.place;
+        if (std::max(waited_a, waited_b) >= overdue_ms) return a.ticket < b.ticket;
         return (waited_a + 1) * b.kib > (waited_b + 1) * a.kib;
     }
 
     const MemoryRules rules_;
-    std::map<Place, Entry> waiting_;
-    Place last_ = 0;
+    std::map<Ticket, Entry> waiting_;
+    Ticket last_ = 0;
 };
 
 }  // namespace io

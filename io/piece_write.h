@@ -16,18 +16,18 @@ class PieceWrite {
   public:
     PieceWrite(std::vector<Piece> pieces, base::Function<void(base::Status)> done)
         : pieces_(std::move(pieces)), done_(std::move(done)) {
-        settle();
+        skip_sent();
     }
 
     bool finished() const { return next_ == pieces_.size(); }
     base::Function<void(base::Status)> take_done() { return std::move(done_); }
 
   protected:
-    static base::Status shorter(const FileRange& range) {
+    static base::Status truncated_error(const FileRange& range) {
         return base::data_loss(range.file->path() + ": shorter than the part to send");
     }
     /// Skips and releases the pieces that are fully sent.
-    void settle() {
+    void skip_sent() {
         while (!finished() && sent_ == size_of(pieces_[next_])) {
             pieces_[next_++] = base::Slice();
             sent_ = 0;

@@ -3,12 +3,12 @@
 
 #include <gmock/gmock.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <filesystem>
 
+#include "io/child_fixture.h"
 #include "io/errno_status.h"
 
 namespace io {
@@ -27,15 +27,6 @@ class PosixDiskTest : public testing::Test {
     std::unique_ptr<Disk> disk_;
     std::string root_;
 };
-
-/// Runs `body` in a child process and returns its result.
-int in_child(const std::function<int()>& body) {
-    pid_t child = ::fork();
-    if (child == 0) ::_exit(body());
-    int status = 0;
-    EXPECT_EQ(::waitpid(child, &status, 0), child);
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
 
 TEST_F(PosixDiskTest, AnAppendCutShortByTheSystemGoesOnAndThenSaysWhy) {
     // A limit on the file's size lets a write through in part, as a full disk does.

@@ -24,7 +24,7 @@ namespace {
 constexpr uint64_t step_bytes = 8 << 20;
 
 /// On each file system, removed files may hold the descriptor limit divided by this.
-constexpr uint64_t share_of_descriptors = 16;
+constexpr uint64_t descriptor_share_divisor = 16;
 
 /// Whether this is the file's only open descriptor in any process. The kernel grants a write lease
 /// only in that case.
@@ -42,7 +42,7 @@ uint64_t shorten(const Descriptor& file, uint64_t size) {
     return ::ftruncate(file.get(), static_cast<off_t>(left)) == 0 ? left : 0;
 }
 
-uint64_t free_bytes_beside(const Descriptor& file) {
+uint64_t file_system_free_bytes(const Descriptor& file) {
     struct statvfs info {};
     return ::fstatvfs(file.get(), &info) == 0 ? info.f_bavail * info.f_frsize : 0;
 }
@@ -50,10 +50,10 @@ uint64_t free_bytes_beside(const Descriptor& file) {
 }  // namespace
 
 std::chrono::microseconds pause_between_steps(uint64_t waiting, uint64_t free) {
-    constexpr std::chrono::microseconds longest = std::chrono::milliseconds(100);
-    constexpr std::chrono::microseconds for_all = std::chrono::seconds(30);
+    constexpr std::chrono::microseconds max_pause = std::chrono::milliseconds(100);
+    constexpr std::chrono::microseconds max_total = std::chrono::seconds(30);
     if (free < waiting) return std::chrono::microseconds::zero();
-    return std::min(longest, for_all / std::max<int64_t>(1, waiting / step_bytes));
+    return std::min(max_pause, max_total / std::max<int64_t>(1, waiting / step_bytes));
 }
 
 /// The removed files of one file system, freed one after another.
@@ -72,7 +72,7 @@ class RemovedFiles::Queue {
     /// Closes the file immediately if the queue is full.
     void add(Descriptor file, uint64_t size) {
         const std::lock_guard lock(mutex_);
-        if (files_.size() >= descriptor_limit() / share_of_descriptors) return;
+        if (files_.size() >= descriptor_limit() / descriptor_share_divisor) return;
         files_.push_back({std::move(file), size});
         waiting_ += size;
         changed_.notify_one();
@@ -106,7 +106,7 @@ class RemovedFiles::Queue {
         uint64_t size = removed.size;
         while (size > 0) {
             const uint64_t left = shorten(removed.file, size);
-            if (!pause_after(size - left, free_bytes_beside(removed.file))) return;
+            if (!pause_after(size - left, file_system_free_bytes(removed.file))) return;
             size = left;
         }
     }

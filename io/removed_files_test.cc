@@ -60,7 +60,7 @@ class RemovedFilesTest : public testing::Test {
         return out;
     }
     /// Waits for the condition; returns false after ten seconds.
-    static bool comes(const std::function<bool()>& state) {
+    static bool eventually(const std::function<bool()>& state) {
         for (int i = 0; i < 10'000 && !state(); ++i) std::this_thread::sleep_for(milliseconds(1));
         return state();
     }
@@ -69,7 +69,7 @@ class RemovedFilesTest : public testing::Test {
         const uint64_t before = removed_bytes();
         make("another", medium);
         EXPECT_TRUE(disk_->remove(at("another")).ok());
-        EXPECT_TRUE(comes([&] { return removed_bytes() <= before; }));
+        EXPECT_TRUE(eventually([&] { return removed_bytes() <= before; }));
     }
 
     const fs::path root_ =
@@ -104,7 +104,7 @@ TEST_F(RemovedFilesTest, HoweverAFileIsRemovedItsSpaceIsFreedInSteps) {
     for (const auto& [name, remove] : ways) {
         disk_ = posix_disk();  // frees the rest of the previous file
         remove();
-        EXPECT_TRUE(comes([&] {
+        EXPECT_TRUE(eventually([&] {
             const uint64_t left = removed_bytes();
             return left > 0 && left < large;
         })) << name;
@@ -115,7 +115,7 @@ TEST_F(RemovedFilesTest, AllSpaceIsFreedInTheEnd) {
     make("f", medium);
     EXPECT_TRUE(disk_->remove(at("f")).ok());
     EXPECT_FALSE(disk_->exists(at("f")));
-    EXPECT_TRUE(comes([&] { return removed_bytes() == 0; }));
+    EXPECT_TRUE(eventually([&] { return removed_bytes() == 0; }));
 }
 
 TEST_F(RemovedFilesTest, AReaderStillReadsEverything) {
@@ -127,7 +127,7 @@ TEST_F(RemovedFilesTest, AReaderStillReadsEverything) {
     EXPECT_EQ(text(**reader, 0, 5), "begin");
     EXPECT_EQ(text(**reader, medium - 3, 3), "end");
     reader->reset();
-    EXPECT_TRUE(comes([&] { return removed_bytes() == 0; }));
+    EXPECT_TRUE(eventually([&] { return removed_bytes() == 0; }));
 }
 
 TEST_F(RemovedFilesTest, AFileWithAnotherNameIsLeftAlone) {
@@ -138,7 +138,7 @@ TEST_F(RemovedFilesTest, AFileWithAnotherNameIsLeftAlone) {
     EXPECT_EQ(fs::file_size(at("copy")), medium);
 }
 
-TEST_F(RemovedFilesTest, WhatALinkLeadsToIsNotRemovedWithIt) {
+TEST_F(RemovedFilesTest, RemovingASymlinkKeepsItsTarget) {
     make("f", medium);
     fs::create_directory_symlink(root_ / "partition", root_ / "link");
     EXPECT_TRUE(disk_->remove_all(root_ / "link").ok());
@@ -155,7 +155,7 @@ TEST_F(RemovedFilesTest, AStopDoesNotWaitForTheSteps) {
     EXPECT_EQ(removed_bytes(), 0);
 }
 
-TEST(PauseBetweenSteps, IsShorterWhileMuchWaitsAndNoneWhileSpaceIsShort) {
+TEST(PauseBetweenSteps, ShrinksWithTheBacklogAndIsZeroWhenSpaceIsShort) {
     constexpr uint64_t gib = 1 << 30;
     EXPECT_EQ(pause_between_steps(0, 0), milliseconds(100));
     EXPECT_EQ(pause_between_steps(gib, 100 * gib), milliseconds(100));

@@ -27,12 +27,12 @@ class SilentPort {
     }
 
     /// Lets the kernel complete connections, as it does for a paused process.
-    void take_connections() { CHECK(::listen(socket_.get(), 8) == 0); }
+    void start_listening() { CHECK(::listen(socket_.get(), 8) == 0); }
     /// The next connection; a closed descriptor if none arrives within 20 s.
     Descriptor accept() const {
         pollfd waiting{.fd = socket_.get(), .events = POLLIN, .revents = 0};
-        const bool came = ::poll(&waiting, 1, 20'000) == 1;
-        return Descriptor(came ? ::accept(socket_.get(), nullptr, nullptr) : -1);
+        const bool ready = ::poll(&waiting, 1, 20'000) == 1;
+        return Descriptor(ready ? ::accept(socket_.get(), nullptr, nullptr) : -1);
     }
 
     uint16_t number() const { return number_; }

@@ -57,7 +57,7 @@ base::Result<uint64_t> Outgoing::send(int socket, uint64_t most) {
     auto sent = range->file->descriptor() >= 0 ? send_file(socket, *range, most)
                                                : send_buffered(socket, *range);
     if (sent.ok()) sent_ += *sent;
-    settle();
+    skip_sent();
     return sent;
 }
 
@@ -77,7 +77,7 @@ base::Result<uint64_t> Outgoing::send_memory(int socket) {
     int more = at < pieces_.size() ? MSG_MORE : 0;
     ssize_t n = ::sendmsg(socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT | more);
     if (n < 0) return would_block_or("send");
-    for (auto left = static_cast<uint64_t>(n); left > 0; settle()) {
+    for (auto left = static_cast<uint64_t>(n); left > 0; skip_sent()) {
         uint64_t taken = std::min(left, size_of(pieces_[next_]) - sent_);
         sent_ += taken;
         left -= taken;
@@ -90,7 +90,7 @@ base::Result<uint64_t> Outgoing::send_file(int socket, const FileRange& range, u
     size_t count = std::min(range.size - sent_, most);
     ssize_t n = ::sendfile(socket, range.file->descriptor(), &offset, count);
     if (n < 0) return would_block_or("send file");
-    if (n == 0) return shorter(range);
+    if (n == 0) return truncated_error(range);
     return static_cast<uint64_t>(n);
 }
 
@@ -98,7 +98,7 @@ base::Result<uint64_t> Outgoing::send_buffered(int socket, const FileRange& rang
     if (buffered_.empty()) {
         buffer_.resize(std::min(range.size - sent_, kBufferBytes));
         ASSIGN_OR_RETURN(size_t read, range.file->read_at(range.position + sent_, buffer_));
-        if (read == 0) return shorter(range);
+        if (read == 0) return truncated_error(range);
         buffered_ = std::span(buffer_).first(read);
     }
     ssize_t n = ::send(socket, buffered_.data(), buffered_.size(), MSG_NOSIGNAL | MSG_DONTWAIT);

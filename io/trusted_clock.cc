@@ -15,7 +15,7 @@ struct TrustedClock {
     bool read = false;
 };
 
-TrustedClock& of_process() {
+TrustedClock& process_clock() {
     static TrustedClock clock;
     return clock;
 }
@@ -23,14 +23,14 @@ TrustedClock& of_process() {
 }  // namespace
 
 base::TimestampMs trusted_clock() {
-    auto& clock = of_process();
+    auto& clock = process_clock();
     const std::lock_guard lock(clock.mutex);
     clock.read = true;
     return clock.time.read(monotonic_clock(), wall_clock());
 }
 
 void resume_trusted_clock(base::TimestampMs known) {
-    auto& clock = of_process();
+    auto& clock = process_clock();
     const std::lock_guard lock(clock.mutex);
     if (!clock.read) clock.time = base::TrustedTime(known);
 }

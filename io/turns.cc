@@ -47,13 +47,13 @@ TurnTime LongestTurn::at(Time now) const {
     return longest;
 }
 
-TimedTurn::TimedTurn() : began_(std::chrono::steady_clock::now()) {
-    if (began_ - thread_turns.cpu_read_at >= turn_resolution) thread_turns.read_cpu(began_);
+TimedTurn::TimedTurn() : start_(std::chrono::steady_clock::now()) {
+    if (start_ - thread_turns.cpu_read_at >= turn_resolution) thread_turns.read_cpu(start_);
 }
 
 TimedTurn::~TimedTurn() {
     const auto now = std::chrono::steady_clock::now();
-    const std::chrono::nanoseconds elapsed = now - began_;
+    const std::chrono::nanoseconds elapsed = now - start_;
     if (elapsed < turn_resolution) return;
     const auto cpu_before = thread_turns.cpu;
     thread_turns.read_cpu(now);

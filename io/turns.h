@@ -39,7 +39,7 @@ class TimedTurn {
     TimedTurn& operator=(const TimedTurn&) = delete;
 
   private:
-    LongestTurn::Time began_;
+    LongestTurn::Time start_;
 };
 
 /// The calling thread's longest recent turn. Turns under a millisecond count as 0.

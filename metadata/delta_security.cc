@@ -36,7 +36,7 @@ base::Status Delta::set_scram_credential(const v1::ScramCredential& r) {
 
 base::Status Delta::set_acl(const v1::Acl& r) {
     auto acl = *acl_of(r);
-    if (const auto why = rights::why_invalid(acl); !why.empty())
+    if (const auto why = rights::validation_error(acl); !why.empty())
         return invalid_security_record(why);
     acls_[std::move(acl)] = !r.removed();
     other_ = true;

@@ -18,7 +18,7 @@ struct Mutant {
 /// Tests a simulation: each mutant must be noticed by its seed or script, which must pass without
 /// the mutant. `active` selects the enabled mutant, counting from 1; 0 is none. `run` returns the
 /// violation that it found. With `--seeds A..B`, prints the first seed that notices each mutant.
-void expect_noticed(const std::vector<Mutant>&, int& on,
+void expect_noticed(const std::vector<Mutant>&, int& active,
                     Function<std::optional<std::string>(const Mutant&)> run);
 
 }  // namespace base::sim

@@ -104,7 +104,7 @@ base::Result<identity::Token> IssuerKeys::verify(std::string_view token) {
     return out;
 }
 
-identity::BeginMechanism IssuerKeys::logins() {
+identity::MechanismFactory IssuerKeys::logins() {
     return [this] {
         return identity::bearer(
             identity::BearerServer([this](std::string_view token) { return verify(token); }));

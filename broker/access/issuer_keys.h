@@ -27,7 +27,7 @@ class IssuerKeys {
     ~IssuerKeys();
 
     /// The mechanism may be used on any thread. This object must outlive its log-ins.
-    identity::BeginMechanism logins();
+    identity::MechanismFactory logins();
 
   private:
     IssuerKeys(JwksEndpoint, const config::ListenerView&);

@@ -25,7 +25,7 @@ const ScramCredential* credential(const metadata::ScramUser& user, Hash hash) {
 /// The data from which credentials for unknown users are faked, so that they resemble real ones.
 struct Known {
     Users users;  // from which the fields below were derived
-    std::set<identity::ScramLooks> looks;
+    std::set<identity::ScramParameters> looks;
     std::string first_key;  // empty if no user has this mechanism
 
     void look_at(const Users& now, Hash hash) {
@@ -37,7 +37,7 @@ struct Known {
             const auto* one = credential(*user, hash);
             if (one == nullptr) continue;
             if (looks.empty()) first_key = one->server_key;
-            looks.insert(identity::looks_of(*one));
+            looks.insert(identity::scram_parameters_of(*one));
         }
     }
     /// A value that all nodes share and, once there are users, no client knows.
@@ -54,8 +54,8 @@ std::string scram_random() {
     return {random.data(), random.size()};
 }
 
-identity::BeginMechanism scram_logins(Hash hash, const Access::GetImage& image,
-                                      std::string token_key) {
+identity::MechanismFactory scram_logins(Hash hash, const Access::GetImage& image,
+                                        std::string token_key) {
     return [hash, image, known = std::make_shared<Known>(),
             tokens = std::make_shared<Tokens>(hash, std::move(token_key))] {
         const auto now = image();

@@ -9,7 +9,7 @@ std::string scram_random();
 
 /// The SCRAM mechanism for the image's users and delegation tokens. The secrets of tokens are
 /// derived from `token_key`.
-identity::BeginMechanism scram_logins(identity::Hash, const Access::GetImage&,
-                                      std::string token_key);
+identity::MechanismFactory scram_logins(identity::Hash, const Access::GetImage&,
+                                        std::string token_key);
 
 }  // namespace broker

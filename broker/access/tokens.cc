@@ -25,14 +25,15 @@ ScramCredential Tokens::make(const std::string& id) const {
     return identity::to_credential(
         hash_, absl::Base64Escape(metadata::token_hmac(secret_key_, id)),
         identity::to_salt(identity::hmac(identity::Hash::sha512, secret_key_, salted)),
-        identity::kLeastIterations);
+        identity::kMinIterations);
 }
 
-std::optional<identity::Proven> Tokens::owner(const metadata::Image& image, const std::string& id) {
+std::optional<identity::AuthenticatedUser> Tokens::owner(const metadata::Image& image,
+                                                         const std::string& id) {
     const auto* found = image.delegation_tokens().find(id);
     if (found == nullptr) return std::nullopt;
     const metadata::DelegationToken& token = **found;
-    return identity::Proven{.name = metadata::split_principal(token.owner).second,
+    return identity::AuthenticatedUser{.name = metadata::split_principal(token.owner).second,
                             .until = token.expiry_time,
                             .token = id};
 }

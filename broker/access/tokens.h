@@ -19,7 +19,8 @@ class Tokens {
     std::optional<identity::ScramCredential> credential(const metadata::Image&,
                                                         const std::string& id);
     /// The user that the token authenticates.
-    static std::optional<identity::Proven> owner(const metadata::Image&, const std::string& id);
+    static std::optional<identity::AuthenticatedUser> owner(const metadata::Image&,
+                                                            const std::string& id);
 
   private:
     identity::ScramCredential make(const std::string& id) const;

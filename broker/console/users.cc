@@ -48,9 +48,9 @@ base::Result<AlterUsers> set_password_request(const Body& body) {
     ASSIGN_OR_RETURN(const auto hash, posted_mechanism(body));
     ASSIGN_OR_RETURN(const auto password, body.text("password"));
     upsertion.mechanism = metadata::mechanism_of(hash);
-    upsertion.iterations = identity::kLeastIterations;
+    upsertion.iterations = identity::kMinIterations;
     const auto salt = identity::to_salt(scram_random());
-    const auto salted = identity::stretched(hash, password, salt, upsertion.iterations);
+    const auto salted = identity::pbkdf2(hash, password, salt, upsertion.iterations);
     std::ranges::copy(base::as_bytes(salt), std::back_inserter(upsertion.salt));
     std::ranges::copy(base::as_bytes(salted), std::back_inserter(upsertion.salted_password));
     return request;

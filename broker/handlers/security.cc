@@ -91,7 +91,7 @@ void describe_acls(CallPtr call, kafka::DescribeAclsRequest request,
     const auto filter = filter_of(request);
     auto error = acl_refusal(
         *call, kafka::right(ApiKey::describe_acls, Operation::describe, ResourceType::cluster));
-    if (auto why = rights::why_invalid(filter); !error && !why.empty())
+    if (auto why = rights::validation_error(filter); !error && !why.empty())
         error = Error{ErrorCode::invalid_request, std::move(why)};
     if (error) {
         set_error(response, *error);

@@ -146,7 +146,7 @@ base::Status ClusterMember::connect() {
 
 void ClusterMember::unreachable(const raft::Member& member, quorum::Trouble trouble,
                                 const base::Status& status) {
-    const bool closed = transport::closed_at_once(status);
+    const bool closed = transport::closed_immediately(status);
     if (trouble == quorum::Trouble::distrusted ||
         (closed && ++closings_[member] == kClosingsToTell)) {
         const auto why = base::message(status);

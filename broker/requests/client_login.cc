@@ -16,7 +16,7 @@ using kafka::ErrorCode;
 
 namespace {
 
-Who who_is(const identity::Proven& proven) {
+Who who_is(const identity::AuthenticatedUser& proven) {
     Who who{.principal = "User:" + proven.name, .by_token = !proven.token.empty(), .known = true};
     for (const auto& group : proven.groups) who.groups.push_back("Group:" + group);
     return who;
@@ -44,8 +44,8 @@ ClientLogin::ClientLogin(Local& local, const identity::LoginRules& rules, Passwo
 bool ClientLogin::admits(ApiKey api) {
     if (failed_) return false;
     if (api == ApiKey::sasl_handshake || api == ApiKey::sasl_authenticate) return true;
-    if (login_.serves(io::monotonic_clock())) return true;
-    if (who_ && !login_.under_way()) ++local_.counters.logins.expired;
+    if (login_.is_authenticated(io::monotonic_clock())) return true;
+    if (who_ && !login_.in_progress()) ++local_.counters.logins.expired;
     return !who_ && api == ApiKey::api_versions && !std::exchange(asked_versions_, true);
 }
 
@@ -68,7 +68,7 @@ void ClientLogin::take(std::string_view token, base::Function<void(Outcome)> don
     note_claimed_user(token);
     auto deferred = login_.deferred(token);
     if (!deferred)
-        return done(conclude(login_.answer(token, io::monotonic_clock(), io::wall_clock())));
+        return done(conclude(login_.respond(token, io::monotonic_clock(), io::wall_clock())));
     checked_ = std::move(done);
     check_password(*std::move(deferred));
 }
@@ -101,14 +101,14 @@ ClientLogin::Outcome ClientLogin::password_checked(const std::string& user,
                                   io::wall_clock()));
 }
 
-ClientLogin::Outcome ClientLogin::conclude(base::Result<identity::Login::Answer> answer) {
+ClientLogin::Outcome ClientLogin::conclude(base::Result<identity::Login::Response> answer) {
     if (!answer.ok()) {
         fail(answer.status());
         return kafka::Error{ErrorCode::sasl_authentication_failed,
                             "Authentication failed: " + base::message(answer.status())};
     }
-    if (login_.under_way()) return *std::move(answer);
-    const auto& proven = *login_.who();
+    if (login_.in_progress()) return *std::move(answer);
+    const auto& proven = *login_.user();
     who_ = std::make_shared<const Who>(who_is(proven));
     ++local_.counters.logins.succeeded;
     auto event = audit::login_succeeded({who_->principal, address_, listener_}, mechanism_);
@@ -131,7 +131,7 @@ void ClientLogin::note_claimed_user(std::string_view token) {
 
 bool ClientLogin::user_is_gone() const {
     if (!who_) return false;
-    const auto& proven = *login_.who();
+    const auto& proven = *login_.user();
     if (proven.cluster_user) return !local_.image->scram_users().contains(proven.name);
     return !proven.token.empty() && !local_.image->delegation_tokens().contains(proven.token);
 }

@@ -27,7 +27,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     bool admits(kafka::ApiKey);
     /// SaslHandshake. `headless`: of version 0, after which tokens come without a header.
     kafka::ErrorCode begin(const std::string& mechanism, bool headless);
-    using Outcome = kafka::Outcome<identity::Login::Answer>;
+    using Outcome = kafka::Outcome<identity::Login::Response>;
     /// A token of the client. `done` runs now, or once its password is checked. After a failure the
     /// connection ends; after network_exception without a response, so that the client retries.
     void take(std::string_view token, base::Function<void(Outcome)> done);
@@ -45,7 +45,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
 
     const identity::LoginRules& rules() const { return rules_; }
     /// Whether the next frame is a token and nothing else.
-    bool headless() const { return headless_ && login_.under_way(); }
+    bool headless() const { return headless_ && login_.in_progress(); }
     bool failed() const { return failed_; }
     /// Null: nobody has logged in yet.
     const std::shared_ptr<const Who>& who() const { return who_; }
@@ -55,7 +55,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
   private:
     void check_password(identity::PlainLogin);
     Outcome password_checked(const std::string& user, Passwords::Verdict);
-    Outcome conclude(base::Result<identity::Login::Answer>);
+    Outcome conclude(base::Result<identity::Login::Response>);
     void fail(const base::Status& why);
     void note_claimed_user(std::string_view token);
 

@@ -45,7 +45,7 @@ int64_t ClientUsage::pause_left_ms(rights::Quota quota, const rights::Quotas::Li
 }
 
 double ClientUsage::most_at_once(const rights::Quotas::Limit& limit) const {
-    return rights::Usage(windows_).most_at_once(limit.limit);
+    return rights::Usage(windows_).max_burst(limit.limit);
 }
 
 size_t ClientUsage::size() const {

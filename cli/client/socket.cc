@@ -206,9 +206,9 @@ base::Result<size_t> Socket::receive(base::MutableView to, Deadline deadline) {
 }
 
 base::Status Socket::begin_tls(const io::tls::Context& context, Deadline deadline) {
-    tls_ = io::tls::Session::of_client(context, peer_.host);
+    tls_ = io::tls::Session::for_client(context, peer_.host);
     for (;;) {
-        const auto done = tls_->shake_hands();
+        const auto done = tls_->handshake();
         const base::Status sent = send(tls_->take_output(), deadline);
         if (!done.ok())
             return base::precondition("no secure connection to " + peer_.text() + ": " +

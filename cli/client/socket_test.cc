@@ -41,7 +41,7 @@ TEST(Socket, AnUnknownHostIsUnavailable) {
 
 TEST(Socket, ASilentPeerRunsIntoTheDeadline) {
     io::SilentPort server;
-    server.take_connections();
+    server.start_listening();
     auto socket = Socket::connect(at(server), soon());
     ASSERT_TRUE(socket.ok());
     base::Bytes answer(4);
@@ -52,7 +52,7 @@ TEST(Socket, ASilentPeerRunsIntoTheDeadline) {
 
 TEST(Socket, AClosedConnectionIsUnavailable) {
     io::SilentPort server;
-    server.take_connections();
+    server.start_listening();
     auto socket = Socket::connect(at(server), soon());
     ASSERT_TRUE(socket.ok());
     ASSERT_TRUE(server.accept().is_open());
@@ -62,7 +62,7 @@ TEST(Socket, AClosedConnectionIsUnavailable) {
 
 TEST(Socket, AnInterruptionEndsEveryWait) {
     io::SilentPort server;
-    server.take_connections();
+    server.start_listening();
     auto socket = Socket::connect(at(server), soon());
     ASSERT_TRUE(socket.ok());
     base::Bytes answer(4);

@@ -14,8 +14,8 @@ using testing::HasSubstr;
 
 TEST(Survey, QueriesEachAddressOnceWithinTheTimeout) {
     io::SilentPort one, other;
-    one.take_connections();
-    other.take_connections();
+    one.start_listening();
+    other.start_listening();
     const auto before = std::chrono::steady_clock::now();
     const Survey found = survey({{"127.0.0.1", one.number()},
                                  {"127.0.0.1", 1},

@@ -55,12 +55,12 @@ base::Status set_password(KafkaClient& client, const std::string& user, identity
                           const std::string& password) {
     const std::string salt = identity::to_salt(random_secret());
     const std::string salted =
-        identity::stretched(hash, password, salt, identity::kLeastIterations);
+        identity::pbkdf2(hash, password, salt, identity::kMinIterations);
     AlterCredentials request;
     auto& entry = request.upsertions.emplace_back();
     entry.name = user;
     entry.mechanism = code_of(hash);
-    entry.iterations = identity::kLeastIterations;
+    entry.iterations = identity::kMinIterations;
     const auto bytes_of = [](const std::string& text) {
         const base::View bytes = base::as_bytes(text);
         return base::Bytes(bytes.begin(), bytes.end());

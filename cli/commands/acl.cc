@@ -60,7 +60,7 @@ struct AclAdd {
                 "what on which resource?\nSay --operation, --producer or --consumer, and --topic, "
                 "--group, --transactional-id or --cluster.");
         for (const Acl& acl : acls)
-            if (const std::string reason = rights::why_not_creatable(acl); !reason.empty())
+            if (const std::string reason = rights::creation_error(acl); !reason.empty())
                 return base::invalid(reason);
         warn_of_unlikely_principal(principal);
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));

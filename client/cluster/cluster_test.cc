@@ -72,7 +72,7 @@ TEST(ClusterTest, WhereNobodyAnswersThatIsToldInTime) {
 
 TEST(ClusterTest, AQuestionThatIsGivenUpSaysNothingOfItsBroker) {
     io::SilentPort silent;
-    silent.take_connections();
+    silent.start_listening();
     const io::SilentPort other;
     const auto links =
         std::make_shared<Links>(Addresses(silent.text() + "," + other.text()), nullptr);
@@ -88,7 +88,7 @@ TEST(ClusterTest, AQuestionThatIsGivenUpSaysNothingOfItsBroker) {
 /// However short that was: at the end of its patience, a commit has little time left.
 TEST(ClusterTest, WhatIsNotAnsweredInTimeMayBeDoneLate) {
     io::SilentPort silent;
-    silent.take_connections();
+    silent.start_listening();
     Asking asking(
         std::make_shared<Links>(Addresses(silent.text()), nullptr), std::make_shared<Bell>(),
         {.task = "commit()", .method = method::offset_commit},

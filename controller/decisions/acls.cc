@@ -66,7 +66,7 @@ Decision<kafka::CreateAclsResponse> create_acls(const State& state,
     std::set<rights::Acl> added;
     for (const auto& creation : request.creations) {
         auto acl = acl_to_create(creation);
-        if (auto why = rights::why_not_creatable(acl); !why.empty()) {
+        if (auto why = rights::creation_error(acl); !why.empty()) {
             d.response.results.push_back({ErrorCode::invalid_request, std::move(why)});
             continue;
         }
@@ -96,7 +96,7 @@ Decision<kafka::DeleteAclsResponse> delete_acls(const State& state,
     size_t matches = 0;
     for (const auto& in : request.filters) {
         const auto filter = filter_of(in);
-        if (auto why = rights::why_invalid(filter); !why.empty()) {
+        if (auto why = rights::validation_error(filter); !why.empty()) {
             d.response.filter_results.push_back({ErrorCode::invalid_request, std::move(why), {}});
             continue;
         }

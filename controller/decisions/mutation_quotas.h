@@ -91,7 +91,8 @@ auto decide_within(rights::Mutations& quota, const State& state, const Request& 
     for (const auto& row : rows(decision.response)) {
         if (row.error_code != kafka::ErrorCode::none) continue;
         const auto partitions = mutations(state, request, row);
-        const auto wait = may_refuse ? quota.ask(partitions, now) : quota.spend(partitions, now);
+        const auto wait =
+            may_refuse ? quota.try_spend(partitions, now) : quota.spend(partitions, now);
         if (may_refuse && wait > 0) refused.push_back(take_out(granted, row));
         wait_ms = std::max(wait_ms, wait);
     }

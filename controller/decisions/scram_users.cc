@@ -35,10 +35,8 @@ std::optional<Error> credential_refusal(const State& state, const Deletion& dele
 
 std::optional<Error> credential_refusal(const State&, const Upsertion& upsertion) {
     if (auto error = name_refusal(upsertion.name, upsertion.mechanism)) return error;
-    if (upsertion.iterations < identity::kLeastIterations)
-        return unacceptable("Too few iterations");
-    if (upsertion.iterations > identity::kMostIterations)
-        return unacceptable("Too many iterations");
+    if (upsertion.iterations < identity::kMinIterations) return unacceptable("Too few iterations");
+    if (upsertion.iterations > identity::kMaxIterations) return unacceptable("Too many iterations");
     if (upsertion.salt.empty()) return unacceptable("Salt must not be empty");
     if (upsertion.salted_password.empty()) return unacceptable("Salted password must not be empty");
     return std::nullopt;
@@ -105,7 +103,7 @@ Records first_users(const State& state, const std::map<std::string, std::string>
         for (const auto hash : {identity::Hash::sha256, identity::Hash::sha512})
             records.push_back(metadata::scram_record(
                 user, hash,
-                identity::to_credential(hash, password, salt(), identity::kLeastIterations)));
+                identity::to_credential(hash, password, salt(), identity::kMinIterations)));
     return records;
 }
 

@@ -72,7 +72,7 @@ TEST_F(ScramUsers, ComeAndGo) {
 
 TEST_F(ScramUsers, LogInWithTheirPassword) {
     const std::string salt = "a salt";
-    const auto salted = identity::stretched(identity::Hash::sha256, "secret", salt, 4096);
+    const auto salted = identity::pbkdf2(identity::Hash::sha256, "secret", salt, 4096);
     const auto bytes = [](const std::string& text) {
         const auto view = base::as_bytes(text);
         return base::Bytes(view.begin(), view.end());

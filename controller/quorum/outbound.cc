@@ -28,7 +28,7 @@ constexpr size_t kMostWelcomeBytes = 64 << 10;
 
 Trouble trouble_of(const base::Status& status, bool was_open, bool timed_out) {
     if (timed_out) return Trouble::silent;
-    if (transport::failed_handshake(status)) return Trouble::distrusted;
+    if (transport::is_handshake_failure(status)) return Trouble::distrusted;
     // gRPC has one code for all that is not an answer of the peer, and only its words tell a port
     // that nobody listens on from the rest.
     if (status.code() == absl::StatusCode::kUnavailable)

@@ -91,7 +91,7 @@ TEST(Peers, TellsThatANameIsUnknown) {
 
 TEST(Peers, GivesUpOnWhoNeverAnswers) {
     io::SilentPort silent;
-    silent.take_connections();
+    silent.start_listening();
     TestNode a(member(0), 0, {.handshake_timeout = 100ms});
     a.set_roster({.members = {{member(1), silent.text()}}});
     EXPECT_EQ(a.wait_trouble(Trouble::silent).member, member(1));

@@ -47,7 +47,7 @@ class Refusals : public testing::Test {
         }
         bool welcomed() {
             v1::Welcome welcome;
-            return call->Read(&welcome) && welcome.version() == kProtocolVersions.most;
+            return call->Read(&welcome) && welcome.version() == kProtocolVersions.max;
         }
         grpc::Status end() {
             v1::Welcome none;

@@ -34,7 +34,7 @@ TEST(Roster, AgreesOnTheNewestVersionThatBothSpeak) {
     const Roster roster{.members = {{kOther, "other:1"}}};
     auto newer = hello();
     newer.versions = {1, 99};
-    EXPECT_EQ(admits(roster, kCluster, kSelf, newer).value(), kProtocolVersions.most);
+    EXPECT_EQ(admits(roster, kCluster, kSelf, newer).value(), kProtocolVersions.max);
 }
 
 TEST(Roster, TurnsAwayWhoDoesNotSupportTheClustersLevels) {

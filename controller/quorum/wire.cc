@@ -259,8 +259,8 @@ base::Status check_counts(std::string_view batch) {
 
 std::string encode(const Hello& hello) {
     v1::Hello out;
-    out.set_version(hello.versions.least);
-    out.set_newest_version(hello.versions.most);
+    out.set_version(hello.versions.min);
+    out.set_newest_version(hello.versions.max);
     put(*out.mutable_cluster(), hello.link.cluster);
     put(*out.mutable_from(), hello.link.from);
     put(*out.mutable_to(), hello.link.to);

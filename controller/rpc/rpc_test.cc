@@ -150,7 +150,7 @@ TEST(Rpc, ANodeHasATimeOfItsOwn) {
 
 TEST(Rpc, NobodyAnswersOnAPortThatListens) {
     io::SilentPort silent;
-    silent.take_connections();
+    silent.start_listening();
     TestClient client;
     EXPECT_EQ(code(client.call(silent.text(), a_call(), 200ms)), StatusCode::kDeadlineExceeded);
 }

@@ -3,7 +3,6 @@ moldau_library(http
     DEPS base identity io tls Boost::headers)
 
 moldau_test(http_test
-    SOURCES server_test.cc target_test.cc
-    APART ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc
+    SOURCES server_test.cc target_test.cc ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc
     DEPS http
     THREADS)

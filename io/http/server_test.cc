@@ -179,7 +179,7 @@ TEST_F(HttpServerTest, SilentHandshakesMakeRoomForAProbe) {
            .handshake_limit = std::chrono::hours(1),
            .most_handshakes = 2});
     auto oldest = client(), second = client();
-    io::tls::SecureClient probe(server_->port(), *make_context(client_of(node)));
+    io::tls::SecureClient probe(server_->port(), *make_context(client_config_for(node)));
     probe.send("GET / HTTP/1.0\r\n\r\n");
     EXPECT_EQ(body_of(probe.receive(1 << 16)), "hello\n");
     EXPECT_EQ(oldest.receive(1), "");
@@ -201,7 +201,7 @@ TEST_F(HttpServerTest, SpeaksTls) {
     start({.tls = tls});
 
     const auto who = [&](const identity::Identity* shown) {
-        auto of_client = client_of(node);
+        auto of_client = client_config_for(node);
         of_client.identity = shown;
         io::tls::SecureClient client(server_->port(), *make_context(of_client));
         client.send("GET /who HTTP/1.0\r\n\r\n");

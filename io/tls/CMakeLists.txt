@@ -3,7 +3,6 @@ moldau_library(tls
     DEPS base identity io OpenSSL::SSL absl::strings spdlog::spdlog)
 
 moldau_test(tls_test
-    SOURCES options_test.cc session_test.cc stream_test.cc
-    APART ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc
+    SOURCES options_test.cc session_test.cc stream_test.cc ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc
     DEPS tls
     THREADS)

@@ -40,12 +40,12 @@ base::Status set_ciphers(SSL_CTX* context, const std::vector<std::string>& names
     // A version without any suite must not be offered.
     if (newer.empty()) SSL_CTX_set_max_proto_version(context, TLS1_2_VERSION);
     if (older.empty()) SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
-    const bool taken =
+    const bool accepted =
         (newer.empty() || SSL_CTX_set_ciphersuites(context, newer.c_str()) == 1) &&
         (older.empty() || SSL_CTX_set_cipher_list(context, older.c_str()) == 1) &&
         SSL_CTX_get_min_proto_version(context) <= SSL_CTX_get_max_proto_version(context);
     ERR_clear_error();
-    if (!taken)
+    if (!accepted)
         return base::invalid(
             "ssl.cipher.suites has none for the versions in ssl.enabled.protocols");
     return base::ok();
@@ -54,15 +54,15 @@ base::Status set_ciphers(SSL_CTX* context, const std::vector<std::string>& names
 base::Status set_identity(SSL_CTX* context, const identity::Identity& identity) {
     CHECK(!identity.chain.empty());
     ERR_clear_error();
-    bool taken = SSL_CTX_use_certificate(context, identity.chain.front().get()) == 1 &&
-                 SSL_CTX_use_PrivateKey(context, identity.key.get()) == 1;
-    for (size_t i = 1; taken && i < identity.chain.size(); ++i)
-        taken = SSL_CTX_add1_chain_cert(context, identity.chain[i].get()) == 1;
-    const char* why = ERR_reason_error_string(ERR_peek_last_error());
+    bool accepted = SSL_CTX_use_certificate(context, identity.chain.front().get()) == 1 &&
+                    SSL_CTX_use_PrivateKey(context, identity.key.get()) == 1;
+    for (size_t i = 1; accepted && i < identity.chain.size(); ++i)
+        accepted = SSL_CTX_add1_chain_cert(context, identity.chain[i].get()) == 1;
+    const char* reason = ERR_reason_error_string(ERR_peek_last_error());
     ERR_clear_error();
-    if (taken) return base::ok();
+    if (accepted) return base::ok();
     return base::invalid(std::string("OpenSSL refuses the certificate or its key: ") +
-                         (why != nullptr ? why : "unknown reason"));
+                         (reason != nullptr ? reason : "unknown reason"));
 }
 
 void set_trusted(SSL_CTX* context, const std::vector<identity::Certificate>& trusted) {
@@ -79,8 +79,8 @@ void set_trusted(SSL_CTX* context, const std::vector<identity::Certificate>& tru
     }
 }
 
-int verify_mode(ClientAuth wanted) {
-    switch (wanted) {
+int verify_mode(ClientAuth mode) {
+    switch (mode) {
         case ClientAuth::none:
             return SSL_VERIFY_NONE;
         case ClientAuth::requested:
@@ -97,8 +97,8 @@ int verify_mode(ClientAuth wanted) {
 void Context::Free::operator()(SSL_CTX* context) const { SSL_CTX_free(context); }
 
 base::Result<std::shared_ptr<const Context>> Context::make(const Config& config) {
-    std::shared_ptr<const Context> made(new Context(SSL_CTX_new(TLS_method()), config));
-    SSL_CTX* context = made->get();
+    std::shared_ptr<const Context> result(new Context(SSL_CTX_new(TLS_method()), config));
+    SSL_CTX* context = result->get();
     CHECK(context != nullptr);
     // Kafka requests carry their length, so truncation is detected without close_notify.
     SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
@@ -112,7 +112,7 @@ base::Result<std::shared_ptr<const Context>> Context::make(const Config& config)
     if (config.identity != nullptr) RETURN_IF_ERROR(set_identity(context, *config.identity));
     set_trusted(context, config.trusted);
     SSL_CTX_set_verify(context, verify_mode(config.client_auth), nullptr);
-    return made;
+    return result;
 }
 
 }  // namespace io::tls

@@ -15,7 +15,7 @@ namespace io::tls {
 /// A key with a self-signed certificate that is valid whenever the tests run.
 struct Party {
     explicit Party(const std::string& name, const std::string& alternative_names = "")
-        : identity(made(name, alternative_names)) {}
+        : identity(make_identity(name, alternative_names)) {}
 
     identity::Certificate certificate() const {
         return identity::Certificate(X509_dup(identity.chain.front().get()));
@@ -24,7 +24,8 @@ struct Party {
     identity::Identity identity;
 
   private:
-    static identity::Identity made(const std::string& name, const std::string& alternative_names) {
+    static identity::Identity make_identity(const std::string& name,
+                                            const std::string& alternative_names) {
         constexpr int64_t long_time = 10'000 * identity::kDay;
         identity::Pair pair = identity::make_pair({.common_name = name,
                                                    .from = -long_time,
@@ -49,7 +50,7 @@ inline std::shared_ptr<const Context> server_context(const Party& server) {
 }
 
 /// The configuration of a client that trusts only `server`.
-inline Config client_of(const Party& server) {
+inline Config client_config_for(const Party& server) {
     Config config;
     config.trusted.push_back(server.certificate());
     return config;

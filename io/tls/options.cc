@@ -121,17 +121,17 @@ class Reader {
     }
 
     base::Status read_client_auth() {
-        const std::string wanted = options_("ssl.client.auth").value_or("none");
+        const std::string value = options_("ssl.client.auth").value_or("none");
         constexpr std::pair<std::string_view, ClientAuth> known[] = {
             {"none", ClientAuth::none},
             {"requested", ClientAuth::requested},
             {"required", ClientAuth::required}};
         for (const auto& [name, client_auth] : known) {
-            if (name != wanted) continue;
+            if (name != value) continue;
             out_.config.client_auth = client_auth;
             return base::ok();
         }
-        return base::invalid("ssl.client.auth=" + wanted +
+        return base::invalid("ssl.client.auth=" + value +
                              " is unknown; there are none, requested and required");
     }
 

@@ -30,7 +30,7 @@ class OptionsTest : public testing::Test {
             },
             wall_clock());
     }
-    std::string why() const { return base::message(read().status()); }
+    std::string error_message() const { return base::message(read().status()); }
 
     const Party party{"broker-1"};
     const std::string key = identity::to_pem(*party.identity.key);
@@ -41,7 +41,7 @@ class OptionsTest : public testing::Test {
     std::string folder_ = testing::TempDir() + "/tls_options_" + std::to_string(getpid());
 };
 
-TEST_F(OptionsTest, WithoutAnyThereIsNoIdentityAndTheSystemIsTrusted) {
+TEST_F(OptionsTest, DefaultsToNoIdentityAndTheSystemTrustStore) {
     const auto found = read();
     ASSERT_TRUE(found.ok()) << found.status();
     EXPECT_FALSE(found->identity);
@@ -49,7 +49,7 @@ TEST_F(OptionsTest, WithoutAnyThereIsNoIdentityAndTheSystemIsTrusted) {
     EXPECT_TRUE(found->config.check_names);
 }
 
-TEST_F(OptionsTest, TakesFilesByJavasNames) {
+TEST_F(OptionsTest, AcceptsJavasFileOptions) {
     set["ssl.keystore.location"] = write("node.pem", key + certificate);
     set["ssl.truststore.location"] = write("ca.pem", certificate);
     set["ssl.client.auth"] = "required";
@@ -71,7 +71,7 @@ TEST_F(OptionsTest, OnlyAnEmptyAlgorithmOrNoneDisablesTheNameCheck) {
     }
 }
 
-TEST_F(OptionsTest, TakesLibrdkafkasPemTexts) {
+TEST_F(OptionsTest, AcceptsLibrdkafkasPemOptions) {
     set = {{"ssl.key.pem", key}, {"ssl.certificate.pem", certificate}, {"ssl.ca.pem", certificate}};
     const auto found = read();
     ASSERT_TRUE(found.ok()) << found.status();
@@ -81,7 +81,7 @@ TEST_F(OptionsTest, TakesLibrdkafkasPemTexts) {
 
 TEST_F(OptionsTest, AuthoritiesMayBeInADirectoryAndInUtf16) {
     set["ssl.ca.location"] = std::filesystem::path(write("README", "text")).parent_path();
-    EXPECT_THAT(why(), testing::HasSubstr("has no PEM file with a certificate"));
+    EXPECT_THAT(error_message(), testing::HasSubstr("has no PEM file with a certificate"));
     std::string utf16 = "\xff\xfe";
     for (const char c : certificate) (utf16 += c) += '\0';
     write("one.pem", certificate);
@@ -91,7 +91,7 @@ TEST_F(OptionsTest, AuthoritiesMayBeInADirectoryAndInUtf16) {
     EXPECT_EQ(read()->config.trusted.size(), 1u);
 }
 
-TEST_F(OptionsTest, TakesFilesByLibrdkafkasNames) {
+TEST_F(OptionsTest, AcceptsLibrdkafkasFileOptions) {
     set["ssl.key.location"] = write("tls.key", key);
     set["ssl.certificate.location"] = write("tls.crt", certificate);
     set["ssl.ca.location"] = write("ca.crt", certificate);
@@ -102,7 +102,7 @@ TEST_F(OptionsTest, TakesFilesByLibrdkafkasNames) {
     EXPECT_TRUE(context_of(*found).ok());
 }
 
-TEST_F(OptionsTest, TakesTextInsteadOfFiles) {
+TEST_F(OptionsTest, AcceptsInlineTextInsteadOfFiles) {
     set["ssl.keystore.key"] = key;
     set["ssl.keystore.certificate.chain"] = certificate;
     set["ssl.truststore.certificates"] = certificate;
@@ -112,17 +112,18 @@ TEST_F(OptionsTest, TakesTextInsteadOfFiles) {
     EXPECT_TRUE(found->files.empty());
 
     set["ssl.keystore.location"] = write("node.pem", key + certificate);
-    EXPECT_EQ(why(),
+    EXPECT_EQ(error_message(),
               "ssl.keystore.key and ssl.keystore.location are both set; leave one of them out");
 }
 
-TEST_F(OptionsTest, SaysWhichFileIsMissingAndWhichValueIsUnknown) {
+TEST_F(OptionsTest, ErrorsNameTheMissingFileOrUnknownValue) {
     set["ssl.keystore.location"] = "/nowhere/node.p12";
-    EXPECT_EQ(why(),
+    EXPECT_EQ(error_message(),
               "ssl.keystore.location: can't read /nowhere/node.p12: No such file or directory");
     set.clear();
     set["ssl.client.auth"] = "maybe";
-    EXPECT_EQ(why(), "ssl.client.auth=maybe is unknown; there are none, requested and required");
+    EXPECT_EQ(error_message(),
+              "ssl.client.auth=maybe is unknown; there are none, requested and required");
 }
 
 }  // namespace

@@ -22,10 +22,10 @@ class SecureClient {
                   static_cast<int>(text.size()));
     }
     /// Reads `max` bytes; fewer only if the peer closes the connection.
-    std::string receive(size_t most) {
-        std::string text(most, ' ');
+    std::string receive(size_t max) {
+        std::string text(max, ' ');
         size_t done = 0, part = 0;
-        while (done < most && SSL_read_ex(ssl_.get(), text.data() + done, most - done, &part) == 1)
+        while (done < max && SSL_read_ex(ssl_.get(), text.data() + done, max - done, &part) == 1)
             done += part;
         text.resize(done);
         return text;

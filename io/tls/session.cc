@@ -15,7 +15,7 @@ namespace io::tls {
 
 namespace {
 
-constexpr size_t kMostInput = 64 << 10;
+constexpr size_t kMaxInputBytes = 64 << 10;
 
 /// Describes an OpenSSL error in terms that an operator can act on.
 std::string reason_of(unsigned long error) {
@@ -43,37 +43,37 @@ std::string reason_of(unsigned long error) {
 void Session::Free::operator()(SSL* ssl) const { SSL_free(ssl); }
 
 BIO_METHOD* Session::method() {
-    static BIO_METHOD* const made = [] {
+    static BIO_METHOD* const instance = [] {
         BIO_METHOD* method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "memory");
         CHECK(method != nullptr);
-        BIO_meth_set_read_ex(method, give);
-        BIO_meth_set_write_ex(method, take);
+        BIO_meth_set_read_ex(method, bio_read);
+        BIO_meth_set_write_ex(method, bio_write);
         BIO_meth_set_ctrl(method, control);
         return method;
     }();
-    return made;
+    return instance;
 }
 
-int Session::give(BIO* bio, char* to, size_t most, size_t* given) {
+int Session::bio_read(BIO* bio, char* to, size_t capacity, size_t* bytes_read) {
     Wire& wire = *static_cast<Wire*>(BIO_get_data(bio));
     BIO_clear_retry_flags(bio);
-    *given = std::min(most, wire.input.size());
-    if (*given == 0) {
+    *bytes_read = std::min(capacity, wire.input.size());
+    if (*bytes_read == 0) {
         if (wire.ended) return 0;
         BIO_set_retry_read(bio);
         return -1;
     }
-    std::memcpy(to, wire.input.data(), *given);
-    wire.input = wire.input.subspan(*given);
+    std::memcpy(to, wire.input.data(), *bytes_read);
+    wire.input = wire.input.subspan(*bytes_read);
     return 1;
 }
 
-int Session::take(BIO* bio, const char* from, size_t size, size_t* taken) {
+int Session::bio_write(BIO* bio, const char* from, size_t size, size_t* bytes_written) {
     base::Bytes& output = static_cast<Wire*>(BIO_get_data(bio))->output;
     const auto* bytes = reinterpret_cast<const std::byte*>(from);
     BIO_clear_retry_flags(bio);
     output.insert(output.end(), bytes, bytes + size);
-    *taken = size;
+    *bytes_written = size;
     return 1;
 }
 
@@ -92,20 +92,20 @@ Session::Session(const Context& context) : ssl_(SSL_new(context.get())) {
 }
 Session::~Session() = default;
 
-std::unique_ptr<Session> Session::of_server(const Context& context) {
+std::unique_ptr<Session> Session::for_server(const Context& context) {
     std::unique_ptr<Session> session(new Session(context));
     SSL* ssl = session->ssl_.get();
     SSL_set_accept_state(ssl);
     session->revocations_ = context.revocations();
     if (session->revocations_ != nullptr) {
         SSL_set_app_data(ssl, session.get());
-        SSL_set_verify(ssl, SSL_get_verify_mode(ssl), refuse_revoked);
+        SSL_set_verify(ssl, SSL_get_verify_mode(ssl), reject_revoked);
     }
     return session;
 }
 
 /// OpenSSL calls this for each certificate in the peer's chain.
-int Session::refuse_revoked(int verified, X509_STORE_CTX* check) {
+int Session::reject_revoked(int verified, X509_STORE_CTX* check) {
     if (verified != 1) return verified;
     const auto* ssl =
         static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
@@ -133,21 +133,22 @@ base::Status Session::check_revocation() {
     return base::ok();
 }
 
-std::unique_ptr<Session> Session::of_client(const Context& context, const std::string& host) {
+std::unique_ptr<Session> Session::for_client(const Context& context, const std::string& host) {
     std::unique_ptr<Session> session(new Session(context));
     SSL* ssl = session->ssl_.get();
     SSL_set_connect_state(ssl);
     SSL_set_verify(ssl, SSL_VERIFY_PEER, nullptr);
-    X509_VERIFY_PARAM* wanted = SSL_get0_param(ssl);
+    X509_VERIFY_PARAM* parameters = SSL_get0_param(ssl);
     ASN1_OCTET_STRING* address = a2i_IPADDRESS(host.c_str());
     if (address == nullptr) SSL_set_tlsext_host_name(ssl, host.c_str());
     ERR_clear_error();
-    int taken = 1;
+    int accepted = 1;
     if (context.checks_names())
-        taken = address != nullptr ? X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str())
-                                   : X509_VERIFY_PARAM_set1_host(wanted, host.data(), host.size());
+        accepted = address != nullptr
+                       ? X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str())
+                       : X509_VERIFY_PARAM_set1_host(parameters, host.data(), host.size());
     ASN1_OCTET_STRING_free(address);
-    CHECK(taken == 1) << host;
+    CHECK(accepted == 1) << host;
     return session;
 }
 
@@ -163,7 +164,7 @@ base::Status Session::failure() const {
     return base::unavailable("TLS: " + reason_of(error));
 }
 
-base::Result<bool> Session::shake_hands() {
+base::Result<bool> Session::handshake() {
     ERR_clear_error();
     const int done = SSL_do_handshake(ssl_.get());
     if (done == 1) return true;
@@ -214,8 +215,8 @@ void Session::received(size_t bytes) {
     CHECK(wire_.input.empty() && bytes <= wire_.buffer.size());
     wire_.ended = bytes == 0;
     wire_.input = base::View(wire_.buffer).first(bytes);
-    if (bytes == wire_.buffer.size()) next_input_ = std::min(2 * bytes, kMostInput);
-    if (bytes <= kLeastInput / 2) next_input_ = kLeastInput;
+    if (bytes == wire_.buffer.size()) next_input_ = std::min(2 * bytes, kMaxInputBytes);
+    if (bytes <= kMinInputBytes / 2) next_input_ = kMinInputBytes;
 }
 
 base::Bytes Session::take_output() { return std::exchange(wire_.output, {}); }

@@ -16,16 +16,16 @@ namespace io::tls {
 /// A TLS session without a socket: the caller feeds it received bytes and sends its output.
 class Session {
   public:
-    static std::unique_ptr<Session> of_server(const Context&);
+    static std::unique_ptr<Session> for_server(const Context&);
     /// `host` is the name or address that the client connected to.
-    static std::unique_ptr<Session> of_client(const Context&, const std::string& host);
+    static std::unique_ptr<Session> for_client(const Context&, const std::string& host);
     ~Session();
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
 
     /// Advances the handshake. Returns true when it is complete, false if more input is needed.
     /// After an error, take_output() may still return an alert for the peer.
-    base::Result<bool> shake_hands();
+    base::Result<bool> handshake();
     /// The peer's verified certificate; null if it presented none.
     identity::Certificate peer_certificate() const;
     /// Whether the peer presented a certificate that a revocation list applies to.
@@ -61,17 +61,17 @@ class Session {
     explicit Session(const Context&);
 
     static BIO_METHOD* method();
-    static int give(BIO*, char* to, size_t most, size_t* given);
-    static int take(BIO*, const char* from, size_t size, size_t* taken);
+    static int bio_read(BIO*, char* to, size_t capacity, size_t* bytes_read);
+    static int bio_write(BIO*, const char* from, size_t size, size_t* bytes_written);
     static long control(BIO*, int command, long, void*);
-    static int refuse_revoked(int verified, X509_STORE_CTX*);
+    static int reject_revoked(int verified, X509_STORE_CTX*);
     base::Status failure() const;
 
     /// The input buffer of an idle connection. It grows while the connection is busy.
-    static constexpr size_t kLeastInput = 4 << 10;
+    static constexpr size_t kMinInputBytes = 4 << 10;
 
     Wire wire_;
-    size_t next_input_ = kLeastInput;
+    size_t next_input_ = kMinInputBytes;
     std::shared_ptr<const Revocations> revocations_;         // null: there is no list
     std::weak_ptr<const identity::RevocationList> checked_;  // the last list that the peer passed
     base::Status revoked_;  // set if the handshake rejected the peer as revoked

@@ -19,28 +19,29 @@ constexpr size_t kTurnBytes = 256 << 10;
 constexpr std::chrono::seconds kCheckRevocationEvery{2};
 
 /// Encrypts the pieces of one write, a step at a time.
-class Plain : public PieceWrite {
+class PlaintextWrite : public PieceWrite {
   public:
     using PieceWrite::PieceWrite;
 
     base::Status step(Session& session) {
         const auto* range = std::get_if<FileRange>(&pieces_[next_]);
-        ASSIGN_OR_RETURN(const base::View part, range != nullptr ? of_file(*range) : of_memory());
+        ASSIGN_OR_RETURN(const base::View part,
+                         range != nullptr ? next_from_file(*range) : next_from_memory());
         RETURN_IF_ERROR(session.write(part));
         sent_ += part.size();
-        settle();
+        skip_sent();
         return base::ok();
     }
 
   private:
-    base::Result<base::View> of_memory() const {
+    base::Result<base::View> next_from_memory() const {
         const base::View rest = std::get<base::Slice>(pieces_[next_]).bytes().subspan(sent_);
         return rest.first(std::min(rest.size(), kStepBytes));
     }
-    base::Result<base::View> of_file(const FileRange& range) {
+    base::Result<base::View> next_from_file(const FileRange& range) {
         buffer_.resize(std::min<uint64_t>(range.size - sent_, kStepBytes));
         ASSIGN_OR_RETURN(const size_t read, range.file->read_at(range.position + sent_, buffer_));
-        if (read == 0) return shorter(range);
+        if (read == 0) return truncated_error(range);
         return base::View(buffer_).first(read);
     }
 
@@ -59,17 +60,17 @@ class Link : public std::enable_shared_from_this<Link> {
     void read_some(base::MutableView to, base::Function<void(base::Result<size_t>)> done) {
         CHECK(below_->shard().here() && !reader_ && !to.empty());
         reader_.emplace(Reader{to, std::move(done)});
-        if (auto end = try_to_read())
+        if (auto result = try_to_read())
             below_->shard().post(
-                [self = shared_from_this(), end = *end] { self->finish_reading(end); });
+                [self = shared_from_this(), result = *result] { self->finish_reading(result); });
     }
 
     void write(std::vector<Piece> pieces, base::Function<void(base::Status)> done) {
         CHECK(below_->shard().here() && !writer_);
         writer_.emplace(std::move(pieces), std::move(done));
-        if (auto end = encrypt())
+        if (auto result = encrypt())
             below_->shard().post(
-                [self = shared_from_this(), end = *end] { self->finish_writing(end); });
+                [self = shared_from_this(), result = *result] { self->finish_writing(result); });
     }
 
     void end_writing() {
@@ -102,14 +103,14 @@ class Link : public std::enable_shared_from_this<Link> {
     void received(const base::Result<size_t>& bytes) {
         if (!bytes.ok()) return finish_reading(bytes.status());
         session_->received(*bytes);
-        if (auto end = try_to_read()) finish_reading(*end);
+        if (auto result = try_to_read()) finish_reading(*result);
     }
 
-    void finish_reading(const base::Result<size_t>& end) {
-        if (!end.ok()) below_->close();
+    void finish_reading(const base::Result<size_t>& result) {
+        if (!result.ok()) below_->close();
         auto done = std::move(reader_->done);
         reader_.reset();
-        done(end);
+        done(result);
     }
 
     /// Encrypts and sends one turn's worth of the write. Returns the result of the write, or
@@ -123,11 +124,11 @@ class Link : public std::enable_shared_from_this<Link> {
         return std::nullopt;
     }
 
-    void finish_writing(const base::Status& end) {
-        if (!end.ok()) below_->close();
+    void finish_writing(const base::Status& result) {
+        if (!result.ok()) below_->close();
         auto done = writer_->take_done();
         writer_.reset();
-        done(end);
+        done(result);
     }
 
     void flush() {
@@ -137,14 +138,15 @@ class Link : public std::enable_shared_from_this<Link> {
             return;
         }
         sending_ = true;
-        below_->write({base::Slice(session_->take_output())},
-                      [self = shared_from_this()](const base::Status& end) { self->sent(end); });
+        below_->write(
+            {base::Slice(session_->take_output())},
+            [self = shared_from_this()](const base::Status& result) { self->sent(result); });
     }
 
-    void sent(const base::Status& end) {
+    void sent(const base::Status& result) {
         sending_ = false;
-        if (!end.ok()) {
-            if (writer_) finish_writing(end);
+        if (!result.ok()) {
+            if (writer_) finish_writing(result);
             return;
         }
         flush();
@@ -156,7 +158,7 @@ class Link : public std::enable_shared_from_this<Link> {
     std::unique_ptr<Stream> below_;
     std::unique_ptr<Session> session_;
     std::optional<Reader> reader_;
-    std::optional<Plain> writer_;
+    std::optional<PlaintextWrite> writer_;
     bool sending_ = false;
     bool ending_ = false;  // shut down writing once everything is sent
 };
@@ -198,26 +200,26 @@ class SecureStream final : public Stream {
 
 class Handshake : public std::enable_shared_from_this<Handshake> {
   public:
-    Handshake(std::unique_ptr<Stream> stream, std::unique_ptr<Session> session, Shaken done,
-              bool as_server = false)
+    Handshake(std::unique_ptr<Stream> stream, std::unique_ptr<Session> session,
+              HandshakeCallback done, bool as_server = false)
         : stream_(std::move(stream)),
           session_(std::move(session)),
           done_(std::move(done)),
           silent_(as_server) {}
 
-    void begin(std::chrono::milliseconds patience) {
-        stream_->shard().post([self = shared_from_this(), patience] {
-            self->timer_ = self->stream_->shard().after(patience, [&late = *self] {
-                late.too_late_ = true;
-                late.stream_->close();
+    void start(std::chrono::milliseconds timeout) {
+        stream_->shard().post([self = shared_from_this(), timeout] {
+            self->timer_ = self->stream_->shard().after(timeout, [&expired = *self] {
+                expired.timed_out_ = true;
+                expired.stream_->close();
             });
-            self->go_on();
+            self->advance();
         });
     }
 
   private:
-    void go_on() {
-        auto step = session_->shake_hands();
+    void advance() {
+        auto step = session_->handshake();
         if (session_->output_bytes() == 0) return after(step);
         stream_->write(
             {base::Slice(session_->take_output())},
@@ -234,16 +236,16 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
                                if (!bytes.ok()) return self->fail(bytes.status());
                                self->silent_ = self->silent_ && *bytes == 0;
                                self->session_->received(*bytes);
-                               self->go_on();
+                               self->advance();
                            });
     }
 
-    void fail(const base::Status& why) {
+    void fail(const base::Status& error) {
         timer_.reset();
         stream_->close();
         if (silent_) return done_(absl::CancelledError("TLS: the peer sent nothing"));
-        done_(too_late_ ? base::unavailable("TLS: the peer has not finished the handshake in time")
-                        : why);
+        done_(timed_out_ ? base::unavailable("TLS: the peer has not finished the handshake in time")
+                         : error);
     }
 
     void succeed() {
@@ -255,9 +257,9 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
 
     std::unique_ptr<Stream> stream_;
     std::unique_ptr<Session> session_;
-    Shaken done_;
+    HandshakeCallback done_;
     std::unique_ptr<Timer> timer_;
-    bool too_late_ = false;
+    bool timed_out_ = false;
     bool silent_;  // the peer is a client that has sent no byte yet
 };
 
@@ -265,17 +267,17 @@ class Handshake : public std::enable_shared_from_this<Handshake> {
 
 // A session holds references to the parts of its context that it needs.
 void accept(const Context& context, std::unique_ptr<Stream> stream,
-            std::chrono::milliseconds patience, Shaken done) {
-    std::make_shared<Handshake>(std::move(stream), Session::of_server(context), std::move(done),
+            std::chrono::milliseconds timeout, HandshakeCallback done) {
+    std::make_shared<Handshake>(std::move(stream), Session::for_server(context), std::move(done),
                                 true)
-        ->begin(patience);
+        ->start(timeout);
 }
 
 void connect(const Context& context, std::unique_ptr<Stream> stream, const std::string& host,
-             std::chrono::milliseconds patience, Shaken done) {
-    std::make_shared<Handshake>(std::move(stream), Session::of_client(context, host),
+             std::chrono::milliseconds timeout, HandshakeCallback done) {
+    std::make_shared<Handshake>(std::move(stream), Session::for_client(context, host),
                                 std::move(done))
-        ->begin(patience);
+        ->start(timeout);
 }
 
 }  // namespace io::tls

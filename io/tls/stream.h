@@ -13,15 +13,15 @@ struct Secured {
     std::unique_ptr<Stream> stream;
     identity::Certificate peer;  // the peer's verified certificate; null if it presented none
 };
-using Shaken = base::Function<void(base::Result<Secured>)>;
+using HandshakeCallback = base::Function<void(base::Result<Secured>)>;
 
 /// Performs the handshake as a server, or as a client of `host`, within `timeout`. `done` is called
 /// once, on the stream's shard and never inside this call. Fails with kUnavailable and the reason;
 /// accept() fails with kCancelled instead if the peer sent nothing. If the shards stop first,
 /// `done` is destroyed without being called.
-void accept(const Context&, std::unique_ptr<Stream>, std::chrono::milliseconds patience,
-            Shaken done);
+void accept(const Context&, std::unique_ptr<Stream>, std::chrono::milliseconds timeout,
+            HandshakeCallback done);
 void connect(const Context&, std::unique_ptr<Stream>, const std::string& host,
-             std::chrono::milliseconds patience, Shaken done);
+             std::chrono::milliseconds timeout, HandshakeCallback done);
 
 }  // namespace io::tls

@@ -12,20 +12,20 @@ using testing::HasSubstr;
 class SecureStreamTest : public SocketTest {
   protected:
     /// Listens, and records the result of each handshake.
-    void listen_securely(std::chrono::milliseconds patience = 60s) {
-        listen(1, [this, patience](std::unique_ptr<Stream> stream) {
-            accept(*server_, std::move(stream), patience, [this](base::Result<Secured> end) {
+    void listen_securely(std::chrono::milliseconds timeout = 60s) {
+        listen(1, [this, timeout](std::unique_ptr<Stream> stream) {
+            accept(*server_, std::move(stream), timeout, [this](base::Result<Secured> end) {
                 std::lock_guard lock(mutex_);
                 if (end.ok()) streams_.push_back(std::move(end->stream));
-                else why_.set_value(base::message(end.status()));
+                else error_.set_value(base::message(end.status()));
             });
         });
     }
 
     Party broker_{"broker"};
     std::shared_ptr<const Context> server_ = server_context(broker_);
-    std::shared_ptr<const Context> client_ = make_context(client_of(broker_));
-    std::promise<std::string> why_;
+    std::shared_ptr<const Context> client_ = make_context(client_config_for(broker_));
+    std::promise<std::string> error_;
 };
 
 TEST_F(SecureStreamTest, EchoesLargePayloads) {
@@ -57,11 +57,11 @@ TEST_F(SecureStreamTest, SendsMemoryAndFilesInOrderAndEnds) {
     on(stream, [&] { stream.end_writing(); });
     EXPECT_EQ(client.receive(1), "");
     client.send("still heard");
-    base::Bytes heard(100);
-    EXPECT_EQ(*read(stream, heard)->wait(), 11u);
+    base::Bytes received(100);
+    EXPECT_EQ(*read(stream, received)->wait(), 11u);
 }
 
-TEST_F(SecureStreamTest, AClosedStreamEndsWhatIsOutstanding) {
+TEST_F(SecureStreamTest, ClosingFailsOutstandingOperations) {
     listen_securely();
     SecureClient client(listener_->port(), *client_);
     Stream& stream = next_stream();
@@ -81,40 +81,40 @@ TEST_F(SecureStreamTest, AFileThatGotShorterFailsTheWrite) {
               absl::StatusCode::kDataLoss);
 }
 
-TEST_F(SecureStreamTest, WhoSpeaksWithoutTlsIsRefused) {
+TEST_F(SecureStreamTest, RejectsAPlaintextClient) {
     listen_securely();
     Client client(listener_->port());
     client.send("GET / HTTP/1.1\r\n\r\n");
-    EXPECT_THAT(why_.get_future().get(), HasSubstr("does not speak TLS"));
+    EXPECT_THAT(error_.get_future().get(), HasSubstr("does not speak TLS"));
     client.drain();
 }
 
-TEST_F(SecureStreamTest, WhoSaysNothingIsDropped) {
+TEST_F(SecureStreamTest, DisconnectsASilentClient) {
     listen_securely(20ms);
     Client client(listener_->port());
-    EXPECT_THAT(why_.get_future().get(), HasSubstr("the peer sent nothing"));
+    EXPECT_THAT(error_.get_future().get(), HasSubstr("the peer sent nothing"));
     EXPECT_EQ(client.receive(1), "");
 }
 
-TEST_F(SecureStreamTest, AHelloThatTricklesInHasNoMoreTime) {
+TEST_F(SecureStreamTest, ASlowHelloDoesNotExtendTheTimeout) {
     listen_securely(20ms);
     Client client(listener_->port());
     client.send(std::string("\x16\x03\x01\x40\x00", 5));  // announces 16 KiB
-    auto why = why_.get_future();
-    while (why.wait_for(1ms) != std::future_status::ready)
+    auto error = error_.get_future();
+    while (error.wait_for(1ms) != std::future_status::ready)
         ::send(client.descriptor(), "", 1, MSG_NOSIGNAL);  // it may be closed by now
-    EXPECT_THAT(why.get(), HasSubstr("has not finished the handshake in time"));
+    EXPECT_THAT(error.get(), HasSubstr("has not finished the handshake in time"));
 }
 
-TEST_F(SecureStreamTest, NobodyShakesHandsTwice) {
+TEST_F(SecureStreamTest, RejectsRenegotiation) {
     listen_securely();
-    Config config = client_of(broker_);
+    Config config = client_config_for(broker_);
     config.protocols = {"TLSv1.2"};
-    base::Bytes heard(10);
+    base::Bytes received(10);
     std::shared_ptr<Read> outstanding;
     {
         SecureClient client(listener_->port(), *make_context(config));
-        outstanding = read(next_stream(), heard);
+        outstanding = read(next_stream(), received);
         EXPECT_FALSE(client.renegotiates());
     }
     outstanding->wait().IgnoreError();

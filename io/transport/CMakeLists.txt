@@ -1,8 +1,7 @@
 moldau_library(transport
-    SOURCES caller.cc channel.cc connection.cc convert.cc reflection.cc server.cc
-    THEN handshakes.cc rules.cc security.cc server_credentials.cc
-         channel_credentials.cc key_trial.cc peer_certificates.cc sockets.cc
-    APART mixed_listener.cc protocol.cc
+    SOURCES caller.cc channel.cc channel_credentials.cc connection.cc convert.cc handshakes.cc key_trial.cc
+            mixed_listener.cc peer_certificates.cc protocol.cc reflection.cc rules.cc security.cc server.cc
+            server_credentials.cc sockets.cc
     DEPS base identity io proto_services gRPC::grpc++ gRPC::grpc gRPC::gpr spdlog::spdlog)
 
 moldau_test(transport_test

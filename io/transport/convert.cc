@@ -22,7 +22,8 @@ grpc::Status to_grpc(const base::Status& s) {
 }
 
 base::Status from_grpc(const grpc::Status& s) {
-    return {static_cast<absl::StatusCode>(s.error_code()), explained(s.error_message())};
+    return {static_cast<absl::StatusCode>(s.error_code()),
+            explain_connect_error(s.error_message())};
 }
 
 grpc::ByteBuffer to_grpc(const std::string& bytes) {

@@ -13,12 +13,12 @@ namespace transport {
 
 namespace {
 
-struct Meaning {
-    std::string_view said;
-    std::string_view meant;
+struct Explanation {
+    std::string_view pattern;
+    std::string_view text;
 };
 
-constexpr Meaning kMeanings[] = {
+constexpr Explanation kExplanations[] = {
     {"wrong version number", "the other side speaks no TLS"},
     {"http request", "the other side speaks no TLS"},
     {"did not return a certificate", "the other side shows no certificate"},
@@ -30,61 +30,64 @@ constexpr Meaning kMeanings[] = {
     {"alert", "the other side refuses the certificate that it is shown"},
 };
 
-constexpr std::string_view kFailed = "failed to connect by TLS: ";
-constexpr std::string_view kClosed =
+constexpr std::string_view kHandshakeFailedPrefix = "failed to connect by TLS: ";
+constexpr std::string_view kClosedHint =
     "; if that lasts, one side speaks TLS and the other does not, or it does not trust the "
     "certificate that it is shown";
-constexpr base::InstantMs kTellEvery = 600'000;
+constexpr base::InstantMs kLogIntervalMs = 600'000;
 
 /// Returns an empty string for an unknown message.
-std::string_view meaning_of(std::string_view message) {
-    for (const auto& [said, meant] : kMeanings)
-        if (message.find(said) != message.npos) return meant;
+std::string_view explanation_of(std::string_view message) {
+    for (const auto& [pattern, text] : kExplanations)
+        if (message.find(pattern) != message.npos) return text;
     return {};
 }
 
 /// Rate-limits repeated messages. The map is bounded by the number of OpenSSL's reasons.
-bool is_new(const std::string& message) {
+bool should_log(const std::string& message) {
     static std::mutex mutex;
-    static std::map<std::string, base::InstantMs> told_at;
+    static std::map<std::string, base::InstantMs> logged_at;
     const std::scoped_lock lock(mutex);
     const auto now = io::monotonic_clock();
-    const auto [told, first] = told_at.try_emplace(message, now);
-    if (!first && now - told->second < kTellEvery) return false;
-    told->second = now;
+    const auto [logged, first] = logged_at.try_emplace(message, now);
+    if (!first && now - logged->second < kLogIntervalMs) return false;
+    logged->second = now;
     return true;
 }
 
-void log(gpr_log_func_args* line) {
+void log_grpc_error(gpr_log_func_args* line) {
     if (line->severity < GPR_LOG_SEVERITY_ERROR) return;
     const std::string_view message = line->message;
-    const auto meaning = meaning_of(message);
-    if (!is_new(std::string(meaning.empty() ? message : meaning))) return;
-    if (meaning.empty()) spdlog::warn("gRPC: {}", message);
-    else spdlog::warn("TLS handshake with a node or a gRPC client failed: {}", meaning);
+    const auto explanation = explanation_of(message);
+    if (!should_log(std::string(explanation.empty() ? message : explanation))) return;
+    if (explanation.empty()) spdlog::warn("gRPC: {}", message);
+    else spdlog::warn("TLS handshake with a node or a gRPC client failed: {}", explanation);
 }
 
 }  // namespace
 
-std::string explained(const std::string& message) {
+std::string explain_connect_error(const std::string& message) {
     if (message.find("handshake failed") != message.npos ||
         message.find("verification check failed") != message.npos) {
-        const auto meaning = meaning_of(message);
-        return std::string(kFailed) + (meaning.empty() ? message : std::string(meaning));
+        const auto explanation = explanation_of(message);
+        return std::string(kHandshakeFailedPrefix) +
+               (explanation.empty() ? message : std::string(explanation));
     }
     // In TLS 1.3, an untrusted client sees nothing more than this.
     const bool closed = message.find("Socket closed") != message.npos ||
                         message.find("Connection reset by peer") != message.npos;
-    return closed && message.starts_with("failed to connect") ? message + std::string(kClosed)
+    return closed && message.starts_with("failed to connect") ? message + std::string(kClosedHint)
                                                               : message;
 }
 
-bool failed_handshake(const base::Status& status) {
-    return base::message(status).starts_with(kFailed);
+bool is_handshake_failure(const base::Status& status) {
+    return base::message(status).starts_with(kHandshakeFailedPrefix);
 }
 
-bool closed_at_once(const base::Status& status) { return base::message(status).ends_with(kClosed); }
+bool closed_immediately(const base::Status& status) {
+    return base::message(status).ends_with(kClosedHint);
+}
 
-void log_failed_handshakes() { gpr_set_log_function(log); }
+void log_failed_handshakes() { gpr_set_log_function(log_grpc_error); }
 
 }  // namespace transport

@@ -8,13 +8,13 @@
 namespace transport {
 
 /// Adds an explanation to gRPC's message about a failed connection attempt.
-std::string explained(const std::string& message);
+std::string explain_connect_error(const std::string& message);
 
 /// Whether the two sides disagree about keys, or about using TLS at all.
-bool failed_handshake(const base::Status&);
+bool is_handshake_failure(const base::Status&);
 /// Whether the peer closed the connection before sending anything. It may have stopped, may require
 /// TLS, or may not trust this side's certificate.
-bool closed_at_once(const base::Status&);
+bool closed_immediately(const base::Status&);
 
 /// Redirects gRPC's errors from stderr to our log. On a server they are the only sign of a rejected
 /// client. Each distinct failure is logged once in ten minutes. Affects the whole process.

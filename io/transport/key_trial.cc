@@ -51,7 +51,7 @@ std::map<std::string, base::Status> refusals(const std::shared_ptr<const Securit
 }
 
 std::string trial_failure(const std::string& address, const base::Status& status) {
-    if (failed_handshake(status) || !absl::IsUnavailable(status))
+    if (is_handshake_failure(status) || !absl::IsUnavailable(status))
         return "with them, this node can't connect to the node at " + address + ": " +
                base::message(status);
     return "the node at " + address +
@@ -65,11 +65,11 @@ base::Status try_keys(const std::shared_ptr<const Security>& in_use, const Keys&
     ASSIGN_OR_RETURN(const auto candidate, in_use->with_keys(keys));
     const auto refused = refusals(candidate, in_use->other_nodes());
     std::set<std::string> addresses;
-    for (const auto& [address, why] : refused) addresses.insert(address);
+    for (const auto& [address, error] : refused) addresses.insert(address);
     const auto refused_anyway = refusals(in_use, addresses);
-    for (const auto& [address, why] : refused)
+    for (const auto& [address, error] : refused)
         if (!refused_anyway.contains(address))
-            return base::precondition(trial_failure(address, why));
+            return base::precondition(trial_failure(address, error));
     return base::ok();
 }
 

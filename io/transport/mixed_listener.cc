@@ -15,13 +15,13 @@ namespace transport {
 namespace {
 
 /// The content type of a TLS handshake record. HTTP/2 begins with a letter.
-constexpr char kHandshake = 0x16;
-constexpr size_t kMostSilent = 1024;
+constexpr char kTlsHandshakeRecord = 0x16;
+constexpr size_t kMaxSilentConnections = 1024;
 constexpr std::chrono::minutes kWarnEvery{10};
 
 }  // namespace
 
-struct MixedListener::Newcomer {
+struct MixedListener::PendingConnection {
     /// Ends the wait for the first byte.
     void close() {
         boost::system::error_code ignored;
@@ -29,7 +29,7 @@ struct MixedListener::Newcomer {
     }
 
     Socket socket;
-    std::unique_ptr<io::Timer> patience;
+    std::unique_ptr<io::Timer> timeout;
 };
 
 base::Result<std::unique_ptr<MixedListener>> MixedListener::start(Options options) {
@@ -57,17 +57,19 @@ MixedListener::~MixedListener() {
 
 void MixedListener::wait_for_first_byte(Socket socket) {
     // Evict the oldest connection, so that many silent connections can't lock out new ones.
-    if (silent_.size() >= kMostSilent) {
+    if (silent_.size() >= kMaxSilentConnections) {
         silent_.front()->close();
         silent_.pop_front();
     }
-    const auto one = std::make_shared<Newcomer>(Newcomer{std::move(socket), nullptr});
-    silent_.push_back(one);
-    one->patience = shards_->at(0).after(options_.patience, [one = one.get()] { one->close(); });
-    one->socket.async_wait(Socket::wait_read, [this, one](const auto& error) {
-        std::erase(silent_, one);
-        one->patience.reset();
-        if (!error) hand_over(one->socket);
+    const auto pending =
+        std::make_shared<PendingConnection>(PendingConnection{std::move(socket), nullptr});
+    silent_.push_back(pending);
+    pending->timeout =
+        shards_->at(0).after(options_.timeout, [pending = pending.get()] { pending->close(); });
+    pending->socket.async_wait(Socket::wait_read, [this, pending](const auto& error) {
+        std::erase(silent_, pending);
+        pending->timeout.reset();
+        if (!error) hand_over(pending->socket);
     });
 }
 
@@ -75,10 +77,10 @@ void MixedListener::hand_over(Socket& socket) {
     char first = 0;
     if (::recv(socket.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT) != 1) return;
     boost::system::error_code ignored;  // a broken socket fails at its first read
-    const bool by_tls = first == kHandshake;
+    const bool by_tls = first == kTlsHandshakeRecord;
     if (!by_tls) {
-        ++without_tls_;
-        last_without_ = io::text_of(socket.remote_endpoint(ignored));
+        ++plaintext_connections_;
+        last_plaintext_peer_ = io::text_of(socket.remote_endpoint(ignored));
     }
     socket.native_non_blocking(true, ignored);
     socket.set_option(boost::asio::ip::tcp::no_delay(true), ignored);
@@ -90,10 +92,10 @@ void MixedListener::warn() {
     spdlog::warn(
         "anybody can do everything at the controller listener without TLS, as long as "
         "controller.listener.ssl.migration.enable=true{}",
-        without_tls_ == 0
+        plaintext_connections_ == 0
             ? ""
             : fmt::format(": {} connections came so since the last warning, the last one from {}",
-                          std::exchange(without_tls_, 0), last_without_));
+                          std::exchange(plaintext_connections_, 0), last_plaintext_peer_));
     next_warning_ = shards_->at(0).after(kWarnEvery, [this] { warn(); });
 }
 

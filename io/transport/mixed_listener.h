@@ -19,12 +19,12 @@ namespace transport {
 class MixedListener {
   public:
     /// Takes ownership of a connected, non-blocking socket from which nothing has been read.
-    using Take = base::Function<void(int socket)>;
+    using SocketHandler = base::Function<void(int socket)>;
     struct Options {
-        std::string address;                 // HOST:PORT; port 0: the system chooses
-        std::chrono::milliseconds patience;  // for the first byte
-        Take with_tls;                       // both run on the listener's thread
-        Take without_tls;
+        std::string address;                // HOST:PORT; port 0: the system chooses
+        std::chrono::milliseconds timeout;  // for the first byte
+        SocketHandler with_tls;             // both run on the listener's thread
+        SocketHandler without_tls;
     };
 
     /// kFailedPrecondition if the address can't be listened on.
@@ -36,7 +36,7 @@ class MixedListener {
 
   private:
     using Socket = boost::asio::ip::tcp::socket;
-    struct Newcomer;
+    struct PendingConnection;
 
     explicit MixedListener(Options options) : options_(std::move(options)) {}
     void wait_for_first_byte(Socket);
@@ -47,9 +47,9 @@ class MixedListener {
     const std::unique_ptr<io::Shards> shards_ = io::Shards::start(1, 1);
     std::unique_ptr<io::Listener> listener_;
     std::unique_ptr<io::Timer> next_warning_;
-    std::deque<std::shared_ptr<Newcomer>> silent_;  // no first byte yet; the oldest first
-    size_t without_tls_ = 0;                        // since the last warning
-    std::string last_without_;                      // ADDRESS:PORT
+    std::deque<std::shared_ptr<PendingConnection>> silent_;  // no first byte yet; the oldest first
+    size_t plaintext_connections_ = 0;                       // since the last warning
+    std::string last_plaintext_peer_;                        // ADDRESS:PORT
 };
 
 }  // namespace transport

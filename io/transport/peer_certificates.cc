@@ -96,7 +96,7 @@ std::map<Key, base::Status> PeerCertificates::take_invalid(std::map<Key, Verdict
         verdict = found->second;
         if (!verdict->status.ok()) invalid.emplace(key, verdict->status);
     }
-    for (const auto& [key, why] : invalid) connections.erase(key);
+    for (const auto& [key, error] : invalid) connections.erase(key);
     return invalid;
 }
 
@@ -106,8 +106,8 @@ void PeerCertificates::close_invalid(base::TimestampMs now) {
     const auto outgoing = take_invalid(outgoing_, now);
     if (incoming.empty() && outgoing.empty()) return;
     std::map<std::string, base::Status> servers;  // by gRPC's name
-    for (const auto& [target, why] : outgoing)
-        for (const std::string& name : resolve_peer(target.first)) servers.emplace(name, why);
+    for (const auto& [target, error] : outgoing)
+        for (const std::string& name : resolve_peer(target.first)) servers.emplace(name, error);
     std::unique_lock lock(mutex_);
     const uint16_t port = listening_port_;
     lock.unlock();

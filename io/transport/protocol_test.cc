@@ -11,7 +11,7 @@ uint32_t common(ProtocolVersions a, ProtocolVersions b) {
     return version.value_or(0);
 }
 
-TEST(Protocol, TheNewestVersionThatBothSpeak) {
+TEST(Protocol, PicksTheNewestCommonVersion) {
     EXPECT_EQ(common({1, 1}, {1, 1}), 1u);
     EXPECT_EQ(common({1, 3}, {1, 1}), 1u);
     EXPECT_EQ(common({1, 3}, {2, 5}), 3u);

@@ -40,7 +40,7 @@ TEST(RulesTest, EveryMethodOfEveryServiceHasOne) {
     EXPECT_GE(methods, 14u);
 }
 
-TEST(RulesTest, ClientsReachWhatIsForThemAlone) {
+TEST(RulesTest, ClientsMayCallOnlyClientMethods) {
     EXPECT_TRUE(open_to_clients("/moldau.broker.v1.Broker/Produce"));
     EXPECT_TRUE(open_to_clients("/grpc.health.v1.Health/Check"));
     EXPECT_FALSE(open_to_clients("/moldau.broker.v1.Broker/Relay"));

@@ -33,16 +33,16 @@ std::string_view property_of(const grpc::AuthContext& context, const char* name)
 }  // namespace
 
 base::Result<std::shared_ptr<Security>> Security::make(Settings settings, Keys keys) {
-    std::shared_ptr<Security> made(new Security(std::move(settings)));
-    RETURN_IF_ERROR(made->renew(std::move(keys)));
-    made->renewals_ = 0;
-    return made;
+    std::shared_ptr<Security> created(new Security(std::move(settings)));
+    RETURN_IF_ERROR(created->renew(std::move(keys)));
+    created->renewals_ = 0;
+    return created;
 }
 
 base::Result<std::shared_ptr<Security>> Security::with_keys(Keys keys) const {
-    std::shared_ptr<Security> made(new Security(settings_));
-    RETURN_IF_ERROR(made->renew(std::move(keys), state()->revoked));
-    return made;
+    std::shared_ptr<Security> created(new Security(settings_));
+    RETURN_IF_ERROR(created->renew(std::move(keys), state()->revoked));
+    return created;
 }
 
 std::shared_ptr<const Security::State> Security::state() const {
@@ -105,17 +105,19 @@ identity::NodeCriteria Security::criteria(const State& state) const {
     return out;
 }
 
-base::Result<std::shared_ptr<const Security::Holder>> Security::holder_of(Shown shown) const {
+base::Result<std::shared_ptr<const Security::Holder>> Security::holder_of(
+    PeerChain peer_chain) const {
     const base::TimestampMs now = io::wall_clock();
     std::unique_lock lock(mutex_);
-    const auto known = holders_.find(shown.own);
+    const auto known = holders_.find(peer_chain.own);
     if (known != holders_.end() && now < known->second->verdict->expires_ms) return known->second;
     const auto state = state_;
     lock.unlock();
 
     auto holder = std::make_shared<Holder>();
-    ASSIGN_OR_RETURN(holder->verdict,
-                     certificates_->verify(std::string(shown.own).append(shown.others), now));
+    ASSIGN_OR_RETURN(
+        holder->verdict,
+        certificates_->verify(std::string(peer_chain.own).append(peer_chain.others), now));
     const X509& certificate = *holder->verdict->chain.front();
     ASSIGN_OR_RETURN(holder->principal, settings_.principal_of(certificate));
     holder->is_node = holder->verdict->status;
@@ -126,20 +128,20 @@ base::Result<std::shared_ptr<const Security::Holder>> Security::holder_of(Shown 
 
     lock.lock();
     if (holders_.size() >= kMaxHolders) holders_.clear();
-    if (state == state_) holders_.insert_or_assign(std::string(shown.own), holder);
+    if (state == state_) holders_.insert_or_assign(std::string(peer_chain.own), holder);
     return holder;
 }
 
-base::Status Security::admit(Shown shown, std::string_view method) const {
-    ASSIGN_OR_RETURN(const auto holder, holder_of(shown));
+base::Status Security::admit(PeerChain peer_chain, std::string_view method) const {
+    ASSIGN_OR_RETURN(const auto holder, holder_of(peer_chain));
     RETURN_IF_ERROR(holder->verdict->status);
     if (open_to_clients(method) || (holder->super_user && open_to_super_users(method)))
         return base::ok();
     return holder->is_node;
 }
 
-base::Result<Peer> Security::identify(Shown shown, const std::string& address) const {
-    ASSIGN_OR_RETURN(const auto holder, holder_of(shown));
+base::Result<Peer> Security::identify(PeerChain peer_chain, const std::string& address) const {
+    ASSIGN_OR_RETURN(const auto holder, holder_of(peer_chain));
     certificates_->add_incoming(address, holder->verdict);
     return Peer{.principal = holder->principal, .known = true, .node = holder->is_node.ok()};
 }
@@ -154,10 +156,11 @@ Peer peer_of(const grpc::ServerContextBase& context, const Security* security) {
     Peer out;
     if (security != nullptr) {
         const auto auth = context.auth_context();
-        const Security::Shown shown{property_of(*auth, GRPC_X509_PEM_CERT_PROPERTY_NAME),
-                                    property_of(*auth, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME)};
+        const Security::PeerChain peer_chain{
+            property_of(*auth, GRPC_X509_PEM_CERT_PROPERTY_NAME),
+            property_of(*auth, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME)};
         // A caller with a certificate has passed admit(), so it has a principal.
-        if (!shown.own.empty()) out = security->identify(shown, address).value_or(Peer());
+        if (!peer_chain.own.empty()) out = security->identify(peer_chain, address).value_or(Peer());
     }
     out.address = std::move(address);
     return out;

@@ -58,7 +58,7 @@ class Security {
         std::set<std::string> voters = {};  // HOST:PORT from controller.quorum.voters
     };
     /// The certificates that a caller has sent, in PEM.
-    struct Shown {
+    struct PeerChain {
         std::string_view own;
         std::string_view others;
     };
@@ -84,9 +84,9 @@ class Security {
 
     /// Authorizes a call to "/package.Service/Method". Fails with kUnauthenticated if the caller's
     /// certificate is no longer valid, or with kPermissionDenied and the remedy.
-    base::Status admit(Shown, std::string_view method) const;
+    base::Status admit(PeerChain, std::string_view method) const;
     /// Identifies an admitted caller, and records its connection in certificates().
-    base::Result<Peer> identify(Shown, const std::string& address) const;
+    base::Result<Peer> identify(PeerChain, const std::string& address) const;
     PeerCertificates& certificates() const { return *certificates_; }
 
     /// Credentials for one channel to HOST:PORT.
@@ -110,7 +110,7 @@ class Security {
     explicit Security(Settings settings) : settings_(std::move(settings)) {}
     std::shared_ptr<const State> state() const;
     identity::NodeCriteria criteria(const State&) const;
-    base::Result<std::shared_ptr<const Holder>> holder_of(Shown) const;
+    base::Result<std::shared_ptr<const Holder>> holder_of(PeerChain) const;
 
     const Settings settings_;
     const std::shared_ptr<PeerCertificates> certificates_ = std::make_shared<PeerCertificates>();

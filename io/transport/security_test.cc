@@ -22,31 +22,32 @@ using std::chrono::milliseconds;
 using testing::HasSubstr;
 
 constexpr char kProduce[] = "/moldau.broker.v1.Broker/Produce";
-constexpr char kOfNodes[] = "/moldau.broker.v1.Broker/AddToTransaction";
+constexpr char kNodeMethod[] = "/moldau.broker.v1.Broker/AddToTransaction";
 constexpr char kTransfer[] = "/moldau.controller.v1.Controller/Transfer";
 constexpr char kWatch[] = "/grpc.health.v1.Health/Watch";
 /// The error that an untrusted client sees, whether TCP reports a close or a reset.
 constexpr char kNotTrusted[] = "does not trust the certificate that it is shown";
 
 /// Responds with the caller's principal.
-class Answering final : public moldau::broker::v1::Broker::WithRawCallbackMethod_Produce<
-                            moldau::broker::v1::Broker::WithRawCallbackMethod_AddToTransaction<
-                                moldau::broker::v1::Broker::Service>> {
+class PrincipalEchoService final
+    : public moldau::broker::v1::Broker::WithRawCallbackMethod_Produce<
+          moldau::broker::v1::Broker::WithRawCallbackMethod_AddToTransaction<
+              moldau::broker::v1::Broker::Service>> {
   public:
-    explicit Answering(const Security* security) : security_(security) {}
+    explicit PrincipalEchoService(const Security* security) : security_(security) {}
     grpc::ServerUnaryReactor* Produce(grpc::CallbackServerContext* context, const grpc::ByteBuffer*,
                                       grpc::ByteBuffer* reply) override {
-        return answer(*context, *reply);
+        return respond(*context, *reply);
     }
     grpc::ServerUnaryReactor* AddToTransaction(grpc::CallbackServerContext* context,
                                                const grpc::ByteBuffer*,
                                                grpc::ByteBuffer* reply) override {
-        return answer(*context, *reply);
+        return respond(*context, *reply);
     }
 
   private:
-    grpc::ServerUnaryReactor* answer(grpc::CallbackServerContext& context,
-                                     grpc::ByteBuffer& reply) const {
+    grpc::ServerUnaryReactor* respond(grpc::CallbackServerContext& context,
+                                      grpc::ByteBuffer& reply) const {
         reply = to_grpc(peer_of(context, security_).principal);
         auto* reactor = context.DefaultReactor();
         reactor->Finish(grpc::Status::OK);
@@ -62,7 +63,7 @@ class SecurityTest : public testing::Test {
 
     void serve(std::shared_ptr<Security> security) {
         stop();
-        service_ = std::make_unique<Answering>(security.get());
+        service_ = std::make_unique<PrincipalEchoService>(security.get());
         auto server = Server::start({.address = "127.0.0.1:0", .security = std::move(security)},
                                     {service_.get()});
         ASSERT_TRUE(server.ok()) << server.status();
@@ -74,13 +75,13 @@ class SecurityTest : public testing::Test {
     }
 
     /// Calls on a new connection, and returns the response or the error.
-    std::string ask(std::shared_ptr<Security> as, const char* method = kProduce,
-                    const std::string& host = "localhost") {
+    std::string call_server(std::shared_ptr<Security> as, const char* method = kProduce,
+                            const std::string& host = "localhost") {
         Caller caller(shards_->at(0), {.security = std::move(as)});
-        return ask(caller, method, host);
+        return call_server(caller, method, host);
     }
-    std::string ask(Caller& caller, const char* method = kProduce,
-                    const std::string& host = "localhost") {
+    std::string call_server(Caller& caller, const char* method = kProduce,
+                            const std::string& host = "localhost") {
         return io::wait_for<std::string>([&](auto done) {
             shards_->at(0).post([&, done = std::move(done)]() mutable {
                 caller.call(host + ":" + std::to_string(server_->port()), -1, method,
@@ -115,87 +116,93 @@ class SecurityTest : public testing::Test {
 
     const Authority ours_;
     const std::unique_ptr<io::Shards> shards_ = io::Shards::start(1, 1);
-    std::unique_ptr<Answering> service_;
+    std::unique_ptr<PrincipalEchoService> service_;
     std::unique_ptr<Server> server_;
 };
 
-TEST_F(SecurityTest, NodesAreToldFromClientsByTheirCertificates) {
+TEST_F(SecurityTest, CertificatesDistinguishNodesFromClients) {
     serve(ours_.security("node", {"User:CN=admin"}));
-    EXPECT_EQ(ask(ours_.security("node"), kOfNodes), "User:CN=node");
-    EXPECT_EQ(ask(ours_.security("admin"), kOfNodes), "User:CN=admin");
+    EXPECT_EQ(call_server(ours_.security("node"), kNodeMethod), "User:CN=node");
+    EXPECT_EQ(call_server(ours_.security("admin"), kNodeMethod), "User:CN=admin");
     const auto without_hosts = Authority::secure(ours_.keys("admin", 0, {}));
-    EXPECT_THAT(ask(without_hosts, kOfNodes), HasSubstr("is not for the host of a node"));
-    EXPECT_THAT(ask(without_hosts, kTransfer), HasSubstr("UNIMPLEMENTED")) << "it is admitted";
-    EXPECT_THAT(ask(ours_.security("ann"), kTransfer), HasSubstr("PERMISSION_DENIED"));
-    EXPECT_EQ(ask(ours_.security("ann"), kProduce), "User:CN=ann");
-    EXPECT_THAT(ask(ours_.security("ann"), kOfNodes),
+    EXPECT_THAT(call_server(without_hosts, kNodeMethod),
+                HasSubstr("is not for the host of a node"));
+    EXPECT_THAT(call_server(without_hosts, kTransfer), HasSubstr("UNIMPLEMENTED"))
+        << "it is admitted";
+    EXPECT_THAT(call_server(ours_.security("ann"), kTransfer), HasSubstr("PERMISSION_DENIED"));
+    EXPECT_EQ(call_server(ours_.security("ann"), kProduce), "User:CN=ann");
+    EXPECT_THAT(call_server(ours_.security("ann"), kNodeMethod),
                 HasSubstr("PERMISSION_DENIED: User:CN=ann is no node of this cluster: add it to "
                           "super.users"));
-    EXPECT_THAT(ask(ours_.security("ann"), "/moldau.raft.v1.Raft/Exchange"),
+    EXPECT_THAT(call_server(ours_.security("ann"), "/moldau.raft.v1.Raft/Exchange"),
                 HasSubstr("PERMISSION_DENIED"));
 }
 
-TEST_F(SecurityTest, WhomNoAuthorityOfOursHasSignedIsTurnedAway) {
+TEST_F(SecurityTest, RejectsUntrustedCertificates) {
     serve(ours_.security("node"));
     const Authority foreign("a cluster");
     Keys keys = foreign.keys("node");
     keys.trusted = ours_.trusted();
-    EXPECT_THAT(ask(Authority::secure(keys)), HasSubstr(kNotTrusted));
-    EXPECT_THAT(ask(Authority::secure({.trusted = ours_.trusted()})), HasSubstr(kNotTrusted));
-    EXPECT_THAT(ask(Authority::secure(ours_.keys("node", 31))), HasSubstr(kNotTrusted));
-    EXPECT_THAT(ask(Authority::secure(ours_.keys("node", -2))), HasSubstr(kNotTrusted));
-    EXPECT_EQ(ask(ours_.security("node")), "User:CN=node");
+    EXPECT_THAT(call_server(Authority::secure(keys)), HasSubstr(kNotTrusted));
+    EXPECT_THAT(call_server(Authority::secure({.trusted = ours_.trusted()})),
+                HasSubstr(kNotTrusted));
+    EXPECT_THAT(call_server(Authority::secure(ours_.keys("node", 31))), HasSubstr(kNotTrusted));
+    EXPECT_THAT(call_server(Authority::secure(ours_.keys("node", -2))), HasSubstr(kNotTrusted));
+    EXPECT_EQ(call_server(ours_.security("node")), "User:CN=node");
 }
 
 TEST_F(SecurityTest, ANodeIsReachedOnlyByTheNamesInItsCertificate) {
     serve(Authority::secure(ours_.keys("node", 0, {"localhost"})));
-    EXPECT_EQ(ask(ours_.security("node")), "User:CN=node");
-    EXPECT_THAT(ask(ours_.security("node"), kProduce, "127.0.0.1"),
+    EXPECT_EQ(call_server(ours_.security("node")), "User:CN=node");
+    EXPECT_THAT(call_server(ours_.security("node"), kProduce, "127.0.0.1"),
                 HasSubstr("certificate is not for the address that was dialled"));
-    EXPECT_EQ(ask(Authority::secure(ours_.keys("node"), {}, false), kProduce, "127.0.0.1"),
+    EXPECT_EQ(call_server(Authority::secure(ours_.keys("node"), {}, false), kProduce, "127.0.0.1"),
               "User:CN=node");
-    EXPECT_THAT(ask(Authority("another").security("node")),
+    EXPECT_THAT(call_server(Authority("another").security("node")),
                 HasSubstr("not signed by an authority"));
 }
 
-TEST_F(SecurityTest, OneSideWithoutTlsIsToldSo) {
+TEST_F(SecurityTest, ExplainsThatOnlyOneSideUsesTls) {
     serve(ours_.security("node"));
-    EXPECT_THAT(ask(nullptr), HasSubstr("one side speaks TLS and the other does not"));
+    EXPECT_THAT(call_server(nullptr), HasSubstr("one side speaks TLS and the other does not"));
     serve(nullptr);
-    EXPECT_EQ(ask(nullptr), "User:ANONYMOUS");
-    EXPECT_THAT(ask(ours_.security("node")), HasSubstr("the other side speaks no TLS"));
+    EXPECT_EQ(call_server(nullptr), "User:ANONYMOUS");
+    EXPECT_THAT(call_server(ours_.security("node")), HasSubstr("the other side speaks no TLS"));
 }
 
-TEST_F(SecurityTest, WhileAClusterChangesToTlsItsNodesTakeBoth) {
+TEST_F(SecurityTest, AMigratingClusterAcceptsTlsAndPlaintext) {
     const auto node = [&](bool dials_tls) {
         const Security::Settings settings{.mixed = true, .dials_tls = dials_tls};
         return Authority::secure(ours_.keys("node"), settings);
     };
     for (const bool dials_tls : {false, true}) {
         serve(node(dials_tls));
-        EXPECT_EQ(ask(nullptr, kOfNodes), "User:ANONYMOUS") << "a node that is not restarted yet";
-        EXPECT_EQ(ask(node(false), kOfNodes), "User:ANONYMOUS");
-        EXPECT_EQ(ask(node(true), kOfNodes), "User:CN=node");
-        EXPECT_EQ(ask(ours_.security("node"), kOfNodes), "User:CN=node") << "the last step is done";
-        EXPECT_EQ(ask(ours_.security("ann")), "User:CN=ann");
-        EXPECT_THAT(ask(ours_.security("ann"), kOfNodes), HasSubstr("PERMISSION_DENIED"));
-        EXPECT_THAT(ask(Authority("another").security("node")),
+        EXPECT_EQ(call_server(nullptr, kNodeMethod), "User:ANONYMOUS")
+            << "a node that is not restarted yet";
+        EXPECT_EQ(call_server(node(false), kNodeMethod), "User:ANONYMOUS");
+        EXPECT_EQ(call_server(node(true), kNodeMethod), "User:CN=node");
+        EXPECT_EQ(call_server(ours_.security("node"), kNodeMethod), "User:CN=node")
+            << "the last step is done";
+        EXPECT_EQ(call_server(ours_.security("ann")), "User:CN=ann");
+        EXPECT_THAT(call_server(ours_.security("ann"), kNodeMethod),
+                    HasSubstr("PERMISSION_DENIED"));
+        EXPECT_THAT(call_server(Authority("another").security("node")),
                     HasSubstr("not signed by an authority"));
     }
     serve(nullptr);
-    EXPECT_EQ(ask(node(false), kOfNodes), "User:ANONYMOUS");
+    EXPECT_EQ(call_server(node(false), kNodeMethod), "User:ANONYMOUS");
     serve(ours_.security("node"));
-    EXPECT_EQ(ask(node(true), kOfNodes), "User:CN=node");
+    EXPECT_EQ(call_server(node(true), kNodeMethod), "User:CN=node");
 }
 
-TEST_F(SecurityTest, WhereBothAreTakenWhoSaysNothingIsNotWaitedForLong) {
+TEST_F(SecurityTest, AMixedListenerDisconnectsSilentClients) {
     const auto both = Authority::secure(ours_.keys("node"), Security::Settings{.mixed = true});
-    Answering service(both.get()), another(both.get());
+    PrincipalEchoService service(both.get()), another(both.get());
     const auto server = Server::start(
         {.address = "[::]:0", .handshake_timeout = milliseconds(50), .security = both}, {&service});
     ASSERT_TRUE(server.ok()) << server.status();
-    io::Client silent((*server)->port()), gone((*server)->port());
-    gone.close();
+    io::Client silent((*server)->port()), closed((*server)->port());
+    closed.close();
     EXPECT_EQ(silent.receive(1), "");
     const auto taken = "127.0.0.1:" + std::to_string((*server)->port());
     const auto second = Server::start({.address = taken, .security = both}, {&another});
@@ -211,19 +218,20 @@ TEST_F(SecurityTest, RenewedKeysAreForNewConnections) {
     const auto client = ours_.security("ann");
     serve(node);
     Caller old(shards_->at(0), {.security = client});
-    EXPECT_EQ(ask(old), "User:CN=ann");
+    EXPECT_EQ(call_server(old), "User:CN=ann");
 
     const Authority next("another authority");
     ASSERT_TRUE(node->renew(next.keys("node")).ok());
-    EXPECT_THAT(ask(old), HasSubstr("UNAUTHENTICATED: the certificate's authority CN=a cluster"));
-    EXPECT_THAT(ask(client), HasSubstr("not signed by an authority"));
-    EXPECT_EQ(ask(next.security("ann")), "User:CN=ann");
+    EXPECT_THAT(call_server(old),
+                HasSubstr("UNAUTHENTICATED: the certificate's authority CN=a cluster"));
+    EXPECT_THAT(call_server(client), HasSubstr("not signed by an authority"));
+    EXPECT_EQ(call_server(next.security("ann")), "User:CN=ann");
 
     ASSERT_TRUE(client->renew(next.keys("bob")).ok());
-    EXPECT_EQ(ask(old), "User:CN=bob") << "who keeps a channel takes another one then";
+    EXPECT_EQ(call_server(old), "User:CN=bob") << "who keeps a channel takes another one then";
 
     EXPECT_FALSE(node->renew({.key = "?", .certificates = "?", .trusted = "?"}).ok());
-    EXPECT_EQ(ask(client), "User:CN=bob");
+    EXPECT_EQ(call_server(client), "User:CN=bob");
 }
 
 TEST_F(SecurityTest, AStreamEndsWithItsCallersCertificate) {
@@ -236,15 +244,15 @@ TEST_F(SecurityTest, AStreamEndsWithItsCallersCertificate) {
     auto of_ann = watch(ann), of_bob = watch(bob), of_eve = watch(eve);
 
     ASSERT_TRUE(node->renew(node->keys(), ours_.revoking(revoked)).ok());
-    EXPECT_THAT(ask(ann), HasSubstr("is revoked"));
+    EXPECT_THAT(call_server(ann), HasSubstr("is revoked"));
     node->certificates().close_invalid(io::wall_clock());
     EXPECT_TRUE(absl::IsUnavailable(of_ann.get()));
-    EXPECT_THAT(ask(Authority::secure(revoked)), HasSubstr("is revoked"));
+    EXPECT_THAT(call_server(Authority::secure(revoked)), HasSubstr("is revoked"));
     EXPECT_EQ(of_bob.wait_for(milliseconds(0)), std::future_status::timeout);
 
     node->certificates().close_invalid(io::wall_clock() + 2 * int64_t{86'400'000});
     EXPECT_TRUE(absl::IsUnavailable(of_bob.get()));
-    EXPECT_EQ(ask(eve), "User:CN=eve");
+    EXPECT_EQ(call_server(eve), "User:CN=eve");
     EXPECT_EQ(of_eve.wait_for(milliseconds(0)), std::future_status::timeout);
 
     ASSERT_TRUE(node->renew(Authority("next").keys("node")).ok());
@@ -260,7 +268,7 @@ TEST_F(SecurityTest, AStreamEndsWithItsServersCertificate) {
     ASSERT_TRUE(client->renew(client->keys(), ours_.revoking(server->keys())).ok());
     client->certificates().close_invalid(io::wall_clock());
     EXPECT_TRUE(absl::IsUnavailable(ended.get()));
-    EXPECT_THAT(ask(client), HasSubstr("is revoked"));
+    EXPECT_THAT(call_server(client), HasSubstr("is revoked"));
 }
 
 TEST_F(SecurityTest, NewKeysAreTriedOnTheOtherNodes) {
@@ -278,7 +286,7 @@ TEST_F(SecurityTest, NewKeysAreTriedOnTheOtherNodes) {
     EXPECT_EQ(trial(foreign), "") << "a node that is down has no say";
 }
 
-TEST_F(SecurityTest, AServerNeedsAKeyAndSomebodyToTrust) {
+TEST_F(SecurityTest, AServerNeedsAKeyAndATrustStore) {
     Keys keys = ours_.keys("node");
     keys.trusted.clear();
     const auto start = [](Keys with) {
@@ -291,7 +299,7 @@ TEST_F(SecurityTest, AServerNeedsAKeyAndSomebodyToTrust) {
     EXPECT_THAT(start({.trusted = ours_.trusted()}), HasSubstr("set ssl.keystore.location"));
 }
 
-TEST_F(SecurityTest, WhoseNameNoRuleGivesIsNobody) {
+TEST_F(SecurityTest, RejectsACertificateThatNoRuleMaps) {
     const auto made =
         Security::make({.principal_of = [](const X509& one) -> base::Result<std::string> {
                            if (identity::subject_of(one) != "CN=ann")
@@ -301,8 +309,8 @@ TEST_F(SecurityTest, WhoseNameNoRuleGivesIsNobody) {
                        ours_.keys("node"));
     ASSERT_TRUE(made.ok());
     serve(*made);
-    EXPECT_EQ(ask(ours_.security("ann")), "User:ann");
-    EXPECT_THAT(ask(ours_.security("bob")), HasSubstr("no rule fits"));
+    EXPECT_EQ(call_server(ours_.security("ann")), "User:ann");
+    EXPECT_THAT(call_server(ours_.security("bob")), HasSubstr("no rule fits"));
 }
 
 }  // namespace

@@ -69,8 +69,8 @@ void record_streams(grpc::ServerBuilder& builder, std::shared_ptr<const Security
 }
 
 /// Has the server speak by these credentials on the sockets that it is given.
-MixedListener::Take given_to(grpc::ServerBuilder& builder,
-                             const std::shared_ptr<grpc::ServerCredentials>& credentials) {
+MixedListener::SocketHandler given_to(grpc::ServerBuilder& builder,
+                                      const std::shared_ptr<grpc::ServerCredentials>& credentials) {
     auto acceptor = builder.experimental().AddExternalConnectionAcceptor(
         grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD, credentials);
     return [acceptor = std::move(acceptor)](int socket) {
@@ -92,7 +92,7 @@ base::Result<std::unique_ptr<Server>> Server::start(const Options& options,
     configure(builder, options);
     if (options.security != nullptr) record_streams(builder, options.security);
     int port = 0;
-    MixedListener::Options both{.address = options.address, .patience = options.handshake_timeout};
+    MixedListener::Options both{.address = options.address, .timeout = options.handshake_timeout};
     if (mixed) {
         both.with_tls = given_to(builder, credentials);
         both.without_tls = given_to(builder, grpc::InsecureServerCredentials());

@@ -16,15 +16,15 @@ namespace transport {
 namespace {
 
 /// State for gRPC's callbacks, which run on its threads until the last connection is closed.
-struct Asked {
+struct CallbackState {
     std::shared_ptr<const Security> security;
-    // last passed to gRPC, which fetches for one connection at a time
+    /// The value last passed to gRPC, which fetches for one connection at a time.
     std::optional<uint64_t> renewals;
 };
 
-grpc_ssl_certificate_config_reload_status fetch(void* asked,
-                                                grpc_ssl_server_certificate_config** to) {
-    auto& [security, known] = *static_cast<Asked*>(asked);
+grpc_ssl_certificate_config_reload_status fetch_server_keys(
+    void* state, grpc_ssl_server_certificate_config** to) {
+    auto& [security, known] = *static_cast<CallbackState*>(state);
     const uint64_t now = security->renewals();
     if (known == now) return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_UNCHANGED;
     const Keys keys = security->keys();
@@ -34,13 +34,13 @@ grpc_ssl_certificate_config_reload_status fetch(void* asked,
     return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_NEW;
 }
 
-std::string_view view(const grpc_slice& slice) {
+std::string_view slice_view(const grpc_slice& slice) {
     return {reinterpret_cast<const char*>(GRPC_SLICE_START_PTR(slice)), GRPC_SLICE_LENGTH(slice)};
 }
 
 std::string_view method_in(const grpc_metadata* metadata, size_t count) {
     for (size_t i = 0; i < count; ++i)
-        if (view(metadata[i].key) == ":path") return view(metadata[i].value);
+        if (slice_view(metadata[i].key) == ":path") return slice_view(metadata[i].value);
     return {};
 }
 
@@ -51,9 +51,9 @@ std::string_view property_in(const grpc_auth_context* context, const char* name)
     return {property->value, property->value_length};
 }
 
-void admit(void* asked, grpc_auth_context* context, const grpc_metadata* metadata, size_t count,
-           grpc_process_auth_metadata_done_cb done, void* call) {
-    const auto status = static_cast<Asked*>(asked)->security->admit(
+void admit_call(void* state, grpc_auth_context* context, const grpc_metadata* metadata,
+                size_t count, grpc_process_auth_metadata_done_cb done, void* call) {
+    const auto status = static_cast<CallbackState*>(state)->security->admit(
         {property_in(context, GRPC_X509_PEM_CERT_PROPERTY_NAME),
          property_in(context, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME)},
         method_in(metadata, count));
@@ -65,12 +65,14 @@ void admit(void* asked, grpc_auth_context* context, const grpc_metadata* metadat
 class Credentials final : public grpc::ServerCredentials {
   public:
     explicit Credentials(std::shared_ptr<const Security> security) {
-        auto* asked = new Asked{std::move(security), std::nullopt};
+        auto* state = new CallbackState{std::move(security), std::nullopt};
         credentials_ = grpc_ssl_server_credentials_create_with_options(
             grpc_ssl_server_credentials_create_options_using_config_fetcher(
-                GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY, fetch, asked));
+                GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY, fetch_server_keys,
+                state));
         grpc_server_credentials_set_auth_metadata_processor(
-            credentials_, {admit, [](void* last) { delete static_cast<Asked*>(last); }, asked});
+            credentials_,
+            {admit_call, [](void* last) { delete static_cast<CallbackState*>(last); }, state});
     }
     ~Credentials() override { grpc_server_credentials_release(credentials_); }
     void SetAuthMetadataProcessor(const std::shared_ptr<grpc::AuthMetadataProcessor>&) override {}

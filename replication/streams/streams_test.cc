@@ -215,7 +215,7 @@ TEST(StreamsTest, TheEndOfACutIsFollowedByADialAtOnce) {
 
 TEST(StreamsTest, NoPauseFollowsADialDuringWhichAPartitionBeganToFollow) {
     io::SilentPort silent;
-    silent.take_connections();
+    silent.start_listening();
     const base::BrokerId leader{1};
     TestBroker b(2, 1, patient());
     b.streams().set_addresses({{leader, silent.text()}});

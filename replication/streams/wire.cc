@@ -328,8 +328,8 @@ base::Status read_records(CodedInputStream& in, Scratch& scratch, LeaderMessage&
 
 std::string encode(const Hello& hello) {
     v1::Hello out;
-    out.set_version(hello.versions.least);
-    out.set_newest_version(hello.versions.most);
+    out.set_version(hello.versions.min);
+    out.set_newest_version(hello.versions.max);
     out.set_cluster_id(hello.cluster_id);
     out.set_from(hello.from.value);
     out.set_shard(hello.shard);

@@ -45,7 +45,7 @@ struct Hello {
 };
 
 struct Welcome {
-    uint32_t version = kProtocolVersions.most;  // that both speak
+    uint32_t version = kProtocolVersions.max;  // that both speak
     uint32_t shards = 0;
 
     bool operator==(const Welcome&) const = default;

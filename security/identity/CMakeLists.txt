@@ -1,9 +1,8 @@
 moldau_library(identity
-    SOURCES
-        bearer.cc crypto.cc jaas.cc jks.cc key_formats.cc keys.cc pem.cc pkcs12.cc
-    THEN group_claim.cc issuer.cc jwt.cc login.cc mechanism.cc plain.cc principal_rules.cc renewal.cc scram.cc
-         scram_text.cc subject.cc
-         certificate.cc expiry.cc node_identity.cc principal_source.cc revocation.cc trust.cc
+    SOURCES bearer.cc certificate.cc crypto.cc expiry.cc group_claim.cc issuer.cc jaas.cc jks.cc jwt.cc
+            key_formats.cc keys.cc login.cc mechanism.cc node_identity.cc pem.cc pkcs12.cc plain.cc
+            principal_rules.cc principal_source.cc renewal.cc revocation.cc scram.cc scram_text.cc subject.cc
+            trust.cc
     DEPS base absl::strings OpenSSL::Crypto PkgConfig::pc_re2 nlohmann_json::nlohmann_json)
 
 moldau_test(identity_test

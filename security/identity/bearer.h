@@ -28,7 +28,7 @@ class BearerServer {
 
     /// Returns the response to the client's next message: empty if the token is accepted. A
     /// rejection is sent as an ordinary response, and the following message fails with the reason.
-    base::Result<std::string> answer(std::string_view message);
+    base::Result<std::string> respond(std::string_view message);
 
     bool done() const { return state_ == State::done; }
     /// Requires done().
@@ -40,7 +40,7 @@ class BearerServer {
     Verify verify_;
     State state_ = State::first;
     Token token_;
-    base::Status why_;
+    base::Status error_;
 };
 
 }  // namespace identity

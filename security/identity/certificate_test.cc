@@ -35,7 +35,7 @@ TEST(PrincipalSourceTest, IsTheFirstThatTheCertificateHas) {
     EXPECT_EQ(principal_from("URI:urn:a,URI:spiffe://example/a", {"spiffe", "subject"}), "none");
 }
 
-TEST(PrincipalSourceTest, AmbiguousNamesAreNone) {
+TEST(PrincipalSourceTest, IgnoresAmbiguousNames) {
     EXPECT_EQ(principal_from("URI:spiffe://example/a,URI:spiffe://example/b", {"spiffe"}), "none");
     EXPECT_EQ(principal_from("URI:https://example/a", {"spiffe"}), "none");
     EXPECT_EQ(principal_from("DNS:CN=admin", {"dns"}), "none");

@@ -37,7 +37,7 @@ std::string hmac(Hash hash, std::string_view key, std::string_view bytes) {
     return out;
 }
 
-std::string stretched(Hash hash, std::string_view password, std::string_view salt, int iterations) {
+std::string pbkdf2(Hash hash, std::string_view password, std::string_view salt, int iterations) {
     std::string out(size_of(hash), '\0');
     const char* from = password.empty() ? "" : password.data();
     CHECK(PKCS5_PBKDF2_HMAC(from, static_cast<int>(password.size()), bytes_of(salt),

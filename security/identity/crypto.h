@@ -15,7 +15,7 @@ size_t size_of(Hash);
 std::string digest(Hash, std::string_view bytes);
 std::string hmac(Hash, std::string_view key, std::string_view bytes);
 /// PBKDF2 with HMAC, with an output as long as the hash: Hi() in RFC 5802.
-std::string stretched(Hash, std::string_view password, std::string_view salt, int iterations);
+std::string pbkdf2(Hash, std::string_view password, std::string_view salt, int iterations);
 
 /// Compares in constant time: the duration depends only on the sizes.
 bool same_secret(std::string_view a, std::string_view b);

@@ -16,11 +16,11 @@ namespace identity {
 namespace {
 
 /// The limits of RFC 5280 for a common name, and of DNS for a host name.
-constexpr size_t kLongestName = 64;
-constexpr size_t kLongestHost = 253;
+constexpr size_t kMaxCommonNameBytes = 64;
+constexpr size_t kMaxHostBytes = 253;
 
 bool is_host(const std::string& text) {
-    return !text.empty() && text.size() <= kLongestHost &&
+    return !text.empty() && text.size() <= kMaxHostBytes &&
            std::all_of(text.begin(), text.end(), [](char c) {
                return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                       c == '.' || c == '-' || c == '_' || c == '*';
@@ -29,18 +29,18 @@ bool is_host(const std::string& text) {
 
 void set_serial(X509* to) {
     constexpr int bits = 127;  // positive in 16 bytes
-    const Owned<BIGNUM, BN_free> drawn(BN_new());
-    CHECK(BN_rand(drawn.get(), bits, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1);
-    CHECK(BN_to_ASN1_INTEGER(drawn.get(), X509_get_serialNumber(to)) != nullptr);
+    const Owned<BIGNUM, BN_free> serial(BN_new());
+    CHECK(BN_rand(serial.get(), bits, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1);
+    CHECK(BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(to)) != nullptr);
 }
 
 /// Creates a key and an unsigned certificate for it.
-Identity begin(const std::string& common_name, const Validity& validity) {
-    Identity made;
-    made.key.reset(EVP_EC_gen("P-256"));
-    made.chain.emplace_back(X509_new());
-    X509* x = made.chain.front().get();
-    CHECK(made.key != nullptr && x != nullptr);
+Identity unsigned_identity(const std::string& common_name, const Validity& validity) {
+    Identity created;
+    created.key.reset(EVP_EC_gen("P-256"));
+    created.chain.emplace_back(X509_new());
+    X509* x = created.chain.front().get();
+    CHECK(created.key != nullptr && x != nullptr);
     CHECK(X509_set_version(x, X509_VERSION_3) == 1);
     set_serial(x);
     std::time_t from = validity.from / 1000;
@@ -49,8 +49,8 @@ Identity begin(const std::string& common_name, const Validity& validity) {
     CHECK(X509_NAME_add_entry_by_NID(X509_get_subject_name(x), NID_commonName, MBSTRING_UTF8,
                                      reinterpret_cast<const unsigned char*>(common_name.data()),
                                      static_cast<int>(common_name.size()), -1, 0) == 1);
-    CHECK(X509_set_pubkey(x, made.key.get()) == 1);
-    return made;
+    CHECK(X509_set_pubkey(x, created.key.get()) == 1);
+    return created;
 }
 
 void add_extension(X509* to, X509* signer, int kind, const char* value) {
@@ -69,7 +69,7 @@ base::Status add_hosts(X509* to, const std::vector<std::string>& hosts) {
     for (const std::string& host : hosts) {
         ASN1_OCTET_STRING* address = a2i_IPADDRESS(host.c_str());
         if (address == nullptr && !is_host(host))
-            return base::invalid(host.substr(0, kLongestName) + " is no host");
+            return base::invalid(host.substr(0, kMaxCommonNameBytes) + " is no host");
         GENERAL_NAME* name = GENERAL_NAME_new();
         sk_GENERAL_NAME_push(names.get(), name);
         if (address != nullptr) {
@@ -84,38 +84,38 @@ base::Status add_hosts(X509* to, const std::vector<std::string>& hosts) {
     return base::ok();
 }
 
-void sign(X509* what, X509* signer, EVP_PKEY* key) {
-    CHECK(X509_set_issuer_name(what, X509_get_subject_name(signer)) == 1);
-    add_extension(what, signer, NID_authority_key_identifier, "keyid:always");
-    CHECK(X509_sign(what, key, EVP_sha256()) > 0);
+void sign_certificate(X509* certificate, X509* signer, EVP_PKEY* key) {
+    CHECK(X509_set_issuer_name(certificate, X509_get_subject_name(signer)) == 1);
+    add_extension(certificate, signer, NID_authority_key_identifier, "keyid:always");
+    CHECK(X509_sign(certificate, key, EVP_sha256()) > 0);
 }
 
 }  // namespace
 
 Identity make_authority(const std::string& common_name, const Validity& validity) {
-    Identity made = begin(common_name.substr(0, kLongestName), validity);
-    X509* x = made.chain.front().get();
+    Identity created = unsigned_identity(common_name.substr(0, kMaxCommonNameBytes), validity);
+    X509* x = created.chain.front().get();
     add_extension(x, x, NID_basic_constraints, "critical,CA:TRUE");
     add_extension(x, x, NID_key_usage, "critical,keyCertSign,cRLSign");
     add_extension(x, x, NID_subject_key_identifier, "hash");
-    sign(x, x, made.key.get());
-    return made;
+    sign_certificate(x, x, created.key.get());
+    return created;
 }
 
 base::Result<Identity> issue(const Identity& authority, const Holder& holder,
                              const Validity& validity) {
-    if (holder.common_name.empty() || holder.common_name.size() > kLongestName)
+    if (holder.common_name.empty() || holder.common_name.size() > kMaxCommonNameBytes)
         return base::invalid("the name in a certificate has 1 to 64 bytes");
     X509* signer = authority.chain.front().get();
-    Identity made = begin(holder.common_name, validity);
-    X509* x = made.chain.front().get();
+    Identity created = unsigned_identity(holder.common_name, validity);
+    X509* x = created.chain.front().get();
     add_extension(x, signer, NID_basic_constraints, "critical,CA:FALSE");
     add_extension(x, signer, NID_key_usage, "critical,digitalSignature");
     add_extension(x, signer, NID_ext_key_usage, "serverAuth,clientAuth");
     add_extension(x, signer, NID_subject_key_identifier, "hash");
     RETURN_IF_ERROR(add_hosts(x, holder.hosts));
-    sign(x, signer, authority.key.get());
-    return made;
+    sign_certificate(x, signer, authority.key.get());
+    return created;
 }
 
 }  // namespace identity

@@ -8,20 +8,20 @@
 namespace identity {
 namespace {
 
-constexpr size_t kLongestJaas = 1u << 20;
+constexpr size_t kMaxJaasBytes = 1u << 20;
 
 /// Behaves like java.io.StreamTokenizer as Kafka configures it.
-class Tokens {
+class JaasTokenizer {
   public:
     enum class Locate : uint8_t { by_character, by_line };
 
-    Tokens(std::string_view text, Locate locate) : text_(text), locate_(locate) {}
+    JaasTokenizer(std::string_view text, Locate locate) : text_(text), locate_(locate) {}
 
-    base::Status wrong(size_t position, const char* why) const {
+    base::Status error_at(size_t position, const char* reason) const {
         if (locate_ == Locate::by_character)
-            return base::invalid("character " + std::to_string(position) + ": " + why);
+            return base::invalid("character " + std::to_string(position) + ": " + reason);
         const auto line = 1 + std::ranges::count(text_.substr(0, position - 1), '\n');
-        return base::invalid("line " + std::to_string(line) + ": " + why);
+        return base::invalid("line " + std::to_string(line) + ": " + reason);
     }
 
     /// The position of the next token, counted from 1.
@@ -85,14 +85,14 @@ class Tokens {
     /// literal.
     char escaped() {
         constexpr std::string_view kLetters = "abfnrtv";
-        constexpr std::string_view kMeant = "\a\b\f\n\r\t\v";
+        constexpr std::string_view kEscaped = "\a\b\f\n\r\t\v";
         const char c = text_[at_++];
         if (const size_t letter = kLetters.find(c); letter != std::string_view::npos)
-            return kMeant[letter];
+            return kEscaped[letter];
         if (c < '0' || c > '7') return c;
         int code = c - '0';
-        const size_t most = at_ + (c <= '3' ? 2 : 1);
-        while (at_ < std::min(most, text_.size()) && text_[at_] >= '0' && text_[at_] <= '7')
+        const size_t limit = at_ + (c <= '3' ? 2 : 1);
+        while (at_ < std::min(limit, text_.size()) && text_[at_] >= '0' && text_[at_] <= '7')
             code = code * 8 + (text_[at_++] - '0');
         return static_cast<char>(code);
     }
@@ -108,27 +108,28 @@ bool is_flag(std::string word) {
     return word == "required" || word == "requisite" || word == "sufficient" || word == "optional";
 }
 
-base::Result<JaasLogin> take_login(Tokens& tokens) {
+base::Result<JaasLogin> take_login(JaasTokenizer& tokens) {
     JaasLogin login;
     std::string word;
     size_t position = tokens.position();
     if (!tokens.take_text(login.module))
-        return tokens.wrong(position, "a login module's name is missing");
+        return tokens.error_at(position, "a login module's name is missing");
     position = tokens.position();
     if (!tokens.take_text(word) || !is_flag(word))
-        return tokens.wrong(position, "the word required is missing after the login module's name");
+        return tokens.error_at(position,
+                               "the word required is missing after the login module's name");
     while (!tokens.take(';')) {
         position = tokens.position();
-        if (tokens.end()) return tokens.wrong(position, "a semicolon is missing at the end");
+        if (tokens.end()) return tokens.error_at(position, "a semicolon is missing at the end");
         if (!tokens.take_text(word))
-            return tokens.wrong(position,
-                                "an option is expected: name=\"value\"; values need quotes");
+            return tokens.error_at(position,
+                                   "an option is expected: name=\"value\"; values need quotes");
         if (!tokens.take('='))
-            return tokens.wrong(tokens.position(), "an option has no = after its name");
+            return tokens.error_at(tokens.position(), "an option has no = after its name");
         position = tokens.position();
         if (!tokens.take_text(login.options[word]))
-            return tokens.wrong(position,
-                                "an option has no value, or its quotes don't end in that line");
+            return tokens.error_at(position,
+                                   "an option has no value, or its quotes don't end in that line");
     }
     return login;
 }
@@ -141,24 +142,25 @@ const std::string* JaasLogin::find(const std::string& option) const {
 }
 
 base::Result<JaasLogin> parse_jaas(std::string_view text) {
-    if (text.size() > kLongestJaas) return base::invalid("longer than 1 MiB");
-    Tokens tokens(text, Tokens::Locate::by_character);
+    if (text.size() > kMaxJaasBytes) return base::invalid("longer than 1 MiB");
+    JaasTokenizer tokens(text, JaasTokenizer::Locate::by_character);
     ASSIGN_OR_RETURN(JaasLogin login, take_login(tokens));
-    if (!tokens.end()) return tokens.wrong(tokens.position(), "there may be only one login module");
+    if (!tokens.end())
+        return tokens.error_at(tokens.position(), "there may be only one login module");
     return login;
 }
 
 base::Result<JaasSections> parse_jaas_file(std::string_view text) {
-    if (text.size() > kLongestJaas) return base::invalid("longer than 1 MiB");
-    Tokens tokens(text, Tokens::Locate::by_line);
+    if (text.size() > kMaxJaasBytes) return base::invalid("longer than 1 MiB");
+    JaasTokenizer tokens(text, JaasTokenizer::Locate::by_line);
     JaasSections out;
     while (!tokens.end()) {
         const size_t position = tokens.position();
         std::string name;
         if (!tokens.take_text(name) || !tokens.take('{'))
-            return tokens.wrong(position, "a section is expected, as KafkaServer { ... };");
+            return tokens.error_at(position, "a section is expected, as KafkaServer { ... };");
         const auto [section, is_new] = out.try_emplace(name);
-        if (!is_new) return tokens.wrong(position, "a second section of that name");
+        if (!is_new) return tokens.error_at(position, "a second section of that name");
         while (!tokens.take('}')) {
             ASSIGN_OR_RETURN(JaasLogin login, take_login(tokens));
             section->second.push_back(std::move(login));

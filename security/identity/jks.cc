@@ -22,7 +22,7 @@ std::string sha1(const std::string& bytes) {
 }
 
 /// Encodes the password as Java's characters: big-endian UTF-16.
-std::string utf16(const std::string& password) {
+std::string to_utf16(const std::string& password) {
     unsigned char* out = nullptr;
     int size = 0;
     if (OPENSSL_utf82uni(password.data(), static_cast<int>(password.size()), &out, &size) ==
@@ -34,9 +34,9 @@ std::string utf16(const std::string& password) {
 }
 
 /// Reads consecutive fields. Once one extends past the end, all further fields are empty.
-class Fields {
+class JksReader {
   public:
-    explicit Fields(std::string_view bytes) : rest_(bytes) {}
+    explicit JksReader(std::string_view bytes) : rest_(bytes) {}
 
     template <class I>
     I number() {
@@ -59,7 +59,7 @@ class Fields {
 };
 
 /// Decrypts an EncryptedPrivateKeyInfo in Java's cipher: salt, key XOR a digest stream, digest.
-PrivateKey opened(std::string_view wrapped, const std::string& given) {
+PrivateKey decrypt_jks_key(std::string_view wrapped, const std::string& key_password) {
     const auto* at = reinterpret_cast<const unsigned char*>(wrapped.data());
     const Owned<X509_SIG, X509_SIG_free> parsed(
         d2i_X509_SIG(nullptr, &at, static_cast<long>(wrapped.size())));
@@ -69,7 +69,7 @@ PrivateKey opened(std::string_view wrapped, const std::string& given) {
     const std::string data(reinterpret_cast<const char*>(ASN1_STRING_get0_data(octets)),
                            static_cast<size_t>(ASN1_STRING_length(octets)));
     if (data.size() <= 2 * kSha1) return nullptr;
-    const std::string password = utf16(given);
+    const std::string password = to_utf16(key_password);
     std::string stream = data.substr(0, kSha1);
     std::string key = data.substr(kSha1, data.size() - 2 * kSha1);
     for (size_t i = 0; i < key.size(); ++i) {
@@ -80,17 +80,18 @@ PrivateKey opened(std::string_view wrapped, const std::string& given) {
     return to_key(key);
 }
 
-base::Status read_certificate(Fields& fields, bool wanted, Found& found) {
+base::Status read_jks_certificate(JksReader& fields, bool keep, KeyStoreContents& contents) {
     const std::string_view type = fields.bytes(fields.number<uint16_t>());
     const std::string_view der = fields.bytes(fields.number<uint32_t>());
-    if (fields.truncated() || !wanted) return base::ok();
+    if (fields.truncated() || !keep) return base::ok();
     Certificate certificate = type == "X.509" ? to_certificate(der) : nullptr;
     if (!certificate) return base::invalid("has a certificate that is damaged");
-    found.certificates.push_back(std::move(certificate));
+    contents.certificates.push_back(std::move(certificate));
     return base::ok();
 }
 
-base::Status read_entry(Fields& fields, const Opening& opening, Found& found) {
+base::Status read_jks_entry(JksReader& fields, const ReadOptions& options,
+                            KeyStoreContents& contents) {
     constexpr uint32_t kKey = 1;
     constexpr uint32_t kTrusted = 2;
     const auto tag = fields.number<uint32_t>();
@@ -98,27 +99,28 @@ base::Status read_entry(Fields& fields, const Opening& opening, Found& found) {
     fields.number<int64_t>();                 // its creation time
     if (!fields.truncated() && tag != kKey && tag != kTrusted)
         return base::invalid("is damaged: it has an entry of an unknown kind");
-    if (tag == kTrusted) return read_certificate(fields, true, found);
+    if (tag == kTrusted) return read_jks_certificate(fields, true, contents);
     const std::string_view wrapped = fields.bytes(fields.number<uint32_t>());
     const auto certificates = fields.number<uint32_t>();
     // For a key in a trust store, Java trusts the key's own certificate but not its issuers.
     for (uint32_t i = 0; i < certificates && !fields.truncated(); ++i)
-        RETURN_IF_ERROR(read_certificate(fields, opening.keys || i == 0, found));
-    if (!opening.keys || fields.truncated()) return base::ok();
-    PrivateKey key = opened(wrapped, opening.password_of_key());
+        RETURN_IF_ERROR(read_jks_certificate(fields, options.keys || i == 0, contents));
+    if (!options.keys || fields.truncated()) return base::ok();
+    PrivateKey key = decrypt_jks_key(wrapped, options.effective_key_password());
     if (!key)
         return base::invalid("has a private key that its password does not open: set " +
                              std::string("ssl.key.password to the one that the key was given"));
-    found.keys.push_back(std::move(key));
+    contents.keys.push_back(std::move(key));
     return base::ok();
 }
 
 }  // namespace
 
-base::Status read_jks(std::string_view bytes, const Opening& opening, Found& found) {
-    if (opening.keys && !opening.store_password)
-        return base::invalid("needs a password: set " + opening.setting());
-    Fields fields(bytes);
+base::Status read_jks(std::string_view bytes, const ReadOptions& options,
+                      KeyStoreContents& contents) {
+    if (options.keys && !options.store_password)
+        return base::invalid("needs a password: set " + options.setting());
+    JksReader fields(bytes);
     fields.number<uint32_t>();  // the magic number, already checked
     const auto version = fields.number<uint32_t>();
     const auto entries = fields.number<uint32_t>();
@@ -127,17 +129,17 @@ base::Status read_jks(std::string_view bytes, const Opening& opening, Found& fou
                              "; only 2 is supported");
     // Check the digest first: a wrong store password is a more useful error than a key's.
     const size_t content = bytes.size() < kSha1 ? 0 : bytes.size() - kSha1;
-    const bool changed = opening.store_password &&
+    const bool changed = options.store_password &&
                          !same_secret(bytes.substr(content),
-                                      sha1(utf16(*opening.store_password) + "Mighty Aphrodite" +
+                                      sha1(to_utf16(*options.store_password) + "Mighty Aphrodite" +
                                            std::string(bytes.substr(0, content))));
     base::Status status;
     for (uint32_t i = 0; i < entries && !fields.truncated() && status.ok(); ++i)
-        status = read_entry(fields, opening, found);
+        status = read_jks_entry(fields, options, contents);
     if (fields.truncated() || (status.ok() && fields.left() < kSha1))
         return base::invalid("is truncated: copy it again");
     if (changed)
-        return base::invalid("can't be opened: " + opening.setting() +
+        return base::invalid("can't be opened: " + options.setting() +
                              " is wrong, or the file is damaged");
     return status;
 }

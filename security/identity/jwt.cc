@@ -22,13 +22,13 @@ namespace identity {
 namespace {
 
 using Json = nlohmann::json;
-using Number = Owned<BIGNUM, BN_free>;
+using BigNumber = Owned<BIGNUM, BN_free>;
 
-constexpr size_t kLongestToken = 512u << 10;
+constexpr size_t kMaxTokenBytes = 512u << 10;
 /// The header is parsed before authentication, and parsing needs 60 times its size in memory.
-constexpr size_t kLongestHeader = 64u << 10;
-constexpr size_t kLongestSet = 1u << 20;
-constexpr size_t kMostKeys = 1000;
+constexpr size_t kMaxHeaderBytes = 64u << 10;
+constexpr size_t kMaxKeySetBytes = 1u << 20;
+constexpr size_t kMaxKeys = 1000;
 
 struct Curve {
     const char* name;
@@ -66,7 +66,7 @@ Json parsed_json(std::string_view text) {
 }
 
 /// Returns an empty string if the member is missing or not a string.
-std::string text_of(const Json& object, const std::string& name) {
+std::string string_member(const Json& object, const std::string& name) {
     const auto found = object.find(name);
     return found != object.end() && found->is_string() ? found->get<std::string>() : "";
 }
@@ -74,11 +74,11 @@ std::string text_of(const Json& object, const std::string& name) {
 const unsigned char* octets_in(const std::string& s) {
     return reinterpret_cast<const unsigned char*>(s.data());
 }
-Number to_number(const std::string& bytes) {
-    return Number(BN_bin2bn(octets_in(bytes), static_cast<int>(bytes.size()), nullptr));
+BigNumber to_number(const std::string& bytes) {
+    return BigNumber(BN_bin2bn(octets_in(bytes), static_cast<int>(bytes.size()), nullptr));
 }
 
-std::shared_ptr<EVP_PKEY> made(const char* kind, OSSL_PARAM_BLD* fields) {
+std::shared_ptr<EVP_PKEY> public_key_from(const char* kind, OSSL_PARAM_BLD* fields) {
     const Owned<OSSL_PARAM, OSSL_PARAM_free> all(OSSL_PARAM_BLD_to_param(fields));
     const Owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free> context(
         EVP_PKEY_CTX_new_from_name(nullptr, kind, nullptr));
@@ -90,25 +90,25 @@ std::shared_ptr<EVP_PKEY> made(const char* kind, OSSL_PARAM_BLD* fields) {
 }
 
 std::shared_ptr<EVP_PKEY> rsa_key(const Json& jwk) {
-    const auto modulus = decode_part(text_of(jwk, "n"));
-    const auto exponent = decode_part(text_of(jwk, "e"));
+    const auto modulus = decode_part(string_member(jwk, "n"));
+    const auto exponent = decode_part(string_member(jwk, "e"));
     // 2,048 to 8,192 bits: shorter keys are unsafe, longer ones are slow to verify.
     if (!modulus || !exponent || modulus->size() < 256 || modulus->size() > 1025 ||
         exponent->empty() || exponent->size() > 8)
         return nullptr;
-    const Number n = to_number(*modulus);
-    const Number e = to_number(*exponent);
+    const BigNumber n = to_number(*modulus);
+    const BigNumber e = to_number(*exponent);
     // An exponent of 1 makes signatures trivial to forge.
     if (BN_is_odd(e.get()) == 0 || BN_is_one(e.get()) != 0) return nullptr;
     const Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free> fields(OSSL_PARAM_BLD_new());
     OSSL_PARAM_BLD_push_BN(fields.get(), OSSL_PKEY_PARAM_RSA_N, n.get());
     OSSL_PARAM_BLD_push_BN(fields.get(), OSSL_PKEY_PARAM_RSA_E, e.get());
-    return made("RSA", fields.get());
+    return public_key_from("RSA", fields.get());
 }
 
 /// Pads or trims to the curve's size: some issuers omit leading zeros, or add one.
 std::optional<std::string> coordinate(const Json& jwk, const char* name, const Curve& curve) {
-    const auto bytes = decode_part(text_of(jwk, name));
+    const auto bytes = decode_part(string_member(jwk, name));
     if (!bytes || bytes->empty() || bytes->size() > curve.size + 1) return std::nullopt;
     std::string padded(curve.size, '\0');
     if (BN_bn2binpad(to_number(*bytes).get(), reinterpret_cast<unsigned char*>(padded.data()),
@@ -126,12 +126,12 @@ std::shared_ptr<EVP_PKEY> curve_key(const Json& jwk, const Curve& curve) {
     OSSL_PARAM_BLD_push_utf8_string(fields.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.name, 0);
     OSSL_PARAM_BLD_push_octet_string(fields.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(),
                                      point.size());
-    return made("EC", fields.get());
+    return public_key_from("EC", fields.get());
 }
 
 std::shared_ptr<EVP_PKEY> edwards_key(const Json& jwk) {
-    const std::string curve = text_of(jwk, "crv");
-    const auto x = decode_part(text_of(jwk, "x"));
+    const std::string curve = string_member(jwk, "crv");
+    const auto x = decode_part(string_member(jwk, "x"));
     if (!x || (curve != "Ed25519" && curve != "Ed448")) return nullptr;
     EVP_PKEY* key =
         EVP_PKEY_new_raw_public_key_ex(nullptr, curve.c_str(), nullptr, octets_in(*x), x->size());
@@ -141,17 +141,17 @@ std::shared_ptr<EVP_PKEY> edwards_key(const Json& jwk) {
 
 /// The result's `key` is null if the JWK can't verify any supported token.
 KeySet::Key key_of(const Json& jwk) {
-    KeySet::Key key{text_of(jwk, "kid"), text_of(jwk, "alg"), "", nullptr};
-    const std::string use = text_of(jwk, "use");
+    KeySet::Key key{string_member(jwk, "kid"), string_member(jwk, "alg"), "", nullptr};
+    const std::string use = string_member(jwk, "use");
     if (!use.empty() && use != "sig") return key;
-    const std::string kind = text_of(jwk, "kty");
+    const std::string kind = string_member(jwk, "kty");
     if (kind == "RSA") key.key = rsa_key(jwk);
     if (kind == kEdwards) {
         key.curve = kEdwards;
         key.key = edwards_key(jwk);
     }
     if (kind != "EC") return key;
-    key.curve = text_of(jwk, "crv");
+    key.curve = string_member(jwk, "crv");
     for (const Curve& curve : kCurves)
         if (key.curve == curve.name) key.key = curve_key(jwk, curve);
     return key;
@@ -160,8 +160,8 @@ KeySet::Key key_of(const Json& jwk) {
 /// Converts an ECDSA signature from two concatenated numbers to the DER that OpenSSL expects.
 std::string to_der(const std::string& signature) {
     const size_t half = signature.size() / 2;
-    Number r = to_number(signature.substr(0, half));
-    Number s = to_number(signature.substr(half));
+    BigNumber r = to_number(signature.substr(0, half));
+    BigNumber s = to_number(signature.substr(half));
     const Owned<ECDSA_SIG, ECDSA_SIG_free> both(ECDSA_SIG_new());
     ECDSA_SIG_set0(both.get(), r.release(), s.release());
     unsigned char* der = nullptr;
@@ -173,12 +173,12 @@ std::string to_der(const std::string& signature) {
 
 bool signed_by(const KeySet::Key& key, const Algorithm& algorithm, std::string_view text,
                const std::string& signature) {
-    std::string shown = signature;
+    std::string encoded_signature = signature;
     if (!algorithm.curve.empty() && algorithm.curve != kEdwards) {
         const auto* curve = std::find_if(std::begin(kCurves), std::end(kCurves),
                                          [&](const Curve& c) { return algorithm.curve == c.name; });
         if (signature.size() != 2 * curve->size) return false;
-        shown = to_der(signature);
+        encoded_signature = to_der(signature);
     }
     const Owned<EVP_MD_CTX, EVP_MD_CTX_free> context(EVP_MD_CTX_new());
     EVP_PKEY_CTX* settings = nullptr;  // owned by the context
@@ -188,20 +188,20 @@ bool signed_by(const KeySet::Key& key, const Algorithm& algorithm, std::string_v
     if (algorithm.pss && (EVP_PKEY_CTX_set_rsa_padding(settings, RSA_PKCS1_PSS_PADDING) != 1 ||
                           EVP_PKEY_CTX_set_rsa_pss_saltlen(settings, RSA_PSS_SALTLEN_DIGEST) != 1))
         return false;
-    return EVP_DigestVerify(context.get(), octets_in(shown), shown.size(),
+    return EVP_DigestVerify(context.get(), octets_in(encoded_signature), encoded_signature.size(),
                             reinterpret_cast<const unsigned char*>(text.data()), text.size()) == 1;
 }
 
 base::Status check_signature(const Json& header, std::string_view text,
                              const std::string& signature, const KeySet& keys) {
-    const std::string name = text_of(header, "alg");
+    const std::string name = string_member(header, "alg");
     const auto* algorithm = std::find_if(std::begin(kAlgorithms), std::end(kAlgorithms),
                                          [&](const Algorithm& a) { return a.name == name; });
     if (algorithm == std::end(kAlgorithms))
         return base::invalid("the token is not signed by RS, PS or ES 256, 384 or 512, or EdDSA");
     if (header.contains("crit"))
         return base::invalid("the token needs an extension that is not supported (crit)");
-    const std::string id = text_of(header, "kid");
+    const std::string id = string_member(header, "kid");
     bool any = false;
     for (const KeySet::Key& key : keys.keys()) {
         if ((!id.empty() && key.id != id) || key.curve != algorithm->curve ||
@@ -215,7 +215,7 @@ base::Status check_signature(const Json& header, std::string_view text,
 }
 
 /// Converts a claim in seconds since 1970 to milliseconds; nullopt if it is not a valid time.
-std::optional<base::TimestampMs> time_of(const Json& claims, const char* name) {
+std::optional<base::TimestampMs> time_claim(const Json& claims, const char* name) {
     const auto found = claims.find(name);
     if (found == claims.end() || !found->is_number()) return std::nullopt;
     const auto seconds = found->get<double>();
@@ -224,7 +224,8 @@ std::optional<base::TimestampMs> time_of(const Json& claims, const char* name) {
 }
 
 /// Reads a claim that is a string or a list of strings; nullopt for any other type.
-std::optional<std::vector<std::string>> list_of(const Json& claims, const std::string& name) {
+std::optional<std::vector<std::string>> string_list_claim(const Json& claims,
+                                                          const std::string& name) {
     const auto found = claims.find(name);
     if (found == claims.end()) return std::vector<std::string>();
     if (found->is_string()) return std::vector{found->get<std::string>()};
@@ -240,25 +241,25 @@ std::optional<std::vector<std::string>> list_of(const Json& claims, const std::s
 /// In a string, spaces separate the scopes (RFC 6749). It may be empty, as in Keycloak's tokens.
 std::optional<std::vector<std::string>> scopes_of(const Json& claims, const std::string& name) {
     const auto found = claims.find(name);
-    if (found == claims.end() || !found->is_string()) return list_of(claims, name);
+    if (found == claims.end() || !found->is_string()) return string_list_claim(claims, name);
     const std::set<std::string> once =
         absl::StrSplit(found->get<std::string>(), ' ', absl::SkipWhitespace());
     return std::vector<std::string>(once.begin(), once.end());
 }
 
-bool blank(const std::string& text) {
+bool is_blank(const std::string& text) {
     return text.find_first_not_of(" \t\r\n") == std::string::npos;
 }
 
 base::Status check_audience(const Json& claims, const TokenRules& rules) {
-    const auto named = list_of(claims, "aud");
+    const auto named = string_list_claim(claims, "aud");
     if (!named) return base::invalid("the token's audience is malformed");
     if (rules.audiences.empty() && !claims.contains("aud")) return base::ok();
-    const bool ours = std::any_of(named->begin(), named->end(), [&](const std::string& one) {
+    const bool matches = std::any_of(named->begin(), named->end(), [&](const std::string& one) {
         return std::find(rules.audiences.begin(), rules.audiences.end(), one) !=
                rules.audiences.end();
     });
-    if (ours) return base::ok();
+    if (matches) return base::ok();
     return base::invalid(rules.audiences.empty()
                              ? "the token names an audience: set sasl.oauthbearer.expected.audience"
                              : "the token is for another audience");
@@ -266,26 +267,27 @@ base::Status check_audience(const Json& claims, const TokenRules& rules) {
 
 base::Result<Token> check_claims(const Json& claims, const TokenRules& rules,
                                  base::TimestampMs now) {
-    const auto expires = time_of(claims, "exp");
-    if (!expires || !time_of(claims, "iat"))
+    const auto expires = time_claim(claims, "exp");
+    if (!expires || !time_claim(claims, "iat"))
         return base::invalid(
             "the token does not say when it was issued (iat) and when it expires (exp), in "
             "seconds");
     if (*expires + rules.clock_skew_ms <= now) return base::invalid("the token has expired");
     if (claims.contains("nbf") &&
-        time_of(claims, "nbf").value_or(now + rules.clock_skew_ms + 1) > now + rules.clock_skew_ms)
+        time_claim(claims, "nbf").value_or(now + rules.clock_skew_ms + 1) >
+            now + rules.clock_skew_ms)
         return base::invalid("the token is not valid yet");
-    if (!rules.issuer.empty() && text_of(claims, "iss") != rules.issuer)
+    if (!rules.issuer.empty() && string_member(claims, "iss") != rules.issuer)
         return base::invalid("the token is from another issuer");
     RETURN_IF_ERROR(check_audience(claims, rules));
-    Token token{text_of(claims, rules.subject_claim),
+    Token token{string_member(claims, rules.subject_claim),
                 *expires > now ? *expires : *expires + rules.clock_skew_ms,
                 {}};
-    if (blank(token.principal))
+    if (is_blank(token.principal))
         return base::invalid("the token names nobody in the claim " + rules.subject_claim);
     auto scopes = scopes_of(claims, rules.scope_claim);
     if (scopes) std::sort(scopes->begin(), scopes->end());
-    if (!scopes || std::any_of(scopes->begin(), scopes->end(), blank) ||
+    if (!scopes || std::any_of(scopes->begin(), scopes->end(), is_blank) ||
         std::adjacent_find(scopes->begin(), scopes->end()) != scopes->end())
         return base::invalid("the token's scopes are malformed: blank, or one twice");
     token.scopes = *std::move(scopes);
@@ -301,12 +303,12 @@ base::Result<Token> check_claims(const Json& claims, const TokenRules& rules,
 
 base::Result<KeySet> KeySet::parse(std::string_view json) {
     const QuietErrors quiet;
-    if (json.size() > kLongestSet) return base::invalid("is longer than 1 MiB");
+    if (json.size() > kMaxKeySetBytes) return base::invalid("is longer than 1 MiB");
     const Json set = parsed_json(json);
     const auto keys = set.is_object() ? set.find("keys") : set.end();
     if (!set.is_object() || keys == set.end() || !keys->is_array())
         return base::invalid("is no JSON Web Key Set: {\"keys\": [...]}");
-    if (keys->size() > kMostKeys) return base::invalid("has more than 1,000 keys");
+    if (keys->size() > kMaxKeys) return base::invalid("has more than 1,000 keys");
     KeySet parsed;
     for (const Json& jwk : *keys) {
         if (!jwk.is_object()) return base::invalid("has a key that is no object");
@@ -322,12 +324,12 @@ base::Result<KeySet> KeySet::parse(std::string_view json) {
 base::Result<Token> verify_jwt(std::string_view token, const KeySet& keys, const TokenRules& rules,
                                base::TimestampMs now) {
     const QuietErrors quiet;
-    if (token.size() > kLongestToken) return base::invalid("the token is longer than 512 KiB");
+    if (token.size() > kMaxTokenBytes) return base::invalid("the token is longer than 512 KiB");
     const size_t first = token.find('.');
     const size_t second = first == std::string_view::npos ? first : token.find('.', first + 1);
     if (second == std::string_view::npos)
         return base::invalid("the token is no JSON Web Token: it has to have three parts");
-    if (first > kLongestHeader) return base::invalid("the token's header is longer than 64 KiB");
+    if (first > kMaxHeaderBytes) return base::invalid("the token's header is longer than 64 KiB");
     const auto header = decode_part(token.substr(0, first));
     const auto payload = decode_part(token.substr(first + 1, second - first - 1));
     const auto signature = decode_part(token.substr(second + 1));

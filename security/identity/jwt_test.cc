@@ -35,7 +35,7 @@ struct Signer {
     std::string jwk;
 };
 
-std::string number(const EVP_PKEY* key, const char* name, int size = 0) {
+std::string encoded_parameter(const EVP_PKEY* key, const char* name, int size = 0) {
     BIGNUM* value = nullptr;
     CHECK(EVP_PKEY_get_bn_param(key, name, &value) == 1);
     std::string bytes(static_cast<size_t>(size > 0 ? size : BN_num_bytes(value)), '\0');
@@ -46,39 +46,40 @@ std::string number(const EVP_PKEY* key, const char* name, int size = 0) {
 }
 
 Signer rsa_signer(const std::string& algorithm, int bits = 2048) {
-    Signer made{PrivateKey(EVP_RSA_gen(static_cast<size_t>(bits))), algorithm, ""};
-    made.jwk = R"({"kty":"RSA","use":"sig","kid":"rsa","n":")" +
-               number(made.key.get(), OSSL_PKEY_PARAM_RSA_N) + R"(","e":")" +
-               number(made.key.get(), OSSL_PKEY_PARAM_RSA_E) + "\"}";
-    return made;
+    Signer created{PrivateKey(EVP_RSA_gen(static_cast<size_t>(bits))), algorithm, ""};
+    created.jwk = R"({"kty":"RSA","use":"sig","kid":"rsa","n":")" +
+                  encoded_parameter(created.key.get(), OSSL_PKEY_PARAM_RSA_N) + R"(","e":")" +
+                  encoded_parameter(created.key.get(), OSSL_PKEY_PARAM_RSA_E) + "\"}";
+    return created;
 }
 
 Signer curve_signer(const std::string& algorithm, const char* curve, int size) {
-    Signer made{PrivateKey(EVP_EC_gen(curve)), algorithm, ""};
-    made.jwk = std::string(R"({"kty":"EC","crv":")") + curve + R"(","kid":")" + curve +
-               R"(","x":")" + number(made.key.get(), OSSL_PKEY_PARAM_EC_PUB_X, size) +
-               R"(","y":")" + number(made.key.get(), OSSL_PKEY_PARAM_EC_PUB_Y, size) + "\"}";
-    return made;
+    Signer created{PrivateKey(EVP_EC_gen(curve)), algorithm, ""};
+    created.jwk =
+        std::string(R"({"kty":"EC","crv":")") + curve + R"(","kid":")" + curve + R"(","x":")" +
+        encoded_parameter(created.key.get(), OSSL_PKEY_PARAM_EC_PUB_X, size) + R"(","y":")" +
+        encoded_parameter(created.key.get(), OSSL_PKEY_PARAM_EC_PUB_Y, size) + "\"}";
+    return created;
 }
 
 Signer edwards_signer(const char* curve) {
-    Signer made{PrivateKey(EVP_PKEY_Q_keygen(nullptr, nullptr, curve)), "EdDSA", ""};
+    Signer created{PrivateKey(EVP_PKEY_Q_keygen(nullptr, nullptr, curve)), "EdDSA", ""};
     std::string x(57, '\0');
     size_t size = x.size();
-    CHECK(EVP_PKEY_get_raw_public_key(made.key.get(), reinterpret_cast<unsigned char*>(x.data()),
+    CHECK(EVP_PKEY_get_raw_public_key(created.key.get(), reinterpret_cast<unsigned char*>(x.data()),
                                       &size) == 1);
-    made.jwk = std::string(R"({"kty":"OKP","crv":")") + curve + R"(","x":")" +
-               absl::WebSafeBase64Escape(x.substr(0, size)) + "\"}";
-    return made;
+    created.jwk = std::string(R"({"kty":"OKP","crv":")") + curve + R"(","x":")" +
+                  absl::WebSafeBase64Escape(x.substr(0, size)) + "\"}";
+    return created;
 }
 
 const Signer& rsa() {
-    static const Signer made = rsa_signer("RS256");
-    return made;
+    static const Signer created = rsa_signer("RS256");
+    return created;
 }
 const Signer& p256() {
-    static const Signer made = curve_signer("ES256", "P-256", 32);
-    return made;
+    static const Signer created = curve_signer("ES256", "P-256", 32);
+    return created;
 }
 
 std::string signature(const Signer& signer, const std::string& text) {
@@ -165,7 +166,7 @@ TEST(JwtTest, Base64MayBePadded) {
     const auto padded = [](const std::string& url) {
         return absl::Base64Escape(*from_base64url(url));
     };
-    const std::string n = number(rsa().key.get(), OSSL_PKEY_PARAM_RSA_N);
+    const std::string n = encoded_parameter(rsa().key.get(), OSSL_PKEY_PARAM_RSA_N);
     const KeySet keys = set_of(absl::StrReplaceAll(rsa().jwk, {{n, padded(n)}}));
     const std::string text =
         absl::Base64Escape(R"({"alg":"RS256" })") + "." + absl::Base64Escape(kClaims);
@@ -214,7 +215,7 @@ TEST(JwtTest, NoGroupIsDroppedSilently) {
     EXPECT_THAT(many(1, 257), HasSubstr("longer than 256 bytes"));
 }
 
-TEST(JwtTest, TokensWithoutASignatureAreNeverTaken) {
+TEST(JwtTest, RejectsUnsignedTokens) {
     const KeySet keys = set_of(rsa().jwk);
     const std::string claims = "." + absl::WebSafeBase64Escape(kClaims) + ".";
     for (const char* header : {R"({"alg":"none"})", R"({"alg":"None"})", R"({"alg":""})", "{}",
@@ -247,7 +248,7 @@ TEST(JwtTest, TheKeyIsTheOneThatTheTokenNames) {
                 HasSubstr("crit"));
 }
 
-TEST(JwtTest, ClaimsHaveTheirRules) {
+TEST(JwtTest, ValidatesClaims) {
     const KeySet keys = set_of(p256().jwk);
     const auto claims = [&](const std::string& more, const TokenRules& rules = {},
                             const char* times = R"("iat":1797999990,"exp":1798000060)") {
@@ -278,9 +279,9 @@ TEST(JwtTest, ClaimsHaveTheirRules) {
     EXPECT_THAT(claims(anna + R"(,"iss":"https://a")", {.issuer = "https://a/"}),
                 HasSubstr("another issuer"));
 
-    for (const char* nobody :
+    for (const char* no_subject :
          {"", R"("sub":"")", R"("sub":" ")", R"("sub":7)", R"("sub":["anna"])"})
-        EXPECT_THAT(claims(nobody), HasSubstr("names nobody in the claim sub")) << nobody;
+        EXPECT_THAT(claims(no_subject), HasSubstr("names nobody in the claim sub")) << no_subject;
     EXPECT_THAT(claims(R"("mail":"Jiří, =x")", {.subject_claim = "mail"}),
                 HasSubstr("Jiří, =x until"));
     for (const char* none : {R"("")", R"(" ")", "[]"})
@@ -303,7 +304,7 @@ TEST(JwtTest, IssuersWriteCoordinatesOfAnyLength) {
     }
 }
 
-TEST(JwtTest, WhatIsNoTokenIsRefused) {
+TEST(JwtTest, RejectsMalformedTokens) {
     const KeySet keys = set_of(p256().jwk);
     const std::string token = token_of(p256());
     for (size_t size = 0; size < token.size(); ++size)
@@ -318,7 +319,7 @@ TEST(JwtTest, WhatIsNoTokenIsRefused) {
     EXPECT_THAT(verified(token_of(p256(), kClaims, header), keys), HasSubstr("header is longer"));
 }
 
-TEST(JwtTest, KeySetsThatCannotServeAreRefused) {
+TEST(JwtTest, RejectsUnusableKeySets) {
     const auto refusal = [](const std::string& json) {
         const auto set = KeySet::parse(json);
         return set.ok() ? "none" : base::message(set.status());
@@ -338,7 +339,7 @@ TEST(JwtTest, KeySetsThatCannotServeAreRefused) {
     EXPECT_THAT(refusal(std::string(2u << 20, ' ')), HasSubstr("longer than 1 MiB"));
 }
 
-TEST(BearerTest, AMessageCarriesATokenAndMore) {
+TEST(BearerTest, AMessageCarriesATokenAndExtensions) {
     const auto login = parse_bearer(
         "n,a=an=2Cna,\x01"
         "auth=bearer  a.b-_c\x01"
@@ -380,23 +381,23 @@ TEST(BearerTest, AMessageCarriesATokenAndMore) {
         EXPECT_FALSE(parse_bearer(wrong).ok()) << wrong;
 }
 
-TEST(BearerTest, ABadTokenIsToldBeforeTheLogInFails) {
+TEST(BearerTest, ABadTokenIsReportedBeforeTheLoginFails) {
     const auto verify = [](std::string_view token) -> base::Result<Token> {
         if (token != "good") return base::invalid("the token has expired");
         return Token{"anna", 7, {}};
     };
     BearerServer good(verify);
-    EXPECT_EQ(good.answer(to_message({"anna", "good", {}})).value_or("?"), "");
+    EXPECT_EQ(good.respond(to_message({"anna", "good", {}})).value_or("?"), "");
     EXPECT_TRUE(good.done());
     EXPECT_EQ(good.token().principal, "anna");
-    EXPECT_FALSE(good.answer("\x01").ok());
+    EXPECT_FALSE(good.respond("\x01").ok());
     EXPECT_FALSE(good.done());
     for (const BearerLogin& login : {BearerLogin{"", "bad", {}}, BearerLogin{"bob", "good", {}}}) {
         BearerServer server(verify);
-        EXPECT_EQ(server.answer(to_message(login)).value_or("?"), R"({"status":"invalid_token"})");
+        EXPECT_EQ(server.respond(to_message(login)).value_or("?"), R"({"status":"invalid_token"})");
         EXPECT_FALSE(server.done());
-        EXPECT_FALSE(server.answer("\x01").ok());
-        EXPECT_FALSE(server.answer(to_message({"", "good", {}})).ok());
+        EXPECT_FALSE(server.respond("\x01").ok());
+        EXPECT_FALSE(server.respond(to_message({"", "good", {}})).ok());
         EXPECT_FALSE(server.done());
     }
 }

@@ -28,22 +28,22 @@ void add_unless_empty(X509* to, int kind, const std::string& value) {
 
 }  // namespace
 
-Pair make_pair(const Wanted& wanted) {
+Pair make_pair(const CertificateSpec& spec) {
     static long serial = 0;
     Pair made{PrivateKey(EVP_EC_gen("P-256")), Certificate(X509_new())};
     X509* x = made.certificate.get();
     X509_set_version(x, X509_VERSION_3);
     ASN1_INTEGER_set(X509_get_serialNumber(x), ++serial);
     std::time_t now = kTestNow / 1000;
-    X509_time_adj(X509_getm_notBefore(x), wanted.from, &now);
-    X509_time_adj(X509_getm_notAfter(x), wanted.to, &now);
+    X509_time_adj(X509_getm_notBefore(x), spec.from, &now);
+    X509_time_adj(X509_getm_notAfter(x), spec.to, &now);
     X509_NAME* name = X509_get_subject_name(x);
-    add_field(name, "O", wanted.organization);
-    add_field(name, "CN", wanted.common_name);
-    const Pair& signer = wanted.signer != nullptr ? *wanted.signer : made;
+    add_field(name, "O", spec.organization);
+    add_field(name, "CN", spec.common_name);
+    const Pair& signer = spec.signer != nullptr ? *spec.signer : made;
     X509_set_issuer_name(x, X509_get_subject_name(signer.certificate.get()));
-    add_unless_empty(x, NID_subject_alt_name, wanted.alternative_names);
-    add_unless_empty(x, NID_ext_key_usage, wanted.extended_usage);
+    add_unless_empty(x, NID_subject_alt_name, spec.alternative_names);
+    add_unless_empty(x, NID_ext_key_usage, spec.extended_usage);
     X509_set_pubkey(x, made.key.get());
     CHECK(X509_sign(x, signer.key.get(), EVP_sha256()) > 0);
     return made;

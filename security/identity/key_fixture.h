@@ -15,7 +15,7 @@ struct Pair {
     Certificate certificate;
 };
 
-struct Wanted {
+struct CertificateSpec {
     std::string common_name = "broker";
     const Pair* signer = nullptr;  // null: self-signed
     int64_t from = -kDay;          // seconds from kTestNow
@@ -26,7 +26,7 @@ struct Wanted {
 };
 
 /// Creates a P-256 key and its certificate.
-Pair make_pair(const Wanted& wanted = {});
+Pair make_pair(const CertificateSpec& spec = {});
 std::string to_pem(const Certificate&);
 
 }  // namespace identity

@@ -17,7 +17,7 @@ using Pkcs8 = Owned<PKCS8_PRIV_KEY_INFO, PKCS8_PRIV_KEY_INFO_free>;
 
 /// The parameters of an algorithm, if they are of this type.
 template <class T, auto free>
-Owned<T, free> parameters(const X509_ALGOR& algorithm, const ASN1_ITEM* item) {
+Owned<T, free> algorithm_parameters(const X509_ALGOR& algorithm, const ASN1_ITEM* item) {
     int type = 0;
     const void* value = nullptr;
     X509_ALGOR_get0(nullptr, &type, &value, &algorithm);
@@ -32,10 +32,10 @@ int kind_of(const X509_ALGOR& algorithm) {
     return OBJ_obj2nid(object);
 }
 
-bool too_many(const ASN1_INTEGER* rounds) {
+bool exceeds_max_iterations(const ASN1_INTEGER* rounds) {
     int64_t count = 0;
     return rounds != nullptr &&
-           (ASN1_INTEGER_get_int64(&count, rounds) != 1 || count > kMostRounds);
+           (ASN1_INTEGER_get_int64(&count, rounds) != 1 || count > kMaxKdfIterations);
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ void FreeCertificate::operator()(X509* certificate) const { X509_free(certificat
 QuietErrors::QuietErrors() { ERR_set_mark(); }
 QuietErrors::~QuietErrors() { ERR_pop_to_mark(); }
 
-OSSL_LIB_CTX* with_legacy() {
+OSSL_LIB_CTX* legacy_context() {
     static OSSL_LIB_CTX* const context = [] {
         OSSL_LIB_CTX* made = OSSL_LIB_CTX_new();
         OSSL_PROVIDER_load(made, "default");
@@ -80,7 +80,7 @@ PrivateKey to_key(const X509_SIG& encrypted, const std::string& password) {
     if (too_many_rounds(*cipher)) return nullptr;
     const auto decrypted = [&](const char* text) {
         return Pkcs8(PKCS8_decrypt_ex(&encrypted, text, static_cast<int>(password.size()),
-                                      with_legacy(), nullptr));
+                                      legacy_context(), nullptr));
     };
     Pkcs8 plain = decrypted(password.data());
     // In PKCS12, a missing password and an empty one derive different keys.
@@ -90,15 +90,16 @@ PrivateKey to_key(const X509_SIG& encrypted, const std::string& password) {
 
 bool too_many_rounds(const X509_ALGOR& encryption) {
     if (kind_of(encryption) != NID_pbes2) {
-        const auto old = parameters<PBEPARAM, PBEPARAM_free>(encryption, ASN1_ITEM_rptr(PBEPARAM));
-        return old && too_many(old->iter);
+        const auto old =
+            algorithm_parameters<PBEPARAM, PBEPARAM_free>(encryption, ASN1_ITEM_rptr(PBEPARAM));
+        return old && exceeds_max_iterations(old->iter);
     }
     const auto scheme =
-        parameters<PBE2PARAM, PBE2PARAM_free>(encryption, ASN1_ITEM_rptr(PBE2PARAM));
+        algorithm_parameters<PBE2PARAM, PBE2PARAM_free>(encryption, ASN1_ITEM_rptr(PBE2PARAM));
     if (!scheme || kind_of(*scheme->keyfunc) != NID_id_pbkdf2) return false;
-    const auto rounds =
-        parameters<PBKDF2PARAM, PBKDF2PARAM_free>(*scheme->keyfunc, ASN1_ITEM_rptr(PBKDF2PARAM));
-    return rounds && too_many(rounds->iter);
+    const auto rounds = algorithm_parameters<PBKDF2PARAM, PBKDF2PARAM_free>(
+        *scheme->keyfunc, ASN1_ITEM_rptr(PBKDF2PARAM));
+    return rounds && exceeds_max_iterations(rounds->iter);
 }
 
 }  // namespace identity

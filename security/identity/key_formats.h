@@ -17,7 +17,7 @@ struct X509_sig_st;
 namespace identity {
 
 template <auto free>
-struct Freed {
+struct Deleter {
     template <class T>
     void operator()(T* object) const {
         free(object);
@@ -25,7 +25,7 @@ struct Freed {
 };
 /// Owns one of OpenSSL's objects: Owned<BIO, BIO_free_all>.
 template <class T, auto free>
-using Owned = std::unique_ptr<T, Freed<free>>;
+using Owned = std::unique_ptr<T, Deleter<free>>;
 
 /// Restores OpenSSL's thread-local error queue on destruction. Otherwise a connection on the same
 /// thread would mistake leftover errors for its own.
@@ -38,7 +38,7 @@ class QuietErrors {
 };
 
 /// Selects what to read from a store, and holds the passwords.
-struct Opening {
+struct ReadOptions {
     bool keys = false;  // false: read only the certificates to trust
     std::optional<std::string> store_password;
     std::optional<std::string> key_password;
@@ -48,22 +48,22 @@ struct Opening {
         return keys ? "ssl.keystore.password" : "ssl.truststore.password";
     }
     /// The password for a key in the store.
-    std::string password_of_key() const {
+    std::string effective_key_password() const {
         return key_password ? *key_password : store_password.value_or("");
     }
 };
 
-struct Found {
+struct KeyStoreContents {
     std::vector<PrivateKey> keys;
     std::vector<Certificate> certificates;
 };
 
-base::Status read_pem(std::string_view text, const Opening&, Found&);
-base::Status read_pkcs12(std::string_view bytes, const Opening&, Found&);
-base::Status read_jks(std::string_view bytes, const Opening&, Found&);
+base::Status read_pem(std::string_view text, const ReadOptions&, KeyStoreContents&);
+base::Status read_pkcs12(std::string_view bytes, const ReadOptions&, KeyStoreContents&);
+base::Status read_jks(std::string_view bytes, const ReadOptions&, KeyStoreContents&);
 
 /// Returns the text that `write` writes to a BIO.
-std::string written(const std::function<void(BIO*)>& write);
+std::string write_to_string(const std::function<void(BIO*)>& write);
 /// "2026-12-23 04:26:40 UTC"
 std::string date_text(base::TimestampMs);
 
@@ -76,9 +76,9 @@ PrivateKey to_key(const X509_sig_st& encrypted, const std::string& password);
 
 /// Whether the key derivation has so many iterations that reading the file would hang.
 bool too_many_rounds(const X509_ALGOR& encryption);
-constexpr long kMostRounds = 5'000'000;
+constexpr long kMaxKdfIterations = 5'000'000;
 
 /// OpenSSL's default algorithms, and the legacy ones where that provider is installed: RC2, DES.
-OSSL_LIB_CTX* with_legacy();
+OSSL_LIB_CTX* legacy_context();
 
 }  // namespace identity

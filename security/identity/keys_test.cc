@@ -85,7 +85,7 @@ TEST(KeysTest, PemIsReadInAnyOrderAndFromTwoTexts) {
     }
 }
 
-TEST(KeysTest, OfARenewedAuthorityTheNewCertificateCounts) {
+TEST(KeysTest, PrefersTheRenewedCertificateOfAnAuthority) {
     const Pair root = make_pair({"root"});
     const Pair before = make_pair({"middle", &root, -2 * kDay, -kDay});
     const Pair other = make_pair({"middle", &root, -kDay, 3 * kDay});  // with another key
@@ -135,7 +135,7 @@ TEST(KeysTest, EncryptedPemNeedsTheRightPassword) {
                 EVP_PKEY2PKCS8(own.key.get()));
             const Owned<X509_SIG, X509_SIG_free> wrapped(
                 PKCS8_encrypt_ex(cipher, nullptr, password, 10, nullptr, 0, 1000, plain.get(),
-                                 with_legacy(), nullptr));
+                                 legacy_context(), nullptr));
             return PEM_write_bio_PKCS8(to, wrapped.get());
         });
         text += to_pem(own.certificate);
@@ -146,7 +146,7 @@ TEST(KeysTest, EncryptedPemNeedsTheRightPassword) {
     }
 }
 
-TEST(KeysTest, WhatIsWrongIsNamed) {
+TEST(KeysTest, ErrorsNameTheProblem) {
     const Pair own = make_pair();
     const Pair other = make_pair();
     const std::string key = to_pem(*own.key);
@@ -215,7 +215,7 @@ TEST(KeysTest, DamagedStoresAreRefused) {
     EXPECT_EQ(ERR_peek_error(), 0u);
 }
 
-TEST(KeysTest, OnlyWhatWasPutInToBeTrustedIs) {
+TEST(KeysTest, TrustsTheSameEntriesAsJava) {
     const auto count = [](const std::string& text, const std::optional<std::string>& password) {
         const auto trusted = read_trusted({"here", text}, password, kTestNow);
         EXPECT_TRUE(trusted.ok()) << trusted.status();

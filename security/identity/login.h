@@ -15,7 +15,7 @@ namespace identity {
 /// A listener's SASL configuration.
 struct LoginRules {
     /// Keyed by the names in sasl.enabled.mechanisms.
-    std::map<std::string, BeginMechanism, std::less<>> mechanisms;
+    std::map<std::string, MechanismFactory, std::less<>> mechanisms;
     /// connections.max.reauth.ms by mechanism. If absent or 0, a session ends only when its
     /// credential expires.
     std::map<std::string, int64_t, std::less<>> max_session_ms;
@@ -35,39 +35,40 @@ class Login {
     };
     Handshake begin(std::string_view mechanism, base::InstantMs now);
 
-    struct Answer {
+    struct Response {
         std::string token;
         /// The session's lifetime from now; 0 if it is unlimited or the login is incomplete.
         int64_t lifetime_ms = 0;
     };
     /// Returns the response to a client's token. After an error the connection must be closed; the
     /// message is safe to show to the client.
-    base::Result<Answer> answer(std::string_view token, base::InstantMs now,
-                                base::TimestampMs wall);
+    base::Result<Response> respond(std::string_view token, base::InstantMs now,
+                                   base::TimestampMs wall);
     /// See Mechanism::deferred(). If the password is right, call accept() instead of respond().
     std::optional<PlainLogin> deferred(std::string_view token) const {
-        return under_way() ? exchange_->deferred(token) : std::nullopt;
+        return in_progress() ? exchange_->deferred(token) : std::nullopt;
     }
     /// Completes the login in progress and starts a session. Fails like respond().
-    base::Result<Answer> accept(const Proven&, base::InstantMs now, base::TimestampMs wall);
+    base::Result<Response> accept(const AuthenticatedUser&, base::InstantMs now,
+                                  base::TimestampMs wall);
 
     /// Whether another token is expected.
-    bool under_way() const { return exchange_ != nullptr; }
+    bool in_progress() const { return exchange_ != nullptr; }
     /// Whether other requests may be served: a user is logged in, the session has not expired, and
     /// no re-authentication is in progress.
-    bool serves(base::InstantMs now) const;
+    bool is_authenticated(base::InstantMs now) const;
     /// The authenticated user; nullopt before the first successful login.
-    const std::optional<Proven>& who() const { return who_; }
+    const std::optional<AuthenticatedUser>& user() const { return user_; }
 
   private:
-    base::Status check_same(const Proven&) const;
+    base::Status check_same_user(const AuthenticatedUser&) const;
 
     const LoginRules& rules_;
     std::string mechanism_;  // the mechanism that authenticated `user_`
-    std::optional<Proven> who_;
-    std::optional<base::InstantMs> ends_;
-    base::InstantMs since_ = 0;  // the time of the last login
-    std::string wanted_;         // the mechanism of the login in progress
+    std::optional<AuthenticatedUser> user_;
+    std::optional<base::InstantMs> expires_at_;
+    base::InstantMs authenticated_at_ = 0;  // the time of the last login
+    std::string pending_mechanism_;         // the mechanism of the login in progress
     std::unique_ptr<Mechanism> exchange_;
 };
 

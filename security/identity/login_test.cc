@@ -31,50 +31,50 @@ class LoginTest : public testing::Test {
         rules_.mechanisms["OAUTHBEARER"] = [this] { return bearer(bearer_of("anna", expires_)); };
     }
 
-    base::Result<Login::Answer> answer(const std::string& token) {
-        return login_.answer(token, now_, kWall + now_);
+    base::Result<Login::Response> respond(const std::string& token) {
+        return login_.respond(token, now_, kWall + now_);
     }
-    base::Result<Login::Answer> plain_as(const std::string& user, const std::string& password) {
+    base::Result<Login::Response> plain_as(const std::string& user, const std::string& password) {
         EXPECT_EQ(login_.begin("PLAIN", now_), Handshake::accepted);
-        return answer(to_message(PlainLogin{user, password}));
+        return respond(to_message(PlainLogin{user, password}));
     }
-    base::Result<Login::Answer> bearer_again() {
+    base::Result<Login::Response> bearer_again() {
         EXPECT_EQ(login_.begin("OAUTHBEARER", now_), Handshake::accepted);
-        return answer(to_message(BearerLogin{.authzid = "", .token = "a.b.c", .extensions = {}}));
+        return respond(to_message(BearerLogin{.authzid = "", .token = "a.b.c", .extensions = {}}));
     }
 
     JaasLogin users_ = *parse_jaas(
         "PlainLoginModule required user_anna=\"secret\" "
         "user_bob=\"other\";");
-    ScramCredential anna_ = to_credential(Hash::sha256, "secret", "salt", kLeastIterations);
+    ScramCredential anna_ = to_credential(Hash::sha256, "secret", "salt", kMinIterations);
     base::TimestampMs expires_ = kWall + 60'000;
-    std::optional<Proven> token_;  // anna's delegation token
+    std::optional<AuthenticatedUser> token_;  // anna's delegation token
     LoginRules rules_;
     Login login_{rules_};
     base::InstantMs now_ = 0;
 };
 
 TEST_F(LoginTest, NothingIsServedBeforeAUserHasLoggedIn) {
-    EXPECT_FALSE(login_.serves(now_));
-    EXPECT_FALSE(answer("early").ok());
+    EXPECT_FALSE(login_.is_authenticated(now_));
+    EXPECT_FALSE(respond("early").ok());
     EXPECT_EQ(login_.begin("GSSAPI", now_), Handshake::unknown_mechanism);
-    EXPECT_FALSE(login_.under_way());
-    const auto told = plain_as("anna", "secret");
-    ASSERT_TRUE(told.ok()) << told.status();
-    EXPECT_EQ(told->token, "");
-    EXPECT_EQ(told->lifetime_ms, 0);
-    EXPECT_TRUE(login_.serves(now_));
-    EXPECT_EQ(login_.who()->name, "anna");
+    EXPECT_FALSE(login_.in_progress());
+    const auto reply = plain_as("anna", "secret");
+    ASSERT_TRUE(reply.ok()) << reply.status();
+    EXPECT_EQ(reply->token, "");
+    EXPECT_EQ(reply->lifetime_ms, 0);
+    EXPECT_TRUE(login_.is_authenticated(now_));
+    EXPECT_EQ(login_.user()->name, "anna");
 }
 
-TEST_F(LoginTest, AWrongPasswordTellsNothing) {
+TEST_F(LoginTest, AWrongPasswordDoesNotRevealTheUser) {
     const auto wrong = plain_as("anna", "guess");
     Login other(rules_);
     EXPECT_EQ(other.begin("PLAIN", now_), Handshake::accepted);
-    const auto unknown = other.answer(to_message(PlainLogin{"nobody", "guess"}), now_, kWall);
+    const auto unknown = other.respond(to_message(PlainLogin{"nobody", "guess"}), now_, kWall);
     EXPECT_FALSE(wrong.ok());
     EXPECT_EQ(wrong.status(), unknown.status());
-    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_FALSE(login_.is_authenticated(now_));
 }
 
 TEST_F(LoginTest, PlainDefersToTheClustersUsersOnlyWhereItMay) {
@@ -92,55 +92,55 @@ TEST_F(LoginTest, PlainDefersToTheClustersUsersOnlyWhereItMay) {
     EXPECT_FALSE(login_.deferred("malformed"));
     EXPECT_FALSE(login_.deferred(to_message(PlainLogin{"carl", std::string(5000, 'x')})));
     EXPECT_EQ(login_.deferred(carl).value_or(PlainLogin{}).password, "his own");
-    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_FALSE(login_.is_authenticated(now_));
     EXPECT_TRUE(login_.accept({.name = "carl", .cluster_user = true}, now_, kWall).ok());
-    EXPECT_TRUE(login_.serves(now_));
+    EXPECT_TRUE(login_.is_authenticated(now_));
 }
 
 TEST_F(LoginTest, ScramTakesTwoMessages) {
     EXPECT_EQ(login_.begin("SCRAM-SHA-256", now_), Handshake::accepted);
     ScramClient client(Hash::sha256, {"anna"}, "secret", "client-nonce");
-    const auto first = answer(client.first());
+    const auto first = respond(client.first());
     ASSERT_TRUE(first.ok()) << first.status();
-    EXPECT_TRUE(login_.under_way());
-    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_TRUE(login_.in_progress());
+    EXPECT_FALSE(login_.is_authenticated(now_));
     EXPECT_EQ(login_.begin("PLAIN", now_), Handshake::illegal_state);
-    const auto last = answer(*client.prove(first->token));
+    const auto last = respond(*client.prove(first->token));
     ASSERT_TRUE(last.ok()) << last.status();
     EXPECT_TRUE(client.check(last->token).ok());
-    EXPECT_TRUE(login_.serves(now_));
-    EXPECT_EQ(login_.who()->token, "");
+    EXPECT_TRUE(login_.is_authenticated(now_));
+    EXPECT_EQ(login_.user()->token, "");
 }
 
 TEST_F(LoginTest, ADelegationTokenProvesItsOwnerUntilItExpires) {
     const auto log_in = [this] {
         EXPECT_EQ(login_.begin("SCRAM-SHA-256", now_), Handshake::accepted);
         ScramClient client(Hash::sha256, {"some-id", true}, "secret", "client-nonce");
-        return answer(*client.prove(answer(client.first())->token));
+        return respond(*client.prove(respond(client.first())->token));
     };
-    token_ = Proven{.name = "anna", .until = kWall + 5'000, .token = "some-id"};
+    token_ = AuthenticatedUser{.name = "anna", .until = kWall + 5'000, .token = "some-id"};
     EXPECT_EQ(log_in()->lifetime_ms, 5'000);
-    EXPECT_EQ(login_.who()->name, "anna");
-    EXPECT_EQ(login_.who()->token, "some-id");
+    EXPECT_EQ(login_.user()->name, "anna");
+    EXPECT_EQ(login_.user()->token, "some-id");
     now_ = 5'000;
-    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_FALSE(login_.is_authenticated(now_));
     EXPECT_THAT(base::message(log_in().status()), HasSubstr("expired"));
 
     Login other(rules_);
     token_.reset();
     EXPECT_EQ(other.begin("SCRAM-SHA-256", now_), Handshake::accepted);
     ScramClient client(Hash::sha256, {"some-id", true}, "secret", "client-nonce");
-    const auto first = other.answer(client.first(), now_, kWall);
-    EXPECT_FALSE(other.answer(*client.prove(first->token), now_, kWall).ok())
+    const auto first = other.respond(client.first(), now_, kWall);
+    EXPECT_FALSE(other.respond(*client.prove(first->token), now_, kWall).ok())
         << "it was deleted meanwhile";
-    EXPECT_FALSE(other.serves(now_));
+    EXPECT_FALSE(other.is_authenticated(now_));
 }
 
-TEST_F(LoginTest, WithoutAnEndOfTheSessionNobodyLogsInAgain) {
+TEST_F(LoginTest, AnUnlimitedSessionCannotReauthenticate) {
     ASSERT_TRUE(plain_as("anna", "secret").ok());
     now_ = 1'000'000;
     EXPECT_EQ(login_.begin("PLAIN", now_), Handshake::illegal_state);
-    EXPECT_TRUE(login_.serves(now_));
+    EXPECT_TRUE(login_.is_authenticated(now_));
 }
 
 TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
@@ -151,11 +151,11 @@ TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
     now_ = 9'000;
     EXPECT_EQ(plain_as("anna", "secret")->lifetime_ms, 10'000);
     now_ = 18'999;
-    EXPECT_TRUE(login_.serves(now_));
+    EXPECT_TRUE(login_.is_authenticated(now_));
     now_ = 19'000;
-    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_FALSE(login_.is_authenticated(now_));
     EXPECT_TRUE(plain_as("anna", "secret").ok()) << "late, but still possible";
-    EXPECT_TRUE(login_.serves(now_));
+    EXPECT_TRUE(login_.is_authenticated(now_));
 }
 
 TEST_F(LoginTest, AConnectionKeepsItsUserAndItsMechanism) {
@@ -163,30 +163,30 @@ TEST_F(LoginTest, AConnectionKeepsItsUserAndItsMechanism) {
     ASSERT_TRUE(plain_as("anna", "secret").ok());
     now_ = 5'000;
     EXPECT_THAT(base::message(plain_as("bob", "other").status()), HasSubstr("can't change"));
-    EXPECT_FALSE(login_.serves(now_));
-    EXPECT_EQ(login_.who()->name, "anna");
+    EXPECT_FALSE(login_.is_authenticated(now_));
+    EXPECT_EQ(login_.user()->name, "anna");
 
     Login other(rules_);
     EXPECT_EQ(other.begin("PLAIN", 0), Handshake::accepted);
-    ASSERT_TRUE(other.answer(to_message(PlainLogin{"anna", "secret"}), 0, kWall).ok());
+    ASSERT_TRUE(other.respond(to_message(PlainLogin{"anna", "secret"}), 0, kWall).ok());
     EXPECT_EQ(other.begin("OAUTHBEARER", now_), Handshake::accepted);
     const std::string token =
         to_message(BearerLogin{.authzid = "", .token = "a.b.c", .extensions = {}});
-    EXPECT_THAT(base::message(other.answer(token, now_, kWall).status()),
+    EXPECT_THAT(base::message(other.respond(token, now_, kWall).status()),
                 HasSubstr("can't change"));
 }
 
 TEST_F(LoginTest, ASessionEndsWithItsTokenAtTheLatest) {
     rules_.max_session_ms["PLAIN"] = 1'000;
     EXPECT_EQ(bearer_again()->lifetime_ms, 60'000);
-    EXPECT_THAT(login_.who()->groups, testing::ElementsAre("ops"));
+    EXPECT_THAT(login_.user()->groups, testing::ElementsAre("ops"));
     rules_.max_session_ms["OAUTHBEARER"] = 10'000;
     now_ = 30'000;
     EXPECT_EQ(bearer_again()->lifetime_ms, 10'000);
     now_ = 55'000;
     EXPECT_EQ(bearer_again()->lifetime_ms, 5'000);
     now_ = 60'000;
-    EXPECT_FALSE(login_.serves(now_));
+    EXPECT_FALSE(login_.is_authenticated(now_));
     EXPECT_THAT(base::message(bearer_again().status()), HasSubstr("expired"));
 }
 

@@ -5,66 +5,67 @@
 namespace identity {
 namespace {
 
-class Plain final : public Mechanism {
+class PlainMechanism final : public Mechanism {
   public:
-    Plain(const JaasLogin& listener, bool cluster_users)
+    PlainMechanism(const JaasLogin& listener, bool cluster_users)
         : listener_(listener), cluster_users_(cluster_users) {}
 
-    base::Result<std::string> answer(std::string_view message) override {
-        if (proven_) return base::invalid("PLAIN has one message");
+    base::Result<std::string> respond(std::string_view message) override {
+        if (user_) return base::invalid("PLAIN has one message");
         ASSIGN_OR_RETURN(const PlainLogin login, parse_plain(message));
-        if (!knows(listener_, login)) return base::invalid(kWrongPassword);
-        proven_ = Proven{.name = login.user};
+        if (!has_password(listener_, login)) return base::invalid(kWrongPassword);
+        user_ = AuthenticatedUser{.name = login.user};
         return std::string();
     }
-    std::optional<Proven> proven() const override { return proven_; }
+    std::optional<AuthenticatedUser> authenticated_user() const override { return user_; }
     std::optional<PlainLogin> deferred(std::string_view message) const override {
         constexpr size_t max_bytes = 4 << 10;  // many of them may wait in memory
         if (!cluster_users_ || message.size() > max_bytes) return std::nullopt;
         auto login = parse_plain(message);
-        if (!login.ok() || knows(listener_, *login)) return std::nullopt;
+        if (!login.ok() || has_password(listener_, *login)) return std::nullopt;
         return *std::move(login);
     }
 
   private:
     const JaasLogin& listener_;
     const bool cluster_users_;
-    std::optional<Proven> proven_;
+    std::optional<AuthenticatedUser> user_;
 };
 
-class Scram final : public Mechanism {
+class ScramMechanism final : public Mechanism {
   public:
-    Scram(ScramServer server, TokenOwner owner)
+    ScramMechanism(ScramServer server, TokenOwner owner)
         : server_(std::move(server)), owner_(std::move(owner)) {}
 
-    base::Result<std::string> answer(std::string_view message) override {
-        ASSIGN_OR_RETURN(std::string answered, server_.answer(message));
-        if (!server_.done()) return answered;
-        const ScramName& who = server_.who();
-        if (!who.token) proven_ = Proven{.name = who.name, .cluster_user = true};
-        else if (owner_) proven_ = owner_(who.name);
-        if (!proven_) return base::invalid("the delegation token was deleted");
-        return answered;
+    base::Result<std::string> respond(std::string_view message) override {
+        ASSIGN_OR_RETURN(std::string response, server_.respond(message));
+        if (!server_.done()) return response;
+        const ScramName& user = server_.user();
+        if (!user.token) user_ = AuthenticatedUser{.name = user.name, .cluster_user = true};
+        else if (owner_) user_ = owner_(user.name);
+        if (!user_) return base::invalid("the delegation token was deleted");
+        return response;
     }
-    std::optional<Proven> proven() const override { return proven_; }
+    std::optional<AuthenticatedUser> authenticated_user() const override { return user_; }
 
   private:
     ScramServer server_;
     TokenOwner owner_;
-    std::optional<Proven> proven_;
+    std::optional<AuthenticatedUser> user_;
 };
 
-class Bearer final : public Mechanism {
+class BearerMechanism final : public Mechanism {
   public:
-    explicit Bearer(BearerServer server) : server_(std::move(server)) {}
+    explicit BearerMechanism(BearerServer server) : server_(std::move(server)) {}
 
-    base::Result<std::string> answer(std::string_view message) override {
-        return server_.answer(message);
+    base::Result<std::string> respond(std::string_view message) override {
+        return server_.respond(message);
     }
-    std::optional<Proven> proven() const override {
+    std::optional<AuthenticatedUser> authenticated_user() const override {
         if (!server_.done()) return std::nullopt;
         const Token& token = server_.token();
-        return Proven{.name = token.principal, .until = token.expires, .groups = token.groups};
+        return AuthenticatedUser{
+            .name = token.principal, .until = token.expires, .groups = token.groups};
     }
 
   private:
@@ -74,13 +75,13 @@ class Bearer final : public Mechanism {
 }  // namespace
 
 std::unique_ptr<Mechanism> plain(const JaasLogin& listener, bool cluster_users) {
-    return std::make_unique<Plain>(listener, cluster_users);
+    return std::make_unique<PlainMechanism>(listener, cluster_users);
 }
 std::unique_ptr<Mechanism> scram(ScramServer server, TokenOwner owner) {
-    return std::make_unique<Scram>(std::move(server), std::move(owner));
+    return std::make_unique<ScramMechanism>(std::move(server), std::move(owner));
 }
 std::unique_ptr<Mechanism> bearer(BearerServer server) {
-    return std::make_unique<Bearer>(std::move(server));
+    return std::make_unique<BearerMechanism>(std::move(server));
 }
 
 }  // namespace identity

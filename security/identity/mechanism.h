@@ -16,11 +16,11 @@
 namespace identity {
 
 /// The result of a successful authentication.
-struct Proven {
+struct AuthenticatedUser {
     std::string name;  // the principal's name, without "User:"
     /// When the credential expires; nullopt if it never does.
     std::optional<base::TimestampMs> until;
-    std::string token = {};  // the id of the delegation token used, if any
+    std::string token = {};                // the id of the delegation token used, if any
     std::vector<std::string> groups = {};  // without "Group:"
     bool cluster_user = false;             // authenticated by a cluster user's password
 };
@@ -31,14 +31,14 @@ class Mechanism {
     virtual ~Mechanism() = default;
     /// Returns the response to the client's next message. An error ends the exchange; its message
     /// is safe to show to the client, and does not reveal whether the user exists.
-    virtual base::Result<std::string> answer(std::string_view message) = 0;
+    virtual base::Result<std::string> respond(std::string_view message) = 0;
     /// Returns nullopt until the exchange is complete.
-    virtual std::optional<Proven> proven() const = 0;
+    virtual std::optional<AuthenticatedUser> authenticated_user() const = 0;
     /// The user name and password in the client's next message, if they must be checked against the
     /// cluster's users. That is too slow for respond(), so the caller checks them instead.
     virtual std::optional<PlainLogin> deferred(std::string_view) const { return std::nullopt; }
 };
-using BeginMechanism = std::function<std::unique_ptr<Mechanism>()>;
+using MechanismFactory = std::function<std::unique_ptr<Mechanism>()>;
 
 /// PLAIN's error message, whether or not the user exists.
 inline constexpr char kWrongPassword[] = "the user or the password is wrong";
@@ -46,7 +46,7 @@ inline constexpr char kWrongPassword[] = "the user or the password is wrong";
 /// are deferred.
 std::unique_ptr<Mechanism> plain(const JaasLogin& listener, bool cluster_users = false);
 /// Returns the owner of the delegation token with this id; nullopt if there is no such token.
-using TokenOwner = std::function<std::optional<Proven>(const std::string& id)>;
+using TokenOwner = std::function<std::optional<AuthenticatedUser>(const std::string& id)>;
 std::unique_ptr<Mechanism> scram(ScramServer, TokenOwner = {});
 std::unique_ptr<Mechanism> bearer(BearerServer);
 

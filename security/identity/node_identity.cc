@@ -32,35 +32,35 @@ std::string subject_without_common_name(const X509& certificate) {
 }
 
 /// A wildcard counts only if this node has it too: a company may use one on all of its machines.
-bool is_for_cluster_host(const X509& shown, const X509& own, const NodeCriteria& criteria) {
+bool is_for_cluster_host(const X509& peer, const X509& own, const NodeCriteria& criteria) {
     const auto own_hosts = hosts_of(own);
     return std::ranges::any_of(criteria.hosts, [&](const std::string& host) {
-        const auto name = name_matching(shown, host);
+        const auto name = name_matching(peer, host);
         return name && (name->find('*') == name->npos || std::ranges::count(own_hosts, *name) > 0);
     });
 }
 
 /// Requires that both certificates have the same subject.
-bool has_same_holder(const X509& shown, const X509& own, const NodeCriteria& criteria) {
-    if (X509_cmp(&shown, &own) == 0) return true;
-    if (const auto id = spiffe_id_of(own)) return id == spiffe_id_of(shown);
+bool has_same_holder(const X509& peer, const X509& own, const NodeCriteria& criteria) {
+    if (X509_cmp(&peer, &own) == 0) return true;
+    if (const auto id = spiffe_id_of(own)) return id == spiffe_id_of(peer);
     const bool named = !common_name_of(own).empty();
     if (named && !criteria.check_names) return true;
     const AlternativeNames names = alternative_names_of(own);
-    return names == alternative_names_of(shown) && (named || names != AlternativeNames());
+    return names == alternative_names_of(peer) && (named || names != AlternativeNames());
 }
 
 /// Whether the principal identifies only this holder, rather than being a name that a mapping rule
 /// also gives to other certificates.
-bool principal_names_holder(const X509& shown, const std::string& principal, const X509& own) {
+bool principal_names_holder(const X509& peer, const std::string& principal, const X509& own) {
     const std::string name = principal.substr(principal.find(':') + 1);
-    if (std::ranges::count(holder_names(shown), name) > 0) return true;
-    return !name.empty() && absl::EqualsIgnoreCase(name, common_name_of(shown)) &&
-           subject_without_common_name(shown) == subject_without_common_name(own);
+    if (std::ranges::count(holder_names(peer), name) > 0) return true;
+    return !name.empty() && absl::EqualsIgnoreCase(name, common_name_of(peer)) &&
+           subject_without_common_name(peer) == subject_without_common_name(own);
 }
 
-bool lacks_hosts(const X509& shown, const X509& own, const NodeCriteria& criteria) {
-    return criteria.check_names && hosts_of(shown).empty() && !hosts_of(own).empty();
+bool lacks_hosts(const X509& peer, const X509& own, const NodeCriteria& criteria) {
+    return criteria.check_names && hosts_of(peer).empty() && !hosts_of(own).empty();
 }
 
 }  // namespace
@@ -77,30 +77,30 @@ bool is_super_user(const std::string& principal, const NodeCriteria& criteria) {
     return principal != "User:ANONYMOUS" && criteria.super_users.contains(principal);
 }
 
-base::Status check_node(const X509& shown, const std::string& principal, const X509& own,
+base::Status check_node(const X509& peer, const std::string& principal, const X509& own,
                         const NodeCriteria& criteria) {
-    const auto no_node = [&principal](const std::string& why) {
-        return absl::PermissionDeniedError(principal + " is no node of this cluster: " + why);
+    const auto not_a_node = [&principal](const std::string& reason) {
+        return absl::PermissionDeniedError(principal + " is no node of this cluster: " + reason);
     };
     if (!criteria.identities.empty()) {
-        for (const std::string& name : holder_names(shown))
+        for (const std::string& name : holder_names(peer))
             if (criteria.identities.contains(name)) return base::ok();
-        return no_node(
+        return not_a_node(
             "controller.listener.node.identities has neither its subject (with a common name), "
             "its SPIFFE id nor one of its DNS names");
     }
     const bool super_user = is_super_user(principal, criteria);
-    const bool same_subject = subject_of(shown) == subject_of(own);
+    const bool same_subject = subject_of(peer) == subject_of(own);
     if (!super_user && !same_subject)
-        return no_node("add it to super.users of all nodes if it shall be one");
-    if (const auto serves = check_usage(shown, Role::server); !serves.ok())
-        return no_node(base::message(serves));
-    if (is_for_cluster_host(shown, own, criteria)) return base::ok();
-    if (same_subject && has_same_holder(shown, own, criteria)) return base::ok();
-    if (super_user && principal_names_holder(shown, principal, own) &&
-        !lacks_hosts(shown, own, criteria))
+        return not_a_node("add it to super.users of all nodes if it shall be one");
+    if (const auto serves = check_usage(peer, Role::server); !serves.ok())
+        return not_a_node(base::message(serves));
+    if (is_for_cluster_host(peer, own, criteria)) return base::ok();
+    if (same_subject && has_same_holder(peer, own, criteria)) return base::ok();
+    if (super_user && principal_names_holder(peer, principal, own) &&
+        !lacks_hosts(peer, own, criteria))
         return base::ok();
-    return no_node(
+    return not_a_node(
         "its certificate is not for the host of a node, and a client could have the same name. If "
         "it is a node, list all nodes in controller.listener.node.identities");
 }

@@ -30,7 +30,7 @@ bool is_super_user(const std::string& principal, const NodeCriteria&);
 
 /// Checks that a trusted certificate, which maps to `principal`, belongs to a node of the same
 /// cluster as `own`. Fails with kPermissionDenied, which gives the reason and the remedy.
-base::Status check_node(const X509& shown, const std::string& principal, const X509& own,
+base::Status check_node(const X509& peer, const std::string& principal, const X509& own,
                         const NodeCriteria&);
 
 }  // namespace identity

@@ -11,13 +11,13 @@ namespace {
 class NodeIdentityTest : public testing::Test {
   protected:
     /// `principal` is the result of a mapping rule; if empty, the subject is used.
-    bool is_node(const Wanted& wanted, const std::string& principal = "") const {
-        const Pair shown = make_pair(wanted), node = make_pair(own);
+    bool is_node(const CertificateSpec& spec, const std::string& principal = "") const {
+        const Pair shown = make_pair(spec), node = make_pair(own);
         const std::string name = principal.empty() ? subject_of(*shown.certificate) : principal;
         return check_node(*shown.certificate, "User:" + name, *node.certificate, criteria).ok();
     }
 
-    Wanted own{.common_name = "node-0", .alternative_names = "DNS:n0.corp.example"};
+    CertificateSpec own{.common_name = "node-0", .alternative_names = "DNS:n0.corp.example"};
     NodeCriteria criteria{
         .identities = {}, .super_users = {}, .hosts = {"n0.corp.example", "n1.corp.example"}};
 };
@@ -25,7 +25,7 @@ class NodeIdentityTest : public testing::Test {
 TEST_F(NodeIdentityTest, ASubjectThatClientsShareIsNotEnough) {
     for (const char* organization : {"", "SPIRE"}) {
         const auto with = [organization](const char* names) {
-            return Wanted{
+            return CertificateSpec{
                 .common_name = "", .alternative_names = names, .organization = organization};
         };
         own = with("DNS:n0.corp.example,URI:spiffe://example/moldau");
@@ -53,23 +53,23 @@ TEST_F(NodeIdentityTest, ANameThatARuleGivesToOthersIsNotEnough) {
         is_node({.common_name = "app", .alternative_names = "DNS:app.example"}, "platform"));
     EXPECT_TRUE(
         is_node({.common_name = "n1", .alternative_names = "DNS:n1.corp.example"}, "platform"));
-    Wanted joining{.common_name = "node-7", .alternative_names = "DNS:n7.corp.example"};
+    CertificateSpec joining{.common_name = "node-7", .alternative_names = "DNS:n7.corp.example"};
     EXPECT_TRUE(is_node(joining, "node-7"));
     joining.organization = "contractor";
     EXPECT_FALSE(is_node(joining, "node-7"));
 }
 
-TEST_F(NodeIdentityTest, AnonymousIsNeverOne) {
+TEST_F(NodeIdentityTest, AnonymousIsNeverANode) {
     criteria.super_users = {"User:ANONYMOUS"};
     EXPECT_FALSE(is_node({.common_name = "ANONYMOUS", .alternative_names = "DNS:n1.corp.example"},
                          "ANONYMOUS"));
 }
 
-TEST_F(NodeIdentityTest, AClientsCertificateIsNoneEvenOfASuperUser) {
+TEST_F(NodeIdentityTest, AClientCertificateIsNotANodeEvenForASuperUser) {
     criteria.super_users = {"User:CN=admin", "User:CN=node-0"};
     EXPECT_FALSE(is_node({.common_name = "admin", .alternative_names = ""}));
     EXPECT_FALSE(is_node({.common_name = "node-0", .alternative_names = ""}));
-    Wanted for_clients = own;
+    CertificateSpec for_clients = own;
     for_clients.extended_usage = "clientAuth";
     EXPECT_FALSE(is_node(for_clients));
     EXPECT_FALSE(is_node({.common_name = "app", .alternative_names = "DNS:n1.corp.example"}))

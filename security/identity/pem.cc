@@ -12,7 +12,7 @@ constexpr std::string_view kBegin = "-----BEGIN ";
 constexpr std::string_view kEnd = "-----END ";
 constexpr std::string_view kDashes = "-----";
 
-struct Block {
+struct PemBlock {
     std::string label;               // "PRIVATE KEY"
     std::vector<std::string> lines;  // the body, split at white space
 };
@@ -36,14 +36,14 @@ std::vector<std::string> lines_of(std::string_view body) {
 }
 
 /// Consumes the next block of `text`; nullopt if there is none.
-base::Result<std::optional<Block>> next_block(std::string_view& text) {
+base::Result<std::optional<PemBlock>> next_block(std::string_view& text) {
     const size_t begin = text.find(kBegin);
-    if (begin == std::string_view::npos) return std::optional<Block>();
+    if (begin == std::string_view::npos) return std::optional<PemBlock>();
     text.remove_prefix(begin + kBegin.size());
     const size_t label_end = text.find(kDashes);
     if (label_end == std::string_view::npos || label_end > 64)
         return base::invalid("is truncated: a line -----BEGIN has no end");
-    Block block{std::string(text.substr(0, label_end)), {}};
+    PemBlock block{std::string(text.substr(0, label_end)), {}};
     text.remove_prefix(label_end + kDashes.size());
     const std::string last = std::string(kEnd) + block.label + std::string(kDashes);
     const size_t end = text.find(last);
@@ -51,24 +51,24 @@ base::Result<std::optional<Block>> next_block(std::string_view& text) {
         return base::invalid("is truncated: it lacks the line " + last);
     block.lines = lines_of(text.substr(0, end));
     text.remove_prefix(end + last.size());
-    return std::optional<Block>(std::move(block));
+    return std::optional<PemBlock>(std::move(block));
 }
 
 /// Decodes a block without headers; nullopt if it is not valid Base64.
-std::optional<std::string> der_of(const Block& block) {
+std::optional<std::string> der_of(const PemBlock& block) {
     std::string all;
     for (const std::string& line : block.lines) all += line;
     return from_base64(all);
 }
 
-int give_password(char* to, int size, int, void* password) {
-    const auto& given = *static_cast<const std::string*>(password);
-    if (given.size() > static_cast<size_t>(size)) return -1;
-    return static_cast<int>(given.copy(to, given.size()));
+int password_callback(char* to, int size, int, void* password) {
+    const auto& secret = *static_cast<const std::string*>(password);
+    if (secret.size() > static_cast<size_t>(size)) return -1;
+    return static_cast<int>(secret.copy(to, secret.size()));
 }
 
 /// Reads the traditional formats, such as RSA PRIVATE KEY. Two headers mark an encrypted key.
-PrivateKey older_key(const Block& block, bool encrypted, std::string password) {
+PrivateKey traditional_key(const PemBlock& block, bool encrypted, std::string password) {
     std::string pem = std::string(kBegin) + block.label + std::string(kDashes) + "\n";
     size_t first = 0;
     if (encrypted && block.lines.size() > 4) {
@@ -80,24 +80,24 @@ PrivateKey older_key(const Block& block, bool encrypted, std::string password) {
     for (size_t at = 0; at < body.size(); at += 64) pem += body.substr(at, 64) + "\n";
     pem += std::string(kEnd) + block.label + std::string(kDashes) + "\n";
     const Owned<BIO, BIO_free_all> from(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-    return PrivateKey(PEM_read_bio_PrivateKey(from.get(), nullptr, give_password, &password));
+    return PrivateKey(PEM_read_bio_PrivateKey(from.get(), nullptr, password_callback, &password));
 }
 
-base::Result<PrivateKey> read_key_block(const Block& block, const Opening& opening) {
+base::Result<PrivateKey> read_key_block(const PemBlock& block, const ReadOptions& options) {
     const bool wrapped = block.label == "ENCRYPTED PRIVATE KEY";
-    const bool headed = !block.lines.empty() && block.lines[0] == "Proc-Type:";
-    if ((wrapped || headed) && !opening.key_password && !opening.store_password)
+    const bool has_headers = !block.lines.empty() && block.lines[0] == "Proc-Type:";
+    if ((wrapped || has_headers) && !options.key_password && !options.store_password)
         return base::invalid("has an encrypted private key: set ssl.key.password");
     PrivateKey key;
     if (wrapped || block.label == "PRIVATE KEY") {
         const auto der = der_of(block);
         if (!der) return base::invalid("has a private key that is damaged: its text is no Base64");
-        key = wrapped ? to_key(*der, opening.password_of_key()) : to_key(*der);
+        key = wrapped ? to_key(*der, options.effective_key_password()) : to_key(*der);
     } else {
-        key = older_key(block, headed, opening.password_of_key());
+        key = traditional_key(block, has_headers, options.effective_key_password());
     }
     if (key) return key;
-    if (wrapped || headed)
+    if (wrapped || has_headers)
         return base::invalid("has a private key that ssl.key.password does not open");
     return base::invalid("has a private key that is damaged, or of a kind that is not supported (" +
                          block.label + ")");
@@ -105,7 +105,8 @@ base::Result<PrivateKey> read_key_block(const Block& block, const Opening& openi
 
 }  // namespace
 
-base::Status read_pem(std::string_view text, const Opening& opening, Found& found) {
+base::Status read_pem(std::string_view text, const ReadOptions& options,
+                      KeyStoreContents& contents) {
     while (true) {
         ASSIGN_OR_RETURN(const auto block, next_block(text));
         if (!block) return base::ok();
@@ -114,11 +115,11 @@ base::Status read_pem(std::string_view text, const Opening& opening, Found& foun
             Certificate certificate = der ? to_certificate(*der) : nullptr;
             if (!certificate)
                 return base::invalid("has a certificate that is damaged: number " +
-                                     std::to_string(found.certificates.size() + 1));
-            found.certificates.push_back(std::move(certificate));
-        } else if (opening.keys && block->label.ends_with("PRIVATE KEY")) {
-            ASSIGN_OR_RETURN(PrivateKey key, read_key_block(*block, opening));
-            found.keys.push_back(std::move(key));
+                                     std::to_string(contents.certificates.size() + 1));
+            contents.certificates.push_back(std::move(certificate));
+        } else if (options.keys && block->label.ends_with("PRIVATE KEY")) {
+            ASSIGN_OR_RETURN(PrivateKey key, read_key_block(*block, options));
+            contents.keys.push_back(std::move(key));
         }
     }
 }

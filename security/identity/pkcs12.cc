@@ -20,19 +20,19 @@ struct FreeParts {
 using Bags = std::unique_ptr<STACK_OF(PKCS12_SAFEBAG), FreeBags>;
 
 /// A password in OpenSSL's form. An empty password has two encodings, one of which is null.
-struct Given {
+struct Pkcs12Password {
     const char* text;
     int size;
 };
 
 /// The contents of all bags, before the relevant certificates are selected.
-struct Content {
+struct BagContents {
     std::vector<PrivateKey> keys;
     std::vector<Certificate> trusted;  // marked as trusted by Java
     std::vector<Certificate> of_keys;  // a key's own, identified by the localKeyId attribute
     std::vector<Certificate> others;
     bool has_key = false;  // set even if keys were not requested
-    bool unopened = false;
+    bool has_undecrypted_key = false;
 };
 
 bool marked_trusted(const PKCS12_SAFEBAG* bag) {
@@ -46,41 +46,42 @@ bool marked_trusted(const PKCS12_SAFEBAG* bag) {
     return false;
 }
 
-std::vector<Certificate>& list_for(const PKCS12_SAFEBAG* bag, Content& content) {
+std::vector<Certificate>& list_for(const PKCS12_SAFEBAG* bag, BagContents& content) {
     if (marked_trusted(bag)) return content.trusted;
     return PKCS12_SAFEBAG_get0_attr(bag, NID_localKeyID) != nullptr ? content.of_keys
                                                                     : content.others;
 }
 
-void read_key(const PKCS12_SAFEBAG* bag, const Opening& opening, Content& content) {
+void read_key_bag(const PKCS12_SAFEBAG* bag, const ReadOptions& options, BagContents& content) {
     content.has_key = true;
-    if (!opening.keys) return;
+    if (!options.keys) return;
     PrivateKey key;
     if (PKCS12_SAFEBAG_get_nid(bag) == NID_keyBag) {
         key.reset(EVP_PKCS82PKEY(PKCS12_SAFEBAG_get0_p8inf(bag)));
     } else {
         const X509_SIG& wrapped = *PKCS12_SAFEBAG_get0_pkcs8(bag);
-        if (opening.key_password) key = to_key(wrapped, *opening.key_password);
-        if (!key) key = to_key(wrapped, opening.store_password.value_or(""));
+        if (options.key_password) key = to_key(wrapped, *options.key_password);
+        if (!key) key = to_key(wrapped, options.store_password.value_or(""));
     }
     if (key) content.keys.push_back(std::move(key));
-    else content.unopened = true;
+    else content.has_undecrypted_key = true;
 }
 
-void read_bags(const STACK_OF(PKCS12_SAFEBAG) * bags, const Opening& opening, Content& content) {
+void read_bags(const STACK_OF(PKCS12_SAFEBAG) * bags, const ReadOptions& options,
+               BagContents& content) {
     for (int i = 0; i < sk_PKCS12_SAFEBAG_num(bags); ++i) {
         const PKCS12_SAFEBAG* bag = sk_PKCS12_SAFEBAG_value(bags, i);
         switch (PKCS12_SAFEBAG_get_nid(bag)) {
             case NID_keyBag:
             case NID_pkcs8ShroudedKeyBag:
-                read_key(bag, opening, content);
+                read_key_bag(bag, options, content);
                 break;
             case NID_certBag:
                 if (Certificate certificate(PKCS12_SAFEBAG_get1_cert(bag)); certificate)
                     list_for(bag, content).push_back(std::move(certificate));
                 break;
             case NID_safeContentsBag:
-                read_bags(PKCS12_SAFEBAG_get0_safes(bag), opening, content);
+                read_bags(PKCS12_SAFEBAG_get0_safes(bag), options, content);
                 break;
             default:
                 break;
@@ -88,19 +89,19 @@ void read_bags(const STACK_OF(PKCS12_SAFEBAG) * bags, const Opening& opening, Co
     }
 }
 
-bool too_many_rounds(const PKCS7& part) {
+bool part_has_too_many_rounds(const PKCS7& part) {
     return PKCS7_type_is_encrypted(&part) && part.d.encrypted != nullptr &&
            part.d.encrypted->enc_data != nullptr &&
            part.d.encrypted->enc_data->algorithm != nullptr &&
-           identity::too_many_rounds(*part.d.encrypted->enc_data->algorithm);
+           too_many_rounds(*part.d.encrypted->enc_data->algorithm);
 }
 
 /// Verifies the password. An empty one is switched to the encoding that the store uses.
-bool opens(PKCS12* store, Given& password) {
+bool verify_mac(PKCS12* store, Pkcs12Password& password) {
     if (PKCS12_mac_present(store) == 0) return true;
     const ASN1_INTEGER* rounds = nullptr;
     PKCS12_get0_mac(nullptr, nullptr, nullptr, &rounds, store);
-    if (rounds != nullptr && ASN1_INTEGER_get(rounds) > kMostRounds) return false;
+    if (rounds != nullptr && ASN1_INTEGER_get(rounds) > kMaxKdfIterations) return false;
     if (PKCS12_verify_mac(store, password.text, password.size) == 1) return true;
     if (password.size > 0) return false;
     password.text = password.text == nullptr ? "" : nullptr;
@@ -109,44 +110,46 @@ bool opens(PKCS12* store, Given& password) {
 
 }  // namespace
 
-base::Status read_pkcs12(std::string_view bytes, const Opening& opening, Found& found) {
+base::Status read_pkcs12(std::string_view bytes, const ReadOptions& options,
+                         KeyStoreContents& contents) {
     // Create the structure first, as it passes the library context to everything it decrypts.
-    PKCS12* parsed = PKCS12_init_ex(NID_pkcs7_data, with_legacy(), nullptr);
+    PKCS12* parsed = PKCS12_init_ex(NID_pkcs7_data, legacy_context(), nullptr);
     const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
-    const bool whole = d2i_PKCS12(&parsed, &at, static_cast<long>(bytes.size())) != nullptr;
+    const bool is_complete = d2i_PKCS12(&parsed, &at, static_cast<long>(bytes.size())) != nullptr;
     const Owned<PKCS12, PKCS12_free> store(parsed);
-    if (!whole) return base::invalid("is truncated or damaged: it begins like a PKCS12 key store");
+    if (!is_complete)
+        return base::invalid("is truncated or damaged: it begins like a PKCS12 key store");
 
-    Given password{opening.store_password ? opening.store_password->c_str() : nullptr,
-                   static_cast<int>(opening.store_password.value_or("").size())};
-    const base::Status closed = opening.store_password
-                                    ? base::invalid("can't be opened: " + opening.setting() +
-                                                    " is wrong, or the file is damaged")
-                                    : base::invalid("needs a password: set " + opening.setting());
-    if (!opens(store.get(), password)) return closed;
+    Pkcs12Password password{options.store_password ? options.store_password->c_str() : nullptr,
+                            static_cast<int>(options.store_password.value_or("").size())};
+    const base::Status password_error =
+        options.store_password ? base::invalid("can't be opened: " + options.setting() +
+                                               " is wrong, or the file is damaged")
+                               : base::invalid("needs a password: set " + options.setting());
+    if (!verify_mac(store.get(), password)) return password_error;
     const std::unique_ptr<STACK_OF(PKCS7), FreeParts> parts(PKCS12_unpack_authsafes(store.get()));
     if (!parts) return base::invalid("is damaged: it has no content");
-    Content content;
+    BagContents content;
     for (int i = 0; i < sk_PKCS7_num(parts.get()); ++i) {
         PKCS7* part = sk_PKCS7_value(parts.get(), i);
-        if (too_many_rounds(*part)) return closed;
+        if (part_has_too_many_rounds(*part)) return password_error;
         const Bags bags(PKCS7_type_is_encrypted(part)
                             ? PKCS12_unpack_p7encdata(part, password.text, password.size)
                             : PKCS12_unpack_p7data(part));
-        if (!bags) return closed;
-        read_bags(bags.get(), opening, content);
+        if (!bags) return password_error;
+        read_bags(bags.get(), options, content);
     }
-    if (content.unopened)
+    if (content.has_undecrypted_key)
         return base::invalid(
             "has a private key that its password does not open: set "
             "ssl.key.password to the one that the key was given");
-    found.keys = std::move(content.keys);
+    contents.keys = std::move(content.keys);
     // Java trusts certificates marked as trusted and a key's own certificate, but not its issuers.
     // Other tools don't set that mark, so all certificates of a store without a key are trusted.
-    const bool all = opening.keys || (content.trusted.empty() && !content.has_key);
-    found.certificates = std::move(content.trusted);
-    std::ranges::move(content.of_keys, std::back_inserter(found.certificates));
-    if (all) std::ranges::move(content.others, std::back_inserter(found.certificates));
+    const bool all = options.keys || (content.trusted.empty() && !content.has_key);
+    contents.certificates = std::move(content.trusted);
+    std::ranges::move(content.of_keys, std::back_inserter(contents.certificates));
+    if (all) std::ranges::move(content.others, std::back_inserter(contents.certificates));
     return base::ok();
 }
 

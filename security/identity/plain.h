@@ -17,6 +17,6 @@ std::string to_message(const PlainLogin&);
 
 /// Whether the listener's JAAS text has this user with this password: user_anna="secret". Takes the
 /// same time for an unknown user.
-bool knows(const JaasLogin& listener, const PlainLogin& login);
+bool has_password(const JaasLogin& listener, const PlainLogin& login);
 
 }  // namespace identity

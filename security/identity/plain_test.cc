@@ -33,15 +33,15 @@ TEST(PlainTest, UsersComeFromTheListenersText) {
            username="broker" password="broker-secret"
            user_anna="right" "user_Jiří, \"CN=x\""='it\'s' user_empty="";)");
     ASSERT_TRUE(listener.ok()) << listener.status();
-    EXPECT_TRUE(knows(*listener, {"anna", "right"}));
-    EXPECT_TRUE(knows(*listener, {"Jiří, \"CN=x\"", "it's"}));
+    EXPECT_TRUE(has_password(*listener, {"anna", "right"}));
+    EXPECT_TRUE(has_password(*listener, {"Jiří, \"CN=x\"", "it's"}));
     for (const PlainLogin& login : {PlainLogin{"anna", "wrong"},
                                     {"anna", ""},
                                     {"bob", ""},
                                     {"bob", "right"},
                                     {"empty", ""},
                                     {"broker", "broker-secret"}})
-        EXPECT_FALSE(knows(*listener, login)) << login.user;
+        EXPECT_FALSE(has_password(*listener, login)) << login.user;
 }
 
 TEST(JaasTest, TextIsReadAsJavaDoes) {
@@ -58,7 +58,7 @@ TEST(JaasTest, TextIsReadAsJavaDoes) {
     EXPECT_EQ(login->find("user"), nullptr);
 }
 
-TEST(JaasTest, WhatIsWrittenIsReadAgain) {
+TEST(JaasTest, OptionsRoundTrip) {
     for (const std::string& value : {"a"s, ""s, "a\"b\\"s, "it's"s, "a\nb\r\tc"s, "=,;//é"s}) {
         const auto login = parse_jaas("M required " + to_jaas("user_" + value, value) + ";");
         ASSERT_TRUE(login.ok()) << login.status();
@@ -66,7 +66,7 @@ TEST(JaasTest, WhatIsWrittenIsReadAgain) {
     }
 }
 
-TEST(JaasTest, ErrorsTellWhereAndNoSecret) {
+TEST(JaasTest, ErrorsGiveThePositionButNoSecret) {
     const auto refusal = [](std::string_view text) {
         const auto login = parse_jaas(text);
         if (login.ok()) return "none"s;

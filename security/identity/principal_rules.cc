@@ -11,7 +11,7 @@
 namespace identity {
 namespace {
 
-constexpr size_t kMostRules = 64u << 10;
+constexpr size_t kMaxRulesBytes = 64u << 10;
 constexpr std::string_view kBlanks = " \t\r\n";
 
 void skip_blanks(std::string_view& text) {
@@ -19,7 +19,7 @@ void skip_blanks(std::string_view& text) {
 }
 
 /// Consumes `text` through the next unescaped slash, and returns the part before it.
-std::optional<std::string> before_slash(std::string_view& text) {
+std::optional<std::string> take_until_slash(std::string_view& text) {
     for (size_t i = 0; i < text.size(); ++i) {
         if (text[i] == '\\') {
             ++i;
@@ -34,7 +34,7 @@ std::optional<std::string> before_slash(std::string_view& text) {
 
 /// Converts to upper or lower case. Non-ASCII letters need valid UTF-8 and the C.UTF-8 locale,
 /// which may not be installed.
-std::string in_case(const std::string& text, bool upper) {
+std::string convert_case(const std::string& text, bool upper) {
     std::string out = upper ? absl::AsciiStrToUpper(text) : absl::AsciiStrToLower(text);
     static const locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
     if (utf8 == nullptr) return out;
@@ -55,7 +55,7 @@ std::string in_case(const std::string& text, bool upper) {
 }  // namespace
 
 base::Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
-    if (text.size() > kMostRules) return base::invalid("more than 64 KiB of rules");
+    if (text.size() > kMaxRulesBytes) return base::invalid("more than 64 KiB of rules");
     PrincipalRules parsed;
     for (skip_blanks(text); !text.empty(); skip_blanks(text)) {
         if (text.front() == ',') {
@@ -91,8 +91,8 @@ base::Result<PrincipalRules::Rule> PrincipalRules::parse_rule(std::string_view& 
         return base::invalid("neither DEFAULT nor RULE:regex/replacement/");
     }
     rest.remove_prefix(kRule.size());
-    const auto regex = before_slash(rest);
-    auto replacement = regex ? before_slash(rest) : std::nullopt;
+    const auto regex = take_until_slash(rest);
+    auto replacement = regex ? take_until_slash(rest) : std::nullopt;
     if (!replacement) {
         rest = whole.substr(whole.size());
         return base::invalid("a slash is missing: RULE:regex/replacement/");
@@ -106,7 +106,7 @@ base::Result<PrincipalRules::Rule> PrincipalRules::parse_rule(std::string_view& 
             " (regular expressions are RE2's, without lookahead and backreferences)");
     rule.replacement = *std::move(replacement);
     if (rest.starts_with('L') || rest.starts_with('U')) {
-        rule.letters = rest.front() == 'L' ? Letters::lower : Letters::upper;
+        rule.letter_case = rest.front() == 'L' ? LetterCase::lower : LetterCase::upper;
         rest.remove_prefix(1);
     }
     return rule;
@@ -149,8 +149,8 @@ std::optional<std::string> PrincipalRules::apply(const std::string& subject) con
         groups.reserve(found.size());
         for (const auto& group : found) groups.emplace_back(group.data(), group.size());
         std::string name = replaced(rule, groups);
-        if (rule.letters == Letters::kept) return name;
-        return in_case(name, rule.letters == Letters::upper);
+        if (rule.letter_case == LetterCase::kept) return name;
+        return convert_case(name, rule.letter_case == LetterCase::upper);
     }
     return std::nullopt;
 }

@@ -25,11 +25,11 @@ class PrincipalRules {
     std::optional<std::string> apply(const std::string& subject) const;
 
   private:
-    enum class Letters : uint8_t { kept, lower, upper };
+    enum class LetterCase : uint8_t { kept, lower, upper };
     struct Rule {
         std::shared_ptr<const re2::RE2> regex;  // null: DEFAULT
         std::string replacement;
-        Letters letters = Letters::kept;
+        LetterCase letter_case = LetterCase::kept;
     };
     static base::Result<Rule> parse_rule(std::string_view& rest);
     static std::string replaced(const Rule&, const std::vector<std::string_view>& groups);

@@ -48,7 +48,7 @@ TEST(PrincipalRulesTest, ReplacementsHaveGroupsAndLiterals) {
     EXPECT_EQ(mapped("RULE:a/B\xff/L", "a"), "b\xff") << "not UTF-8";
 }
 
-TEST(PrincipalRulesTest, WhatCannotBeReadIsNamed) {
+TEST(PrincipalRulesTest, ErrorsNameTheInvalidRule) {
     EXPECT_THAT(mapped("DEFAULT, default", ""), HasSubstr("rule 2, default: neither DEFAULT"));
     EXPECT_THAT(mapped("RULE:a/b", ""), HasSubstr("rule 1, RULE:a/b: a slash is missing"));
     EXPECT_THAT(mapped(R"(RULE:a/b\/)", ""), HasSubstr("a slash is missing"));

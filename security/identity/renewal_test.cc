@@ -9,7 +9,8 @@ namespace identity {
 namespace {
 
 /// The error when a certificate with these names replaces one for the hosts a and b.
-std::string obstacle(const char* common_name, const char* names, bool subject, bool alternatives) {
+std::string renewal_error(const char* common_name, const char* names, bool subject,
+                          bool alternatives) {
     const Pair before = make_pair({.common_name = "node", .alternative_names = "DNS:a,DNS:b"});
     const Pair after = make_pair({.common_name = common_name, .alternative_names = names});
     return base::message(
@@ -17,16 +18,16 @@ std::string obstacle(const char* common_name, const char* names, bool subject, b
 }
 
 TEST(RenewalTest, ACertificateKeepsItsNames) {
-    EXPECT_EQ(obstacle("node", "DNS:a,DNS:b", false, false), "");
-    EXPECT_EQ(obstacle("node", "DNS:c,DNS:b,DNS:a", false, false), "");
-    EXPECT_THAT(obstacle("other", "DNS:a,DNS:b", false, true),
+    EXPECT_EQ(renewal_error("node", "DNS:a,DNS:b", false, false), "");
+    EXPECT_EQ(renewal_error("node", "DNS:c,DNS:b,DNS:a", false, false), "");
+    EXPECT_THAT(renewal_error("other", "DNS:a,DNS:b", false, true),
                 testing::HasSubstr("is for CN=other, not for CN=node"));
-    EXPECT_EQ(obstacle("other", "DNS:a,DNS:b", true, false), "");
+    EXPECT_EQ(renewal_error("other", "DNS:a,DNS:b", true, false), "");
     for (const char* names : {"DNS:a", "DNS:a,URI:b", ""})
-        EXPECT_THAT(obstacle("node", names, true, false),
+        EXPECT_THAT(renewal_error("node", names, true, false),
                     testing::HasSubstr("lacks an alternative"))
             << names;
-    EXPECT_EQ(obstacle("node", "", false, true), "");
+    EXPECT_EQ(renewal_error("node", "", false, true), "");
 }
 
 }  // namespace

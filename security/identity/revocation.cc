@@ -126,7 +126,7 @@ std::string make_crl(const Identity& authority, const std::set<std::string>& ser
     for (const std::string& serial : serials)
         CHECK(X509_CRL_add0_revoked(crl.get(), crl_entry(serial, date.get())) == 1);
     CHECK(X509_CRL_sign(crl.get(), authority.key.get(), EVP_sha256()) > 0);
-    return written([&](BIO* to) { CHECK(PEM_write_bio_X509_CRL(to, crl.get()) == 1); });
+    return write_to_string([&](BIO* to) { CHECK(PEM_write_bio_X509_CRL(to, crl.get()) == 1); });
 }
 
 }  // namespace identity

@@ -22,7 +22,7 @@ class RevocationTest : public testing::Test {
     base::Result<RevocationList> parsed(const std::string& text) const {
         return RevocationList::parse({"crl", text}, authority.chain);
     }
-    std::string why_not(const std::string& text) const {
+    std::string parse_error(const std::string& text) const {
         return base::message(parsed(text).status());
     }
 
@@ -53,14 +53,14 @@ TEST_F(RevocationTest, ReadsDerAndUtf16) {
 }
 
 TEST_F(RevocationTest, AFileThatMayLackEntriesIsRefused) {
-    EXPECT_THAT(why_not(""), HasSubstr("crl: has no revocation list"));
-    EXPECT_THAT(why_not(to_pem(authority.chain)), HasSubstr("has no revocation list"));
-    EXPECT_THAT(why_not(crl + crl.substr(0, 80)), HasSubstr("truncated or damaged: number 2"));
-    EXPECT_THAT(why_not(make_crl(make_authority("ours", {kTestNow, 10}), {}, kTestNow)),
+    EXPECT_THAT(parse_error(""), HasSubstr("crl: has no revocation list"));
+    EXPECT_THAT(parse_error(to_pem(authority.chain)), HasSubstr("has no revocation list"));
+    EXPECT_THAT(parse_error(crl + crl.substr(0, 80)), HasSubstr("truncated or damaged: number 2"));
+    EXPECT_THAT(parse_error(make_crl(make_authority("ours", {kTestNow, 10}), {}, kTestNow)),
                 HasSubstr("CN=ours has not signed"));
 }
 
-TEST_F(RevocationTest, AnOutdatedListIsWarnedOf) {
+TEST_F(RevocationTest, WarnsOfAnOutdatedList) {
     const auto expiries = expiries_of(*parsed(crl));
     EXPECT_EQ(expiry_warning(expiries, kTestNow + 9 * kDayMs), "");
     EXPECT_THAT(expiry_warning(expiries, kTestNow + 11 * kDayMs), HasSubstr("is out of date"));

@@ -14,16 +14,16 @@
 namespace identity {
 namespace {
 
-constexpr size_t kLongestMessage = 16u << 10;
+constexpr size_t kMaxScramMessageBytes = 16u << 10;
 /// A client accepts more iterations than Kafka allows, but not so many that it would hang.
-constexpr int kMostIterationsOfOthers = 1'000'000;
-constexpr const char* kRefused = "wrong user name or password";
+constexpr int kMaxClientIterations = 1'000'000;
+constexpr const char* kScramFailure = "wrong user name or password";
 
-std::string base64(std::string_view bytes) {
+std::string to_base64(std::string_view bytes) {
     return absl::Base64Escape({bytes.data(), bytes.size()});
 }
 
-std::string combined(std::string a, std::string_view b) {
+std::string xor_bytes(std::string a, std::string_view b) {
     for (size_t i = 0; i < a.size(); ++i) a[i] = static_cast<char>(a[i] ^ b[i]);
     return a;
 }
@@ -39,9 +39,9 @@ bool is_nonce(std::string_view text) {
                                         [](char c) { return c > 0x20 && c < 0x7f && c != ','; });
 }
 
-base::Status check_accepted(std::string_view answer) {
-    if (!answer.starts_with("e=")) return base::ok();
-    return base::invalid("the server refuses the log-in: " + std::string(answer.substr(2)));
+base::Status check_accepted(std::string_view response) {
+    if (!response.starts_with("e=")) return base::ok();
+    return base::invalid("the server refuses the log-in: " + std::string(response.substr(2)));
 }
 
 /// Derives at least `size` (and at least 64) pseudo-random bytes from `secret` and `text`.
@@ -53,24 +53,24 @@ std::string random_bytes(std::string_view secret, const std::string& text, size_
 }
 
 /// A fake credential for an unknown name. It is deterministic, and resembles a real user's.
-ScramCredential made_up(Hash hash, std::string_view secret, const ScramName& who,
-                        const std::set<ScramLooks>& all) {
+ScramCredential fake_credential(Hash hash, std::string_view secret, const ScramName& scram_name,
+                                const std::set<ScramParameters>& all) {
     // If a user and a token of the same name shared a salt, that would reveal that neither exists.
     const std::string name =
-        std::to_string(size_of(hash)) + (who.token ? " token " : " user ") + who.name;
-    ScramLooks looks;  // all tokens use the defaults
-    if (!who.token && !all.empty()) {
+        std::to_string(size_of(hash)) + (scram_name.token ? " token " : " user ") + scram_name.name;
+    ScramParameters parameters;  // all tokens use the defaults
+    if (!scram_name.token && !all.empty()) {
         const auto chosen = static_cast<unsigned char>(hmac(Hash::sha512, secret, name).front());
-        looks = *std::next(all.begin(), static_cast<ptrdiff_t>(chosen % all.size()));
+        parameters = *std::next(all.begin(), static_cast<ptrdiff_t>(chosen % all.size()));
     }
     // The salt changes with the parameters, as it would if the user had a new password.
-    const std::string random = random_bytes(
-        secret,
-        std::to_string(looks.iterations) + " " + std::to_string(looks.salt_size) + " " + name,
-        looks.salt_size);
+    const std::string random = random_bytes(secret,
+                                            std::to_string(parameters.iterations) + " " +
+                                                std::to_string(parameters.salt_size) + " " + name,
+                                            parameters.salt_size);
     const std::string key = random.substr(0, size_of(hash));
-    return {looks.salt_size == 0 ? to_salt(random) : random.substr(0, looks.salt_size), key, key,
-            looks.iterations};
+    return {parameters.salt_size == 0 ? to_salt(random) : random.substr(0, parameters.salt_size),
+            key, key, parameters.iterations};
 }
 
 }  // namespace
@@ -83,7 +83,7 @@ std::optional<Hash> scram_hash(std::string_view mechanism) {
 
 ScramCredential to_credential(Hash hash, std::string_view password, std::string salt,
                               int iterations) {
-    const std::string salted = stretched(hash, password, salt, iterations);
+    const std::string salted = pbkdf2(hash, password, salt, iterations);
     return credential_of(hash, salted, std::move(salt), iterations);
 }
 
@@ -107,34 +107,35 @@ std::string to_salt(std::string_view random) {
     return text;
 }
 
-ScramLooks looks_of(const ScramCredential& credential) {
+ScramParameters scram_parameters_of(const ScramCredential& credential) {
     const std::string& salt = credential.salt;
     // 130 bits in base 36 have 25 or 26 digits, rarely fewer.
     const auto digit = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };
-    const bool of_kafka =
+    const bool kafka_style =
         salt.size() > 20 && salt.size() <= 26 && std::all_of(salt.begin(), salt.end(), digit);
-    return {credential.iterations, of_kafka ? 0 : salt.size()};
+    return {credential.iterations, kafka_style ? 0 : salt.size()};
 }
 
 ScramServer::ScramServer(Hash hash, std::string nonce, std::string cluster_secret, Lookup lookup,
-                         std::set<ScramLooks> looks)
+                         std::set<ScramParameters> parameters)
     : hash_(hash),
       nonce_(std::move(nonce)),
       secret_(std::move(cluster_secret)),
       lookup_(std::move(lookup)),
-      looks_(std::move(looks)) {
+      parameters_(std::move(parameters)) {
     CHECK(is_nonce(nonce_) && !secret_.empty());
 }
 
-base::Result<std::string> ScramServer::answer(std::string_view message) {
+base::Result<std::string> ScramServer::respond(std::string_view message) {
     const State now = state_;
     state_ = State::failed;
     if (now != State::first && now != State::final)
         return base::invalid("a message of SCRAM after the last one");
-    if (message.size() > kLongestMessage) return base::invalid("a message of SCRAM is too long");
-    auto answered = now == State::first ? first(message) : final(message);
-    if (answered.ok()) state_ = now == State::first ? State::final : State::done;
-    return answered;
+    if (message.size() > kMaxScramMessageBytes)
+        return base::invalid("a message of SCRAM is too long");
+    auto response = now == State::first ? first(message) : final(message);
+    if (response.ok()) state_ = now == State::first ? State::final : State::done;
+    return response;
 }
 
 base::Result<std::string> ScramServer::first(std::string_view message) {
@@ -142,7 +143,7 @@ base::Result<std::string> ScramServer::first(std::string_view message) {
     const auto authzid = take_gs2_header(rest);
     if (!authzid)
         return base::invalid("the first message of SCRAM must begin with n,, (no channel binding)");
-    header_ = base64(message.substr(0, message.size() - rest.size()));
+    header_ = to_base64(message.substr(0, message.size() - rest.size()));
     const std::string_view bare = rest;
     const auto name = take_attribute(rest, "n=");
     const auto user = name ? from_saslname(*name) : std::nullopt;
@@ -151,22 +152,22 @@ base::Result<std::string> ScramServer::first(std::string_view message) {
         return base::invalid("the first message of SCRAM is malformed");
     if (!authzid->empty() && *authzid != *user)
         return base::invalid("a client can't act for another user: authzid must be the user name");
-    who_.name = *user;
+    user_.name = *user;
     while (!rest.empty()) {
         const std::string_view extension = rest.substr(0, rest.find(','));
         rest.remove_prefix(std::min(extension.size() + 1, rest.size()));
-        if (extension == "tokenauth=true") who_.token = true;
+        if (extension == "tokenauth=true") user_.token = true;
     }
 
-    std::optional<ScramCredential> found = lookup_(who_);
+    std::optional<ScramCredential> found = lookup_(user_);
     known_ = found && found->stored_key.size() == size_of(hash_) && found->iterations > 0;
-    ScramCredential other = made_up(hash_, secret_, who_, looks_);
+    ScramCredential other = fake_credential(hash_, secret_, user_, parameters_);
     credential_ = known_ ? *std::move(found) : std::move(other);
     nonce_ = std::string(*nonce) + nonce_;
-    std::string answered = "r=" + nonce_ + ",s=" + base64(credential_.salt) +
+    std::string response = "r=" + nonce_ + ",s=" + to_base64(credential_.salt) +
                            ",i=" + std::to_string(credential_.iterations);
-    so_far_ = std::string(bare) + "," + answered + ",";
-    return answered;
+    auth_message_ = std::string(bare) + "," + response + ",";
+    return response;
 }
 
 base::Result<std::string> ScramServer::final(std::string_view message) {
@@ -184,21 +185,24 @@ base::Result<std::string> ScramServer::final(std::string_view message) {
     if (!proof || proof->size() != size_of(hash_))
         return base::invalid("the last message of SCRAM has a malformed proof");
 
-    so_far_ += message.substr(0, signed_size);
-    const std::string key = combined(*proof, hmac(hash_, credential_.stored_key, so_far_));
+    auth_message_ += message.substr(0, signed_size);
+    const std::string key = xor_bytes(*proof, hmac(hash_, credential_.stored_key, auth_message_));
     const bool same = same_secret(digest(hash_, key), credential_.stored_key);
-    std::string answered = "v=" + base64(hmac(hash_, credential_.server_key, so_far_));
-    if (!same || !known_) return base::invalid(kRefused);
-    return answered;
+    std::string response = "v=" + to_base64(hmac(hash_, credential_.server_key, auth_message_));
+    if (!same || !known_) return base::invalid(kScramFailure);
+    return response;
 }
 
-ScramClient::ScramClient(Hash hash, ScramName who, std::string password, std::string nonce)
-    : hash_(hash), who_(std::move(who)), password_(std::move(password)), nonce_(std::move(nonce)) {
+ScramClient::ScramClient(Hash hash, ScramName scram_name, std::string password, std::string nonce)
+    : hash_(hash),
+      user_(std::move(scram_name)),
+      password_(std::move(password)),
+      nonce_(std::move(nonce)) {
     CHECK(is_nonce(nonce_));
 }
 
 std::string ScramClient::bare() const {
-    return "n=" + to_saslname(who_.name) + ",r=" + nonce_ + (who_.token ? ",tokenauth=true" : "");
+    return "n=" + to_saslname(user_.name) + ",r=" + nonce_ + (user_.token ? ",tokenauth=true" : "");
 }
 
 std::string ScramClient::first() const { return "n,," + bare(); }
@@ -216,16 +220,16 @@ base::Result<std::string> ScramClient::prove(std::string_view server_first) {
     int iterations = 0;
     const auto read = std::from_chars(rounds->data(), rounds->data() + rounds->size(), iterations);
     if (read.ec != std::errc() || read.ptr != rounds->data() + rounds->size() ||
-        iterations < kLeastIterations || iterations > kMostIterationsOfOthers)
+        iterations < kMinIterations || iterations > kMaxClientIterations)
         return base::invalid("the server asks for " + std::string(*rounds) + " iterations, not " +
-                             std::to_string(kLeastIterations) + " to " +
-                             std::to_string(kMostIterationsOfOthers));
+                             std::to_string(kMinIterations) + " to " +
+                             std::to_string(kMaxClientIterations));
 
     std::string proved = "c=biws,r=" + std::string(*nonce);
     const std::string all = bare() + "," + std::string(server_first) + "," + proved;
-    const std::string salted = stretched(hash_, password_, *salt, iterations);
+    const std::string salted = pbkdf2(hash_, password_, *salt, iterations);
     const std::string key = hmac(hash_, salted, "Client Key");
-    proved += ",p=" + base64(combined(key, hmac(hash_, digest(hash_, key), all)));
+    proved += ",p=" + to_base64(xor_bytes(key, hmac(hash_, digest(hash_, key), all)));
     signature_ = hmac(hash_, hmac(hash_, salted, "Server Key"), all);
     return proved;
 }

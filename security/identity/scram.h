@@ -16,8 +16,8 @@ namespace identity {
 std::optional<Hash> scram_hash(std::string_view mechanism);
 
 /// The iteration counts allowed for a user. Kafka's clients enforce the same minimum.
-constexpr int kLeastIterations = 4096;
-constexpr int kMostIterations = 16384;
+constexpr int kMinIterations = 4096;
+constexpr int kMaxIterations = 16384;
 
 /// The credential that a server stores for a user. The password can't be recovered from it.
 struct ScramCredential {
@@ -38,13 +38,13 @@ std::string to_salt(std::string_view random);
 
 /// The properties of a credential that the server reveals before authentication. Unknown names must
 /// resemble real users, whose iterations and salts depend on the tool that created them.
-struct ScramLooks {
-    int iterations = kLeastIterations;
+struct ScramParameters {
+    int iterations = kMinIterations;
     size_t salt_size = 0;  // 0: the format of Kafka's tools; otherwise a count of random bytes
 
-    auto operator<=>(const ScramLooks&) const = default;
+    auto operator<=>(const ScramParameters&) const = default;
 };
-ScramLooks looks_of(const ScramCredential&);
+ScramParameters scram_parameters_of(const ScramCredential&);
 
 /// The name that a client logs in with.
 struct ScramName {
@@ -63,15 +63,15 @@ class ScramServer {
     /// `cluster_secret` derives the salts of unknown names; it must be the same on all nodes and
     /// across restarts, and unknown to clients. `parameters` are those of the mechanism's users.
     ScramServer(Hash, std::string nonce, std::string cluster_secret, Lookup,
-                std::set<ScramLooks> looks = {});
+                std::set<ScramParameters> parameters = {});
 
     /// Returns the response to the client's next message. An error ends the exchange; its message
     /// is safe to show to the client, and does not reveal whether the user exists.
-    base::Result<std::string> answer(std::string_view message);
+    base::Result<std::string> respond(std::string_view message);
 
     /// Whether the exchange has authenticated the client.
     bool done() const { return state_ == State::done; }
-    const ScramName& who() const { return who_; }
+    const ScramName& user() const { return user_; }
 
   private:
     enum class State : uint8_t { first, final, done, failed };
@@ -83,13 +83,13 @@ class ScramServer {
     std::string nonce_;
     std::string secret_;
     Lookup lookup_;
-    std::set<ScramLooks> looks_;
+    std::set<ScramParameters> parameters_;
     State state_ = State::first;
-    ScramName who_;
+    ScramName user_;
     ScramCredential credential_;
     bool known_ = false;
-    std::string header_;  // the client's final message must repeat it
-    std::string so_far_;  // the AuthMessage that both sides sign
+    std::string header_;        // the client's final message must repeat it
+    std::string auth_message_;  // the AuthMessage that both sides sign
 };
 
 /// The client side, for tools and for brokers that connect to other brokers.
@@ -108,7 +108,7 @@ class ScramClient {
     std::string bare() const;
 
     Hash hash_;
-    ScramName who_;
+    ScramName user_;
     std::string password_;
     std::string nonce_;
     std::string signature_;  // expected from the server; empty before prove()

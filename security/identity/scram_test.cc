@@ -20,8 +20,9 @@ struct Users {
 
     ScramServer server(Hash hash, const std::string& nonce = "server-nonce") const {
         return {hash, nonce, "cluster-secret",
-                [this](const ScramName& who) -> std::optional<ScramCredential> {
-                    const auto found = by_name.find((who.token ? "token " : "") + who.name);
+                [this](const ScramName& scram_name) -> std::optional<ScramCredential> {
+                    const auto found =
+                        by_name.find((scram_name.token ? "token " : "") + scram_name.name);
                     if (found == by_name.end()) return std::nullopt;
                     return found->second;
                 }};
@@ -29,11 +30,11 @@ struct Users {
 };
 
 Users with_user(const std::string& name, const std::string& password, Hash hash = Hash::sha256) {
-    return {{{name, to_credential(hash, password, "salt-of-the-user", kLeastIterations)}}};
+    return {{{name, to_credential(hash, password, "salt-of-the-user", kMinIterations)}}};
 }
 
-std::string error(const base::Result<std::string>& answer) {
-    return answer.ok() ? "none: " + *answer : base::message(answer.status());
+std::string error(const base::Result<std::string>& response) {
+    return response.ok() ? "none: " + *response : base::message(response.status());
 }
 
 struct Example {
@@ -61,33 +62,33 @@ TEST(ScramTest, TheExampleOfTheStandard) {
         ScramServer server = users.server(hash, kServerNonce);
         ScramClient client(hash, {"user"}, "pencil", kClientNonce);
         EXPECT_EQ(client.first(), std::string("n,,n=user,r=") + kClientNonce);
-        const auto first = server.answer(client.first());
+        const auto first = server.respond(client.first());
         ASSERT_TRUE(first.ok()) << first.status();
         EXPECT_EQ(*first, "r=" + nonces + ",s=" + kSalt + ",i=4096");
         const auto proved = client.prove(*first);
         ASSERT_TRUE(proved.ok()) << proved.status();
         EXPECT_EQ(*proved, "c=biws,r=" + nonces + ",p=" + proof);
         EXPECT_FALSE(server.done());
-        const auto last = server.answer(*proved);
+        const auto last = server.respond(*proved);
         ASSERT_TRUE(last.ok()) << last.status();
         EXPECT_EQ(*last, std::string("v=") + signature);
         EXPECT_TRUE(server.done());
-        EXPECT_EQ(server.who().name, "user");
+        EXPECT_EQ(server.user().name, "user");
         EXPECT_TRUE(client.check(*last).ok());
     }
 }
 
 /// Returns "in" if the login succeeds, or else the server's error.
-std::string log_in(const Users& users, const ScramName& who, const std::string& password) {
+std::string log_in(const Users& users, const ScramName& scram_name, const std::string& password) {
     ScramServer server = users.server(Hash::sha256);
-    ScramClient client(Hash::sha256, who, password, "client-nonce");
-    const auto first = server.answer(client.first());
+    ScramClient client(Hash::sha256, scram_name, password, "client-nonce");
+    const auto first = server.respond(client.first());
     if (!first.ok()) return error(first);
-    const auto last = server.answer(*client.prove(*first));
+    const auto last = server.respond(*client.prove(*first));
     EXPECT_EQ(last.ok(), server.done());
     if (!last.ok()) return error(last);
     EXPECT_TRUE(client.check(*last).ok());
-    EXPECT_EQ(server.who().name, who.name);
+    EXPECT_EQ(server.user().name, scram_name.name);
     return "in";
 }
 
@@ -96,7 +97,7 @@ TEST(ScramTest, NamesMayHaveAnyCharacters) {
         EXPECT_EQ(log_in(with_user(name, "päss,word="), {name}, "päss,word="), "in") << name;
 }
 
-TEST(ScramTest, ARefusalDoesNotTellWhetherTheUserExists) {
+TEST(ScramTest, AFailureDoesNotRevealWhetherTheUserExists) {
     const Users users = with_user("anna", "right");
     const std::string wrong = log_in(users, {"anna"}, "wrong");
     EXPECT_THAT(wrong, HasSubstr("wrong user name or password"));
@@ -106,7 +107,7 @@ TEST(ScramTest, ARefusalDoesNotTellWhetherTheUserExists) {
 
     const auto salt = [&](const std::string& name, const std::string& nonce) {
         const std::string first =
-            *users.server(Hash::sha256).answer("n,,n=" + name + ",r=" + nonce);
+            *users.server(Hash::sha256).respond("n,,n=" + name + ",r=" + nonce);
         return first.substr(first.find(",s="));
     };
     EXPECT_EQ(salt("bob", "x"), salt("bob", "y")) << "as that of a user is";
@@ -116,30 +117,32 @@ TEST(ScramTest, ARefusalDoesNotTellWhetherTheUserExists) {
 }
 
 TEST(ScramTest, UnknownNamesLookLikeUsers) {
-    const auto shown = [](const std::set<ScramLooks>& looks, const std::string& message) {
-        const auto nobody = [](const ScramName&) { return std::nullopt; };
-        ScramServer server(Hash::sha256, "nonce", "cluster-secret", nobody, looks);
-        const std::string first = *server.answer("n,," + message);
+    const auto shown = [](const std::set<ScramParameters>& parameters, const std::string& message) {
+        const auto no_user = [](const ScramName&) { return std::nullopt; };
+        ScramServer server(Hash::sha256, "nonce", "cluster-secret", no_user, parameters);
+        const std::string first = *server.respond("n,," + message);
         const size_t salt = first.find(",s=") + 3;
         const size_t rounds = first.find(",i=");
-        return looks_of({*from_base64(first.substr(salt, rounds - salt)), "", "",
-                         std::stoi(first.substr(rounds + 3))});
+        return scram_parameters_of({*from_base64(first.substr(salt, rounds - salt)), "", "",
+                                    std::stoi(first.substr(rounds + 3))});
     };
-    const ScramLooks of_kafka = looks_of({to_salt(std::string(17, 'x')), "", "", 8192});
-    const ScramLooks of_librdkafka = looks_of({std::string(64, 'x'), "", "", 4096});
-    EXPECT_EQ(of_kafka, (ScramLooks{8192, 0}));
-    EXPECT_EQ(of_librdkafka, (ScramLooks{4096, 64}));
-    std::set<ScramLooks> seen;
+    const ScramParameters kafka_style =
+        scram_parameters_of({to_salt(std::string(17, 'x')), "", "", 8192});
+    const ScramParameters librdkafka_style =
+        scram_parameters_of({std::string(64, 'x'), "", "", 4096});
+    EXPECT_EQ(kafka_style, (ScramParameters{8192, 0}));
+    EXPECT_EQ(librdkafka_style, (ScramParameters{4096, 64}));
+    std::set<ScramParameters> seen;
     for (int i = 0; i < 40; ++i) {
         const std::string message = "n=user-" + std::to_string(i) + ",r=x";
-        EXPECT_EQ(shown({}, message), ScramLooks());
-        EXPECT_EQ(shown({of_kafka}, message), of_kafka);
-        EXPECT_EQ(shown({of_kafka}, message + ",tokenauth=true"), ScramLooks());
-        seen.insert(shown({of_kafka, of_librdkafka}, message));
+        EXPECT_EQ(shown({}, message), ScramParameters());
+        EXPECT_EQ(shown({kafka_style}, message), kafka_style);
+        EXPECT_EQ(shown({kafka_style}, message + ",tokenauth=true"), ScramParameters());
+        seen.insert(shown({kafka_style, librdkafka_style}, message));
     }
-    EXPECT_EQ(seen, (std::set<ScramLooks>{of_kafka, of_librdkafka}));
+    EXPECT_EQ(seen, (std::set<ScramParameters>{kafka_style, librdkafka_style}));
     for (const size_t size : {1u, 65u, 1000u})
-        EXPECT_EQ(shown({{4096, size}}, "n=bob,r=x"), (ScramLooks{4096, size}));
+        EXPECT_EQ(shown({{4096, size}}, "n=bob,r=x"), (ScramParameters{4096, size}));
 }
 
 TEST(ScramTest, SaltsAreLikeThoseOfJava) {
@@ -149,7 +152,7 @@ TEST(ScramTest, SaltsAreLikeThoseOfJava) {
     EXPECT_EQ(to_salt(std::string(17, '\xff')), "1omfro7zwmumr3umxudzyj6scf");
 }
 
-TEST(ScramTest, TokensSayThatTheyAre) {
+TEST(ScramTest, TokenLoginsNeedTheTokenauthExtension) {
     Users users = with_user("token id-1", "hmac");
     EXPECT_EQ(log_in(users, {"id-1", true}, "hmac"), "in");
     EXPECT_THAT(log_in(users, {"id-1"}, "hmac"), HasSubstr("wrong user name"));
@@ -180,28 +183,28 @@ TEST(ScramTest, AFirstMessageThatIsMalformedIsRefused) {
                                       "n,,m=x,n=anna,r=x",
                                       "N,,n=anna,r=x"}) {
         ScramServer server = users.server(Hash::sha256);
-        EXPECT_FALSE(server.answer(message).ok()) << message;
-        EXPECT_FALSE(server.answer("n,,n=anna,r=x").ok()) << "after " << message;
+        EXPECT_FALSE(server.respond(message).ok()) << message;
+        EXPECT_FALSE(server.respond("n,,n=anna,r=x").ok()) << "after " << message;
     }
-    EXPECT_THAT(error(users.server(Hash::sha256).answer("n,,n=" + std::string(20'000, 'a'))),
+    EXPECT_THAT(error(users.server(Hash::sha256).respond("n,,n=" + std::string(20'000, 'a'))),
                 HasSubstr("too long"));
-    EXPECT_TRUE(users.server(Hash::sha256).answer("n,a=anna,n=anna,r=x,ext=1").ok());
+    EXPECT_TRUE(users.server(Hash::sha256).respond("n,a=anna,n=anna,r=x,ext=1").ok());
 }
 
-TEST(ScramTest, OnlyTheNextMessageOfThisLogInCounts) {
+TEST(ScramTest, RejectsReplayedAndAlteredMessages) {
     const Users users = with_user("anna", "right");
     ScramClient client(Hash::sha256, {"anna"}, "right", "client-nonce");
     ScramServer before = users.server(Hash::sha256, "before");
-    const std::string replayed = *client.prove(*before.answer(client.first()));
-    ASSERT_TRUE(before.answer(replayed).ok());
-    EXPECT_FALSE(before.answer(replayed).ok());
+    const std::string replayed = *client.prove(*before.respond(client.first()));
+    ASSERT_TRUE(before.respond(replayed).ok());
+    EXPECT_FALSE(before.respond(replayed).ok());
     EXPECT_FALSE(before.done());
 
     const auto changed = [&](const std::string& from, const std::string& to) {
         ScramServer server = users.server(Hash::sha256);
-        const std::string proved = *client.prove(*server.answer(client.first()));
+        const std::string proved = *client.prove(*server.respond(client.first()));
         EXPECT_THAT(proved, HasSubstr(from));
-        return error(server.answer(absl::StrReplaceAll(proved, {{from, to}})));
+        return error(server.respond(absl::StrReplaceAll(proved, {{from, to}})));
     };
     EXPECT_THAT(changed("c=", "c="), HasSubstr("none: v="));
     EXPECT_THAT(changed("c=biws", "c=eSws"), HasSubstr("does not belong"));
@@ -212,30 +215,29 @@ TEST(ScramTest, OnlyTheNextMessageOfThisLogInCounts) {
     EXPECT_THAT(changed(",p=", ",p=AA"), HasSubstr("malformed proof"));
     EXPECT_THAT(changed("c=biws,", ""), HasSubstr("malformed"));
     ScramServer server = users.server(Hash::sha256);
-    EXPECT_FALSE(server.answer(replayed).ok()) << "a last message first";
+    EXPECT_FALSE(server.respond(replayed).ok()) << "a last message first";
     ScramServer later = users.server(Hash::sha256);
-    ASSERT_TRUE(later.answer(client.first()).ok());
-    EXPECT_THAT(error(later.answer(replayed)), HasSubstr("does not belong"));
+    ASSERT_TRUE(later.respond(client.first()).ok());
+    EXPECT_THAT(error(later.respond(replayed)), HasSubstr("does not belong"));
 }
 
 TEST(ScramTest, LibrdkafkaMayRepeatItsNonce) {
     const Users users = with_user("anna", "right");
     ScramServer server = users.server(Hash::sha256);
     const std::string bare = "n=anna,r=client-nonce";
-    const std::string first = *server.answer("n,," + bare);
+    const std::string first = *server.respond("n,," + bare);
     const std::string last = "c=biws,r=client-nonceclient-nonceserver-nonce";
-    const std::string salted =
-        stretched(Hash::sha256, "right", "salt-of-the-user", kLeastIterations);
+    const std::string salted = pbkdf2(Hash::sha256, "right", "salt-of-the-user", kMinIterations);
     const std::string key = hmac(Hash::sha256, salted, "Client Key");
     std::string proof =
         hmac(Hash::sha256, digest(Hash::sha256, key), bare + "," + first + "," + last);
     for (size_t i = 0; i < proof.size(); ++i) proof[i] = static_cast<char>(proof[i] ^ key[i]);
-    EXPECT_THAT(error(server.answer(last + ",p=" + absl::Base64Escape(proof))),
+    EXPECT_THAT(error(server.respond(last + ",p=" + absl::Base64Escape(proof))),
                 HasSubstr("none: v="));
     EXPECT_TRUE(server.done());
 }
 
-TEST(ScramTest, AClientTakesOnlyTheRightServer) {
+TEST(ScramTest, AClientVerifiesTheServer) {
     ScramClient client(Hash::sha256, {"anna"}, "right", "client-nonce");
     EXPECT_FALSE(client.check("v=").ok()) << "before any proof";
     for (const char* first :
@@ -252,7 +254,7 @@ TEST(ScramTest, AClientTakesOnlyTheRightServer) {
 TEST(ScramTest, SaltedPasswordsGiveTheSameCredential) {
     const auto by_password = to_credential(Hash::sha512, "p", "salt", 5000);
     const auto by_salted = to_credential_of_salted(
-        Hash::sha512, stretched(Hash::sha512, "p", "salt", 5000), "salt", 5000);
+        Hash::sha512, pbkdf2(Hash::sha512, "p", "salt", 5000), "salt", 5000);
     ASSERT_TRUE(by_salted.ok()) << by_salted.status();
     EXPECT_EQ(by_password.stored_key, by_salted->stored_key);
     EXPECT_EQ(by_password.server_key, by_salted->server_key);

@@ -14,7 +14,7 @@ namespace identity {
 namespace {
 
 /// The RFC 2253 keyword of an attribute type; null for types that are written as an OID.
-const char* keyword(int type) {
+const char* attribute_keyword(int type) {
     switch (type) {
         case NID_commonName:
             return "CN";
@@ -54,7 +54,7 @@ bool is_text(const ASN1_STRING* value) {
 
 /// Treats the bytes as UTF-8 regardless of their ASN.1 type. Java does too, and names must match
 /// Java's.
-std::string escaped(std::string_view bytes) {
+std::string escape_value(std::string_view bytes) {
     constexpr std::string_view kBlanks = " \r";
     const size_t first = std::min(bytes.find_first_not_of(kBlanks), bytes.size());
     const size_t last = bytes.find_last_not_of(kBlanks);
@@ -83,7 +83,7 @@ std::string escaped(std::string_view bytes) {
 }
 
 /// The value's DER in hexadecimal digits.
-std::string encoded(const ASN1_STRING* value) {
+std::string der_hex(const ASN1_STRING* value) {
     ASN1_TYPE* any = ASN1_TYPE_new();
     ASN1_TYPE_set1(any, ASN1_STRING_type(value), value);
     unsigned char* der = nullptr;
@@ -95,17 +95,17 @@ std::string encoded(const ASN1_STRING* value) {
     return absl::BytesToHexString(bytes);
 }
 
-std::string attribute(const X509_NAME_ENTRY* entry) {
+std::string attribute_text(const X509_NAME_ENTRY* entry) {
     const ASN1_OBJECT* type = X509_NAME_ENTRY_get_object(entry);
     const ASN1_STRING* value = X509_NAME_ENTRY_get_data(entry);
-    const char* known = keyword(OBJ_obj2nid(type));
+    const char* known = attribute_keyword(OBJ_obj2nid(type));
     if (known != nullptr && is_text(value))
         return std::string(known) + "=" +
-               escaped({reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)),
-                        static_cast<size_t>(ASN1_STRING_length(value))});
+               escape_value({reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)),
+                             static_cast<size_t>(ASN1_STRING_length(value))});
     char number[128];
     OBJ_obj2txt(number, sizeof number, type, 1);
-    return std::string(known != nullptr ? known : number) + "=#" + encoded(value);
+    return std::string(known != nullptr ? known : number) + "=#" + der_hex(value);
 }
 
 }  // namespace
@@ -116,10 +116,10 @@ std::string to_text(const X509_NAME& name) {
     for (int i = 0; i < X509_NAME_entry_count(&name); ++i) {
         const X509_NAME_ENTRY* entry = X509_NAME_get_entry(&name, i);
         if (X509_NAME_ENTRY_set(entry) == set) {
-            sets.back() += "+" + attribute(entry);
+            sets.back() += "+" + attribute_text(entry);
         } else {
             set = X509_NAME_ENTRY_set(entry);
-            sets.push_back(attribute(entry));
+            sets.push_back(attribute_text(entry));
         }
     }
     std::string text;

@@ -51,10 +51,10 @@ std::optional<Code> code_in(Names names, std::string_view text) {
 
 bool unknown(std::string_view name) { return name == "UNKNOWN"; }
 /// Whether the name can't appear in an ACL, only in a filter.
-bool for_filters(std::string_view name) { return unknown(name) || name == "ANY"; }
+bool is_filter_only(std::string_view name) { return unknown(name) || name == "ANY"; }
 
-std::string invalid(std::string_view what, std::string_view name) {
-    return "Invalid " + std::string(what) + " " + std::string(name);
+std::string invalid(std::string_view field, std::string_view name) {
+    return "Invalid " + std::string(field) + " " + std::string(name);
 }
 
 }  // namespace
@@ -77,13 +77,14 @@ std::optional<Permission> permission(std::string_view text) {
     return code_in<Permission>(permissions, text);
 }
 
-std::string why_invalid(const Acl& acl) {
+std::string validation_error(const Acl& acl) {
     const Pattern& pattern = acl.pattern;
-    if (for_filters(name(pattern.type))) return invalid("resourceType", name(pattern.type));
+    if (is_filter_only(name(pattern.type))) return invalid("resourceType", name(pattern.type));
     if (pattern.kind != PatternType::literal && pattern.kind != PatternType::prefixed)
         return invalid("patternType", name(pattern.kind));
-    if (for_filters(name(acl.operation))) return invalid("operation", name(acl.operation));
-    if (for_filters(name(acl.permission))) return invalid("permissionType", name(acl.permission));
+    if (is_filter_only(name(acl.operation))) return invalid("operation", name(acl.operation));
+    if (is_filter_only(name(acl.permission)))
+        return invalid("permissionType", name(acl.permission));
     if (pattern.name.empty()) return "Resource name should not be empty";
     if (pattern.type == ResourceType::cluster && pattern.name != kClusterName)
         return "The only valid name for the CLUSTER resource is " + std::string(kClusterName);
@@ -93,8 +94,8 @@ std::string why_invalid(const Acl& acl) {
     return {};
 }
 
-std::string why_not_creatable(const Acl& acl) {
-    if (std::string why = why_invalid(acl); !why.empty()) return why;
+std::string creation_error(const Acl& acl) {
+    if (std::string error = validation_error(acl); !error.empty()) return error;
     if (acl.host.find('/') == std::string::npos || AddressRange::parse(acl.host)) return {};
     return "Invalid CIDR notation '" + acl.host +
            "': expected an IP address and a prefix length, such as 10.0.0.0/8 or 2001:db8::/32";
@@ -129,7 +130,7 @@ bool AclFilter::matches(const Acl& acl) const {
            (permission == Permission::any || permission == acl.permission);
 }
 
-std::string why_invalid(const AclFilter& filter) {
+std::string validation_error(const AclFilter& filter) {
     if (unknown(name(filter.type)) || unknown(name(filter.kind))) return "Unknown patternFilter.";
     if (unknown(name(filter.operation)) || unknown(name(filter.permission)))
         return "Unknown entryFilter.";

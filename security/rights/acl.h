@@ -90,9 +90,9 @@ struct Acl {
 };
 
 /// Kafka's INVALID_REQUEST message for an invalid ACL; empty if it is valid.
-std::string why_invalid(const Acl&);
+std::string validation_error(const Acl&);
 /// Also checks the address range, which ACLs stored by older releases need not satisfy.
-std::string why_not_creatable(const Acl&);
+std::string creation_error(const Acl&);
 
 /// Whether the ACL is for an address range or a group. Releases before 0.3.0 ignore such an ACL.
 bool names_range_or_group(const Acl&);
@@ -118,6 +118,6 @@ struct AclFilter {
 };
 
 /// The INVALID_REQUEST message for a filter with an unknown code; empty if it is valid.
-std::string why_invalid(const AclFilter&);
+std::string validation_error(const AclFilter&);
 
 }  // namespace rights

@@ -26,7 +26,7 @@ TEST(Acl, CodesHaveKafkasNames) {
         EXPECT_EQ(name(static_cast<ResourceType>(code)), "UNKNOWN") << code;
 }
 
-TEST(Acl, NamesAreTakenAsKafkaAclsDoes) {
+TEST(Acl, ParsesNamesLikeKafkaAcls) {
     for (const std::string text :
          {"DescribeConfigs", "describeconfigs", "DESCRIBE_CONFIGS", "describe_configs"})
         EXPECT_EQ(operation(text), Operation::describe_configs) << text;
@@ -45,25 +45,28 @@ TEST(Acl, IsPrintedAsKafkaAclsListsIt) {
               "(principal=User:ann, host=*, operation=READ, permissionType=ALLOW)");
 }
 
-TEST(Acl, ChecksWhatIsCreated) {
-    EXPECT_EQ(why_invalid(sample()), "");
-    const auto why = [](auto change) {
+TEST(Acl, ValidatesItsFields) {
+    EXPECT_EQ(validation_error(sample()), "");
+    const auto error_of = [](auto change) {
         Acl acl = sample();
         change(acl);
-        return why_invalid(acl);
+        return validation_error(acl);
     };
-    EXPECT_EQ(why([](Acl& a) { a.pattern.kind = PatternType::prefixed; }), "");
-    EXPECT_EQ(why([](Acl& a) { a.pattern.kind = PatternType::match; }),
+    EXPECT_EQ(error_of([](Acl& a) { a.pattern.kind = PatternType::prefixed; }), "");
+    EXPECT_EQ(error_of([](Acl& a) { a.pattern.kind = PatternType::match; }),
               "Invalid patternType MATCH");
-    EXPECT_EQ(why([](Acl& a) { a.pattern.type = ResourceType::any; }), "Invalid resourceType ANY");
-    EXPECT_EQ(why([](Acl& a) { a.pattern.type = {}; }), "Invalid resourceType UNKNOWN");
-    EXPECT_EQ(why([](Acl& a) { a.operation = Operation::any; }), "Invalid operation ANY");
-    EXPECT_EQ(why([](Acl& a) { a.permission = Permission::any; }), "Invalid permissionType ANY");
-    EXPECT_EQ(why([](Acl& a) { a.pattern.name.clear(); }), "Resource name should not be empty");
-    EXPECT_NE(why([](Acl& a) { a.principal = "ann"; }), "");
-    EXPECT_EQ(why([](Acl& a) { a.principal = "User:CN=ann,O=\"x:y\""; }), "");
-    EXPECT_NE(why([](Acl& a) { a.pattern.type = ResourceType::cluster; }), "");
-    EXPECT_EQ(why([](Acl& a) { a.pattern = {ResourceType::cluster, "kafka-cluster"}; }), "");
+    EXPECT_EQ(error_of([](Acl& a) { a.pattern.type = ResourceType::any; }),
+              "Invalid resourceType ANY");
+    EXPECT_EQ(error_of([](Acl& a) { a.pattern.type = {}; }), "Invalid resourceType UNKNOWN");
+    EXPECT_EQ(error_of([](Acl& a) { a.operation = Operation::any; }), "Invalid operation ANY");
+    EXPECT_EQ(error_of([](Acl& a) { a.permission = Permission::any; }),
+              "Invalid permissionType ANY");
+    EXPECT_EQ(error_of([](Acl& a) { a.pattern.name.clear(); }),
+              "Resource name should not be empty");
+    EXPECT_NE(error_of([](Acl& a) { a.principal = "ann"; }), "");
+    EXPECT_EQ(error_of([](Acl& a) { a.principal = "User:CN=ann,O=\"x:y\""; }), "");
+    EXPECT_NE(error_of([](Acl& a) { a.pattern.type = ResourceType::cluster; }), "");
+    EXPECT_EQ(error_of([](Acl& a) { a.pattern = {ResourceType::cluster, "kafka-cluster"}; }), "");
 }
 
 /// The names of the patterns that a filter matches.
@@ -82,7 +85,7 @@ std::string found(const AclFilter& filter) {
     return out;
 }
 
-TEST(AclFilter, FindsPatternsAsAsked) {
+TEST(AclFilter, MatchesPatternsByType) {
     EXPECT_EQ(found({}), "orders orders~ ord ord~ * ");
     EXPECT_EQ(found({.name = "orders"}), "orders orders~ ");
     EXPECT_EQ(found({.name = "orders", .kind = PatternType::literal}), "orders ");
@@ -94,7 +97,7 @@ TEST(AclFilter, FindsPatternsAsAsked) {
     EXPECT_EQ(found({.type = ResourceType::group}), "");
 }
 
-TEST(AclFilter, FindsTheRestExactly) {
+TEST(AclFilter, MatchesOtherFieldsExactly) {
     EXPECT_TRUE((AclFilter{.principal = "User:ann", .host = "*"}.matches(sample())));
     EXPECT_FALSE((AclFilter{.principal = "User:*"}.matches(sample())));
     EXPECT_FALSE((AclFilter{.host = "10.0.0.1"}.matches(sample())));
@@ -104,10 +107,10 @@ TEST(AclFilter, FindsTheRestExactly) {
 }
 
 TEST(AclFilter, ChecksItsCodes) {
-    EXPECT_EQ(why_invalid(AclFilter{.kind = PatternType::match}), "");
-    EXPECT_EQ(why_invalid(AclFilter{.type = static_cast<ResourceType>(9)}),
+    EXPECT_EQ(validation_error(AclFilter{.kind = PatternType::match}), "");
+    EXPECT_EQ(validation_error(AclFilter{.type = static_cast<ResourceType>(9)}),
               "Unknown patternFilter.");
-    EXPECT_EQ(why_invalid(AclFilter{.permission = {}}), "Unknown entryFilter.");
+    EXPECT_EQ(validation_error(AclFilter{.permission = {}}), "Unknown entryFilter.");
 }
 
 }  // namespace

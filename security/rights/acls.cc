@@ -19,14 +19,15 @@ auto order(const Acls::Entry& e) {
     return std::pair<std::string_view, std::string_view>(e.principal, e.host);
 }
 
-auto place(const std::vector<Acls::Entry>& entries, std::string_view principal,
-           std::string_view host) {
+auto lower_bound_entry(const std::vector<Acls::Entry>& entries, std::string_view principal,
+                       std::string_view host) {
     return std::ranges::lower_bound(entries, std::pair(principal, host), {},
                                     [](const Acls::Entry& e) { return order(e); });
 }
 
 void change(std::vector<Acls::Entry>& entries, Acl&& acl, bool add) {
-    const auto at = entries.begin() + (place(entries, acl.principal, acl.host) - entries.cbegin());
+    const auto at =
+        entries.begin() + (lower_bound_entry(entries, acl.principal, acl.host) - entries.cbegin());
     const bool found =
         at != entries.end() && at->principal == acl.principal && at->host == acl.host;
     if (!found && !add) return;
@@ -57,7 +58,7 @@ void each_acl(const Acls::Resource& resource, Use use) {
 }  // namespace
 
 const Acls::Entry* Acls::Resource::entry(std::string_view principal, std::string_view host) const {
-    const auto at = place(entries, principal, host);
+    const auto at = lower_bound_entry(entries, principal, host);
     return at != entries.end() && at->principal == principal && at->host == host ? &*at : nullptr;
 }
 
@@ -72,7 +73,7 @@ Acls Acls::with(std::vector<Acl> acls) const { return changed(std::move(acls), t
 Acls Acls::without(std::vector<Acl> acls) const { return changed(std::move(acls), false); }
 
 Acls Acls::changed(std::vector<Acl> acls, bool add) const {
-    for (const Acl& acl : acls) CHECK(why_invalid(acl).empty()) << why_invalid(acl);
+    for (const Acl& acl : acls) CHECK(validation_error(acl).empty()) << validation_error(acl);
     // Sort in the order of the rows and their entries, so that one pass merges them.
     std::ranges::sort(acls, [](const Acl& a, const Acl& b) {
         return std::tuple(order(a.pattern), std::string_view(a.principal),

@@ -67,7 +67,7 @@ class Acls {
     /// Whether some resource of the type satisfies `allows`, while neither it nor a prefix that
     /// covers it satisfies `denies`.
     template <class Allows, class Denies>
-    bool has_open(ResourceType type, Allows allows, Denies denies) const {
+    bool has_allowed_resource(ResourceType type, Allows allows, Denies denies) const {
         for (const Row& row : rows_) {
             if (row.resource->pattern.type != type || !allows(*row.resource)) continue;
             const Row* over = &row;

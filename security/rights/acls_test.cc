@@ -59,7 +59,7 @@ TEST(Acls, FindsTheWildcardOnceAndLast) {
     EXPECT_THAT(on(Acls{}.with({acl("*~")}), "a"), IsEmpty());
 }
 
-TEST(Acls, AChangedCopyLeavesTheOther) {
+TEST(Acls, AChangedCopyLeavesTheOriginalIntact) {
     const Acls none;
     const Acls two = none.with({acl("a"), acl("b")});
     const Acls one = two.without({acl("a")});
@@ -73,7 +73,7 @@ TEST(Acls, AChangedCopyLeavesTheOther) {
     EXPECT_FALSE(one.contains(acl("b", "User:*")));
 }
 
-TEST(Acls, OneThatIsThereAlreadyOrIsNotThereChangesNothing) {
+TEST(Acls, AddingAndRemovingAreIdempotent) {
     const Acls acls = Acls{}.with({acl("a"), acl("a")});
     EXPECT_EQ(acls.size(), 1U);
     EXPECT_EQ(acls.with({acl("a")}).size(), 1U);

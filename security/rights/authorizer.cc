@@ -10,12 +10,12 @@ namespace rights {
 namespace {
 
 /// The operations whose ALLOW or DENY ACLs apply to a requested operation.
-struct Deciding {
+struct RelevantOperations {
     Operations allowed;
     Operations denied;
 };
 
-constexpr Deciding deciding(Operation operation) {
+constexpr RelevantOperations relevant_operations(Operation operation) {
     const Operations same = bit(operation) | bit(Operation::all);
     Operations implying = 0;
     if (operation == Operation::describe)
@@ -26,9 +26,9 @@ constexpr Deciding deciding(Operation operation) {
 }
 
 /// Finds the entries that apply to a client.
-class Asker {
+class EntryMatcher {
   public:
-    explicit Asker(const Client& client) : client_(client) {}
+    explicit EntryMatcher(const Client& client) : client_(client) {}
 
     /// Calls `use` with each entry of the resource that applies to the client.
     template <class Use>
@@ -60,13 +60,13 @@ class Asker {
 
 /// A decision made by `entry`. `found` has the entry's operations that apply to `requested`.
 Decision by_acl(bool allowed, const Acls::Resource& resource, const Acls::Entry& entry,
-                Operations found, Operation asked) {
-    const bool same = (found & bit(asked)) != 0;
+                Operations found, Operation requested) {
+    const bool same = (found & bit(requested)) != 0;
     return {.allowed = allowed,
             .reason = Decision::Reason::acl,
             .resource = &resource,
             .entry = &entry,
-            .operation = same ? asked : static_cast<Operation>(std::countr_zero(found))};
+            .operation = same ? requested : static_cast<Operation>(std::countr_zero(found))};
 }
 
 }  // namespace
@@ -111,21 +111,22 @@ std::optional<Decision> Authorizer::decide_without_acls(const Client& client) co
 Decision Authorizer::decide(const Client& client, Operation operation, ResourceType type,
                             std::string_view name) const {
     if (const auto decision = decide_without_acls(client)) return *decision;
-    const Deciding by = deciding(operation);
-    const Asker asker(client);
+    const RelevantOperations relevant = relevant_operations(operation);
+    const EntryMatcher matcher(client);
     bool applies = false;
-    std::optional<Decision> refusal;
+    std::optional<Decision> denial;
     std::optional<Decision> permission;
     acls_->each_on(type, name, [&](const Acls::Resource& resource) {
         applies = true;
-        asker.each_entry(resource, [&](const Acls::Entry& entry) {
-            if (const Operations found = entry.denied & by.denied; found != 0 && !refusal)
-                refusal = by_acl(false, resource, entry, found, operation);
-            if (const Operations found = entry.allowed & by.allowed; found != 0 && !permission)
+        matcher.each_entry(resource, [&](const Acls::Entry& entry) {
+            if (const Operations found = entry.denied & relevant.denied; found != 0 && !denial)
+                denial = by_acl(false, resource, entry, found, operation);
+            if (const Operations found = entry.allowed & relevant.allowed;
+                found != 0 && !permission)
                 permission = by_acl(true, resource, entry, found, operation);
         });
     });
-    if (refusal) return *refusal;
+    if (denial) return *denial;
     if (permission) return *permission;
     if (applies) return {.reason = Decision::Reason::none_allows};
     return {.allowed = settings_.allow_if_no_acl, .reason = Decision::Reason::none_applies};
@@ -143,18 +144,19 @@ Operations Authorizer::allowed(const Client& client, ResourceType type,
 
 Decision Authorizer::decide_on_any(const Client& client, Operation operation,
                                    ResourceType type) const {
-    // Only "*" covers the empty name, so an ACL that decides for it decides for every name.
+    // Only "*" covers the empty name, so an ALLOW for it allows some name, and a DENY for it
+    // denies every name.
     const Decision on_all = decide(client, operation, type, "");
     if (on_all.allowed || on_all.reason == Decision::Reason::acl ||
         on_all.reason == Decision::Reason::not_loaded)
         return on_all;
-    const Deciding by = deciding(operation);
-    const Asker asker(client);
+    const RelevantOperations relevant = relevant_operations(operation);
+    const EntryMatcher matcher(client);
     Decision out;
     const auto allows = [&](const Acls::Resource& resource) {
         bool any = false;
-        asker.each_entry(resource, [&](const Acls::Entry& entry) {
-            const Operations found = entry.allowed & by.allowed;
+        matcher.each_entry(resource, [&](const Acls::Entry& entry) {
+            const Operations found = entry.allowed & relevant.allowed;
             if (found == 0 || any) return;
             any = true;
             out = by_acl(true, resource, entry, found, operation);
@@ -163,11 +165,12 @@ Decision Authorizer::decide_on_any(const Client& client, Operation operation,
     };
     const auto denies = [&](const Acls::Resource& resource) {
         bool any = false;
-        asker.each_entry(resource,
-                         [&](const Acls::Entry& entry) { any |= (entry.denied & by.denied) != 0; });
+        matcher.each_entry(resource, [&](const Acls::Entry& entry) {
+            any |= (entry.denied & relevant.denied) != 0;
+        });
         return any;
     };
-    return acls_->has_open(type, allows, denies) ? out : Decision{};
+    return acls_->has_allowed_resource(type, allows, denies) ? out : Decision{};
 }
 
 Operations operations_of(ResourceType type) {

@@ -49,7 +49,7 @@ TEST(Authorizer, DeniesWhatNoAclAllows) {
     EXPECT_FALSE(authorizer.decide(ann, Operation::read, ResourceType::group, "orders").allowed);
 }
 
-TEST(Authorizer, DenyGoesFirstWhereverItIs) {
+TEST(Authorizer, DenyTakesPrecedence) {
     for (const Rule& denying : {Rule{deny, Operation::read, "*"},
                                 {deny, Operation::read, "orders"},
                                 {deny, Operation::read, "o", prefixed},
@@ -64,7 +64,7 @@ TEST(Authorizer, DenyGoesFirstWhereverItIs) {
     }
 }
 
-TEST(Authorizer, AllowingImpliesToDescribe) {
+TEST(Authorizer, AllowingImpliesDescribe) {
     for (const Operation operation :
          {Operation::read, Operation::write, Operation::remove, Operation::alter})
         EXPECT_TRUE(may(with({{allow, operation, "orders"}}), Operation::describe))
@@ -112,7 +112,7 @@ TEST(Authorizer, MatchesPrincipalsAndAddressesExactly) {
 }
 
 // Java does not abbreviate zeros, so ACLs from Kafka spell out IPv6 addresses in full.
-TEST(Authorizer, FindsAddressesAsKafkaHasThem) {
+TEST(Authorizer, MatchesUnabbreviatedIpv6Addresses) {
     constexpr Client client{"User:ann", "2001:db8::a07"};
     for (const std::string host : {"2001:db8::a07", "2001:db8:0:0:0:0:0:a07"}) {
         const Authorizer authorizer =
@@ -164,7 +164,7 @@ TEST(Authorizer, TheWildcardGroupIsEveryClientWithAGroup) {
 }
 
 // KAFKA-14435: an ACL on one topic denied access to the others.
-TEST(Authorizer, WhatHasNoAclIsOpenIfThatIsSet) {
+TEST(Authorizer, AllowsResourcesWithoutAclsIfConfigured) {
     const Authorizer::Settings open{.super_users = {}, .allow_if_no_acl = true};
     EXPECT_TRUE(may(with({}, open), Operation::read));
     EXPECT_TRUE(may(with({{allow, Operation::read, "audit"}}, open), Operation::read));
@@ -193,18 +193,18 @@ TEST(Authorizer, NothingDeniesASuperUser) {
     EXPECT_FALSE(may(authorizer, Operation::read, "orders", {"User:bob", "10.0.0.1"}));
 }
 
-TEST(Authorizer, NamesWhatDecided) {
+TEST(Authorizer, ExplainsItsDecision) {
     const Authorizer authorizer = with({{allow, Operation::write, "ord", prefixed}},
                                        {.super_users = {"User:admin"}, .allow_if_no_acl = false});
-    const auto why = [&](const Client& client, std::string_view name) {
+    const auto error_of = [&](const Client& client, std::string_view name) {
         return to_string(authorizer.decide(client, Operation::describe, topic, name));
     };
-    EXPECT_EQ(why(ann, "orders"),
+    EXPECT_EQ(error_of(ann, "orders"),
               "(principal=User:ann, host=*, operation=WRITE, permissionType=ALLOW) for "
               "ResourcePattern(resourceType=TOPIC, name=ord, patternType=PREFIXED)");
-    EXPECT_EQ(why({"User:bob", "::1"}, "orders"), "no ACL allows it");
-    EXPECT_EQ(why(ann, "audit"), "no ACL applies to the resource");
-    EXPECT_EQ(why({"User:admin", "::1"}, "audit"), "super user");
+    EXPECT_EQ(error_of({"User:bob", "::1"}, "orders"), "no ACL allows it");
+    EXPECT_EQ(error_of(ann, "audit"), "no ACL applies to the resource");
+    EXPECT_EQ(error_of({"User:admin", "::1"}, "audit"), "super user");
 }
 
 TEST(Authorizer, FindsOneTopicThatIsNotDenied) {
@@ -231,7 +231,7 @@ TEST(Authorizer, FindsOneTopicThatIsNotDenied) {
     EXPECT_FALSE(may_any({{allow, Operation::read, "*"}}, true));
 }
 
-TEST(Authorizer, TellsAuthorizedOperationsAsKafkaDoes) {
+TEST(Authorizer, ReportsAuthorizedOperationsLikeKafka) {
     EXPECT_EQ(operations_of(topic), 3576);
     EXPECT_EQ(operations_of(ResourceType::group), 3400);
     EXPECT_EQ(operations_of(ResourceType::cluster), 8096);
@@ -251,9 +251,9 @@ TEST(Authorizer, ReadsSuperUsersAsNamesWithCommas) {
 }
 
 /// A reference implementation of Authorizer that scans every ACL.
-class Naive {
+class NaiveAuthorizer {
   public:
-    Naive(std::vector<Acl> acls, bool open) : acls_(std::move(acls)), open_(open) {}
+    NaiveAuthorizer(std::vector<Acl> acls, bool open) : acls_(std::move(acls)), open_(open) {}
 
     bool may(const Client& client, Operation operation, std::string_view name) const {
         bool applies = false, allowed = false, denied = false;
@@ -286,16 +286,17 @@ class Naive {
     }
 
   private:
-    static bool decides(const Acl& acl, const Client& client, Operation asked, Permission as) {
+    static bool decides(const Acl& acl, const Client& client, Operation requested, Permission as) {
         if (acl.permission != as) return false;
         if (acl.principal != client.principal && acl.principal != "User:*") return false;
         if (acl.host != client.host && acl.host != "*") return false;
-        if (acl.operation == asked || acl.operation == Operation::all) return true;
+        if (acl.operation == requested || acl.operation == Operation::all) return true;
         if (as == deny) return false;
-        if (asked == Operation::describe)
+        if (requested == Operation::describe)
             return acl.operation == Operation::read || acl.operation == Operation::write ||
                    acl.operation == Operation::remove || acl.operation == Operation::alter;
-        return asked == Operation::describe_configs && acl.operation == Operation::alter_configs;
+        return requested == Operation::describe_configs &&
+               acl.operation == Operation::alter_configs;
     }
 
     std::vector<Acl> acls_;
@@ -303,9 +304,9 @@ class Naive {
 };
 
 /// Generates names from a small alphabet, so that they are often prefixes of each other.
-class Draw {
+class Generator {
   public:
-    explicit Draw(uint64_t seed) : random_(seed) {}
+    explicit Generator(uint64_t seed) : random_(seed) {}
 
     size_t below(size_t n) { return random_() % n; }
     std::string name() {
@@ -333,28 +334,29 @@ class Draw {
 TEST(Authorizer, DecidesAsANaiveOneDoes) {
     for (uint64_t seed = 1; seed <= 100; ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
-        Draw draw(seed);
+        Generator generator(seed);
         std::vector<Acl> all;
         Acls acls;
-        const size_t size = draw.below(40);
+        const size_t size = generator.below(40);
         while (all.size() < size) {
-            std::vector<Acl> some(1 + draw.below(4));
-            for (Acl& acl : some) acl = draw.acl();
+            std::vector<Acl> some(1 + generator.below(4));
+            for (Acl& acl : some) acl = generator.acl();
             acls = acls.with(some);
             all.insert(all.end(), some.begin(), some.end());
-            if (draw.below(4) != 0) continue;
-            const Acl gone = all[draw.below(all.size())];
-            acls = acls.without({gone});
-            std::erase(all, gone);
+            if (generator.below(4) != 0) continue;
+            const Acl removed = all[generator.below(all.size())];
+            acls = acls.without({removed});
+            std::erase(all, removed);
         }
-        const bool open = draw.below(2) == 0;
-        const Naive naive(all, open);
+        const bool open = generator.below(2) == 0;
+        const NaiveAuthorizer naive(all, open);
         const Authorizer authorizer({.super_users = {}, .allow_if_no_acl = open},
                                     std::make_shared<const Acls>(std::move(acls)));
         for (int i = 0; i < 100; ++i) {
-            const std::string principal = draw.principal(), host = draw.host(), name = draw.name();
+            const std::string principal = generator.principal(), host = generator.host(),
+                              name = generator.name();
             const Client client{principal, host};
-            const Operation operation = draw.operation();
+            const Operation operation = generator.operation();
             const Decision decision = authorizer.decide(client, operation, topic, name);
             ASSERT_EQ(decision.allowed, naive.may(client, operation, name))
                 << principal << " from " << host << ": " << rights::name(operation) << " on "

@@ -10,7 +10,7 @@ constexpr auto names = std::to_array<std::string_view>(
     {"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate",
      "connection_creation_rate"});
 
-constexpr std::string_view everyone_else;  // the default entity's name
+constexpr std::string_view default_name;  // the default entity's name
 
 }  // namespace
 
@@ -43,16 +43,16 @@ std::optional<Quotas::Limit> Quotas::of_client(Quota quota, std::string_view use
                                                std::string_view client_id) const {
     if (limits_.at(static_cast<size_t>(quota)).empty()) return std::nullopt;
     // The first match wins, as in Kafka's ClientQuotaManager.
-    const Name anybody;  // this component is not part of the key
+    const Name unspecified;  // this component is not part of the key
     const Key order[] = {
-        {user, client_id, anybody},
-        {user, everyone_else, anybody},
-        {user, anybody, anybody},
-        {everyone_else, client_id, anybody},
-        {everyone_else, everyone_else, anybody},
-        {everyone_else, anybody, anybody},
-        {anybody, client_id, anybody},
-        {anybody, everyone_else, anybody},
+        {user, client_id, unspecified},
+        {user, default_name, unspecified},
+        {user, unspecified, unspecified},
+        {default_name, client_id, unspecified},
+        {default_name, default_name, unspecified},
+        {default_name, unspecified, unspecified},
+        {unspecified, client_id, unspecified},
+        {unspecified, default_name, unspecified},
     };
     for (const Key& key : order)
         if (const double* limit = find(quota, key))
@@ -61,7 +61,7 @@ std::optional<Quotas::Limit> Quotas::of_client(Quota quota, std::string_view use
 }
 
 std::optional<double> Quotas::of_address(std::string_view ip) const {
-    for (const std::string_view one : {ip, everyone_else})
+    for (const std::string_view one : {ip, default_name})
         if (const double* limit = find(Quota::connection_creation_rate, {Name(), Name(), one}))
             return *limit;
     return std::nullopt;

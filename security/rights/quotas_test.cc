@@ -25,7 +25,7 @@ TEST(Quotas, WithoutOneThereIsNoLimit) {
     EXPECT_EQ(quotas.of_client(produce, "ann", "app"), std::nullopt);
 }
 
-TEST(Quotas, TheMostSpecificHolds) {
+TEST(Quotas, TheMostSpecificApplies) {
     // In order of precedence, each with the key by which usage is tracked.
     struct Row {
         QuotaEntity entity;
@@ -55,7 +55,7 @@ TEST(Quotas, TheMostSpecificHolds) {
 }
 
 // KAFKA-9658, KAFKA-9980, KAFKA-10458.
-TEST(Quotas, AChangedDefaultHoldsForWhoHasNoneOfItsOwn) {
+TEST(Quotas, AChangedDefaultAppliesToUsersWithoutTheirOwn) {
     Quotas quotas;
     quotas.set(produce, {.user = ""}, 10);
     quotas.set(produce, {.user = "ann"}, 20);

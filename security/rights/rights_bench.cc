@@ -34,14 +34,14 @@ void decide(benchmark::State& state) {
     const auto shape = static_cast<Shape>(state.range(0));
     const Authorizer authorizer({.super_users = {"User:admin"}, .allow_if_no_acl = false},
                                 std::make_shared<const Acls>(all(shape)));
-    std::vector<Acl> asked;
+    std::vector<Acl> requests;
     for (int i = 0; i < count; ++i) {
-        asked.push_back(acl(shape, static_cast<int>(int64_t{i} * 7919 % count)));
-        if (shape == prefixes) asked.back().pattern.name += "-1";
+        requests.push_back(acl(shape, static_cast<int>(int64_t{i} * 7919 % count)));
+        if (shape == prefixes) requests.back().pattern.name += "-1";
     }
     size_t next = 0;
     for (auto _ : state) {
-        const Acl& one = asked[next++ % asked.size()];
+        const Acl& one = requests[next++ % requests.size()];
         const Decision decision = authorizer.decide({one.principal, "10.0.0.1"}, Operation::write,
                                                     ResourceType::topic, one.pattern.name);
         CHECK(decision.allowed);

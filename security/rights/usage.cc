@@ -6,21 +6,21 @@
 namespace rights {
 
 void Usage::add(double amount, base::InstantMs now) {
-    if (kept_.empty()) {
-        kept_.push_back({now, now, 0});
-    } else if (now - kept_[present_].start >= windows_.ms) {
-        present_ = (present_ + 1) % (static_cast<size_t>(windows_.count) + 1);
-        if (present_ == kept_.size()) kept_.emplace_back();
-        kept_[present_] = {now, now, 0};
+    if (ring_.empty()) {
+        ring_.push_back({now, now, 0});
+    } else if (now - ring_[current_].start >= windows_.ms) {
+        current_ = (current_ + 1) % (static_cast<size_t>(windows_.count) + 1);
+        if (current_ == ring_.size()) ring_.emplace_back();
+        ring_[current_] = {now, now, 0};
     }
-    kept_[present_].amount += amount;
-    kept_[present_].last = now;
+    ring_[current_].amount += amount;
+    ring_[current_].last = now;
 }
 
 Usage::Measured Usage::measured(base::InstantMs now) const {
     double amount = 0;
     base::InstantMs oldest = now;
-    for (const Window& window : kept_) {
+    for (const Window& window : ring_) {
         if (now - window.last >= windows_.count * windows_.ms) continue;
         amount += window.amount;
         oldest = std::min(oldest, window.start);
@@ -40,12 +40,12 @@ double Usage::per_second(base::InstantMs now) const {
 int64_t Usage::throttle_ms(double limit, base::InstantMs now) const {
     const double rate = per_second(now);
     if (rate <= limit) return 0;
-    constexpr double most = INT32_MAX;  // the range of throttle_time_ms
+    constexpr double upper_bound = INT32_MAX;  // the range of throttle_time_ms
     return std::llround(
-        std::min((rate - limit) / limit * static_cast<double>(measured(now).ms), most));
+        std::min((rate - limit) / limit * static_cast<double>(measured(now).ms), upper_bound));
 }
 
-double Usage::most_at_once(double limit) const {
+double Usage::max_burst(double limit) const {
     return limit * (windows_.count - 1) * static_cast<double>(windows_.ms) / 1000;
 }
 
@@ -53,21 +53,21 @@ namespace {
 
 constexpr int64_t kPartition = 1'000'000;  // bucket units per partition: rates are fractional
 
-int64_t filled(double partitions_per_s) {
-    constexpr double most = 1'000'000;  // effectively unlimited, and avoids overflow
-    return std::max<int64_t>(std::llround(std::min(partitions_per_s, most) * kPartition), 1);
+int64_t bucket_rate(double partitions_per_s) {
+    constexpr double upper_bound = 1'000'000;  // effectively unlimited, and avoids overflow
+    return std::max<int64_t>(std::llround(std::min(partitions_per_s, upper_bound) * kPartition), 1);
 }
 
 }  // namespace
 
 Mutations::Mutations(double partitions_per_s, Windows windows)
-    : bucket_(filled(partitions_per_s), windows.count * windows.ms / 1000) {}
+    : bucket_(bucket_rate(partitions_per_s), windows.count * windows.ms / 1000) {}
 
 void Mutations::set_rate(double partitions_per_s, base::InstantMs now) {
-    bucket_.set_rate(filled(partitions_per_s), now);
+    bucket_.set_rate(bucket_rate(partitions_per_s), now);
 }
 
-int64_t Mutations::ask(int64_t partitions, base::InstantMs now) {
+int64_t Mutations::try_spend(int64_t partitions, base::InstantMs now) {
     const int64_t wait = bucket_.wait_ms(now);
     if (wait == 0) bucket_.spend(partitions * kPartition, now);
     return wait;

@@ -26,7 +26,7 @@ class Usage {
     int64_t throttle_ms(double limit, base::InstantMs now) const;
     /// The largest amount that can be used in one step without throttling. Fetches are capped at
     /// this size, as a larger one would be throttled forever (KAFKA-9677).
-    double most_at_once(double limit) const;
+    double max_burst(double limit) const;
 
   private:
     struct Window {
@@ -41,8 +41,8 @@ class Usage {
     Measured measured(base::InstantMs now) const;
 
     Windows windows_;
-    std::vector<Window> kept_;  // a ring with one more window than is counted
-    size_t present_ = 0;
+    std::vector<Window> ring_;  // a ring with one more window than is counted
+    size_t current_ = 0;
 };
 
 /// controller_mutation_rate: a token bucket of partitions to create or delete. A request of any
@@ -53,7 +53,7 @@ class Mutations {
 
     void set_rate(double partitions_per_s, base::InstantMs now);
     /// Charges the request and returns 0 if it is admitted; otherwise returns the ms to wait.
-    int64_t ask(int64_t partitions, base::InstantMs now);
+    int64_t try_spend(int64_t partitions, base::InstantMs now);
     /// For request versions that can't be rejected: charges it, and returns the throttle time.
     int64_t spend(int64_t partitions, base::InstantMs now);
 

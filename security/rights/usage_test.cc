@@ -7,7 +7,7 @@ namespace {
 
 constexpr base::InstantMs start = 1'000'000;
 
-TEST(Usage, OfAClientThatBeginsIsMeasuredOverTenSeconds) {
+TEST(Usage, ANewClientIsMeasuredOverTenSeconds) {
     Usage usage;
     EXPECT_EQ(usage.per_second(start), 0);
     usage.add(1000, start);
@@ -25,14 +25,14 @@ TEST(Usage, IsForgottenAfterElevenWindows) {
     EXPECT_DOUBLE_EQ(usage.per_second(start + 60'000), 50);
 }
 
-TEST(Usage, OfASteadyClientIsItsRate) {
+TEST(Usage, MeasuresASteadyRate) {
     Usage usage;
     for (int64_t ms = 0; ms < 60'000; ms += 10) usage.add(10, start + ms);
     EXPECT_NEAR(usage.per_second(start + 60'000), 1000, 1);
     EXPECT_EQ(usage.throttle_ms(1001, start + 60'000), 0);
 }
 
-TEST(Usage, OverTheLimitIsMadeUpForByAPause) {
+TEST(Usage, ExceedingTheLimitCausesAPause) {
     Usage usage;
     usage.add(15'000, start);
     EXPECT_EQ(usage.throttle_ms(1500, start), 0);
@@ -47,7 +47,7 @@ TEST(Usage, APauseFitsIntoAResponse) {
     EXPECT_EQ(usage.throttle_ms(1e-9, start), INT32_MAX);
 }
 
-TEST(Usage, OfOneWindowCountsFromItsFirstMoment) {
+TEST(Usage, ASingleWindowThrottlesFromTheStart) {
     Usage usage({.count = 1, .ms = 1000});
     usage.add(5'000, start);
     EXPECT_EQ(usage.throttle_ms(1000, start), 4'999);
@@ -55,7 +55,7 @@ TEST(Usage, OfOneWindowCountsFromItsFirstMoment) {
     EXPECT_EQ(usage.throttle_ms(1000, start + 500), 4'500);
 }
 
-TEST(Usage, AClientThatPausesAsItIsToldKeepsToTheLimit) {
+TEST(Usage, AThrottledClientStaysWithinTheLimit) {
     Usage usage;
     double sent = 0;
     base::InstantMs now = start;
@@ -67,7 +67,7 @@ TEST(Usage, AClientThatPausesAsItIsToldKeepsToTheLimit) {
     EXPECT_NEAR(sent, 300'000, 3'000);
 }
 
-TEST(Usage, WhatIsTakenBackCountsNoMore) {
+TEST(Usage, ANegativeAmountUndoesUsage) {
     Usage usage;
     usage.add(5'000, start);
     usage.add(20'000, start + 100);
@@ -77,22 +77,22 @@ TEST(Usage, WhatIsTakenBackCountsNoMore) {
 }
 
 // KAFKA-9677.
-TEST(Usage, TheMostAtOnceNeedsNoPause) {
+TEST(Usage, TheMaxBurstIsNotThrottled) {
     const Usage none;
-    EXPECT_DOUBLE_EQ(none.most_at_once(1000), 10'000);
+    EXPECT_DOUBLE_EQ(none.max_burst(1000), 10'000);
     Usage usage;
-    usage.add(none.most_at_once(1000), start);
+    usage.add(none.max_burst(1000), start);
     EXPECT_EQ(usage.throttle_ms(1000, start), 0);
-    EXPECT_DOUBLE_EQ(Usage({.count = 3, .ms = 2000}).most_at_once(1000), 4'000);
+    EXPECT_DOUBLE_EQ(Usage({.count = 3, .ms = 2000}).max_burst(1000), 4'000);
 }
 
 TEST(Mutations, ALargeRequestPassesAndTheNextWaits) {
     Mutations bucket(5);  // holds 55
-    EXPECT_EQ(bucket.ask(65, start), 0);
-    const int64_t wait = bucket.ask(1, start);
+    EXPECT_EQ(bucket.try_spend(65, start), 0);
+    const int64_t wait = bucket.try_spend(1, start);
     EXPECT_NEAR(static_cast<double>(wait), 2'000, 2);
-    EXPECT_GT(bucket.ask(1, start + wait / 2), 0) << "asking costs nothing";
-    EXPECT_EQ(bucket.ask(1, start + wait), 0);
+    EXPECT_GT(bucket.try_spend(1, start + wait / 2), 0) << "asking costs nothing";
+    EXPECT_EQ(bucket.try_spend(1, start + wait), 0);
 }
 
 TEST(Mutations, OlderVersionsPassAndPauseAfterwards) {
@@ -102,25 +102,25 @@ TEST(Mutations, OlderVersionsPassAndPauseAfterwards) {
     EXPECT_NEAR(static_cast<double>(bucket.spend(1, start)), 3'000, 2);
 }
 
-TEST(Mutations, AfterThePauseThatItWasToldARequestPasses) {
+TEST(Mutations, ARequestPassesAfterItsThrottleTime) {
     Mutations bucket(0.01);
-    EXPECT_EQ(bucket.ask(100, start), 0);
-    const int64_t wait = bucket.ask(1, start);
+    EXPECT_EQ(bucket.try_spend(100, start), 0);
+    const int64_t wait = bucket.try_spend(1, start);
     EXPECT_GT(wait, 9'000'000);
-    EXPECT_EQ(bucket.ask(1, start + wait), 0);
+    EXPECT_EQ(bucket.try_spend(1, start + wait), 0);
 }
 
 TEST(Mutations, AnEnormousRateIsNoLimit) {
     Mutations bucket(9.2e18);
-    for (int i = 0; i < 10; ++i) EXPECT_EQ(bucket.ask(1'000'000, start), 0) << i;
+    for (int i = 0; i < 10; ++i) EXPECT_EQ(bucket.try_spend(1'000'000, start), 0) << i;
 }
 
-TEST(Mutations, AChangedRateHoldsAtOnce) {
+TEST(Mutations, AChangedRateAppliesImmediately) {
     Mutations bucket(1);
-    EXPECT_EQ(bucket.ask(21, start), 0);
-    EXPECT_NEAR(static_cast<double>(bucket.ask(1, start)), 10'000, 2);
+    EXPECT_EQ(bucket.try_spend(21, start), 0);
+    EXPECT_NEAR(static_cast<double>(bucket.try_spend(1, start)), 10'000, 2);
     bucket.set_rate(100, start);
-    EXPECT_NEAR(static_cast<double>(bucket.ask(1, start)), 100, 2);
+    EXPECT_NEAR(static_cast<double>(bucket.try_spend(1, start)), 100, 2);
 }
 
 }  // namespace

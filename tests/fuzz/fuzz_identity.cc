@@ -34,7 +34,7 @@ std::string_view take_line(std::string_view& text) {
 }
 
 template <class T>
-bool sound(const base::Result<T>& result) {
+bool succeeded(const base::Result<T>& result) {
     CHECK(result.ok() || !result.status().message().empty());
     return result.ok();
 }
@@ -42,11 +42,11 @@ bool sound(const base::Result<T>& result) {
 void read_keys(std::string_view bytes) {
     const identity::KeyText text{"here", std::string(bytes)};
     const auto own = identity::read_identity({&text, 1}, {"store-secret", "key-secret"}, kNow);
-    CHECK(!sound(own) || (!own->chain.empty() && !identity::to_pem(*own->key).empty()));
+    CHECK(!succeeded(own) || (!own->chain.empty() && !identity::to_pem(*own->key).empty()));
     for (const std::optional<std::string>& password :
          {std::optional<std::string>(), {"store-secret"}}) {
         const auto trusted = identity::read_trusted(text, password, kNow);
-        CHECK(!sound(trusted) || (!trusted->empty() && !identity::to_pem(*trusted).empty()));
+        CHECK(!succeeded(trusted) || (!trusted->empty() && !identity::to_pem(*trusted).empty()));
     }
 }
 
@@ -56,11 +56,11 @@ void log_in_by_scram(std::string_view messages) {
                                      return identity::ScramCredential{"salt", std::string(32, 'a'),
                                                                       std::string(32, 'b'), 4096};
                                  });
-    sound(server.answer(take_line(messages)));
-    sound(server.answer(messages));
+    succeeded(server.respond(take_line(messages)));
+    succeeded(server.respond(messages));
     CHECK(!server.done());
     identity::ScramClient client(identity::Hash::sha256, {"anna"}, "secret", "nonce");
-    sound(client.prove(messages));
+    succeeded(client.prove(messages));
     CHECK(!client.check(messages).ok());
 }
 
@@ -68,13 +68,13 @@ void log_in_by_token(std::string_view message) {
     identity::BearerServer server([](std::string_view token) {
         return identity::Token{std::string(token), 0, {}};
     });
-    sound(server.answer(message));
+    succeeded(server.respond(message));
     CHECK(!server.done() || !server.token().principal.empty());
 }
 
 void verify_token(std::string_view lines) {
     const auto keys = identity::KeySet::parse(take_line(lines));
-    if (sound(keys)) sound(identity::verify_jwt(lines, *keys, {}, kNow));
+    if (succeeded(keys)) succeeded(identity::verify_jwt(lines, *keys, {}, kNow));
 }
 
 unsigned char* octets_of(std::string& s) { return reinterpret_cast<unsigned char*>(s.data()); }
@@ -116,18 +116,18 @@ class Issuer {
 void read_claims(std::string_view claims) {
     static const Issuer issuer;
     const auto token = identity::verify_jwt(issuer.token(claims), issuer.keys(), {}, kNow);
-    if (!sound(token)) return;
+    if (!succeeded(token)) return;
     CHECK(!token->principal.empty() && token->expires > kNow - 30'000);
 }
 
 void map_principal(std::string_view lines) {
     const auto rules = identity::PrincipalRules::parse(take_line(lines));
-    if (sound(rules)) rules->apply(std::string(lines));
+    if (succeeded(rules)) rules->apply(std::string(lines));
 }
 
 void read_jaas(std::string_view text) {
     const auto login = identity::parse_jaas(text);
-    if (!sound(login)) return;
+    if (!succeeded(login)) return;
     std::string written = "M required ";
     for (const auto& [option, value] : login->options)
         written += identity::to_jaas(option, value) + " ";
@@ -138,9 +138,9 @@ void read_jaas(std::string_view text) {
 
 void log_in_by_password(std::string_view message) {
     const auto login = identity::parse_plain(message);
-    if (!sound(login)) return;
+    if (!succeeded(login)) return;
     CHECK(!login->user.empty());
-    CHECK(!identity::knows({"M", {{"username", "anna"}}}, *login));
+    CHECK(!identity::has_password({"M", {{"username", "anna"}}}, *login));
 }
 
 }  // namespace

@@ -70,7 +70,7 @@ TEST_F(AdminTest, AccessControlIsOff) {
     EXPECT_EQ(removed.filter_results[0].error_code, ErrorCode::security_disabled);
 }
 
-TEST_F(AdminTest, NobodyHasQuotasOrCredentials) {
+TEST_F(AdminTest, ANewClusterHasNoQuotasOrCredentials) {
     const auto quotas =
         client().call<kafka::DescribeClientQuotasResponse>(kafka::DescribeClientQuotasRequest{}, 1);
     EXPECT_EQ(quotas.error_code, ErrorCode::none);
@@ -102,7 +102,7 @@ TEST_F(AdminTest, ThereAreNoTransactions) {
 }
 
 /// librdkafka uses version 2, and reports only authorization errors to the application.
-TEST_F(AdminTest, TransactionalProducersAreToldWhichLevelTheyNeed) {
+TEST_F(AdminTest, TransactionErrorsNameTheRequiredMetadataVersion) {
     kafka::UpdateFeaturesRequest older;
     older.feature_updates = {
         {.feature = "metadata.version", .max_version_level = 2, .upgrade_type = 2}};
@@ -193,9 +193,9 @@ TEST_F(AdminTest, LogDirectoriesHaveASizeAndKeepTheirReplicas) {
     EXPECT_EQ(altered.results[1].partitions.at(0).error_code, ErrorCode::log_dir_not_found);
 }
 
-TEST_F(AdminTest, PlacesInALogAreKnownFromTheVersionThatBroughtThem) {
+TEST_F(AdminTest, SpecialTimestampsNeedTheirListOffsetsVersion) {
     create_topic("t");
-    const auto asked = [&](int64_t timestamp, kafka::Version version) {
+    const auto list_offset = [&](int64_t timestamp, kafka::Version version) {
         kafka::ListOffsetsRequest request;
         request.topics = {{"t", {{.timestamp = timestamp}}}};
         const auto response = client().call<kafka::ListOffsetsResponse>(request, version);
@@ -203,16 +203,16 @@ TEST_F(AdminTest, PlacesInALogAreKnownFromTheVersionThatBroughtThem) {
     };
     constexpr std::pair<int64_t, kafka::Version> since[] = {{-3, 7}, {-4, 8}, {-5, 9}, {-6, 11}};
     for (const auto& [timestamp, version] : since) {
-        EXPECT_EQ(asked(timestamp, version).error_code, ErrorCode::none) << timestamp;
+        EXPECT_EQ(list_offset(timestamp, version).error_code, ErrorCode::none) << timestamp;
         const auto before = static_cast<kafka::Version>(version - 1);
-        EXPECT_EQ(asked(timestamp, before).error_code, ErrorCode::unsupported_version);
+        EXPECT_EQ(list_offset(timestamp, before).error_code, ErrorCode::unsupported_version);
     }
-    EXPECT_EQ(asked(-6, 11).offset, -1) << "nothing waits to be tiered";
-    EXPECT_EQ(asked(-7, 11).error_code, ErrorCode::unsupported_version);
-    EXPECT_EQ(asked(-2, 1).offset, 0);
+    EXPECT_EQ(list_offset(-6, 11).offset, -1) << "nothing waits to be tiered";
+    EXPECT_EQ(list_offset(-7, 11).error_code, ErrorCode::unsupported_version);
+    EXPECT_EQ(list_offset(-2, 1).offset, 0);
 }
 
-TEST_F(AdminTest, GroupsTellWhatMayBeDoneWithThem) {
+TEST_F(AdminTest, GroupsReportAuthorizedOperations) {
     create_topic("t");
     commit("g", "t");
     kafka::DescribeGroupsRequest request;
@@ -228,7 +228,7 @@ TEST_F(AdminTest, GroupsTellWhatMayBeDoneWithThem) {
     EXPECT_EQ(operations(), 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11);
 }
 
-TEST_F(AdminTest, PositionsOfAPartitionThatIsNotThereCantBeDeleted) {
+TEST_F(AdminTest, OffsetsOfUnknownPartitionsCantBeDeleted) {
     create_topic("t");
     commit("g", "t");
     kafka::OffsetDeleteRequest request;
@@ -237,12 +237,13 @@ TEST_F(AdminTest, PositionsOfAPartitionThatIsNotThereCantBeDeleted) {
     request.topics.push_back({"nowhere", {{0}}});
     const auto response = client().call<kafka::OffsetDeleteResponse>(request, 0);
     EXPECT_EQ(response.error_code, ErrorCode::none);
-    std::map<std::pair<std::string, int32_t>, ErrorCode> told;
+    std::map<std::pair<std::string, int32_t>, ErrorCode> errors;
     for (const auto& topic : response.topics)
-        for (const auto& p : topic.partitions) told[{topic.name, p.partition_index}] = p.error_code;
-    EXPECT_EQ(told, (decltype(told){{{"t", 0}, ErrorCode::none},
-                                    {{"t", 7}, ErrorCode::unknown_topic_or_partition},
-                                    {{"nowhere", 0}, ErrorCode::unknown_topic_or_partition}}));
+        for (const auto& p : topic.partitions)
+            errors[{topic.name, p.partition_index}] = p.error_code;
+    EXPECT_EQ(errors, (decltype(errors){{{"t", 0}, ErrorCode::none},
+                                        {{"t", 7}, ErrorCode::unknown_topic_or_partition},
+                                        {{"nowhere", 0}, ErrorCode::unknown_topic_or_partition}}));
 }
 
 TEST_F(AdminTest, TheQuorumsLeaderIsUpToDate) {

@@ -77,7 +77,7 @@ TEST_F(CommittedTest, AnOpenTransactionHoldsBackCommittedReadersOnly) {
     EXPECT_GE(producer_state().coordinator_epoch, 0);
 }
 
-TEST_F(CommittedTest, WhatWasAbortedLongAgoIsTold) {
+TEST_F(CommittedTest, AbortedTransactionsAreReportedAfterARestart) {
     create_topic("t");
     Transactional producer(client());
     const auto first = producer.id.value;

@@ -63,7 +63,7 @@ class CompactedTest : public NodeTest {
 
 /// Compaction removes all readable records of the first partition, as they have no keys. For a
 /// client that is stuck there, every fetch begins with the remaining empty batch.
-TEST_F(CompactedTest, APartitionWithoutRecordsKeepsBackNoOther) {
+TEST_F(CompactedTest, AnEmptyPartitionDoesNotStarveOthers) {
     create_topic("t", 2, {{"segment.bytes", "1024"}, {"retention.ms", "-1"}});
     const std::string large(900, 'x');  // a segment each
     for (int i = 0; i < 3; ++i) put(large, 0);

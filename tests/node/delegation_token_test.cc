@@ -28,7 +28,7 @@ class DelegationTokenTest : public NodeTest {
         start();
     }
 
-    static kafka::SaslAuthenticateResponse say(Peer& peer, const std::string& text) {
+    static kafka::SaslAuthenticateResponse authenticate(Peer& peer, const std::string& text) {
         const auto bytes = base::as_bytes(text);
         kafka::SaslAuthenticateRequest request;
         request.auth_bytes.assign(bytes.begin(), bytes.end());
@@ -43,7 +43,7 @@ class DelegationTokenTest : public NodeTest {
         using namespace std::string_literals;
         Peer peer = connect();
         begin(peer, "PLAIN");
-        EXPECT_EQ(say(peer, "\0ann\0secret"s).error_code, ErrorCode::none);
+        EXPECT_EQ(authenticate(peer, "\0ann\0secret"s).error_code, ErrorCode::none);
         return peer;
     }
     static kafka::SaslAuthenticateResponse log_in(Peer& peer, const Token& token,
@@ -52,10 +52,10 @@ class DelegationTokenTest : public NodeTest {
         const std::string hmac(base::as_text(token.hmac));
         identity::ScramClient client(*identity::scram_hash(mechanism), {token.token_id, true},
                                      absl::Base64Escape(hmac), "a-nonce");
-        const auto first = say(peer, client.first());
+        const auto first = authenticate(peer, client.first());
         const auto proof = client.prove(base::as_text(first.auth_bytes));
         EXPECT_TRUE(proof.ok()) << proof.status();
-        const auto last = say(peer, *proof);
+        const auto last = authenticate(peer, *proof);
         EXPECT_EQ(client.check(base::as_text(last.auth_bytes)).ok(),
                   last.error_code == ErrorCode::none);
         return last;
@@ -67,17 +67,17 @@ class DelegationTokenTest : public NodeTest {
     }
 };
 
-TEST_F(DelegationTokenTest, LogsInAsItsOwnerAndGetsNoOther) {
+TEST_F(DelegationTokenTest, LogsInAsItsOwnerButCannotCreateTokens) {
     auto ann = as_ann();
     const auto token = create(ann, 60'000);
     ASSERT_EQ(token.error_code, ErrorCode::none);
     EXPECT_EQ(token.principal_name, "ann");
     for (const char* mechanism : {"SCRAM-SHA-256", "SCRAM-SHA-512", "SCRAM-SHA-256"}) {
         auto holder = connect();
-        const auto told = log_in(holder, token, mechanism);
-        ASSERT_EQ(told.error_code, ErrorCode::none) << mechanism;
-        EXPECT_GT(told.session_lifetime_ms, 0);
-        EXPECT_LE(told.session_lifetime_ms, 60'000) << "the token's";
+        const auto response = log_in(holder, token, mechanism);
+        ASSERT_EQ(response.error_code, ErrorCode::none) << mechanism;
+        EXPECT_GT(response.session_lifetime_ms, 0);
+        EXPECT_LE(response.session_lifetime_ms, 60'000) << "the token's";
         EXPECT_EQ(create(holder).error_code, ErrorCode::delegation_token_request_not_allowed);
     }
     auto changed = token;
@@ -87,7 +87,7 @@ TEST_F(DelegationTokenTest, LogsInAsItsOwnerAndGetsNoOther) {
     EXPECT_TRUE(guessing.closed());
 }
 
-TEST_F(DelegationTokenTest, OutlivesAStartButNotItsEnd) {
+TEST_F(DelegationTokenTest, SurvivesARestartButNotExpiry) {
     const auto token = [this] {
         auto ann = as_ann();
         return create(ann);
@@ -101,9 +101,9 @@ TEST_F(DelegationTokenTest, OutlivesAStartButNotItsEnd) {
                      kafka::RenewDelegationTokenRequest{token.hmac, 60'000}, 2)
                   .expiry_timestamp_ms,
               token.issue_timestamp_ms);
-    const auto gone = ann.call<kafka::ExpireDelegationTokenResponse>(
+    const auto expired = ann.call<kafka::ExpireDelegationTokenResponse>(
         kafka::ExpireDelegationTokenRequest{token.hmac, -1}, 2);
-    EXPECT_EQ(gone.error_code, ErrorCode::none);
+    EXPECT_EQ(expired.error_code, ErrorCode::none);
     EXPECT_TRUE(holder.closed()) << "with its token";
     auto late = connect();
     EXPECT_EQ(log_in(late, token).error_code, ErrorCode::sasl_authentication_failed);

@@ -47,7 +47,7 @@ class LoginTest : public NodeTest {
         return peer.call<kafka::MetadataResponse>(kafka::MetadataRequest{}, 12).brokers.size();
     }
     /// Writes a token without a request header, as clients do after SaslHandshake version 0.
-    static void write_alone(Peer& peer, const std::string& text) {
+    static void write_raw_token(Peer& peer, const std::string& text) {
         base::Bytes frame(4);
         base::store_be(frame.data(), static_cast<int32_t>(text.size()));
         const auto bytes = base::as_bytes(text);
@@ -56,18 +56,18 @@ class LoginTest : public NodeTest {
     }
 };
 
-TEST_F(LoginTest, ServesWhoHasLoggedIn) {
+TEST_F(LoginTest, ServesAnAuthenticatedClient) {
     start();
     auto peer = connect();
     EXPECT_EQ(peer.call<kafka::ApiVersionsResponse>(kafka::ApiVersionsRequest{}, 0).error_code,
               ErrorCode::none);
-    const auto answer = log_in(peer, "secret");
-    EXPECT_EQ(answer.error_code, ErrorCode::none);
-    EXPECT_EQ(answer.session_lifetime_ms, 0);
+    const auto response = log_in(peer, "secret");
+    EXPECT_EQ(response.error_code, ErrorCode::none);
+    EXPECT_EQ(response.session_lifetime_ms, 0);
     EXPECT_EQ(brokers(peer), 1u);
 }
 
-TEST_F(LoginTest, ANewerClientMayAskForTheVersionsAgain) {
+TEST_F(LoginTest, ANewerClientMayRetryApiVersions) {
     start();
     auto peer = connect();
     constexpr unsigned char versions_in_99[] = {0, 0, 0, 11, 0, 18, 0, 99, 0, 0, 0, 7, 255, 255, 0};
@@ -84,21 +84,21 @@ TEST_F(LoginTest, ANewerClientMayAskForTheVersionsAgain) {
 TEST_F(LoginTest, EndsTheConnectionAfterAWrongPassword) {
     start();
     auto peer = connect();
-    const auto answer = log_in(peer, "guessed");
-    EXPECT_EQ(answer.error_code, ErrorCode::sasl_authentication_failed);
+    const auto response = log_in(peer, "guessed");
+    EXPECT_EQ(response.error_code, ErrorCode::sasl_authentication_failed);
     EXPECT_TRUE(peer.closed());
 }
 
-TEST_F(LoginTest, AnswersNothingElseBefore) {
+TEST_F(LoginTest, RejectsOtherRequestsBeforeLogin) {
     start();
     auto curious = connect();
     curious.send(kafka::MetadataRequest{}, 12);
     EXPECT_TRUE(curious.closed());
 
-    auto asks_twice = connect();
-    asks_twice.call<kafka::ApiVersionsResponse>(kafka::ApiVersionsRequest{}, 0);
-    asks_twice.send(kafka::ApiVersionsRequest{}, 0);
-    EXPECT_TRUE(asks_twice.closed());
+    auto repeating = connect();
+    repeating.call<kafka::ApiVersionsResponse>(kafka::ApiVersionsRequest{}, 0);
+    repeating.send(kafka::ApiVersionsRequest{}, 0);
+    EXPECT_TRUE(repeating.closed());
 
     auto large = connect();
     base::Bytes length(4);
@@ -107,33 +107,33 @@ TEST_F(LoginTest, AnswersNothingElseBefore) {
     EXPECT_TRUE(large.closed());
 }
 
-TEST_F(LoginTest, DropsWhoDoesNotLogInInTime) {
+TEST_F(LoginTest, DisconnectsAClientThatDoesNotLogInInTime) {
     settings_.frame_limit = std::chrono::milliseconds(100);
     start();
     auto silent = connect();
     EXPECT_TRUE(silent.closed());
 }
 
-TEST_F(LoginTest, NamesTheMechanismsToWhoAsksForAnother) {
+TEST_F(LoginTest, ListsItsMechanismsAfterAnUnsupportedOne) {
     start();
     auto peer = connect();
-    const auto answer = handshake(peer, 1, "GSSAPI");
-    EXPECT_EQ(answer.error_code, ErrorCode::unsupported_sasl_mechanism);
-    EXPECT_EQ(answer.mechanisms, std::vector<std::string>{"PLAIN"});
+    const auto response = handshake(peer, 1, "GSSAPI");
+    EXPECT_EQ(response.error_code, ErrorCode::unsupported_sasl_mechanism);
+    EXPECT_EQ(response.mechanisms, std::vector<std::string>{"PLAIN"});
     EXPECT_TRUE(peer.closed());
 }
 
-TEST_F(LoginTest, TakesTokensWithoutHeadersFromOldClients) {
+TEST_F(LoginTest, AcceptsRawTokensFromOldClients) {
     start();
     auto peer = connect();
     EXPECT_EQ(handshake(peer, 0).error_code, ErrorCode::none);
-    write_alone(peer, token("secret"));
+    write_raw_token(peer, token("secret"));
     EXPECT_TRUE(peer.read_frame().empty());
     EXPECT_EQ(brokers(peer), 1u);
 
     auto wrong = connect();
     handshake(wrong, 0);
-    write_alone(wrong, token("guessed"));
+    write_raw_token(wrong, token("guessed"));
     EXPECT_TRUE(wrong.closed());
 }
 
@@ -151,7 +151,7 @@ TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
     EXPECT_TRUE(leaves.closed());
 }
 
-TEST_F(LoginTest, AListenerWithoutSaslSaysSo) {
+TEST_F(LoginTest, AListenerWithoutSaslRejectsTheHandshake) {
     settings_.listeners.front().protocol = config::Protocol::plaintext;
     start();
     auto peer = connect();

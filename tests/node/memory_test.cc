@@ -66,9 +66,10 @@ TEST_F(MemoryTest, LargeRequestsAreServedOneAfterTheOther) {
 TEST_F(MemoryTest, StalledRequestsGiveWay) {
     std::vector<Peer> peers;
     for (int i = 0; i < 4; ++i) peers.push_back(stalled(12 * mib));
-    const auto began = steady_clock::now();
+    const auto start_time = steady_clock::now();
     produce_one(100'000);
-    EXPECT_LT(steady_clock::now() - began, std::chrono::seconds(2)) << "small ones always pass";
+    EXPECT_LT(steady_clock::now() - start_time, std::chrono::seconds(2))
+        << "small ones always pass";
     produce_one(10 * mib);
 }
 
@@ -100,9 +101,9 @@ TEST_F(MemoryTest, AStopDoesNotWaitForClientsThatDoNotRead) {
     request.set_topic("t");
     const auto stream = broker_->FetchStream(&context, request);
     stream->WaitForInitialMetadata();
-    const auto began = steady_clock::now();
+    const auto start_time = steady_clock::now();
     stop();
-    EXPECT_LT(steady_clock::now() - began, std::chrono::seconds(5));
+    EXPECT_LT(steady_clock::now() - start_time, std::chrono::seconds(5));
     v1::FetchReply reply;
     while (stream->Read(&reply)) continue;
     EXPECT_EQ(stream->Finish().error_code(), grpc::StatusCode::UNAVAILABLE);

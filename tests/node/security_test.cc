@@ -95,7 +95,7 @@ TEST_F(SecurityTest, AclsAreCreatedDescribedAndDeleted) {
 }
 
 // KIP-525: the response contains the configs of the new topic.
-TEST_F(SecurityTest, ConfigsOfANewTopicAreForThoseWhoMaySeeThem) {
+TEST_F(SecurityTest, ConfigsOfANewTopicNeedDescribeConfigs) {
     stop();
     settings_.authorizer.emplace().allow_if_no_acl = true;
     start();

@@ -21,7 +21,7 @@ class Transactional {
         kafka::FindCoordinatorRequest find;
         find.key_type = 1;
         find.coordinator_keys = {transactional_id_};
-        patiently([&] {
+        with_retries([&] {
             return peer_.call<kafka::FindCoordinatorResponse>(find, 4)
                 .coordinators.at(0)
                 .error_code;
@@ -33,10 +33,10 @@ class Transactional {
         kafka::InitProducerIdRequest init;
         init.transactional_id = transactional_id_;
         init.transaction_timeout_ms = 60'000;
-        const auto error = patiently([&] {
-            const auto answer = peer_.call<kafka::InitProducerIdResponse>(init, 4);
-            go_on(answer.producer_id, answer.producer_epoch);
-            return answer.error_code;
+        const auto error = with_retries([&] {
+            const auto response = peer_.call<kafka::InitProducerIdResponse>(init, 4);
+            set_producer(response.producer_id, response.producer_epoch);
+            return response.error_code;
         });
         EXPECT_EQ(error, kafka::ErrorCode::none);
     }
@@ -51,8 +51,8 @@ class Transactional {
         const auto batch = std::move(builder).build();
         auto request = produce("t", partition, batch);
         if (with_id) request.transactional_id = transactional_id_;
-        const auto answer = peer_.call<kafka::ProduceResponse>(request, version);
-        const auto error = answer.responses.at(0).partition_responses.at(0).error_code;
+        const auto response = peer_.call<kafka::ProduceResponse>(request, version);
+        const auto error = response.responses.at(0).partition_responses.at(0).error_code;
         if (error == kafka::ErrorCode::none) ++sequence;
         return error;
     }
@@ -62,7 +62,7 @@ class Transactional {
         request.v3_and_below_producer_id = id.value;
         request.v3_and_below_producer_epoch = epoch;
         request.v3_and_below_topics = {{"t", {partition}}};
-        return patiently([&] {
+        return with_retries([&] {
             return peer_.call<kafka::AddPartitionsToTxnResponse>(request, 3)
                 .results_by_topic_v3_and_below.at(0)
                 .results_by_partition.at(0)
@@ -75,11 +75,11 @@ class Transactional {
                                            .producer_id = id.value,
                                            .producer_epoch = epoch,
                                            .committed = commit};
-        return patiently([&] {
-            const auto answer = peer_.call<kafka::EndTxnResponse>(request, version);
-            if (version >= 5 && answer.error_code == kafka::ErrorCode::none)
-                go_on(answer.producer_id, answer.producer_epoch);
-            return answer.error_code;
+        return with_retries([&] {
+            const auto response = peer_.call<kafka::EndTxnResponse>(request, version);
+            if (version >= 5 && response.error_code == kafka::ErrorCode::none)
+                set_producer(response.producer_id, response.producer_epoch);
+            return response.error_code;
         });
     }
 
@@ -89,22 +89,22 @@ class Transactional {
 
   private:
     /// Repeats `attempt` while it returns a retriable error.
-    template <class Ask>
-    static kafka::ErrorCode patiently(Ask ask) {
+    template <class Attempt>
+    static kafka::ErrorCode with_retries(Attempt attempt) {
         using kafka::ErrorCode;
         ErrorCode error = ErrorCode::none;
         for (int i = 0; i < 500; ++i) {
-            error = ask();
-            const bool passing = error == ErrorCode::coordinator_not_available ||
-                                 error == ErrorCode::coordinator_load_in_progress ||
-                                 error == ErrorCode::not_coordinator ||
-                                 error == ErrorCode::concurrent_transactions;
-            if (!passing) break;
+            error = attempt();
+            const bool retriable = error == ErrorCode::coordinator_not_available ||
+                                   error == ErrorCode::coordinator_load_in_progress ||
+                                   error == ErrorCode::not_coordinator ||
+                                   error == ErrorCode::concurrent_transactions;
+            if (!retriable) break;
             std::this_thread::sleep_for(std::chrono::milliseconds(10));
         }
         return error;
     }
-    void go_on(int64_t with, int16_t in_epoch) {
+    void set_producer(int64_t with, int16_t in_epoch) {
         id = base::ProducerId{with};
         epoch = in_epoch;
         sequence = 0;

@@ -17,8 +17,8 @@ class TransactionsTest : public NodeTest {
         request.isolation_level = 1;
         std::vector<std::string> values;
         for (int i = 0; i < 100 && values.size() < records; ++i) {
-            const auto answer = client().call<kafka::FetchResponse>(request, 12);
-            const auto& got = answer.responses.at(0).partitions.at(0);
+            const auto response = client().call<kafka::FetchResponse>(request, 12);
+            const auto& got = response.responses.at(0).partitions.at(0);
             if (got.records) values = data_in(got.records->bytes());
         }
         return values;
@@ -109,20 +109,20 @@ TEST_F(TransactionsTest, OneRequestHasBatchesOfOneProducer) {
     auto request = produce("t", 0, batches[0]);
     request.transactional_id = "tx";
     request.topic_data[0].partition_data.push_back({1, kafka::Records(batches[1])});
-    const auto answer = client().call<kafka::ProduceResponse>(request, 12);
-    for (const auto& partition : answer.responses.at(0).partition_responses)
+    const auto response = client().call<kafka::ProduceResponse>(request, 12);
+    for (const auto& partition : response.responses.at(0).partition_responses)
         EXPECT_EQ(partition.error_code, ErrorCode::invalid_producer_id_mapping);
 }
 
 /// `kafka-transactions abort` does this if no coordinator knows the transaction.
-TEST_F(TransactionsTest, AnOperatorsMarkerEndsWhatIsOpen) {
+TEST_F(TransactionsTest, AnOperatorsMarkerEndsAnOpenTransaction) {
     EXPECT_EQ(producer.put("a", 12), ErrorCode::none);
     kafka::WriteTxnMarkersRequest request;
     request.markers = {{.producer_id = producer.id.value,
                         .producer_epoch = producer.epoch,
                         .topics = {{"t", {0, 7}}, {"nowhere", {0}}}}};
-    const auto answer = client().call<kafka::WriteTxnMarkersResponse>(request, 1);
-    const auto& topics = answer.markers.at(0).topics;
+    const auto response = client().call<kafka::WriteTxnMarkersResponse>(request, 1);
+    const auto& topics = response.markers.at(0).topics;
     EXPECT_EQ(topics.at(0).partitions.at(0).error_code, ErrorCode::none);
     EXPECT_EQ(topics.at(0).partitions.at(1).error_code, ErrorCode::unknown_topic_or_partition);
     EXPECT_EQ(topics.at(1).partitions.at(0).error_code, ErrorCode::unknown_topic_or_partition);
