@@ -70,7 +70,7 @@ class Logs {
         std::vector<storage::Sync> syncs;
         for (auto& log : logs_) syncs.push_back(*log->take_sync());
         const bool together = shared_ && std::ranges::all_of(syncs, [&](const storage::Sync& s) {
-                                  return shared_->takes(s);
+                                  return shared_->accepts(s);
                               });
         if (together) {
             CHECK(shared_->run(syncs).ok());

@@ -21,31 +21,31 @@ using storage::cleaner::Pass;
 
 namespace {
 
-/// Between two of them it looks after the log on its shard.
-constexpr uint64_t piece_bytes = 1 << 20;
+/// After each chunk of this size, the cleaner checks the log on its shard.
+constexpr uint64_t cleaner_chunk_bytes = 1 << 20;
 constexpr uint64_t slice_bytes = 64 << 10;
-constexpr base::InstantMs try_again_ms = 60'000;
-constexpr milliseconds least_backoff{100};
-/// A copy is written beside what it replaces. Produces leave more free, so that on a full disk
-/// small segments can be compacted yet; but the store, which has no room left, fails for good.
-constexpr uint64_t least_free_bytes = 32 << 20;
+constexpr base::InstantMs cleaner_retry_ms = 60'000;
+constexpr milliseconds min_cleaner_backoff{100};
+/// A copy is written beside its sources. Produces leave more than this free, so small segments can
+/// still be compacted on a full disk. But the store fails permanently if it runs out of space.
+constexpr uint64_t min_free_bytes = 32 << 20;
 
-/// Goes on for a piece, a fraction of a millisecond at a time, and rests in between, so that it
-/// takes a sixth of the machine's processors at most: the priority of its thread counts within this
-/// process only, where others, such as clients, are scheduled in groups of their own.
-base::Result<Pass::Step> work_on(Pass& pass) {
-    static const double rests = std::max(0.0, 6.0 / io::usable_cores() - 1);
-    const uint64_t goal = pass.bytes() + piece_bytes;
+/// Processes one chunk in slices of under a millisecond, and sleeps in between, so that it uses at
+/// most a sixth of the machine's CPUs. A low thread priority is not enough: it has no effect
+/// against processes, such as clients, that are in other scheduling groups.
+base::Result<Pass::Step> run_chunk(Pass& pass) {
+    static const double sleep_factor = std::max(0.0, 6.0 / io::usable_cores() - 1);
+    const uint64_t goal = pass.bytes() + cleaner_chunk_bytes;
     while (true) {
-        const double began = io::thread_cpu_seconds();
-        auto step = pass.go_on(slice_bytes);
+        const double started_at = io::thread_cpu_seconds();
+        auto step = pass.advance(slice_bytes);
         if (!step.ok() || *step != Pass::Step::more || pass.bytes() >= goal) return step;
-        const std::chrono::duration<double> worked(io::thread_cpu_seconds() - began);
-        std::this_thread::sleep_for(rests * worked);
+        const std::chrono::duration<double> worked(io::thread_cpu_seconds() - started_at);
+        std::this_thread::sleep_for(sleep_factor * worked);
     }
 }
 
-storage::cleaner::Seed drawn_seed() {
+storage::cleaner::Seed random_seed() {
     absl::BitGen random;
     return {random(), random()};
 }
@@ -63,7 +63,7 @@ struct Cleaning::Job {
           bytes_before(static_cast<int64_t>(dirty.clean_bytes + dirty.dirty_bytes)),
           bytes_left(bytes_before),
           map(std::min(with.map_bytes, storage::cleaner::KeyMap::bytes_for(dirty.to - dirty.from)),
-              drawn_seed()),
+              random_seed()),
           pass(log.cleaning_source(high_watermark), dirty, map) {}
 
     const TopicPartition id;
@@ -73,9 +73,9 @@ struct Cleaning::Job {
     const base::Offset from;
     const int64_t bytes_before;
     int64_t bytes_left;
-    base::InstantMs began = 0;
-    base::InstantMs due = 0;  // when what was read and written so far was allowed
-    uint64_t paced = 0;       // of these bytes
+    base::InstantMs started_at = 0;
+    base::InstantMs due = 0;  // when the rate limit allows the I/O done so far
+    uint64_t paced = 0;       // bytes that `due` accounts for
     storage::cleaner::KeyMap map;
     Pass pass;
 };
@@ -88,20 +88,20 @@ Cleaning::Cleaning(io::Shards& shards, Partitions& partitions)
 
 Cleaning::~Cleaning() = default;
 
-void Cleaning::Found::add(const Found& other) {
+void Cleaning::ScanResult::add(const ScanResult& other) {
     if (other.best && (!best || other.best_ratio > best_ratio)) {
         best = other.best;
         log_dir = other.log_dir;
         best_ratio = other.best_ratio;
     }
-    most_ratio = std::max(most_ratio, other.most_ratio);
+    max_ratio = std::max(max_ratio, other.max_ratio);
     damaged += other.damaged;
 }
 
 void Cleaning::set_options(const CleaningOptions& options) {
     home_.post([this, options] {
         if (std::exchange(options_, options) == options || busy_) return;
-        look_after(std::max(options.backoff, least_backoff));
+        schedule_scan(std::max(options.backoff, min_cleaner_backoff));
     });
 }
 
@@ -110,167 +110,168 @@ void Cleaning::stop() {
     timer_.reset();
 }
 
-CleaningFigures Cleaning::figures() const {
+CleaningStats Cleaning::stats() const {
     return {.uncleanable = uncleanable_.load(std::memory_order_relaxed),
             .dirty_percent = dirty_percent_.load(std::memory_order_relaxed),
             .since_last_run = io::monotonic_clock() - last_run_.load(std::memory_order_relaxed)};
 }
 
-void Cleaning::look_after(milliseconds pause) {
+void Cleaning::schedule_scan(milliseconds pause) {
     busy_ = false;
     timer_ = nullptr;
-    if (options_.on && !stopped_) timer_ = home_.after(pause, [this] { look(); });
+    if (options_.on && !stopped_) timer_ = home_.after(pause, [this] { scan(); });
 }
 
-void Cleaning::look() {
+void Cleaning::scan() {
     busy_ = true;
     const auto now = home_.now();
-    std::erase_if(waiting_, [&](const auto& one) { return one.second.until <= now; });
-    found_ = {};
-    awaited_ = shards_.count();
+    std::erase_if(delays_, [&](const auto& one) { return one.second.until <= now; });
+    scan_ = {};
+    pending_shards_ = shards_.count();
     for (size_t i = 0; i < shards_.count(); ++i)
-        shards_.at(i).post([this, &shard = shards_.at(i), waiting = waiting_] {
-            home_.post([this, found = look_at(shard, waiting)] { take(found); });
+        shards_.at(i).post([this, &shard = shards_.at(i), delays = delays_] {
+            home_.post([this, found = scan_shard(shard, delays)] { on_scan_result(found); });
         });
 }
 
-Cleaning::Found Cleaning::look_at(io::Shard& shard, const Waitings& waiting) {
-    Found out;
+Cleaning::ScanResult Cleaning::scan_shard(io::Shard& shard, const Delays& delays) {
+    ScanResult out;
     const auto now = io::trusted_clock();
     for (const auto& [id, dir, bytes, lag] : partitions_.usage(shard)) {
-        Partition* here = partitions_.fenced(dir) ? nullptr : open(id);
-        if (here == nullptr) continue;
-        storage::Log& log = here->log();
-        // No pass is under way, which may need what goes then.
-        const auto all = here->replica().compacted();
+        Partition* partition = partitions_.fenced(dir) ? nullptr : find_healthy(id);
+        if (partition == nullptr) continue;
+        storage::Log& log = partition->log();
+        // No pass is running, which could need the entries that settling removes.
+        const auto all = partition->replica().compacted();
         const auto purged = log.purged();
         if (all >= 0 && (!log.settle(all, now).ok() || log.purged() != purged))
-            here->log_compacted();
-        const auto dirty = log.find_dirty(here->high_watermark(), now);
-        const auto wait = waiting.find(id);
-        const bool failed = wait != waiting.end() && wait->second.failed;  // which counts already
+            partition->log_compacted();
+        const auto dirty = log.find_dirty(partition->high_watermark(), now);
+        const auto wait = delays.find(id);
+        const bool failed = wait != delays.end() && wait->second.failed;  // already counted
         if (dirty.dirty_bytes > 0 && log.damaged() && !failed) ++out.damaged;
-        out.most_ratio = std::max(out.most_ratio, dirty.ratio());
-        if (dirty.due && wait == waiting.end())
+        out.max_ratio = std::max(out.max_ratio, dirty.ratio());
+        if (dirty.due && wait == delays.end())
             out.add({.best = id, .log_dir = dir, .best_ratio = dirty.ratio()});
     }
     return out;
 }
 
-void Cleaning::take(const Found& found) {
-    found_.add(found);
-    if (--awaited_ > 0) return;
+void Cleaning::on_scan_result(const ScanResult& found) {
+    scan_.add(found);
+    if (--pending_shards_ > 0) return;
     const auto failed =
-        std::ranges::count_if(waiting_, [](const auto& one) { return one.second.failed; });
-    uncleanable_ = found_.damaged + static_cast<size_t>(failed);
-    dirty_percent_ = std::lround(found_.most_ratio * 100);
+        std::ranges::count_if(delays_, [](const auto& one) { return one.second.failed; });
+    uncleanable_ = scan_.damaged + static_cast<size_t>(failed);
+    dirty_percent_ = std::lround(scan_.max_ratio * 100);
     last_run_ = home_.now();
-    if (!found_.best || stopped_ || !options_.on)
-        return look_after(std::max(options_.backoff, least_backoff));
-    partitions_.home(*found_.best)
-        .post([this, id = *found_.best, log_dir = found_.log_dir, options = options_] {
+    if (!scan_.best || stopped_ || !options_.on)
+        return schedule_scan(std::max(options_.backoff, min_cleaner_backoff));
+    partitions_.home(*scan_.best)
+        .post([this, id = *scan_.best, log_dir = scan_.log_dir, options = options_] {
             begin(id, log_dir, options);
         });
 }
 
-Partition* Cleaning::open(const TopicPartition& id) const {
+Partition* Cleaning::find_healthy(const TopicPartition& id) const {
     const auto found = partitions_.find(id);
     return found.ok() && (*found)->health().ok() ? *found : nullptr;
 }
 
 void Cleaning::begin(const TopicPartition& id, size_t log_dir, const CleaningOptions& options) {
-    Partition* here = open(id);
+    Partition* partition = find_healthy(id);
     const auto now = io::trusted_clock();
-    const auto high_watermark = here ? here->high_watermark() : 0;
+    const auto high_watermark = partition ? partition->high_watermark() : 0;
     const auto dirty =
-        here ? here->log().find_dirty(high_watermark, now) : storage::cleaner::Dirty();
-    if (!dirty.due) return home_.post([this, id] { ended(id, std::nullopt); });
-    auto job = std::make_shared<Job>(id, log_dir, here->log(), options, high_watermark, dirty);
-    job->began = job->due = partitions_.home(id).now();
-    here->pause_retention();
+        partition ? partition->log().find_dirty(high_watermark, now) : storage::cleaner::Dirty();
+    if (!dirty.due) return home_.post([this, id] { on_pass_ended(id, std::nullopt); });
+    auto job = std::make_shared<Job>(id, log_dir, partition->log(), options, high_watermark, dirty);
+    job->started_at = job->due = partitions_.home(id).now();
+    partition->pause_retention();
     step(job);
 }
 
 void Cleaning::step(const std::shared_ptr<Job>& job) {
     shards_.background([this, job] {
         const auto free = partitions_.free_bytes(job->log_dir);
-        const bool room = !free.ok() || *free >= least_free_bytes;
-        auto step = room ? work_on(job->pass)
-                         : base::Result<Pass::Step>(base::exhausted("the disk is almost full"));
-        partitions_.home(job->id).post(
-            [this, job, step = std::move(step)] { took_step(job, step); });
+        const bool has_space = !free.ok() || *free >= min_free_bytes;
+        auto step = has_space
+                        ? run_chunk(job->pass)
+                        : base::Result<Pass::Step>(base::exhausted("the disk is almost full"));
+        partitions_.home(job->id).post([this, job, step = std::move(step)] { on_step(job, step); });
     });
 }
 
-void Cleaning::took_step(const std::shared_ptr<Job>& job, const base::Result<Pass::Step>& step) {
-    Partition* here = open(job->id);
-    if (here == nullptr) return give_up(job, base::precondition("the partition is not here"));
+void Cleaning::on_step(const std::shared_ptr<Job>& job, const base::Result<Pass::Step>& step) {
+    Partition* partition = find_healthy(job->id);
+    if (partition == nullptr) return abandon(job, base::precondition("the partition is not here"));
     if (!step.ok()) {
-        if (absl::IsDataLoss(step.status())) here->suspect(job->pass.reads_at());
-        return give_up(job, step.status());
+        if (absl::IsDataLoss(step.status())) partition->suspect(job->pass.current_segment());
+        return abandon(job, step.status());
     }
-    if (*step == Pass::Step::copied) return swap(job, *here);
-    if (*step == Pass::Step::done) return finish(job, *here);
-    if (!here->log().takes(job->pass))
-        return give_up(job, base::precondition("the log was changed meanwhile"));
-    home_.post([this, job] { pause(job); });
+    if (*step == Pass::Step::copied) return swap(job, *partition);
+    if (*step == Pass::Step::done) return finish(job, *partition);
+    if (!partition->log().takes(job->pass))
+        return abandon(job, base::precondition("the log was changed meanwhile"));
+    home_.post([this, job] { throttle(job); });
 }
 
-void Cleaning::swap(const std::shared_ptr<Job>& job, Partition& here) {
-    if (job->pass.discard_copy_across(here.log().start()))
-        return home_.post([this, job] { pause(job); });
+void Cleaning::swap(const std::shared_ptr<Job>& job, Partition& partition) {
+    if (job->pass.discard_copy_across(partition.log().start()))
+        return home_.post([this, job] { throttle(job); });
     auto copy = job->pass.take_copy();
     const auto grown = static_cast<int64_t>(copy.segment->bytes() - copy.source_bytes);
-    auto begun = here.log().begin_swap(std::move(copy));
-    if (!begun.ok()) {
-        here.log_compacted();
-        return give_up(job, begun.status());
+    auto started = partition.log().begin_swap(std::move(copy));
+    if (!started.ok()) {
+        partition.log_compacted();
+        return abandon(job, started.status());
     }
-    shards_.block([this, job, grown, swap = *std::move(begun)]() mutable {
+    shards_.block([this, job, grown, swap = *std::move(started)]() mutable {
         auto done = swap.run();
         partitions_.home(job->id).post(
             [this, job, grown, swap = std::move(swap), done = std::move(done)]() mutable {
-                Partition* here = open(job->id);
-                if (here == nullptr)
-                    return give_up(job, base::precondition("the partition is not here"));
-                done = here->log().end_swap(std::move(swap), done);
-                here->log_compacted();
-                if (!done.ok()) return give_up(job, done);
+                Partition* partition = find_healthy(job->id);
+                if (partition == nullptr)
+                    return abandon(job, base::precondition("the partition is not here"));
+                done = partition->log().end_swap(std::move(swap), done);
+                partition->log_compacted();
+                if (!done.ok()) return abandon(job, done);
                 job->bytes_left += grown;
-                home_.post([this, job] { pause(job); });
+                home_.post([this, job] { throttle(job); });
             });
     });
 }
 
-void Cleaning::finish(const std::shared_ptr<Job>& job, Partition& here) {
-    const auto done = here.log().set_cleaned(job->pass);
-    here.log_compacted();
-    if (!done.ok()) return give_up(job, done);
+void Cleaning::finish(const std::shared_ptr<Job>& job, Partition& partition) {
+    const auto done = partition.log().set_cleaned(job->pass);
+    partition.log_compacted();
+    if (!done.ok()) return abandon(job, done);
     spdlog::info("[{}] compacted up to offset {}: {} of {} bytes left, {} ms", job->name,
                  job->pass.end(), job->bytes_left, job->bytes_before,
-                 here.shard().now() - job->began);
-    here.resume_retention(io::trusted_clock());
-    const bool further = job->pass.end() > job->from;
-    home_.post([this, id = job->id, further] {
-        ended(id, further ? std::nullopt : std::optional(Waiting{home_.now() + try_again_ms}));
+                 partition.shard().now() - job->started_at);
+    partition.resume_retention(io::trusted_clock());
+    const bool made_progress = job->pass.end() > job->from;
+    home_.post([this, id = job->id, made_progress] {
+        on_pass_ended(id, made_progress ? std::nullopt
+                                        : std::optional(Delay{home_.now() + cleaner_retry_ms}));
     });
 }
 
-/// A log that was truncated, deleted or given another policy meanwhile is no failure.
-void Cleaning::give_up(const std::shared_ptr<Job>& job, const base::Status& why) {
-    const bool failed = !absl::IsFailedPrecondition(why);
+/// It is not a failure if the log was truncated, deleted or given another policy meanwhile.
+void Cleaning::abandon(const std::shared_ptr<Job>& job, const base::Status& reason) {
+    const bool failed = !absl::IsFailedPrecondition(reason);
     if (failed)
         spdlog::error("[{}] compaction failed, next attempt in {} s: {}", job->name,
-                      try_again_ms / 1000, base::message(why));
-    else spdlog::info("[{}] compaction abandoned: {}", job->name, base::message(why));
+                      cleaner_retry_ms / 1000, base::message(reason));
+    else spdlog::info("[{}] compaction abandoned: {}", job->name, base::message(reason));
     if (const auto found = partitions_.find(job->id); found.ok())
         (*found)->resume_retention(io::trusted_clock());
     home_.post([this, id = job->id, failed] {
-        ended(id, Waiting{home_.now() + try_again_ms, failed});
+        on_pass_ended(id, Delay{home_.now() + cleaner_retry_ms, failed});
     });
 }
 
-void Cleaning::pause(const std::shared_ptr<Job>& job) {
+void Cleaning::throttle(const std::shared_ptr<Job>& job) {
     if (stopped_) return;
     const uint64_t bytes = job->pass.bytes();
     const auto spent = static_cast<double>(bytes - std::exchange(job->paced, bytes));
@@ -284,10 +285,10 @@ void Cleaning::pause(const std::shared_ptr<Job>& job) {
     timer_ = home_.after(milliseconds(job->due - now), [this, job] { step(job); });
 }
 
-void Cleaning::ended(const TopicPartition& id, std::optional<Waiting> wait) {
-    if (wait) waiting_.insert_or_assign(id, *wait);
+void Cleaning::on_pass_ended(const TopicPartition& id, std::optional<Delay> wait) {
+    if (wait) delays_.insert_or_assign(id, *wait);
     // There may be more to do.
-    look_after(milliseconds(wait ? 1000 : 0));
+    schedule_scan(milliseconds(wait ? 1000 : 0));
 }
 
 }  // namespace replication

@@ -18,57 +18,56 @@ namespace replication {
 class Partition;
 class Partitions;
 
-/// Compacts the logs of this broker, one at a time, the one with the highest dirty ratio first. See
-/// storage/cleaner/pass.h for how. What takes long runs in the background, a piece at a time. It
-/// lives on the first shard, and calls on that of a partition to use its log. Outlives the shards'
-/// work.
+/// Compacts this broker's logs one at a time, highest dirty ratio first; see
+/// storage/cleaner/pass.h. Slow work runs in the background, in chunks. The cleaner lives on the
+/// first shard, and posts to a partition's shard to use its log. It must outlive the shards' work.
 class Cleaning {
   public:
     Cleaning(io::Shards&, Partitions&);
     ~Cleaning();
 
-    /// From any thread. The first time it begins.
+    /// Thread-safe. The first call starts the cleaner.
     void set_options(const CleaningOptions&);
-    /// On the first shard: nothing more is begun.
+    /// Call on the first shard. No further work is started.
     void stop();
-    /// From any thread.
-    CleaningFigures figures() const;
+    /// Thread-safe.
+    CleaningStats stats() const;
 
   private:
-    /// What the logs of a shard, or of all, have to be compacted.
-    struct Found {
+    /// The result of scanning the logs of one shard, or of all.
+    struct ScanResult {
         std::optional<base::TopicPartition> best;
-        size_t log_dir = 0;  // of that one
+        size_t log_dir = 0;  // of `best`
         double best_ratio = 0;
-        double most_ratio = 0;
-        size_t damaged = 0;  // but for those whose last pass has failed
+        double max_ratio = 0;
+        size_t damaged = 0;  // excludes logs whose last pass failed
 
-        void add(const Found&);
+        void add(const ScanResult&);
     };
     struct Job;
-    /// A log whose last pass has failed, or came no further, waits until then.
-    struct Waiting {
+    /// Delays the next pass over a log whose last one failed or made no progress.
+    struct Delay {
         base::InstantMs until = 0;
         bool failed = false;
     };
-    using Waitings = std::map<base::TopicPartition, Waiting>;
+    using Delays = std::map<base::TopicPartition, Delay>;
 
-    void look_after(std::chrono::milliseconds);
-    void look();
-    Found look_at(io::Shard&, const Waitings&);
-    void take(const Found&);
+    void schedule_scan(std::chrono::milliseconds);
+    void scan();
+    ScanResult scan_shard(io::Shard&, const Delays&);
+    void on_scan_result(const ScanResult&);
 
     // On the partition's shard:
-    Partition* open(const base::TopicPartition&) const;
+    Partition* find_healthy(const base::TopicPartition&) const;
     void begin(const base::TopicPartition&, size_t log_dir, const CleaningOptions&);
-    void took_step(const std::shared_ptr<Job>&, const base::Result<storage::cleaner::Pass::Step>&);
+    void on_step(const std::shared_ptr<Job>&, const base::Result<storage::cleaner::Pass::Step>&);
     void swap(const std::shared_ptr<Job>&, Partition&);
     void finish(const std::shared_ptr<Job>&, Partition&);
-    void give_up(const std::shared_ptr<Job>&, const base::Status&);
+    void abandon(const std::shared_ptr<Job>&, const base::Status&);
 
-    void pause(const std::shared_ptr<Job>&);
+    void throttle(const std::shared_ptr<Job>&);
     void step(const std::shared_ptr<Job>&);
-    void ended(const base::TopicPartition&, std::optional<Waiting>);
+    void on_pass_ended(const base::TopicPartition&, std::optional<Delay>);
 
     io::Shards& shards_;
     io::Shard& home_;
@@ -78,9 +77,9 @@ class Cleaning {
     bool busy_ = false;
     bool stopped_ = false;
     std::unique_ptr<io::Timer> timer_;
-    size_t awaited_ = 0;  // shards that have yet to say what they have
-    Found found_;
-    Waitings waiting_;
+    size_t pending_shards_ = 0;  // shards that have not reported yet
+    ScanResult scan_;
+    Delays delays_;
 
     std::atomic<size_t> uncleanable_ = 0;
     std::atomic<int64_t> dirty_percent_ = 0;

@@ -18,9 +18,9 @@ struct CleaningOptions {
     bool operator==(const CleaningOptions&) const = default;
 };
 
-struct CleaningFigures {
+struct CleaningStats {
     size_t uncleanable = 0;     // partitions that are damaged, or failed to be compacted
-    int64_t dirty_percent = 0;  // of the log that has the most
+    int64_t dirty_percent = 0;  // the maximum over all logs
     base::InstantMs since_last_run = 0;
 };
 

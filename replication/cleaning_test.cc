@@ -10,7 +10,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-class NoDonors final : public Donors {
+class NoRepairSources final : public Donors {
   public:
     void fetch(io::Shard&, const base::TopicPartition&, base::BrokerId, base::Offset, uint32_t,
                Done) override {
@@ -74,7 +74,7 @@ class CleaningTest : public ::testing::Test {
     storage::MemoryStore store;
     io::FakeShards shards;
     Peers peers;
-    NoDonors donors;
+    NoRepairSources sources;
     Partitions::Settings settings;
     Partitions partitions{shards, disk, store, replication::testing::kSelf, {"/data"}};
 };
@@ -94,7 +94,7 @@ TEST_F(CleaningTest, EachLogThatIsDueIsCompacted) {
     EXPECT_EQ(partitions.cleaning().uncleanable, 0u);
 }
 
-TEST_F(CleaningTest, OnlyWhatIsToBeCompactedIs) {
+TEST_F(CleaningTest, RespectsTheCleanupPolicyAndTheMinLag) {
     append(kId, 7);
     settings.log.cleanup_compact = false;
     partitions.set_config(kId, settings);
@@ -112,7 +112,7 @@ TEST_F(CleaningTest, OnlyWhatIsToBeCompactedIs) {
     EXPECT_EQ(cleaned(), 6);
 }
 
-TEST_F(CleaningTest, BytesASecondAreBounded) {
+TEST_F(CleaningTest, IsRateLimited) {
     append(kId, 7);
     clean({.bytes_per_s = 100});
     pass(milliseconds(16'000));
@@ -149,7 +149,7 @@ TEST_F(CleaningTest, RetentionResumesAfterAnAbandonedPass) {
     EXPECT_EQ(partition().log().start(), 6);
 }
 
-/// As DeleteRecords moves it, and on a follower the retention of its leader.
+/// DeleteRecords moves the start, and so does the leader's retention on a follower.
 TEST_F(CleaningTest, APassSurvivesALogStartThatMovesIntoTheSegmentsItMerges) {
     append(kId, 13);
     settings.log.segment_bytes = 300;
@@ -175,9 +175,9 @@ TEST_F(CleaningTest, ADamagedLogWaitsForItsRepair) {
     EXPECT_EQ(partitions.cleaning().uncleanable, 1u);
 }
 
-/// Its last pass has failed, and its log knows why.
+/// Its last pass has failed, and its log is also marked as damaged.
 TEST_F(CleaningTest, ADamagedPartitionIsCountedOnce) {
-    partitions.scrub({.bytes_per_s = 0}, donors);
+    partitions.scrub({.bytes_per_s = 0}, sources);
     append(kId, 7);
     disk.flip_bit("/data/" + kId.topic.to_string() + ".0/" + storage::segment_name(2), 70, 3);
     clean();
@@ -188,7 +188,7 @@ TEST_F(CleaningTest, ADamagedPartitionIsCountedOnce) {
     }
 }
 
-TEST_F(CleaningTest, ReadersGetARecordWhereSomeWereRemoved) {
+TEST_F(CleaningTest, AReadInAGapReturnsTheNextRecord) {
     append(kId, 7);
     clean();
     pass(milliseconds(16'000));
@@ -205,7 +205,7 @@ TEST_F(CleaningTest, ReadersGetARecordWhereSomeWereRemoved) {
     EXPECT_EQ(copied->next, 2) << "another replica gets every offset";
 }
 
-TEST_F(CleaningTest, CopiesLeaveTheStoreSomeRoom) {
+TEST_F(CleaningTest, CopiesLeaveSpaceForTheStore) {
     append(kId, 7);
     disk.set_capacity(1 << 20);
     clean();
@@ -227,8 +227,8 @@ TEST_F(CleaningTest, ATopicMayBeDeletedMeanwhile) {
     EXPECT_FALSE(disk.exists("/data/" + kId.topic.to_string() + ".0"));
 }
 
-/// What another replica has yet to compact may come back from there.
-TEST_F(CleaningTest, LeadersTellWhatAllReplicasHaveCompacted) {
+/// Records that another replica has not compacted yet may be copied back from it.
+TEST_F(CleaningTest, LeadersReportHowFarAllReplicasHaveCompacted) {
     append(kId, 7);
     clean();
     pass(milliseconds(16'000));

@@ -201,7 +201,7 @@ void Partition::tick() {
         cut_again_at_.reset();
         carry_out(replica_.cut_done(shard_.now()));
     }
-    unknown_producers_.look(shard_.now());
+    unknown_producers_.expire(shard_.now());
     look_if_fit();
     if (dir_ && !options_.uses_reserve) carry_out(replica_.set_full(dir_->full(), shard_.now()));
     if (dir_ && dir_->full() && writable()) {

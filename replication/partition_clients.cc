@@ -70,7 +70,7 @@ bool Partition::has_overtaken(base::ProducerId producer,
     if (std::ranges::any_of(log_->producers().states().at(producer).batches, acknowledged_here))
         return false;
     // Who repeats a batch is in order, and is noted for that.
-    return unknown_producers_.first_heard(producer, shard_.now()) && out_of_order;
+    return unknown_producers_.is_first_contact(producer, shard_.now()) && out_of_order;
 }
 
 void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t transaction_version,

@@ -1,4 +1,4 @@
-// What the log tells of a partition's roles and of its ISR.
+// Log messages about a partition's roles and its ISR.
 #include <string>
 
 #include "absl/strings/str_join.h"
@@ -12,7 +12,7 @@ using base::BrokerId;
 
 namespace {
 
-std::string text(BrokerId id, replica::Cause why, base::InstantMs behind_ms = 0) {
+std::string describe_cause(BrokerId id, replica::Cause why, base::InstantMs behind_ms = 0) {
     using replica::Cause;
     switch (why) {
         case Cause::caught_up:
@@ -42,14 +42,14 @@ std::string text(BrokerId id, replica::Cause why, base::InstantMs behind_ms = 0)
 }
 
 /// Why the epoch began; empty where this replica can't know.
-std::string cause(const std::optional<replica::Predecessor>& before, BrokerId leader) {
+std::string describe_election(const std::optional<replica::Predecessor>& before, BrokerId leader) {
     if (!before) return {};
     if (before->id == leader) return ": replicas reassigned";
-    if (before->gone) return ": " + text(before->id, *before->gone);
+    if (before->gone) return ": " + describe_cause(before->id, *before->gone);
     return fmt::format(": leadership moved from broker {}", before->id.value);
 }
 
-std::vector<BrokerId> members(const replica::Proposal& proposal) {
+std::vector<BrokerId> isr_members(const replica::Proposal& proposal) {
     std::vector<BrokerId> out;
     for (const auto& member : proposal.isr) out.push_back(member.id);
     return out;
@@ -63,14 +63,14 @@ std::string Partition::label() const {
 
 void Partition::log_role(const std::optional<replica::Predecessor>& before) const {
     const auto& row = replica_.row();
-    const auto why = cause(before, row.leader);
+    const auto why = describe_election(before, row.leader);
     if (leading())
         spdlog::info("{} became leader at offset {}, ISR {}{}", label(), log_->end(),
                      base::broker_list(row.isr), why);
     else if (replica_.has_role())
         spdlog::info("{} became follower of broker {} at offset {}{}", label(), row.leader.value,
                      log_->end(), why);
-    else if (row.leader == replica::kNobody)  // the active controller warns of it
+    else if (row.leader == replica::kNobody)  // the active controller logs a warning
         spdlog::debug("{} has no leader{}", label(), why);
     else spdlog::debug("{} neither leads nor follows now", label());
 }
@@ -79,7 +79,7 @@ void Partition::log_isr(const std::vector<replica::IsrChange>& changes) const {
     const bool joins = std::ranges::all_of(
         changes, [](const auto& c) { return c.why == replica::Cause::caught_up; });
     const auto why = absl::StrJoin(changes, ", ", [](std::string* out, const auto& change) {
-        out->append(text(change.id, change.why, change.behind_ms));
+        out->append(describe_cause(change.id, change.why, change.behind_ms));
     });
     const auto isr = base::broker_list(replica_.row().isr);
     if (joins) spdlog::info("{} ISR expanded to {}: {}", label(), isr, why);
@@ -117,7 +117,7 @@ void Partition::log_reply(BrokerId follower, const replica::AttachReply& reply) 
 
 void Partition::log_proposal(const replica::Proposal& proposal) const {
     if (!spdlog::should_log(spdlog::level::debug)) return;
-    const auto isr = members(proposal);
+    const auto isr = isr_members(proposal);
     const bool resigns = std::ranges::find(isr, replica_.row().leader) == isr.end();
     spdlog::debug("{} asking the controller {} ISR {}, high watermark {}, log end {}", label(),
                   resigns ? "for another leader of" : "for", base::broker_list(isr),

@@ -1,4 +1,4 @@
-// Which batches of idempotent producers a new leader takes.
+// Which batches of idempotent producers a new leader accepts.
 #include <gmock/gmock.h>
 
 #include "replication/partition_fixture.h"
@@ -15,7 +15,7 @@ using testing::led_alone;
 
 class PartitionProducersTest : public PartitionTest {
   protected:
-    /// A batch of the one producer. What becomes of it is noted as by append(), and returned.
+    /// Appends a batch of the test's producer, and returns the outcomes that append() records.
     std::vector<std::string> produce(const std::string& name, int32_t sequence, int records = 1,
                                      Acks acks = Acks::all) {
         append(name, records, acks, numbered_from(sequence));
@@ -41,9 +41,9 @@ class PartitionProducersTest : public PartitionTest {
     }
 };
 
-/// Its leader died before anybody had the first batch, and the second came to the next one first.
-/// In the log, it would have kept out the first, which clients then take for acknowledged.
-TEST_F(PartitionProducersTest, ANewLeaderTakesNoLaterBatchBeforeTheFirst) {
+/// The leader died before it replicated the first batch, and the second reaches the new leader
+/// first. If appended, it would lock out the first, which clients then treat as acknowledged.
+TEST_F(PartitionProducersTest, ANewLeaderAcceptsNoLaterBatchBeforeTheFirst) {
     partition->assign(led_alone(1));
     EXPECT_THAT(produce("second", 35), ElementsAre("second!19"));
     EXPECT_EQ(partition->log().end(), 0);
@@ -53,7 +53,7 @@ TEST_F(PartitionProducersTest, ANewLeaderTakesNoLaterBatchBeforeTheFirst) {
     EXPECT_THAT(produce("third", 70), ElementsAre("third=70-70"));
 }
 
-TEST_F(PartitionProducersTest, WhoseStateWasGoneGoesOnAfterAMoment) {
+TEST_F(PartitionProducersTest, AnExpiredProducerContinuesAfterAWait) {
     partition->assign(led_alone(1));
     EXPECT_THAT(produce("a", 35), ElementsAre("a!19"));
     shards.pass(milliseconds(UnknownProducers::wait_ms));
@@ -61,11 +61,11 @@ TEST_F(PartitionProducersTest, WhoseStateWasGoneGoesOnAfterAMoment) {
     EXPECT_THAT(produce("b", 36), ElementsAre("b=1-1"));
 }
 
-TEST_F(PartitionProducersTest, TheFirstLeaderOfAllTakesAnySequence) {
+TEST_F(PartitionProducersTest, TheFirstLeaderAcceptsAnySequence) {
     EXPECT_THAT(produce("a", 35), ElementsAre("a=0-0"));
 }
 
-TEST_F(PartitionProducersTest, WhoIsInTheLogGoesOnAtOnceAfterARestart) {
+TEST_F(PartitionProducersTest, AKnownProducerContinuesImmediatelyAfterARestart) {
     EXPECT_THAT(produce("a", 0, 35), ElementsAre("a=0-34"));
     delete_records("deleted", 35);
     take_done();
@@ -74,9 +74,9 @@ TEST_F(PartitionProducersTest, WhoIsInTheLogGoesOnAtOnceAfterARestart) {
     EXPECT_THAT(produce("b", 35), ElementsAre("b=35-35"));
 }
 
-/// After error 45 librdkafka would send all that is not acknowledged under a new epoch, to other
-/// partitions too, and so double what they have.
-TEST_F(PartitionProducersTest, WhoComesToANewLeaderOutOfOrderSendsTheSameAgain) {
+/// After out_of_order_sequence_number, librdkafka would resend all unacknowledged batches under a
+/// new epoch, to other partitions too, and so duplicate records.
+TEST_F(PartitionProducersTest, AnOutOfOrderBatchAtANewLeaderGetsARetriableError) {
     EXPECT_THAT(produce("a", 0, 20), ElementsAre("a=0-19"));
     take_over();
     EXPECT_THAT(produce("c", 25), ElementsAre("c!19"));
@@ -87,8 +87,8 @@ TEST_F(PartitionProducersTest, WhoComesToANewLeaderOutOfOrderSendsTheSameAgain) 
     EXPECT_THAT(produce("gap", 30), ElementsAre("gap!45")) << "it means it";
 }
 
-/// What the former leader has rejected last is missing between the others.
-TEST_F(PartitionProducersTest, AlsoBehindABatchThatIsNotAcknowledgedYet) {
+/// The last batch that the former leader rejected is missing between the others.
+TEST_F(PartitionProducersTest, AGapAfterAnUnacknowledgedBatchGetsARetriableError) {
     EXPECT_THAT(produce("a", 0), ElementsAre("a=0-0"));
     take_over();
     append("b", 1, Acks::all, numbered_from(1));
@@ -97,7 +97,7 @@ TEST_F(PartitionProducersTest, AlsoBehindABatchThatIsNotAcknowledgedYet) {
     EXPECT_THAT(produce("d", 3), ElementsAre("d=3-3"));
 }
 
-TEST_F(PartitionProducersTest, WhoHasBegunInOrderWithANewLeaderIsToldOfAGap) {
+TEST_F(PartitionProducersTest, AGapAfterAnAcknowledgedBatchIsOutOfOrder) {
     EXPECT_THAT(produce("a", 0), ElementsAre("a=0-0"));
     take_over();
     EXPECT_THAT(produce("b", 1), ElementsAre("b=1-1"));
@@ -107,8 +107,8 @@ TEST_F(PartitionProducersTest, WhoHasBegunInOrderWithANewLeaderIsToldOfAGap) {
     EXPECT_THAT(produce("gap", 5), ElementsAre("gap!45"));
 }
 
-/// What it had alone is not in the log of the leader after it.
-TEST_F(PartitionProducersTest, ADeposedLeaderForgetsWhatItCuts) {
+/// Its unreplicated records are not in the next leader's log.
+TEST_F(PartitionProducersTest, ADeposedLeaderForgetsTheBatchesItTruncates) {
     partition->assign(led_alone(1));
     EXPECT_THAT(produce("first", 0, 35), ElementsAre("first=0-34"));
     partition->assign(assigned(2, 2, {0, 1}, {1, 0}));
@@ -121,14 +121,14 @@ TEST_F(PartitionProducersTest, ADeposedLeaderForgetsWhatItCuts) {
     EXPECT_THAT(produce("first", 0, 35), ElementsAre("first=0-34"));
 }
 
-/// Their earlier batches may have been acknowledged, and died with the leader.
-TEST_F(PartitionProducersTest, WithAcksOneNothingIsWaitedFor) {
+/// The producer's earlier batches may have been acknowledged, and lost with the leader.
+TEST_F(PartitionProducersTest, WithAcksOneNoBatchWaits) {
     partition->assign(led_alone(1));
     EXPECT_THAT(produce("a", 35, 1, Acks::leader), ElementsAre("a=0-0"));
 }
 
-/// Whoever sends it to followers need not read it, and must not send what the log does not have.
-TEST_F(PartitionProducersTest, WhatFollowersAreToGetIsHandedOverOnceItIsInTheLog) {
+/// The feed need not read the batch back, and must not send one that is not in the log.
+TEST_F(PartitionProducersTest, OnlyAppendedBatchesArePassedToFollowers) {
     EXPECT_THAT(produce("a", 0), ElementsAre("a=0-0"));
     EXPECT_THAT(peers.appended_at, IsEmpty()) << "there are none";
     partition->assign(assigned(1, 1, {0, 1}, {0, 1}));
@@ -140,7 +140,7 @@ TEST_F(PartitionProducersTest, WhatFollowersAreToGetIsHandedOverOnceItIsInTheLog
     EXPECT_THAT(peers.appended_at, ElementsAre(1));
 }
 
-TEST_F(PartitionProducersTest, WhereSequencesHaveOtherRulesTheseDecide) {
+TEST_F(PartitionProducersTest, OtherSequenceModesDoNotWait) {
     partition->assign(led_alone(1));
     EXPECT_THAT(produce(35, Sequences::checked_from_zero), ElementsAre("a!45"));
     EXPECT_THAT(produce(35, Sequences::unchecked), ElementsAre("a=0-0"));

@@ -10,7 +10,7 @@ namespace replication {
 
 namespace {
 
-/// Then the log is truncated without a copy, as the replica must catch up in the end.
+/// After this many, the log is truncated without a copy, as the replica must eventually catch up.
 constexpr int max_copy_attempts = 3;
 
 void log_copy(const std::string& label, const set_aside::Header& header, const std::string& path,

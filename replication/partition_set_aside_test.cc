@@ -51,7 +51,7 @@ TEST_F(DivergedFollowerTest, TruncatesOnlyOnceTheCopyIsDurable) {
     shards.settle();
     EXPECT_EQ(partition->log().end(), 0);
     EXPECT_EQ(attach().end, 0) << "it asks again";
-    EXPECT_EQ(archive->figures().committed_records, 4);
+    EXPECT_EQ(archive->stats().committed_records, 4);
 }
 
 TEST_F(DivergedFollowerTest, KeepsItsLogIfItBecomesLeaderDuringTheCopy) {

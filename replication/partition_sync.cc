@@ -48,9 +48,9 @@ void Partition::start_sync() {
         if (const auto alive = weak.lock()) (*alive)->finish_sync(synced, status, took);
     };
     const auto shared = dir_ ? dir_->syncs() : nullptr;
-    if (shared && shared->takes(*sync))
+    if (shared && shared->accepts(*sync))
         return shared->add(shard_, *std::move(sync), std::move(done));
-    if (shared) shared->went_alone(bytes, shard_.now());
+    if (shared) shared->record_unshared_sync(bytes, shard_.now());
     shards_.block([sync = *std::move(sync), done = std::move(done), &shard = shard_]() mutable {
         const auto began = std::chrono::steady_clock::now();
         const auto status = sync.run();

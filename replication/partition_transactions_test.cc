@@ -1,4 +1,4 @@
-// What readers of committed records get, and when they are woken.
+// The records that read_committed consumers get, and when they are woken.
 #include <gmock/gmock.h>
 
 #include "replication/partition_fixture.h"
@@ -35,7 +35,7 @@ class PartitionTransactionsTest : public PartitionTest {
     }
 };
 
-TEST_F(PartitionTransactionsTest, AMarkerIsAnsweredOnceItIsSafe) {
+TEST_F(PartitionTransactionsTest, AMarkerIsAcknowledgedOnceItIsCommitted) {
     write(7, 0);
     end("end", 7, true);
     EXPECT_THAT(take_done(), IsEmpty());
@@ -92,8 +92,8 @@ TEST_F(PartitionTransactionsTest, CommittedReadersMayStopWaiting) {
     EXPECT_THAT(take_done(), ElementsAre("end=1-1"));
 }
 
-/// Or they would wait at an offset that is not there any more.
-TEST_F(PartitionTransactionsTest, ADeletionWakesWhoeverWaitsBelowIt) {
+/// Otherwise they would wait at an offset that no longer exists.
+TEST_F(PartitionTransactionsTest, ADeletionWakesReadersThatWaitBelowIt) {
     write(7, 0);
     append("a", 1);
     shards.settle();
@@ -108,7 +108,7 @@ TEST_F(PartitionTransactionsTest, ADeletionWakesWhoeverWaitsBelowIt) {
     EXPECT_EQ(read(1), (Seen{3, 3, 3, {{{7}, 0, 2}}}));
 }
 
-TEST_F(PartitionTransactionsTest, AnotherLeaderWakesAllAndGoesOn) {
+TEST_F(PartitionTransactionsTest, ANewEpochWakesAllReadersAndKeepsOpenTransactions) {
     write(7, 0);
     shards.settle();
     watch("w", 0, true);
@@ -120,7 +120,7 @@ TEST_F(PartitionTransactionsTest, AnotherLeaderWakesAllAndGoesOn) {
     EXPECT_EQ(read(0), (Seen{2, 2, 2, {}}));
 }
 
-TEST_F(PartitionTransactionsTest, AFollowerServesTheSame) {
+TEST_F(PartitionTransactionsTest, AFollowerServesCommittedReadsToo) {
     partition->assign(assigned(1, 1, {0, 1}, {1, 0}));
     shards.settle();
     const auto attach = peers.last<replica::Attach>();

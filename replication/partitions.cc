@@ -302,16 +302,16 @@ void Partitions::scrub(const ScrubOptions& options, Donors& donors) {
 
 void Partitions::clean(const CleaningOptions& options) { cleaning_->set_options(options); }
 
-CleaningFigures Partitions::cleaning() const { return cleaning_->figures(); }
+CleaningStats Partitions::cleaning() const { return cleaning_->stats(); }
 
 void Partitions::limit_set_aside(const set_aside::Options& options) {
     for (const auto& archive : archives_) archive->set_options(options);
 }
 
-set_aside::Figures Partitions::set_aside_figures() const {
-    set_aside::Figures out;
+set_aside::Stats Partitions::set_aside_stats() const {
+    set_aside::Stats out;
     for (const auto& archive : archives_) {
-        const auto one = archive->figures();
+        const auto one = archive->stats();
         out.bytes += one.bytes;
         out.committed_records += one.committed_records;
     }
@@ -349,11 +349,11 @@ base::Status Partitions::close() {
 
 base::Status Partitions::finish_removals() {
     for (size_t dir = 0; dir < log_dirs_.size(); ++dir) {
-        ASSIGN_OR_RETURN(const auto ids, stored_in(dir, Removals::doomed_suffix));
+        ASSIGN_OR_RETURN(const auto ids, stored_in(dir, Removals::deleted_suffix));
         std::vector<storage::Log::Place> doomed;
         for (const auto& id : ids)
             doomed.push_back(
-                place(id, dir, directory_name(id) + std::string(Removals::doomed_suffix)));
+                place(id, dir, directory_name(id) + std::string(Removals::deleted_suffix)));
         for (const auto& outcome : storage::destroy_logs(doomed)) RETURN_IF_ERROR(outcome);
     }
     return base::ok();

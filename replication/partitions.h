@@ -142,11 +142,11 @@ class Partitions {
     /// Compacts logs whose topics want it from now on, or as told last: see Cleaning. From any
     /// thread, as is the other.
     void clean(const CleaningOptions&);
-    CleaningFigures cleaning() const;
+    CleaningStats cleaning() const;
     /// Bounds the records that followers set aside: see set_aside::Files. From any thread, as is
     /// the other.
     void limit_set_aside(const set_aside::Options&);
-    set_aside::Figures set_aside_figures() const;
+    set_aside::Stats set_aside_stats() const;
     /// Brings what only a journal has on disk into the segments. From any thread.
     void write_back_soon();
     /// Closes all logs cleanly; blocks. Not from a shard.

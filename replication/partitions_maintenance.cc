@@ -1,4 +1,4 @@
-// What partitions do by the clock.
+// Periodic work on partitions.
 #include <algorithm>
 
 #include "absl/strings/numbers.h"
@@ -14,28 +14,28 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// Whoever waits for an answer of the controller, or of a leader, asks again after a second.
+/// A replica that is waiting for the controller or a leader retries after a second.
 constexpr milliseconds tick_interval{300};
-/// As in Kafka: a start has other things to do first.
+/// As in Kafka, this keeps retention out of the way of startup.
 constexpr milliseconds first_retention{30'000};
-/// What timers can count.
-constexpr milliseconds longest_interval = std::chrono::years(1);
+/// Keeps timers from overflowing.
+constexpr milliseconds max_retention_interval = std::chrono::years(1);
 
-/// What is done to all partitions of a shard may write to the store, and for thousands take a tenth
-/// of a second. So they take turns, between which requests are served.
-constexpr size_t least_in_a_turn = 32;
-constexpr size_t most_turns = 200;
-constexpr milliseconds between_turns{10};
+/// Visiting a partition may write to the store, so thousands take a tenth of a second. They are
+/// visited in batches, with requests served in between.
+constexpr size_t min_batch_size = 32;
+constexpr size_t max_batches = 200;
+constexpr milliseconds batch_pause{10};
 
-/// A row of the store: the trusted clock's time, as text. Stored now and then, so that a start
-/// finds out if the clock is far ahead of it.
+/// The store's row with the trusted clock's time, as text. It is written periodically, so that a
+/// restart can detect a clock that is far ahead.
 constexpr char clock_row[] = "broker/clock";
 constexpr base::TimestampMs store_clock_every_ms = 30'000;
-constexpr base::TimestampMs tell_clock_ahead_ms = 60'000;
+constexpr base::TimestampMs warn_clock_ahead_ms = 60'000;
 
 }  // namespace
 
-/// Before anything can read the clock: groups delete by it as soon as they are loaded.
+/// Must run before anything reads the clock: groups expire by it as soon as they are loaded.
 void Partitions::resume_clock() {
     base::TimestampMs known = 0;
     const auto stored = store_.get(clock_row);
@@ -44,7 +44,7 @@ void Partitions::resume_clock() {
 }
 
 void Partitions::maintain_every(milliseconds interval, milliseconds retention) {
-    retention = std::min(retention, longest_interval);
+    retention = std::min(retention, max_retention_interval);
     for (size_t i = 0; i < shards_.count(); ++i)
         shards_.at(i).post([this, i, interval, retention] {
             schedule_maintenance(i, interval);
@@ -55,27 +55,27 @@ void Partitions::maintain_every(milliseconds interval, milliseconds retention) {
 
 struct Partitions::Round {
     io::Shard& shard;
-    std::unique_ptr<io::Timer>& timer;  // whoever resets it ends the round
+    std::unique_ptr<io::Timer>& timer;  // resetting it cancels the round
     base::Function<void(Partition&)> visit;
     base::Function<void()> done;
     std::vector<base::TopicPartition> left = {};
-    size_t in_a_turn = 0;
+    size_t batch_size = 0;
 };
 
 void Partitions::begin_round(Round round) {
     for (const auto& [id, entry] : locals_[round.shard.index()]->entries) round.left.push_back(id);
-    round.in_a_turn = std::max(least_in_a_turn, round.left.size() / most_turns);
+    round.batch_size = std::max(min_batch_size, round.left.size() / max_batches);
     take_turn(std::move(round));
 }
 
 void Partitions::take_turn(Round round) {
-    for (size_t i = 0; i < round.in_a_turn && !round.left.empty(); ++i, round.left.pop_back())
+    for (size_t i = 0; i < round.batch_size && !round.left.empty(); ++i, round.left.pop_back())
         if (const auto found = find(round.left.back()); found.ok()) round.visit(**found);
     if (round.left.empty()) return round.done();
     auto& shard = round.shard;
     auto& timer = round.timer;
     timer = shard.after(
-        between_turns, [this, round = std::move(round)]() mutable { take_turn(std::move(round)); });
+        batch_pause, [this, round = std::move(round)]() mutable { take_turn(std::move(round)); });
 }
 
 void Partitions::schedule_maintenance(size_t shard, milliseconds interval) {
@@ -112,11 +112,11 @@ void Partitions::schedule_tick(size_t shard) {
     });
 }
 
-/// So that the high watermarks of a full log directory survive a power loss: see Partition::tick.
+/// Makes the high watermarks of a full log directory survive a power loss: see Partition::tick.
 void Partitions::sync_store_if_full() {
     if (std::ranges::none_of(shared_, [](const auto& dir) { return dir->full(); })) return;
     shards_.block([&store = store_] {
-        // A store that fails ends the process by itself.
+        // A store failure already terminates the process.
         store.write({}, storage::Store::Durability::synced).IgnoreError();
     });
 }
@@ -124,7 +124,7 @@ void Partitions::sync_store_if_full() {
 /// On the first shard.
 void Partitions::watch_clock(base::TimestampMs trusted) {
     const auto ahead = io::wall_clock() - trusted;
-    const bool jumped = ahead > tell_clock_ahead_ms;
+    const bool jumped = ahead > warn_clock_ahead_ms;
     if (std::exchange(clock_ahead_, jumped) != jumped) {
         if (jumped)
             spdlog::warn(

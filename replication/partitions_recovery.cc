@@ -48,7 +48,7 @@ bool Partitions::others_cover(const replica::Assignment& to, bool has_files) con
     const replica::Row& row = to.row;
     if (row.leader == replica::kNobody || row.leader == self_) return false;
     if (std::ranges::find(row.isr, self_) != row.isr.end()) return false;
-    // Without files there is nothing to give up, and min.insync.replicas may need this replica.
+    // Without files there is nothing to lose, and min.insync.replicas may need this replica.
     const auto others = std::ssize(row.replicas) - 1;
     return std::ssize(row.isr) >= to.min_isr || (!has_files && std::ssize(row.isr) == others);
 }

@@ -1,4 +1,4 @@
-// How the logs of a directory get onto its disk.
+// Sets up how the logs of each directory are synced.
 #include <absl/random/random.h>
 
 #include <algorithm>
@@ -13,19 +13,19 @@ namespace replication {
 
 namespace {
 
-/// Both other methods sync the whole file system, and have to be told what could not be written.
-storage::SyncMethod possible_method(storage::SyncMethod wanted, io::Disk& disk,
+/// The other two methods sync the whole file system, and need syncfs to report write failures.
+storage::SyncMethod possible_method(storage::SyncMethod configured, io::Disk& disk,
                                     const std::string& path) {
-    if (wanted == storage::SyncMethod::partition) return wanted;
+    if (configured == storage::SyncMethod::partition) return configured;
     const auto volume = disk.volume(path).status();
-    if (!absl::IsFailedPrecondition(volume)) return wanted;
+    if (!absl::IsFailedPrecondition(volume)) return configured;
     spdlog::warn(
         "log directory {}: log.sync.method has no effect, each partition syncs by itself: {}", path,
         base::message(volume));
     return storage::SyncMethod::partition;
 }
 
-/// Null where `method` needs none.
+/// Returns null if `method` needs no journal.
 base::Result<std::unique_ptr<storage::Journal>> replay_journal(const storage::Journal::Place& place,
                                                                storage::SyncMethod method) {
     if (method == storage::SyncMethod::journal) return storage::Journal::open(place);
@@ -38,15 +38,15 @@ base::Result<std::unique_ptr<storage::Journal>> replay_journal(const storage::Jo
 void Partitions::sync_by(storage::SyncMethod method, const BeforeJournal& before_journal,
                          const std::vector<std::string>& journaled) {
     sync_options_ = {method, before_journal, journaled};
-    // A file system tells of a failure once, and several of the directories may lie in it: after
-    // one, the logs of the others sync by themselves, too, and hear what concerns them.
-    bool sound = true;
+    // A file system reports a failure only once, and may hold several of the directories. After a
+    // failure, the logs of the remaining directories sync separately, so each sees its own errors.
+    bool healthy = true;
     for (size_t i = 0; i < log_dirs_.size(); ++i) {
         const auto started = start_syncs(i);
         if (!started.ok())
             spdlog::error("log directory {}: partitions are offline, no journal: {}", log_dirs_[i],
                           base::message(started));
-        sound = sound && started.ok() && sync_at_once(i);
+        healthy = healthy && started.ok() && sync_at_once(i);
     }
 }
 
@@ -63,8 +63,8 @@ base::Status Partitions::start_syncs(size_t log_dir) {
     return found.status();
 }
 
-/// Only when a log is opened for the second time: a replay for each of thousands would stall the
-/// start.
+/// Retries only on the second attempt to open a log: a replay for each of thousands of logs would
+/// stall startup.
 base::Status Partitions::retry_syncs(size_t log_dir, const base::TopicPartition& for_log) {
     if (syncs(log_dir).ready.ok()) return base::ok();
     const std::lock_guard lock(retry_mutex_);
@@ -90,7 +90,7 @@ base::Result<Partitions::Syncs> Partitions::open_syncs(size_t log_dir) {
     const storage::Journal::Place place{
         .directory = path,
         .logs = {&disk, &store_, directory_of},
-        .life = absl::BitGen()(),
+        .writer_id = absl::BitGen()(),
         .reserve_bytes = shared_[log_dir]->reserve_bytes(),
         .before_used = [before = sync_options_.before_journal, path] { return before(path); },
         .was_used = std::ranges::count(sync_options_.journaled, path) > 0,
@@ -108,23 +108,24 @@ base::Result<Partitions::Syncs> Partitions::open_syncs(size_t log_dir) {
     RETURN_IF_ERROR(journal.status());
     Syncs out;
     out.journal = journal->get();
-    std::unique_ptr<storage::SharedSync> way = *std::move(journal);
+    std::unique_ptr<storage::SharedSync> shared_sync = *std::move(journal);
     if (method == storage::SyncMethod::filesystem) {
-        ASSIGN_OR_RETURN(way, storage::sync_by_volume(disk, path));
+        ASSIGN_OR_RETURN(shared_sync, storage::sync_by_volume(disk, path));
     }
-    if (way) out.queue = std::make_shared<SyncQueue>(shards_, shared_[log_dir], std::move(way));
+    if (shared_sync)
+        out.queue = std::make_shared<SyncQueue>(shards_, shared_[log_dir], std::move(shared_sync));
     return out;
 }
 
-/// Each log that is opened after a crash syncs what it finds, several times. For thousands one sync
-/// of all is far cheaper; for few it may be dearer, as it has to write what others have left, too.
-/// False if that failed.
+/// After a crash, each log syncs its files several times as it is opened. For thousands of logs one
+/// syncfs is far cheaper; for a few it may cost more, as it also writes unrelated dirty data.
+/// Returns false if the sync failed.
 bool Partitions::sync_at_once(size_t log_dir) {
     constexpr size_t many = 500;
     const std::string& path = log_dirs_[log_dir];
     const auto names = disk_.list(path);
     if (!names.ok() || names->size() < many) return true;
-    // Not as the directory's own disk sees it: what failed may be somebody else's file.
+    // Bypasses the directory's own disk view: the failure may concern an unrelated file.
     const auto volume = disk_.volume(path);
     if (!volume.ok()) return true;
     const bool done =
@@ -141,7 +142,7 @@ void Partitions::write_back_soon() {
 void Partitions::write_back() {
     for (size_t i = 0; i < log_dirs_.size(); ++i)
         if (const auto queue = syncs(i).queue)
-            queue->write_back().IgnoreError();  // its close() tells
+            queue->write_back().IgnoreError();  // close() reports the error
 }
 
 base::Status Partitions::close_syncs() {

@@ -71,7 +71,7 @@ TEST_F(PartitionsTest, OldRecordsCanBeReadUntilRetentionIsDue) {
     EXPECT_EQ(partition().log().start(), 2);
 }
 
-TEST_F(PartitionsTest, AShortIntervalIsShortFromTheStart) {
+TEST_F(PartitionsTest, AShortIntervalAlsoAppliesToTheFirstCheck) {
     maintain(seconds(2));
     pass(seconds(1));
     EXPECT_EQ(partition().log().start(), 0);
@@ -79,7 +79,7 @@ TEST_F(PartitionsTest, AShortIntervalIsShortFromTheStart) {
     EXPECT_EQ(partition().log().start(), 1);
 }
 
-TEST_F(PartitionsTest, TheLongestIntervalIsNoneAtAll) {
+TEST_F(PartitionsTest, TheMaxIntervalDisablesLaterChecks) {
     maintain(milliseconds::max());
     pass(seconds(60));
     EXPECT_EQ(partition().log().start(), 1);
@@ -88,7 +88,7 @@ TEST_F(PartitionsTest, TheLongestIntervalIsNoneAtAll) {
     EXPECT_EQ(partition().log().start(), 1);
 }
 
-TEST_F(PartitionsTest, ManyPartitionsTakeTurnsAndSomeMayGoMeanwhile) {
+TEST_F(PartitionsTest, PartitionsAreVisitedInBatchesAndMayBeRemovedMeanwhile) {
     constexpr int many = 100;
     for (int index = 1; index <= many; ++index) {
         partitions.open({kId.topic, index}, settings, replication::testing::led_alone(0),
@@ -115,13 +115,12 @@ TEST_F(PartitionsTest, ManyPartitionsTakeTurnsAndSomeMayGoMeanwhile) {
     shards.settle();
 }
 
-TEST_F(PartitionsTest, ItsLogIsCalledByTheTopicsName) {
+TEST_F(PartitionsTest, ALogIsNamedAfterItsTopic) {
     EXPECT_EQ(partition().log().name(), "orders-0");
 }
 
-/// Whose file system can't be synced as a whole if a test wants it so, and that may have less space
-/// than it says.
-struct OddDisk final : io::MemoryDisk {
+/// A disk that may overstate its free space, and on which a test can disable syncfs.
+struct UnreliableDisk final : io::MemoryDisk {
     base::Result<std::unique_ptr<io::Volume>> volume(const std::string& path) override {
         if (!has_volumes) return base::precondition(path + ": syncfs reports no failures");
         return MemoryDisk::volume(path);
@@ -135,7 +134,7 @@ class SyncMethodTest : public ::testing::Test {
     SyncMethodTest() { EXPECT_TRUE(disk.make_directories("/data").ok()); }
     ~SyncMethodTest() override { end(); }
 
-    /// A broker with one partition, in the place of the one before.
+    /// Replaces the broker with a new one that has one partition.
     void start(storage::SyncMethod method) {
         end();
         partitions = std::make_unique<Partitions>(shards, disk, store, replication::testing::kSelf,
@@ -155,7 +154,7 @@ class SyncMethodTest : public ::testing::Test {
         if (const auto found = partitions->find(kId); found.ok()) (*found)->abandon();
         partitions.reset();
     }
-    /// Whether a record is acknowledged.
+    /// Appends a record, and returns whether it was acknowledged.
     bool append() {
         const auto found = partitions->find(kId);
         if (!found.ok()) return false;
@@ -175,13 +174,13 @@ class SyncMethodTest : public ::testing::Test {
     Partitions::Settings settings;
     bool acknowledged = false;
     int epoch = 0;
-    OddDisk disk;
+    UnreliableDisk disk;
     storage::MemoryStore store;
     io::FakeShards shards;
     std::unique_ptr<Partitions> partitions;
 };
 
-TEST_F(SyncMethodTest, WhereASyncOfAllTellsOfNoFailuresEachPartitionSyncsByItself) {
+TEST_F(SyncMethodTest, WithoutAReliableSyncfsPartitionsSyncSeparately) {
     disk.has_volumes = false;
     for (const auto method : {storage::SyncMethod::filesystem, storage::SyncMethod::journal}) {
         start(method);
@@ -192,8 +191,8 @@ TEST_F(SyncMethodTest, WhereASyncOfAllTellsOfNoFailuresEachPartitionSyncsByItsel
     }
 }
 
-/// Others may take what was free a moment ago.
-TEST_F(SyncMethodTest, ADiskThatFillsUpWhileTheJournalIsMadeGoesOnWithoutOne) {
+/// Other processes may use up space that was free a moment ago.
+TEST_F(SyncMethodTest, ADiskThatFillsUpWhileTheJournalIsCreatedRunsWithoutOne) {
     disk.set_capacity(3 << 19);
     start(storage::SyncMethod::journal);
     for (int i = 0; i < kManySyncs; ++i) ASSERT_TRUE(append());
@@ -202,7 +201,7 @@ TEST_F(SyncMethodTest, ADiskThatFillsUpWhileTheJournalIsMadeGoesOnWithoutOne) {
     EXPECT_TRUE(append());
 }
 
-TEST_F(SyncMethodTest, AJournalIsThereFromManySyncsASecond) {
+TEST_F(SyncMethodTest, AHighSyncRateCreatesTheJournal) {
     std::vector<std::string> marked;
     before_journal = [&](const std::string& log_dir) {
         EXPECT_FALSE(disk.exists("/data/journal"));
@@ -250,7 +249,7 @@ class DamagedLogTest : public SyncMethodTest {
         for (int i = 0; i < records; ++i) ASSERT_TRUE(append());
         end();
     }
-    /// Null: it is offline.
+    /// Returns null if the log is offline.
     const storage::Log* open_with(const replica::Assignment& to) {
         partitions->open(kId, settings, to, [](const base::Status&) {});
         shards.settle();
@@ -260,7 +259,7 @@ class DamagedLogTest : public SyncMethodTest {
     static replica::Assignment in_sync(const std::vector<int>& isr, int min_isr = 2) {
         return replication::testing::assigned(9, 9, {0, 1, 2}, isr, min_isr);
     }
-    /// The second frame of the second side has later ones behind it.
+    /// Damages the second frame of the second side, which has later frames after it.
     void damage_journal() { disk.flip_bit("/data/journal", (32 << 20) + 4096 + 100, 0); }
 
     const std::string directory = "/data/" + kId.topic.to_string() + ".0";
@@ -350,7 +349,7 @@ TEST_F(DamagedLogTest, AReplayThatFindsTheDiskFullIsRetried) {
     EXPECT_TRUE(append());
 }
 
-/// With so many that a start syncs the whole disk before it opens the first log.
+/// Has so many logs that startup syncs the whole disk before it opens the first.
 class ManyLogsTest : public SyncMethodTest {
   protected:
     ManyLogsTest() {
@@ -361,7 +360,7 @@ class ManyLogsTest : public SyncMethodTest {
     }
 };
 
-TEST_F(ManyLogsTest, ASyncThatFailsForAllIsLeftToEachLog) {
+TEST_F(ManyLogsTest, AfterAFailedSyncfsEachLogSyncsItself) {
     disk.fail(io::MemoryDisk::Operation::sync_volume);
     start(storage::SyncMethod::partition);
     EXPECT_FALSE(partitions->fenced(0)) << "it may have been of a file that is not ours";
@@ -399,10 +398,10 @@ TEST_F(ManyLogsTest, APartitionThatCouldNotBeDeletedIsSyncedWhenItComesBack) {
     }
 }
 
-/// In a process of its own, as the clock is the process's.
-TEST(PartitionsDeathTest, TheClockGoesOnFromTheTimeStored) {
+/// Runs in a separate process, as the clock is global.
+TEST(PartitionsDeathTest, TheClockResumesFromTheStoredTime) {
     GTEST_FLAG_SET(death_test_style, "threadsafe");
-    const auto look = [] {
+    const auto restart = [] {
         io::MemoryDisk disk;
         storage::MemoryStore store;
         io::FakeShards shards;
@@ -412,7 +411,7 @@ TEST(PartitionsDeathTest, TheClockGoesOnFromTheTimeStored) {
         const Partitions partitions{shards, disk, store, replication::testing::kSelf, {"/data"}};
         std::_Exit(io::trusted_clock() < io::wall_clock() - day ? 0 : 1);
     };
-    EXPECT_EXIT(look(), ::testing::ExitedWithCode(0), "");
+    EXPECT_EXIT(restart(), ::testing::ExitedWithCode(0), "");
 }
 
 }  // namespace

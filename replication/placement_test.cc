@@ -20,7 +20,7 @@ TEST(Placement, ChoosesTheDirectoryWithTheFewestPartitions) {
     EXPECT_EQ(placement.choose(placed(5), dirs), 1u);
 }
 
-TEST(Placement, SparesFullAndFailedDirectories) {
+TEST(Placement, AvoidsFullAndFailedDirectories) {
     Placement placement(3);
     std::array<Placement::Candidate, 3> dirs{{{.failed = true}, {.full = true}, {}}};
     for (int32_t i = 0; i < 3; ++i) EXPECT_EQ(placement.choose(placed(i), dirs), 2u);

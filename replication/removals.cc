@@ -12,8 +12,8 @@ namespace {
 
 using Place = storage::Log::Place;
 
-Place doomed(Place place) {
-    place.directory += Removals::doomed_suffix;
+Place deleted_place(Place place) {
+    place.directory += Removals::deleted_suffix;
     return place;
 }
 
@@ -32,21 +32,21 @@ void Removals::run_soon() {
     shards_.block([self = shared_from_this()] { self->run(); });
 }
 
-std::vector<Removals::Removal> Removals::take() {
+std::vector<Removals::Removal> Removals::take_group() {
     const std::lock_guard lock(mutex_);
     std::vector<Removal> group;
-    for (; !waiting_.empty() && group.size() < most_together; waiting_.pop_front())
+    for (; !waiting_.empty() && group.size() < max_group_size; waiting_.pop_front())
         group.push_back(std::move(waiting_.front()));
     return group;
 }
 
-bool Removals::go_on() {
+bool Removals::keep_running() {
     const std::lock_guard lock(mutex_);
     return running_ = !waiting_.empty();
 }
 
 void Removals::run() {
-    auto group = take();
+    auto group = take_group();
     std::vector<Place> places;
     for (auto& one : group) {
         one.partition.reset();
@@ -54,11 +54,11 @@ void Removals::run() {
     }
     const auto outcomes = remove_now(places);
     for (size_t i = 0; i < group.size(); ++i) group[i].done(outcomes[i]);
-    if (go_on()) run_soon();
+    if (keep_running()) run_soon();
 }
 
-/// Renames their directories, and syncs that.
-std::vector<base::Status> Removals::doom(std::span<const Place> places) {
+/// Renames the directories durably.
+std::vector<base::Status> Removals::rename_all(std::span<const Place> places) {
     io::Disk& disk = dir_->disk();
     std::vector<base::Status> out(places.size());
     bool any = false;
@@ -67,7 +67,7 @@ std::vector<base::Status> Removals::doom(std::span<const Place> places) {
         if (disk.exists(aside)) out[i] = disk.remove_all(aside);
         // A log without records has no directory.
         if (!out[i].ok() || !disk.exists(places[i].directory)) continue;
-        out[i] = disk.rename(places[i].directory, doomed(places[i]).directory);
+        out[i] = disk.rename(places[i].directory, deleted_place(places[i]).directory);
         any = any || out[i].ok();
     }
     const base::Status synced = any ? disk.sync_directory(dir_->path()) : base::ok();
@@ -76,15 +76,15 @@ std::vector<base::Status> Removals::doom(std::span<const Place> places) {
 }
 
 std::vector<base::Status> Removals::remove_now(std::span<const Place> places) {
-    auto out = doom(places);
+    auto out = rename_all(places);
     std::vector<Place> renamed;
     for (size_t i = 0; i < places.size(); ++i)
-        if (out[i].ok()) renamed.push_back(doomed(places[i]));
+        if (out[i].ok()) renamed.push_back(deleted_place(places[i]));
     const auto destroyed = storage::destroy_logs(renamed);
     for (size_t i = 0, next = 0; i < places.size(); ++i) {
         if (out[i].ok()) out[i] = destroyed[next++];
         if (out[i].ok()) continue;
-        // The partition may come back, and find what this process has written and not synced.
+        // The partition may be reopened, and find data that this process has not synced.
         dir_->set_synced(false);
         spdlog::error("failed to delete {}: {}", places[i].directory, base::message(out[i]));
     }

@@ -16,22 +16,20 @@
 
 namespace replication {
 
-/// Deletes partitions of one log directory for good. However many there are, and however long the
-/// disk takes, that keeps one thread of the pool busy: the others are there for the syncs that
-/// producers wait for. Those that have gathered go together, and share their syncs. Callable from
-/// any thread.
+/// Permanently deletes partitions of one log directory. It uses at most one pool thread, however
+/// many partitions there are and however slow the disk is, which leaves the others for the syncs
+/// that producers wait for. Queued removals run as a group and share their syncs. Thread-safe.
 class Removals : public std::enable_shared_from_this<Removals> {
   public:
-    /// What a partition's directory ends with from when it is to go: what a crash leaves half
-    /// deleted is never taken for a partition.
-    static constexpr std::string_view doomed_suffix = ".deleted";
-    /// As many go together.
-    static constexpr size_t most_together = 1000;
+    /// A partition's directory gets this suffix before it is deleted, so that one left half-deleted
+    /// by a crash is never mistaken for a partition.
+    static constexpr std::string_view deleted_suffix = ".deleted";
+    static constexpr size_t max_group_size = 1000;
 
     struct Removal {
         storage::Log::Place place;
-        std::unique_ptr<Partition> partition;            // abandoned; null: it was offline
-        base::Function<void(const base::Status&)> done;  // on the pool
+        std::unique_ptr<Partition> partition;            // abandoned; null if it was offline
+        base::Function<void(const base::Status&)> done;  // runs on the pool
     };
 
     /// The shards must outlive the work on their pool.
@@ -39,21 +37,21 @@ class Removals : public std::enable_shared_from_this<Removals> {
         : shards_(shards), dir_(std::move(dir)) {}
 
     void add(Removal);
-    /// Of logs that are not open, at once; the outcome of each. Failures are logged. Blocks.
+    /// Synchronously removes closed logs, and returns a status for each. Logs failures. Blocks.
     std::vector<base::Status> remove_now(std::span<const storage::Log::Place>);
 
   private:
     void run_soon();
-    /// One group, so that others who use the pool have their turn.
+    /// Runs only one group, so that other work on the pool is not starved.
     void run();
-    std::vector<Removal> take();
-    /// Whether more has gathered. If not, the next add() begins anew.
-    bool go_on();
-    std::vector<base::Status> doom(std::span<const storage::Log::Place>);
+    std::vector<Removal> take_group();
+    /// Returns whether more is queued. If not, the next add() schedules a run.
+    bool keep_running();
+    std::vector<base::Status> rename_all(std::span<const storage::Log::Place>);
 
     io::Shards& shards_;
     const std::shared_ptr<LogDir> dir_;
-    std::mutex mutex_;  // the partitions of all shards wait in one line
+    std::mutex mutex_;  // the partitions of all shards share one queue
     std::deque<Removal> waiting_;
     bool running_ = false;
 };

@@ -30,7 +30,7 @@ class RemovalsTest : public ::testing::Test {
     static std::string name(int index) {
         return kId.topic.to_string() + "." + std::to_string(index);
     }
-    /// So many partitions, with a record each.
+    /// Opens `count` partitions with one record each.
     void open(int count) {
         for (; opened < count; ++opened) {
             partitions.open(id(opened), {}, testing::led_alone(0), [](const base::Status&) {});
@@ -47,7 +47,7 @@ class RemovalsTest : public ::testing::Test {
             acknowledged += done.ok();
         });
     }
-    /// The first so many. The pool has not begun with them.
+    /// Queues the removal of the first `count` partitions, without running the pool.
     void remove(int count) {
         for (int index = 0; index < count; ++index)
             partitions.remove(id(index), [this, index](const base::Status& status) {
@@ -65,7 +65,7 @@ class RemovalsTest : public ::testing::Test {
     Partitions partitions{shards, disk, store, testing::kSelf, {"/data"}};
 };
 
-TEST_F(RemovalsTest, ManyTakeOneThreadAndTheSyncsOfOne) {
+TEST_F(RemovalsTest, ManyShareOneThreadAndOneSync) {
     open(50);
     const auto syncs = disk.count(Operation::sync_directory), writes = store.writes();
     remove(50);
@@ -78,7 +78,7 @@ TEST_F(RemovalsTest, ManyTakeOneThreadAndTheSyncsOfOne) {
 }
 
 TEST_F(RemovalsTest, AProducerWaitsForOneGroupAtMost) {
-    constexpr int many = Removals::most_together + 1;
+    constexpr int many = Removals::max_group_size + 1;
     open(many + 1);
     remove(many);
     acknowledged = 0;
@@ -87,12 +87,12 @@ TEST_F(RemovalsTest, AProducerWaitsForOneGroupAtMost) {
     shards.run_one_blocking();
     shards.run_posted();
     EXPECT_EQ(acknowledged, 1);
-    EXPECT_EQ(removed.size(), Removals::most_together);
+    EXPECT_EQ(removed.size(), Removals::max_group_size);
     shards.settle();
     EXPECT_THAT(*disk.list("/data"), ElementsAre(name(many)));
 }
 
-TEST_F(RemovalsTest, OneThatCantBeRenamedStaysWholeAndTheOthersGo) {
+TEST_F(RemovalsTest, AFailedRenameKeepsOnlyThatPartition) {
     open(3);
     disk.fail(Operation::rename, 1, 1, name(1));
     remove(3);
@@ -105,7 +105,7 @@ TEST_F(RemovalsTest, OneThatCantBeRenamedStaysWholeAndTheOthersGo) {
     EXPECT_EQ((*partitions.find(id(1)))->log().end(), 1);
 }
 
-TEST_F(RemovalsTest, OneWhoseFilesStayIsLeftToTheNextStart) {
+TEST_F(RemovalsTest, AFailedFileRemovalIsFinishedAtTheNextStart) {
     open(3);
     disk.fail(Operation::remove, 1, 100, name(1));
     remove(3);
@@ -117,7 +117,7 @@ TEST_F(RemovalsTest, OneWhoseFilesStayIsLeftToTheNextStart) {
     EXPECT_THAT(*disk.list("/data"), IsEmpty());
 }
 
-TEST_F(RemovalsTest, NoFileGoesBeforeTheNewNamesAreOnDisk) {
+TEST_F(RemovalsTest, NoFileIsRemovedBeforeTheRenamesAreDurable) {
     open(2);
     disk.fail(Operation::sync_directory);
     const auto before = disk.count(Operation::remove);
@@ -127,7 +127,7 @@ TEST_F(RemovalsTest, NoFileGoesBeforeTheNewNamesAreOnDisk) {
     EXPECT_EQ(disk.count(Operation::remove), before);
 }
 
-TEST_F(RemovalsTest, NoDirectoryGoesBeforeItsRows) {
+TEST_F(RemovalsTest, NoDirectoryIsRemovedBeforeItsRows) {
     open(2);
     store.fail_write();
     remove(2);

@@ -5,28 +5,29 @@
 
 namespace replication {
 
-/// How far apart the groups of a SyncQueue begin. Each wakes threads of this broker, and of others
-/// that hear of it. While threads wait for a processor, fewer and larger groups are quicker; while
-/// they do not, a pause is only latency. From any thread.
+/// Chooses the interval between the groups of a SyncQueue. Each group wakes threads on this broker
+/// and on its peers. While threads wait for a CPU, fewer and larger groups are faster; otherwise a
+/// pause only adds latency. Thread-safe.
 class SyncPace {
   public:
-    static constexpr std::chrono::microseconds slowest{1000};
+    static constexpr std::chrono::microseconds max_interval{1000};
 
-    /// A shard has heard of a group's end so long after it. Of two at once one may not count.
-    void heard_after(std::chrono::microseconds delay) {
-        const auto usual = usual_.load(std::memory_order_relaxed);
-        usual_.store(usual + (std::min(delay, 2 * slowest) - usual) / kRemembered,
-                     std::memory_order_relaxed);
+    /// Records how long a group's completion took to reach a shard. Concurrent samples may be lost.
+    void record_delay(std::chrono::microseconds delay) {
+        const auto average = average_delay_.load(std::memory_order_relaxed);
+        average_delay_.store(average + (std::min(delay, 2 * max_interval) - average) / window,
+                             std::memory_order_relaxed);
     }
     std::chrono::microseconds interval() const {
-        return std::min(kDelays * usual_.load(std::memory_order_relaxed), slowest);
+        return std::min(delays_per_interval * average_delay_.load(std::memory_order_relaxed),
+                        max_interval);
     }
 
   private:
-    static constexpr int kRemembered = 16;  // groups, about
-    static constexpr int kDelays = 3;       // of an interval: fewer than a record meets anyway
+    static constexpr int window = 16;              // of the moving average, in groups
+    static constexpr int delays_per_interval = 3;  // fewer than a record incurs anyway
 
-    std::atomic<std::chrono::microseconds> usual_{};
+    std::atomic<std::chrono::microseconds> average_delay_{};
 };
 
 }  // namespace replication

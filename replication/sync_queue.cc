@@ -10,19 +10,19 @@ namespace replication {
 
 namespace {
 
-// Of syncs that a partition carries out by itself. Below that nobody would notice the difference.
-constexpr int many_a_second = 100;
+// The rate of unshared syncs below which sharing makes no noticeable difference.
+constexpr int min_syncs_per_second = 100;
 constexpr base::InstantMs second_ms = 1000;
-constexpr base::InstantMs prepare_again_ms = 60'000;
+constexpr base::InstantMs prepare_retry_ms = 60'000;
 
 std::chrono::microseconds since(std::chrono::steady_clock::time_point then) {
     return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() -
                                                                  then);
 }
 
-/// All from there on.
+/// Removes and returns the elements from index `from` on.
 template <class T>
-std::vector<T> take_end(std::vector<T>& all, size_t from) {
+std::vector<T> split_off(std::vector<T>& all, size_t from) {
     const auto first = all.begin() + static_cast<ptrdiff_t>(from);
     std::vector<T> out(std::make_move_iterator(first), std::make_move_iterator(all.end()));
     all.erase(first, all.end());
@@ -41,26 +41,26 @@ void SyncQueue::add(io::Shard& shard, storage::Sync sync, Done done) {
     run_soon();
 }
 
-void SyncQueue::went_alone(uint64_t bytes, base::InstantMs now) {
-    if (!way_->would_take(bytes)) return;
+void SyncQueue::record_unshared_sync(uint64_t bytes, base::InstantMs now) {
+    if (!shared_sync_->would_accept(bytes)) return;
     {
         const std::lock_guard lock(mutex_);
-        if (now - alone_since_ >= second_ms) {
-            alone_since_ = now;
-            alone_ = 0;
+        if (now - unshared_since_ >= second_ms) {
+            unshared_since_ = now;
+            unshared_syncs_ = 0;
         }
-        if (++alone_ < many_a_second || now < prepare_from_) return;
-        prepare_from_ = now + prepare_again_ms;
+        if (++unshared_syncs_ < min_syncs_per_second || now < prepare_from_) return;
+        prepare_from_ = now + prepare_retry_ms;
     }
     shards_.block([self = shared_from_this()] { self->prepare(); });
 }
 
 void SyncQueue::prepare() {
-    const auto done = way_->prepare();
+    const auto done = shared_sync_->prepare();
     if (done.ok()) {
         spdlog::info("log directory {}: partitions share a journal now, as many sync at a time",
                      dir_->path());
-    } else if (!absl::IsFailedPrecondition(done)) {  // that says that it was closed
+    } else if (!absl::IsFailedPrecondition(done)) {  // which means that it was closed
         spdlog::warn("log directory {}: no journal, each partition syncs by itself: {}",
                      dir_->path(), base::message(done));
     }
@@ -70,82 +70,83 @@ void SyncQueue::run_soon() {
     shards_.block([self = shared_from_this()] { self->run(); });
 }
 
-SyncQueue::Group SyncQueue::take() {
+SyncQueue::Group SyncQueue::take_group() {
     const std::lock_guard lock(mutex_);
     return std::exchange(waiting_, {});
 }
 
 SyncQueue::Group SyncQueue::take_part(Group& group) const {
-    const size_t rest = group.syncs.size() - way_->together(group.syncs);
+    const size_t rest = group.syncs.size() - shared_sync_->group_size(group.syncs);
     if (rest == 0) return std::exchange(group, {});
-    return {take_end(group.syncs, rest), take_end(group.waiting, rest)};
+    return {split_off(group.syncs, rest), split_off(group.waiting, rest)};
 }
 
-bool SyncQueue::go_on() {
+bool SyncQueue::keep_running() {
     const std::lock_guard lock(mutex_);
     return running_ = !waiting_.syncs.empty();
 }
 
-/// A journal has failed for all also where its disk has not: it lacked space to write over itself,
-/// or read back other records than were appended.
-base::Status SyncQueue::carry_out(std::span<storage::Sync> syncs) {
+/// A journal's failure fences the directory even if the disk is fine: the journal had no space to
+/// overwrite itself, or read back different records than were appended.
+base::Status SyncQueue::run_syncs(std::span<storage::Sync> syncs) {
     const LogDir::Syncing syncing(*dir_);
-    auto outcome = way_->run(syncs);
+    auto outcome = shared_sync_->run(syncs);
     if (absl::IsUnavailable(outcome)) dir_->fence(outcome);
     return outcome;
 }
 
-/// The smallest group takes a block of a journal, so fewer of them make its room last.
+/// Even the smallest group takes a journal block, so fewer groups make the space last longer.
 std::chrono::microseconds SyncQueue::interval() const {
-    return writing_back_ && way_->crowded() ? SyncPace::slowest : pace_->interval();
+    return writing_back_ && shared_sync_->is_crowded() ? SyncPace::max_interval : pace_->interval();
 }
 
 void SyncQueue::run() {
-    std::this_thread::sleep_until(began_ + interval());
-    Group group = take();
-    began_ = Clock::now();
+    std::this_thread::sleep_until(started_at_ + interval());
+    Group group = take_group();
+    started_at_ = Clock::now();
     while (!group.syncs.empty()) {
         Group part = take_part(group);
-        const auto began = Clock::now();
-        const auto outcome = carry_out(part.syncs);
-        const auto took = since(began);
-        if (group.syncs.empty() && go_on()) run_soon();
-        tell(std::move(part), outcome, took);
-        if (way_->wants_write_back()) write_back_soon();
+        const auto start = Clock::now();
+        const auto outcome = run_syncs(part.syncs);
+        const auto elapsed = since(start);
+        if (group.syncs.empty() && keep_running()) run_soon();
+        complete(std::move(part), outcome, elapsed);
+        if (shared_sync_->wants_write_back()) write_back_soon();
     }
 }
 
-/// Each shard once, however many of its partitions have waited.
-void SyncQueue::tell(Group group, const base::Status& outcome, std::chrono::microseconds took) {
+/// Posts once to each shard, however many of its partitions were waiting.
+void SyncQueue::complete(Group group, const base::Status& outcome,
+                         std::chrono::microseconds elapsed) {
     struct Done {
         storage::Sync sync;
-        SyncQueue::Done tell;
+        SyncQueue::Done complete;
     };
     absl::flat_hash_map<io::Shard*, std::vector<Done>> by_shard;
     for (size_t i = 0; i < group.syncs.size(); ++i)
         by_shard[group.waiting[i].shard].push_back(
             {std::move(group.syncs[i]), std::move(group.waiting[i].done)});
     for (auto& [shard, all] : by_shard)
-        shard->post(
-            [pace = pace_, all = std::move(all), outcome, took, told = Clock::now()]() mutable {
-                pace->heard_after(since(told));
-                for (auto& done : all) done.tell(std::move(done.sync), outcome, took);
-            });
+        shard->post([pace = pace_, all = std::move(all), outcome, elapsed,
+                     posted_at = Clock::now()]() mutable {
+            pace->record_delay(since(posted_at));
+            for (auto& done : all) done.complete(std::move(done.sync), outcome, elapsed);
+        });
 }
 
 void SyncQueue::write_back_soon() {
-    write_back_wanted_ = true;
+    write_back_requested_ = true;
     if (!writing_back_.exchange(true))
-        shards_.block([self = shared_from_this()] { self->write_back_while_wanted(); });
+        shards_.block([self = shared_from_this()] { self->run_write_backs(); });
 }
 
-/// Whoever syncs next is told if it fails.
-void SyncQueue::write_back_while_wanted() {
+/// The next sync reports a failure.
+void SyncQueue::run_write_backs() {
     do {
-        while (write_back_wanted_.exchange(false)) way_->write_back().IgnoreError();
+        while (write_back_requested_.exchange(false)) shared_sync_->write_back().IgnoreError();
         writing_back_ = false;
-        // It may have been asked for in between, by who found this thread at work.
-    } while (write_back_wanted_ && !writing_back_.exchange(true));
+        // A request may have arrived meanwhile from a caller that saw this thread still running.
+    } while (write_back_requested_ && !writing_back_.exchange(true));
 }
 
 }  // namespace replication

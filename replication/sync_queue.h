@@ -17,34 +17,34 @@
 
 namespace replication {
 
-/// The syncs of one log directory that are carried out together: while one group of them is out,
-/// the next gathers. Callable from any shard.
+/// Group commit for one log directory: while one group of syncs runs, the next one collects.
+/// Callable from any shard.
 ///
-/// A group may have to go in parts, each of which is told once it is done: where a journal is full,
-/// its partitions sync one after the other, and together they may take seconds.
+/// A group may be split into parts, each of which completes as soon as it is done. With a full
+/// journal, partitions sync one at a time, which may take seconds in total.
 class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
   public:
-    /// Gets the sync back, its outcome, and how long the group's took.
+    /// Receives the sync, its result, and the time its group took.
     using Done =
         base::Function<void(storage::Sync, const base::Status&, std::chrono::microseconds)>;
 
     /// The shards must outlive the work on their pool.
     SyncQueue(io::Shards& shards, std::shared_ptr<LogDir> dir,
-              std::unique_ptr<storage::SharedSync> way)
-        : shards_(shards), dir_(std::move(dir)), way_(std::move(way)) {}
+              std::unique_ptr<storage::SharedSync> shared_sync)
+        : shards_(shards), dir_(std::move(dir)), shared_sync_(std::move(shared_sync)) {}
 
-    bool takes(const storage::Sync& sync) const { return way_->takes(sync); }
+    bool accepts(const storage::Sync& sync) const { return shared_sync_->accepts(sync); }
     /// `done` runs on that shard.
     void add(io::Shard&, storage::Sync, Done done);
-    /// A partition syncs so many bytes by itself. Where many do, it is made ready to take them.
-    void went_alone(uint64_t bytes, base::InstantMs now);
-    /// Now and then, as logs are compacted and checked only where they were written back. That may
-    /// take long, so one thread of the pool does it, however often it is asked for.
+    /// Reports a sync that ran outside the queue. Many of these trigger SharedSync::prepare().
+    void record_unshared_sync(uint64_t bytes, base::InstantMs now);
+    /// Call periodically, as logs are compacted and scrubbed only where they were written back. A
+    /// write-back may be slow, so it uses one pool thread, however often it is requested.
     void write_back_soon();
-    /// Before the logs are closed, which need no syncs of their own then. Blocks.
-    base::Status write_back() { return way_->write_back_now(); }
-    /// Once all logs are closed. Blocks.
-    base::Status close() { return way_->close(); }
+    /// Call before closing the logs, which then need no individual syncs. Blocks.
+    base::Status write_back() { return shared_sync_->write_back_now(); }
+    /// Call after all logs are closed. Blocks.
+    base::Status close() { return shared_sync_->close(); }
 
   private:
     using Clock = std::chrono::steady_clock;
@@ -54,36 +54,36 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     };
     struct Group {
         std::vector<storage::Sync> syncs;
-        std::vector<Waiting> waiting;  // for each
+        std::vector<Waiting> waiting;  // parallel to `syncs`
     };
 
-    /// One group, so that others who use the pool have their turn.
+    /// Runs only one group, so that other work on the pool is not starved.
     void run();
     void run_soon();
     std::chrono::microseconds interval() const;
     void prepare();
-    void write_back_while_wanted();
-    base::Status carry_out(std::span<storage::Sync>);
-    void tell(Group, const base::Status&, std::chrono::microseconds took);
-    Group take();
-    /// The part of the group that goes next.
+    void run_write_backs();
+    base::Status run_syncs(std::span<storage::Sync>);
+    void complete(Group, const base::Status&, std::chrono::microseconds elapsed);
+    Group take_group();
+    /// Removes and returns the part of the group to run next.
     Group take_part(Group&) const;
-    /// Whether more has gathered. If not, the next add() begins anew.
-    bool go_on();
+    /// Returns whether more is queued. If not, the next add() schedules a run.
+    bool keep_running();
 
     io::Shards& shards_;
     const std::shared_ptr<LogDir> dir_;
-    const std::unique_ptr<storage::SharedSync> way_;
-    std::mutex mutex_;  // the partitions of all shards wait in one group
+    const std::unique_ptr<storage::SharedSync> shared_sync_;
+    std::mutex mutex_;  // the partitions of all shards share one group
     Group waiting_;
     bool running_ = false;
     const std::shared_ptr<SyncPace> pace_ = std::make_shared<SyncPace>();
-    Clock::time_point began_;  // the last group; of who runs one
-    std::atomic<bool> write_back_wanted_ = false;
+    Clock::time_point started_at_;  // of the last group; used only by run()
+    std::atomic<bool> write_back_requested_ = false;
     std::atomic<bool> writing_back_ = false;
-    // Of those that went alone.
-    int alone_ = 0;
-    base::InstantMs alone_since_ = 0;
+    // The rate of syncs outside the queue.
+    int unshared_syncs_ = 0;
+    base::InstantMs unshared_since_ = 0;
     base::InstantMs prepare_from_ = 0;
 };
 

@@ -10,14 +10,14 @@
 namespace replication {
 namespace {
 
-/// Notes how many syncs each group had.
-class Groups final : public storage::SharedSync {
+/// Records the size of each group.
+class FakeSharedSync final : public storage::SharedSync {
   public:
-    explicit Groups(std::vector<size_t>& sizes) : sizes_(sizes) {}
-    bool takes(const storage::Sync&) const override { return true; }
-    size_t together(std::span<const storage::Sync> syncs) const override {
+    explicit FakeSharedSync(std::vector<size_t>& sizes) : sizes_(sizes) {}
+    bool accepts(const storage::Sync&) const override { return true; }
+    size_t group_size(std::span<const storage::Sync> syncs) const override {
         between();
-        return std::min(most, syncs.size());
+        return std::min(max_group_size, syncs.size());
     }
     base::Status run(std::span<storage::Sync> syncs) override {
         sizes_.push_back(syncs.size());
@@ -25,18 +25,18 @@ class Groups final : public storage::SharedSync {
         return outcome;
     }
 
-    bool would_take(uint64_t bytes) const override { return bytes <= 100; }
+    bool would_accept(uint64_t bytes) const override { return bytes <= 100; }
     base::Status prepare() override {
         ++prepared;
         return outcome;
     }
 
     base::Status write_back_now() override {
-        ++hurried;
+        ++urgent_write_backs;
         return outcome;
     }
 
-    bool crowded() const override { return is_crowded; }
+    bool is_crowded() const override { return nearly_full; }
     base::Status write_back() override {
         writing_back();
         return outcome;
@@ -44,12 +44,12 @@ class Groups final : public storage::SharedSync {
 
     base::Function<void()> during;
     std::function<void()> writing_back = [] {};
-    bool is_crowded = false;
+    bool nearly_full = false;
     std::function<void()> between = [] {};
-    size_t most = 100;
+    size_t max_group_size = 100;
     base::Status outcome;
     int prepared = 0;
-    int hurried = 0;
+    int urgent_write_backs = 0;
 
   private:
     std::vector<size_t>& sizes_;
@@ -59,10 +59,10 @@ class SyncQueueTest : public ::testing::Test {
   protected:
     SyncQueueTest() {
         CHECK(disk.make_directories("/d").ok());
-        auto way = std::make_unique<Groups>(sizes);
-        groups = way.get();
+        auto shared_sync = std::make_unique<FakeSharedSync>(sizes);
+        groups = shared_sync.get();
         dir = std::make_shared<LogDir>(shards, disk, "/d", 0);
-        queue = std::make_shared<SyncQueue>(shards, dir, std::move(way));
+        queue = std::make_shared<SyncQueue>(shards, dir, std::move(shared_sync));
     }
     void add() {
         queue->add(shards.at(0), {},
@@ -74,17 +74,17 @@ class SyncQueueTest : public ::testing::Test {
     io::MemoryDisk disk;
     io::FakeShards shards;
     std::vector<size_t> sizes;
-    Groups* groups = nullptr;
+    FakeSharedSync* groups = nullptr;
     std::shared_ptr<LogDir> dir;
     std::shared_ptr<SyncQueue> queue;
     int done = 0;
     int failed = 0;
 };
 
-TEST_F(SyncQueueTest, WhatWaitsGoesTogether) {
+TEST_F(SyncQueueTest, WaitingSyncsRunAsOneGroup) {
     for (int i = 0; i < 3; ++i) add();
     EXPECT_EQ(shards.blocking(), 1u);
-    // Those that come while a group is out are the next one.
+    // Syncs that arrive while a group runs form the next group.
     groups->during = [&] {
         EXPECT_TRUE(dir->oldest_sync());
         if (sizes.size() > 1) return;
@@ -99,61 +99,61 @@ TEST_F(SyncQueueTest, WhatWaitsGoesTogether) {
     EXPECT_THAT(sizes, ::testing::ElementsAre(3, 2, 1));
 }
 
-TEST_F(SyncQueueTest, GroupsAreFewWhileAJournalRunsOutOfRoom) {
+TEST_F(SyncQueueTest, GroupsSlowDownWhileTheJournalIsNearlyFull) {
     constexpr int kGroups = 50;
-    groups->is_crowded = true;
+    groups->nearly_full = true;
     groups->writing_back = [&] {
         const auto began = std::chrono::steady_clock::now();
         for (int i = 0; i <= kGroups; ++i) {
             add();
             shards.settle();
         }
-        EXPECT_GE(std::chrono::steady_clock::now() - began, kGroups * SyncPace::slowest);
+        EXPECT_GE(std::chrono::steady_clock::now() - began, kGroups * SyncPace::max_interval);
     };
     queue->write_back_soon();
     shards.settle();
     EXPECT_EQ(done, kGroups + 1);
 }
 
-/// Else nobody hears of any before all are done, and the disk seems to have stalled.
-TEST_F(SyncQueueTest, WhatCantGoTogetherIsToldPartByPart) {
-    groups->most = 2;
-    std::vector<int> told;
+/// Otherwise no sync would complete until all had, and the disk would appear stalled.
+TEST_F(SyncQueueTest, ASplitGroupCompletesPartByPart) {
+    groups->max_group_size = 2;
+    std::vector<int> completed;
     groups->between = [&] {
         EXPECT_FALSE(dir->oldest_sync());
         shards.run_posted();
-        told.push_back(done);
+        completed.push_back(done);
     };
     for (int i = 0; i < 5; ++i) add();
     shards.run_one_blocking();
     EXPECT_THAT(sizes, ::testing::ElementsAre(2, 2, 1));
-    EXPECT_THAT(told, ::testing::ElementsAre(0, 2, 4));
+    EXPECT_THAT(completed, ::testing::ElementsAre(0, 2, 4));
     EXPECT_EQ(shards.blocking(), 0u);
     shards.settle();
     EXPECT_EQ(done, 5);
 }
 
-TEST_F(SyncQueueTest, WhereManySmallOnesGoAloneItIsPrepared) {
-    const auto go_alone = [&](int times, uint64_t bytes, base::InstantMs now) {
-        for (int i = 0; i < times; ++i) queue->went_alone(bytes, now);
+TEST_F(SyncQueueTest, ManySmallUnsharedSyncsTriggerPrepare) {
+    const auto sync_unshared = [&](int times, uint64_t bytes, base::InstantMs now) {
+        for (int i = 0; i < times; ++i) queue->record_unshared_sync(bytes, now);
         shards.settle();
         return groups->prepared;
     };
-    EXPECT_EQ(go_alone(99, 1, 5000), 0);
-    EXPECT_EQ(go_alone(99, 1, 6000), 0) << "of another second";
-    EXPECT_EQ(go_alone(1000, 101, 6000), 0) << "too large for it";
+    EXPECT_EQ(sync_unshared(99, 1, 5000), 0);
+    EXPECT_EQ(sync_unshared(99, 1, 6000), 0) << "of another second";
+    EXPECT_EQ(sync_unshared(1000, 101, 6000), 0) << "too large for it";
     groups->outcome = base::exhausted("no space left");
-    EXPECT_EQ(go_alone(1, 1, 6999), 1);
-    EXPECT_EQ(go_alone(1000, 1, 10'000), 1) << "not again and again";
-    EXPECT_EQ(go_alone(1000, 1, 70'000), 2);
+    EXPECT_EQ(sync_unshared(1, 1, 6999), 1);
+    EXPECT_EQ(sync_unshared(1000, 1, 10'000), 1) << "not again and again";
+    EXPECT_EQ(sync_unshared(1000, 1, 70'000), 2);
 }
 
-TEST_F(SyncQueueTest, AStopWaitsForNoPauses) {
+TEST_F(SyncQueueTest, AShutdownWritesBackWithoutPauses) {
     EXPECT_TRUE(queue->write_back().ok());
-    EXPECT_EQ(groups->hurried, 1);
+    EXPECT_EQ(groups->urgent_write_backs, 1);
 }
 
-TEST_F(SyncQueueTest, AFailureIsToldToAllOfTheGroup) {
+TEST_F(SyncQueueTest, AFailureIsReportedToTheWholeGroup) {
     groups->outcome = base::unavailable("input/output error");
     add();
     add();
@@ -161,7 +161,7 @@ TEST_F(SyncQueueTest, AFailureIsToldToAllOfTheGroup) {
     EXPECT_EQ(failed, 2);
 }
 
-TEST_F(SyncQueueTest, WhatFailsForAllFencesTheDirectory) {
+TEST_F(SyncQueueTest, AFailedSharedSyncFencesTheDirectory) {
     groups->outcome = base::precondition("the journal is closed");
     add();
     shards.settle();

@@ -10,21 +10,22 @@
 
 namespace replication {
 
-/// The idempotent producers that a new leader does not know, or has not heard from.
+/// Tracks the idempotent producers that a new leader does not know, or has not heard from. Bounded;
+/// pure.
 ///
-/// A log takes any sequence number of a producer that it does not know, as what it knew of it may
-/// have expired. But what only the former leader had is sent again, and not always in order. If the
-/// second batch got into the log first, the first one could not follow any more, and librdkafka
-/// would tell that it is there: it takes a batch for appended once a later one is. So for some time
-/// the producer has to send such batches again, until the one with sequence 0 is in the log. If
-/// that does not come, the producer's state was really gone, and the first of those that came is
-/// taken.
+/// A log accepts any sequence number from an unknown producer, as its state may have expired. But
+/// batches that only the former leader had are resent, not always in order. If the second batch
+/// were appended first, the first could no longer follow, yet librdkafka would report it as
+/// delivered: it considers a batch appended once a later one is. So for a while the producer must
+/// retry such batches, until the one with sequence 0 is in the log. If that never arrives, the
+/// state had really expired, and the lowest batch received is accepted.
 ///
-/// Of a producer that it knows, a log refuses such a batch with error 45. librdkafka then takes a
-/// new epoch for all its partitions, and sends again, under sequence numbers that nobody has seen,
-/// also what the former leader had passed on and not answered. It sends out of order only to a
-/// leader that it has just turned to. So until this one has acknowledged a batch of the producer,
-/// it answers once with an error after which the same is sent again, in order. Bounded; pure.
+/// For a known producer, a log rejects such a batch with out_of_order_sequence_number. librdkafka
+/// then bumps its epoch for all partitions and resends under new sequence numbers, including
+/// batches that the former leader had replicated but not acknowledged. It sends out of order only
+/// to a leader it has just switched to. So until this leader has acknowledged a batch of the
+/// producer, it responds once with an error that makes the producer resend the same batches in
+/// order.
 class UnknownProducers {
   public:
     struct Batch {
@@ -33,34 +34,33 @@ class UnknownProducers {
         int32_t first_sequence = -1;
     };
 
-    /// This replica leads from now on, and its log may lack what another leader had, or it had
-    /// itself before a crash.
+    /// Call on becoming leader if the log may lack records that another leader had, or that this
+    /// replica had before a crash.
     void watch(base::InstantMs now);
-    /// Whether a batch is refused for now; to be asked only if the log does not know its producer.
+    /// Whether to reject the batch for now. Call only if the log does not know its producer.
     bool must_wait(const Batch&, base::InstantMs now);
-    /// Whether it is the first time that this is asked of a producer. Never if there are too many.
-    bool first_heard(base::ProducerId, base::InstantMs now);
-    /// Now and then: gives back the memory once nobody has to wait any more.
-    void look(base::InstantMs now);
+    /// Returns true on the first call for a producer, unless too many are tracked.
+    bool is_first_contact(base::ProducerId, base::InstantMs now);
+    /// Call periodically. Frees the memory once the watch period is over.
+    void expire(base::InstantMs now);
 
-    /// Longer than producers try to deliver a batch by default: five minutes of librdkafka's, two
-    /// of Java's.
+    /// Longer than the default delivery timeouts: five minutes in librdkafka, two in Java.
     static constexpr base::InstantMs watched_ms = 360'000;
-    /// From a producer's first attempt on. Clients pause for 0.1 to 1 s before the next.
+    /// Counted from a producer's first attempt. Clients back off for 0.1 to 1 s between attempts.
     static constexpr base::InstantMs wait_ms = 3'000;
-    /// Producers that are remembered. Others wait as well, until there is room for them.
-    static constexpr size_t most = 1'000;
+    /// Further producers also wait, until there is space to track them.
+    static constexpr size_t max_producers = 1'000;
 
   private:
     struct Waiting {
-        Batch first;  // of those that came
+        Batch first;  // the lowest sequence received
         base::InstantMs since = 0;
     };
     bool make_room(base::InstantMs now);
 
     std::optional<base::InstantMs> watching_since_;
     std::map<base::ProducerId, Waiting> waiting_;
-    std::set<base::ProducerId> heard_;
+    std::set<base::ProducerId> contacted_;
 };
 
 }  // namespace replication

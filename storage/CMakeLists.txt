@@ -5,27 +5,24 @@ endif()
 moldau_library(storage
     SOURCES
         aborted.cc checkpoint.cc cleaner/aborts.cc cleaner/stream.cc cleaner/swap.cc cleaner/writer.cc destroy.cc
-        empty_batches.cc journal/frame.cc journal/journal.cc journal/last_frame.cc journal/replay.cc journal/space.cc
-        journal/write_out.cc
-        large_snapshots.cc producer_states.cc
-        lineage.cc lost_records.cc partition_log.cc partition_log_clean.cc partition_log_cut.cc partition_log_journal.cc
-        partition_log_read.cc partition_log_reconcile.cc partition_log_rows.cc partition_log_scrub.cc producers.cc recovery.cc
-        retention.cc scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
-    # An object of their own, which the linker leaves out of cleaner_mutants_test.
+        empty_batches.cc index.cc journal/frame.cc journal/journal.cc journal/last_frame.cc journal/replay.cc
+        journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc lost_records.cc partition_log.cc
+        partition_log_clean.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
+        partition_log_reconcile.cc partition_log_rows.cc partition_log_scrub.cc producer_states.cc producers.cc
+        recovery.cc retention.cc scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
+    # A separate object, so that cleaner_mutants_test can link its mutated copies instead.
     THEN
         cleaner/filter.cc cleaner/gap.cc cleaner/key_map.cc cleaner/pass.cc cleaner/plan.cc
         cleaner/reconcile.cc cleaner/settled.cc
-    APART index.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 
 moldau_test(storage_test
     SOURCES
-        aborted_test.cc checkpoint_test.cc descriptors_test.cc index_test.cc
-        journal/compaction_test.cc journal/damage_test.cc journal/frame_test.cc
-        journal/journal_test.cc journal/loss_test.cc journal/space_test.cc lineage_test.cc lost_records_test.cc
-        log_pieces_test.cc log_test.cc log_transactions_test.cc producers_test.cc recovery_test.cc retention_test.cc
-        large_snapshots_test.cc producer_states_test.cc
-        scrub_test.cc shared_sync_test.cc transactions_test.cc
+        aborted_test.cc checkpoint_test.cc descriptors_test.cc index_test.cc journal/compaction_test.cc
+        journal/damage_test.cc journal/frame_test.cc journal/journal_test.cc journal/loss_test.cc
+        journal/space_test.cc large_snapshots_test.cc lineage_test.cc log_pieces_test.cc log_test.cc
+        log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
+        retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
     DEPS storage)
 
 moldau_test(log_sim

@@ -11,35 +11,35 @@ namespace storage {
 
 namespace {
 
-constexpr uint8_t row_format = 1;
+constexpr uint8_t aborted_row_format = 1;
 
-base::Result<AbortedRow> read_row(const Store& store, const base::TopicPartition& id,
-                                  int64_t number) {
+base::Result<AbortedRow> read_aborted_row(const Store& store, const base::TopicPartition& id,
+                                          int64_t number) {
     ASSIGN_OR_RETURN(const auto text, store.get(aborted_key(id, number)));
     if (!text) return base::precondition("aborted transactions were removed by retention");
     return AbortedRow::parse(*text);
 }
 
 /// The first row in [begin, end) with a marker at or past `offset`.
-base::Result<int64_t> row_from(const Store& store, const base::TopicPartition& id, int64_t begin,
-                               int64_t end, base::Offset offset) {
+base::Result<int64_t> first_row_from(const Store& store, const base::TopicPartition& id,
+                                     int64_t begin, int64_t end, base::Offset offset) {
     while (begin < end) {
         const int64_t middle = begin + (end - begin) / 2;
-        ASSIGN_OR_RETURN(const AbortedRow row, read_row(store, id, middle));
+        ASSIGN_OR_RETURN(const AbortedRow row, read_aborted_row(store, id, middle));
         if (row.transactions.back().marker < offset) begin = middle + 1;
         else end = middle;
     }
     return begin;
 }
 
-/// Adds a difference that was read; false if the sum is no offset or id.
-bool add_to(int64_t& value, std::optional<int64_t> by) {
-    return by && !__builtin_add_overflow(value, *by, &value) && value >= 0;
+/// Adds a decoded delta. Returns false if the sum is not a valid offset or id.
+bool add_to(int64_t& value, std::optional<int64_t> delta) {
+    return delta && !__builtin_add_overflow(value, *delta, &value) && value >= 0;
 }
 
 }  // namespace
 
-/// Differences of neighbours: most take a byte each.
+/// Fields are delta-encoded, so most take one byte.
 std::string AbortedRow::serialize(base::Offset later_from,
                                   std::span<const AbortedTransaction> transactions) {
     base::Bytes rows;
@@ -51,18 +51,18 @@ std::string AbortedRow::serialize(base::Offset later_from,
         last = t;
     }
     Encoder out;
-    out.put<uint8_t>(row_format);
+    out.put<uint8_t>(aborted_row_format);
     out.put<int64_t>(later_from);
     out.put(base::as_text(rows));
     return std::move(out).sealed();
 }
 
 base::Result<AbortedRow> AbortedRow::parse(std::string_view text) {
-    static const std::string what = "row of aborted transactions";
-    const auto damaged = [] { return base::data_loss(what + " is damaged"); };
+    static const std::string subject = "row of aborted transactions";
+    const auto damaged = [] { return base::data_loss(subject + " is damaged"); };
     auto in = Decoder::unseal(text);
     if (!in) return damaged();
-    RETURN_IF_ERROR(take_format(*in, row_format, what).status());
+    RETURN_IF_ERROR(take_format(*in, aborted_row_format, subject).status());
     AbortedRow out;
     out.later_from = in->get<int64_t>();
     if (!in->ok()) return damaged();
@@ -86,9 +86,9 @@ base::Result<AbortedRow> AbortedRow::parse(std::string_view text) {
 
 base::Result<std::vector<AbortedTransaction>> AbortedSearch::run() && {
     if (blocks()) {
-        ASSIGN_OR_RETURN(int64_t row, row_from(*store_, id_, begin_, end_, from_));
+        ASSIGN_OR_RETURN(int64_t row, first_row_from(*store_, id_, begin_, end_, from_));
         for (bool more = true; more && row < end_; ++row) {
-            ASSIGN_OR_RETURN(const AbortedRow read, read_row(*store_, id_, row));
+            ASSIGN_OR_RETURN(const AbortedRow read, read_aborted_row(*store_, id_, row));
             for (const auto& t : read.transactions) {
                 if (matches(t)) found_.push_back(t);
             }
@@ -113,25 +113,26 @@ AbortedSearch AbortedSearch::within(base::Offset from, base::Offset to) const {
 }
 
 base::Status AbortedIndex::find_oldest(const Store& store, const base::TopicPartition& id) {
-    int64_t gone = 0;  // below it none is there
-    for (int64_t there = end_; gone < there;) {
-        const int64_t middle = gone + (there - gone) / 2;
+    int64_t low = 0;  // no row exists below it
+    for (int64_t high = end_; low < high;) {
+        const int64_t middle = low + (high - low) / 2;
         ASSIGN_OR_RETURN(const auto row, store.get(aborted_key(id, middle)));
-        if (row) there = middle;
-        else gone = middle + 1;
+        if (row) high = middle;
+        else low = middle + 1;
     }
-    begin_ = gone;
+    begin_ = low;
     return base::ok();
 }
 
 void AbortedIndex::store(WriteBatch& batch, const base::TopicPartition& id,
                          base::Offset open_from) {
     if (recent_.empty()) return;
-    const size_t rows = (recent_.size() + AbortedRow::most - 1) / AbortedRow::most;
+    const size_t rows =
+        (recent_.size() + AbortedRow::max_transactions - 1) / AbortedRow::max_transactions;
     base::Offset later_from = open_from;
     for (size_t i = rows; i-- > 0;) {
-        const auto from = std::span(recent_).subspan(i * AbortedRow::most);
-        const auto part = from.first(std::min(from.size(), AbortedRow::most));
+        const auto from = std::span(recent_).subspan(i * AbortedRow::max_transactions);
+        const auto part = from.first(std::min(from.size(), AbortedRow::max_transactions));
         batch.put(aborted_key(id, end_ + static_cast<int64_t>(i)),
                   AbortedRow::serialize(later_from, part));
         for (const auto& t : part) later_from = std::min(later_from, t.first);
@@ -161,7 +162,7 @@ AbortedSearch AbortedIndex::search(base::Offset from, base::Offset to, const Sto
 base::Status AbortedIndex::remove_below(base::Offset offset, WriteBatch& batch, const Store& store,
                                         const base::TopicPartition& id) {
     if (begin_ == end_) return base::ok();
-    ASSIGN_OR_RETURN(const int64_t keep, row_from(store, id, begin_, end_, offset));
+    ASSIGN_OR_RETURN(const int64_t keep, first_row_from(store, id, begin_, end_, offset));
     remove_rows_to(keep, batch, id);
     return base::ok();
 }

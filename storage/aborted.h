@@ -11,21 +11,21 @@
 
 namespace storage {
 
-/// A transaction that was aborted, as one partition has it. Whoever reads only what is committed
-/// passes over the producer's transactional records from `first` to `marker`.
+/// An aborted transaction in one partition. A read_committed consumer skips the producer's
+/// transactional records from `first` to `marker`.
 struct AbortedTransaction {
     base::ProducerId producer{-1};
-    base::Offset first = 0;   // of its first record here
-    base::Offset marker = 0;  // that ended it
+    base::Offset first = 0;   // offset of its first record in this partition
+    base::Offset marker = 0;  // offset of the abort marker
 
     bool operator==(const AbortedTransaction&) const = default;
 };
 
-/// Some aborted transactions in the order of their markers, as the store has them in one row.
+/// One row of the store: aborted transactions, sorted by marker offset.
 struct AbortedRow {
-    static constexpr size_t most = 1024;
+    static constexpr size_t max_transactions = 1024;
 
-    /// Whatever is aborted later, by a marker past those here, began at or past this offset.
+    /// Every transaction whose abort marker follows this row began at or after this offset.
     base::Offset later_from = 0;
     std::vector<AbortedTransaction> transactions;  // at least one
 
@@ -34,16 +34,16 @@ struct AbortedRow {
     static base::Result<AbortedRow> parse(std::string_view);
 };
 
-/// The aborted transactions that a read of some offsets may meet. See Log::aborted.
+/// A lookup of the aborted transactions that overlap an offset range. See Log::aborted.
 class AbortedSearch {
   public:
-    /// Whether run() reads the store, and so belongs on a thread that may block. Not for what was
-    /// written lately, nor for a log in which nothing was aborted.
+    /// Whether run() reads the store, and so belongs on a thread that may block. False for recent
+    /// offsets, and for a log without aborted transactions.
     bool blocks() const { return begin_ < end_; }
-    /// In the order of their first offsets. kFailedPrecondition if retention removed some of them
-    /// since: the offsets are gone as well.
+    /// The transactions, sorted by first offset. kFailedPrecondition if retention has since removed
+    /// some of them, along with their records.
     base::Result<std::vector<AbortedTransaction>> run() &&;
-    /// The same for a part of these offsets.
+    /// The same search, narrowed to [from, to).
     AbortedSearch within(base::Offset from, base::Offset to) const;
 
   private:
@@ -59,23 +59,23 @@ class AbortedSearch {
     const Store* store_ = nullptr;
 };
 
-/// All aborted transactions of a log. The newest are here; with each producer snapshot they go to
-/// rows of the store, which are numbered. A row counts only if a snapshot speaks of it: any other
-/// is written over.
+/// All aborted transactions of a log. The newest are held in memory; each producer snapshot moves
+/// them to numbered rows of the store. A row is valid only if a snapshot refers to it; any other is
+/// overwritten.
 class AbortedIndex {
   public:
     AbortedIndex() = default;
-    /// As a snapshot has it: how many rows there were, and the last marker in them.
+    /// Restores the index from a snapshot: the number of rows, and the last marker in them.
     AbortedIndex(int64_t rows, base::Offset stored_to) : end_(rows), stored_to_(stored_to) {}
-    /// Looks up which of the rows retention has left. Needed before anything else after a start.
+    /// Finds the oldest row that retention has kept. Must be the first call after a restart.
     base::Status find_oldest(const Store&, const base::TopicPartition&);
 
     int64_t rows() const { return end_; }
     base::Offset stored_to() const { return stored_to_; }  // -1: no row
 
-    /// Its marker lies past all others.
+    /// The marker must follow all earlier ones.
     void add(const AbortedTransaction& t) { recent_.push_back(t); }
-    /// Moves all to rows. No transaction that is still open began before `open_from`.
+    /// Moves the in-memory transactions to rows. No open transaction began before `open_from`.
     void store(WriteBatch&, const base::TopicPartition&, base::Offset open_from);
     AbortedSearch search(base::Offset from, base::Offset to, const Store&,
                          const base::TopicPartition&) const;
@@ -88,7 +88,7 @@ class AbortedIndex {
     void remove_rows_to(int64_t row, WriteBatch&, const base::TopicPartition&);
 
     std::vector<AbortedTransaction> recent_;
-    int64_t begin_ = 0;  // numbers of the rows that are there
+    int64_t begin_ = 0;  // the rows [begin_, end_) exist
     int64_t end_ = 0;
     base::Offset stored_to_ = -1;
 };

@@ -10,13 +10,13 @@ namespace {
 
 const base::TopicPartition partition{{1, 2}, 0};
 
-/// The one of number `i`: records at 10 i, the marker at 10 i + 5.
-AbortedTransaction short_one(int64_t i) { return {{7 + i % 3}, 10 * i, 10 * i + 5}; }
+/// Transaction number `i`: records at offset 10 i, the marker at 10 i + 5.
+AbortedTransaction short_transaction(int64_t i) { return {{7 + i % 3}, 10 * i, 10 * i + 5}; }
 
 class AbortedIndexTest : public testing::Test {
   protected:
     void add(int64_t from, int64_t to) {
-        for (int64_t i = from; i < to; ++i) index.add(short_one(i));
+        for (int64_t i = from; i < to; ++i) index.add(short_transaction(i));
     }
     void store_all(base::Offset open_from) {
         WriteBatch batch;
@@ -45,10 +45,10 @@ class AbortedIndexTest : public testing::Test {
         EXPECT_TRUE(found.ok()) << found.status();
         return found.ok() ? *std::move(found) : std::vector<AbortedTransaction>{};
     }
-    /// All of [from, to), by their numbers.
+    /// Expects [from, to) to overlap the transactions numbered [first, end).
     void expect(base::Offset from, base::Offset to, int64_t first, int64_t end) const {
         std::vector<AbortedTransaction> expected;
-        for (int64_t i = first; i < end; ++i) expected.push_back(short_one(i));
+        for (int64_t i = first; i < end; ++i) expected.push_back(short_transaction(i));
         EXPECT_EQ(search(from, to), expected) << from << " to " << to;
     }
 
@@ -89,8 +89,8 @@ TEST_F(AbortedIndexTest, KeepsManyInRowsOfBoundedSize) {
     for (int64_t i = 0; i < count; i += 97) expect(10 * i, 10 * i + 1, i, i + 1);
 }
 
-/// Its marker comes long after those of all that began and ended within it.
-TEST_F(AbortedIndexTest, FindsOneThatEndedMuchLater) {
+/// The long transaction's marker follows those of many that began after it.
+TEST_F(AbortedIndexTest, FindsATransactionThatEndedMuchLater) {
     const AbortedTransaction hanging{{99}, 3, 30'001};
     add(1, 1500);
     store_all(hanging.first);
@@ -98,11 +98,11 @@ TEST_F(AbortedIndexTest, FindsOneThatEndedMuchLater) {
     index.add(hanging);
     store_all(30'002);
     const auto found = search(16, 21);
-    EXPECT_EQ(found, (std::vector<AbortedTransaction>{hanging, short_one(2)}));
+    EXPECT_EQ(found, (std::vector<AbortedTransaction>{hanging, short_transaction(2)}));
     EXPECT_EQ(search(0, 3), std::vector<AbortedTransaction>{});
 }
 
-TEST_F(AbortedIndexTest, RetentionRemovesRowsThatNobodyCanAskFor) {
+TEST_F(AbortedIndexTest, RetentionRemovesRowsBelowTheLogStart) {
     add(0, 5000);
     store_all(50'000);
     auto before = index.search(5, 50'000, store, partition);
@@ -122,8 +122,8 @@ TEST_F(AbortedIndexTest, RetentionRemovesRowsThatNobodyCanAskFor) {
     expect(60'000, 60'020, 6000, 6002);
 }
 
-/// A truncation goes back to a snapshot; what was stored after it means nothing any more.
-TEST_F(AbortedIndexTest, RowsPastTheSnapshotAreWrittenOver) {
+/// A truncation restores a snapshot, which invalidates the rows stored after it.
+TEST_F(AbortedIndexTest, RowsPastTheSnapshotAreOverwritten) {
     add(0, 10);
     store_all(100);
     const AbortedIndex snapshot(index.rows(), index.stored_to());
@@ -134,10 +134,10 @@ TEST_F(AbortedIndexTest, RowsPastTheSnapshotAreWrittenOver) {
     expect(0, 20'000, 0, 10);
     add(15, 17);
     store_all(170);
-    EXPECT_EQ(search(100, 20'000), (std::vector{short_one(15), short_one(16)}));
+    EXPECT_EQ(search(100, 20'000), (std::vector{short_transaction(15), short_transaction(16)}));
 }
 
-TEST_F(AbortedIndexTest, ALogThatBeginsAnewHasNone) {
+TEST_F(AbortedIndexTest, IsEmptyAfterRemoveAll) {
     add(0, 3000);
     store_all(30'000);
     add(3000, 3001);
@@ -165,8 +165,9 @@ TEST(AbortedRow, IsStoredAsDocumented) {
     EXPECT_EQ(back->transactions, two);
 }
 
-TEST(AbortedRow, EveryFlippedBitAndEveryPrefixIsFound) {
-    const std::string text = AbortedRow::serialize(50, std::vector{short_one(1), short_one(4)});
+TEST(AbortedRow, EveryFlippedBitAndTruncationIsDetected) {
+    const std::string text =
+        AbortedRow::serialize(50, std::vector{short_transaction(1), short_transaction(4)});
     for (size_t i = 0; i < text.size(); ++i) {
         EXPECT_FALSE(AbortedRow::parse(text.substr(0, i)).ok()) << i;
         std::string bad = text;
@@ -175,7 +176,7 @@ TEST(AbortedRow, EveryFlippedBitAndEveryPrefixIsFound) {
     }
 }
 
-TEST(AbortedRow, NonsenseWithARightChecksumIsRefused) {
+TEST(AbortedRow, InvalidContentWithAValidChecksumIsRejected) {
     const auto stored = [](std::vector<AbortedTransaction> transactions) {
         return AbortedRow::parse(AbortedRow::serialize(0, transactions)).ok();
     };

@@ -47,7 +47,7 @@ std::optional<EndedTransactions> get_ended(Decoder& in) {
     const auto stored_to = in.get<int64_t>();
     const auto count = in.get<uint32_t>();
     if (rows < 0 || rows > most_aborted_rows || stored_to < -1 ||
-        count > UnreplicatedMarkers::most) {
+        count > UnreplicatedMarkers::max_entries) {
         return std::nullopt;
     }
     std::vector<UnreplicatedMarkers::Entry> entries;

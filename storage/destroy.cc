@@ -7,14 +7,14 @@ namespace storage {
 
 namespace {
 
-/// The partitions may come back to this broker, under the same ids. A journal that has failed keeps
-/// only those that it has something of.
+/// The partitions may return to this broker under the same ids. A failed journal blocks the
+/// deletion only of partitions that it has entries for.
 std::vector<base::Status> forget_in_journal(std::span<const Log::Place> places) {
     std::vector<base::Status> out(places.size());
     Journal* const journal = places.empty() ? nullptr : places.front().journal;
     std::vector<base::TopicPartition> ids;
     for (const auto& place : places) ids.push_back(place.id);
-    if (journal == nullptr || journal->forget_for_good(ids).ok()) return out;
+    if (journal == nullptr || journal->forget_all(ids).ok()) return out;
     for (size_t i = 0; i < ids.size(); ++i) out[i] = journal->forget(ids[i]);
     return out;
 }
@@ -24,13 +24,13 @@ base::Status empty_directory(io::Disk& disk, const std::string& directory) {
     ASSIGN_OR_RETURN(const auto names, disk.list(directory));
     for (const auto& name : names) {
         const std::string path = directory + "/" + name;
-        // Somebody may have put directories there.
+        // An operator may have created subdirectories.
         if (!disk.remove(path).ok()) RETURN_IF_ERROR(disk.remove_all(path));
     }
     return base::ok();
 }
 
-/// Removes its files, and then adds the removal of its rows to `rows`.
+/// Removes a log's files, then adds the deletions of its rows to `rows`.
 base::Status remove_content(const Log::Place& place, WriteBatch& rows) {
     RETURN_IF_ERROR(empty_directory(*place.disk, place.directory));
     return remove_rows(place, rows);
@@ -58,8 +58,8 @@ std::vector<base::Status> destroy_logs(std::span<const Log::Place> places) {
         rows.empty() ? base::ok() : places.front().store->write(rows, Store::Durability::synced);
     for (size_t i = 0; i < places.size(); ++i) {
         out[i].Update(written);
-        // Last, as it tells the next start that there are rows to remove. If these outlived it, the
-        // partition could not come back: all records that they speak of would be missing.
+        // The directory is removed last, as it shows the next start that rows remain. If the rows
+        // outlived it, the partition could not return: all records they describe would be missing.
         if (out[i].ok()) out[i] = places[i].disk->remove_all(places[i].directory);
     }
     return out;

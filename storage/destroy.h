@@ -7,13 +7,14 @@
 
 namespace storage {
 
-/// Removes the directories and the rows of deleted partitions of one log directory, with hardly
-/// more syncs than for one. No log may be open there. After a crash or an error a log is as before,
-/// or its directory is there yet, and this is to be called again.
-/// The outcome of each, in their order: one whose files can't be removed does not keep the others.
+/// Removes the directories and rows of deleted partitions in one log directory, with hardly more
+/// syncs than one partition needs. The logs must be closed. After a crash or an error, each log is
+/// either unchanged or still has its directory, and the call must be repeated.
+/// Returns one status per log, in order. A failure to remove one log's files does not affect the
+/// others.
 std::vector<base::Status> destroy_logs(std::span<const Log::Place>);
 
-/// Adds the removal of a log's rows to `rows`: of all of them, or after an error of none.
+/// Adds deletions of all of a log's rows to `rows`. Adds nothing on error.
 base::Status remove_rows(const Log::Place&, WriteBatch& rows);
 
 }  // namespace storage

@@ -17,8 +17,8 @@ struct RecordRun {
     uint32_t joined_at = 0;  // the sum of the sizes of the runs before it
 };
 
-/// Some runs of a segment file, as one read-only file. A compacted segment may have thousands a
-/// megabyte: sent one by one, each would cost a system call and a packet.
+/// Presents runs of a segment file as one read-only file. A compacted segment may have thousands
+/// per megabyte; sent one by one, each would cost a system call and a packet.
 class JoinedRuns final : public io::File {
   public:
     /// `runs`: in order, at least one.
@@ -43,7 +43,7 @@ class JoinedRuns final : public io::File {
     base::Status truncate(uint64_t) override { return read_only(); }
 
   private:
-    /// Reads the segment file once, and moves the runs in what it got together.
+    /// Does one read of the segment file, then closes the gaps between the runs in the buffer.
     base::Result<size_t> read_some(uint64_t position, base::MutableView to) const {
         auto run = std::ranges::upper_bound(runs_, position, {}, &RecordRun::joined_at) - 1;
         const uint64_t from = run->position + (position - run->joined_at);

@@ -3,8 +3,8 @@
 
 namespace storage {
 
-/// Leaves the batches without records out of a read, and updates its size; `next` stays. The rest
-/// of a slice whose headers can't be read is kept as it is. Reads all batch headers, so it blocks.
+/// Removes the batches without records from a read and updates its size; `next` is unchanged. If a
+/// header is unreadable, the rest of its slice is kept. Reads all batch headers, so it blocks.
 void drop_empty_batches(LogRead&);
 
 }  // namespace storage

@@ -14,12 +14,12 @@ namespace {
 
 constexpr std::string_view snapshot_suffix = ".producers";
 constexpr size_t snapshot_offset_digits = 20;
-/// Files that wait to be written. A log that rolls faster than that writes the next one itself.
+/// Limits the files waiting to be written. A log that rolls faster writes the next one inline.
 constexpr size_t max_snapshot_backlog = 4;
 constexpr size_t max_recent_snapshots = 4;
 
-/// Unique: after a truncation other records may end at the same offset, and their row must never
-/// meet the file of the old ones.
+/// The name is unique: after a truncation other records may end at the same offset, and their row
+/// must never refer to the old file.
 std::string new_snapshot_name(base::Offset at) {
     std::random_device random;
     return fmt::format("{:0{}}-{:08x}{:08x}{}", at, snapshot_offset_digits, random(), random(),
@@ -52,7 +52,7 @@ base::Result<ProducerSnapshot> parse_snapshot(const Log::Place& place, std::stri
     });
 }
 
-void SnapshotFiles::found(std::string_view name) {
+void SnapshotFiles::add_existing(std::string_view name) {
     base::Offset at = 0;
     if (name.ends_with(snapshot_suffix) &&
         absl::SimpleAtoi(std::string(name.substr(0, snapshot_offset_digits)), &at))
@@ -84,7 +84,7 @@ size_t SnapshotFiles::backlog() const {
         std::ranges::count_if(files_, [](const auto& one) { return one.second.writing->load(); }));
 }
 
-bool SnapshotFiles::writing(base::Offset at) const {
+bool SnapshotFiles::is_writing(base::Offset at) const {
     const auto [first, last] = files_.equal_range(at);
     return std::any_of(first, last, [](const auto& one) { return one.second.writing->load(); });
 }

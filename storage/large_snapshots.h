@@ -22,7 +22,7 @@ inline bool is_large(const Producers& producers) {
     return producers.states().size() > max_producers_in_row;
 }
 
-/// Destroys them on a pool thread if they are many.
+/// Destroys a large set of producers on a pool thread.
 void release(const Log::Place&, Producers);
 
 /// ProducerSnapshot::parse, which also reads the file that the row may name.
@@ -32,13 +32,13 @@ base::Result<ProducerSnapshot> parse_snapshot(const Log::Place&, std::string_vie
 /// crash in between, it counts as damaged and an older snapshot is used.
 class SnapshotFiles {
   public:
-    /// An entry of the directory, when the log is opened. Ignores other files.
-    void found(std::string_view name);
-    /// The row for the snapshot at this offset. A large one gets a file, which `threads` write
-    /// later; null: it is written now.
+    /// Registers a directory entry when the log is opened. Ignores other files.
+    void add_existing(std::string_view name);
+    /// Returns the row for the snapshot at this offset. A large snapshot gets a file, which
+    /// `threads` write later, or which is written now if `threads` is null.
     std::string row(const Log::Place&, base::Offset, const ProducerSnapshot&, io::Shards* threads);
     /// Whether the snapshot at this offset is not on disk yet.
-    bool writing(base::Offset) const;
+    bool is_writing(base::Offset) const;
     /// Removes the files of all snapshots but those at these offsets.
     void keep_only(const Log::Place&, const std::set<base::Offset>&);
 
@@ -59,7 +59,7 @@ class RecentSnapshots {
   public:
     using Entry = std::pair<const base::Offset, ProducerSnapshot>;
 
-    /// Drops those that only a truncation below the high watermark could need.
+    /// Also drops the snapshots that only a truncation below the high watermark could need.
     void add(const Log::Place&, base::Offset, ProducerSnapshot, base::Offset high_watermark);
     /// The newest at or below the offset; null: none.
     const Entry* at_or_below(base::Offset) const;

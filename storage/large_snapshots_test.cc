@@ -28,7 +28,7 @@ class LargeSnapshotsTest : public LogTest {
         with_threads.threads = threads.get();
         log = *Log::open(with_threads, config, now);
     }
-    /// What the threads have not done yet is never done.
+    /// Discards the background work that has not run yet.
     void crash_and_open() {
         log.reset();
         threads = std::make_unique<io::FakeShards>();
@@ -92,7 +92,7 @@ TEST_F(LargeSnapshotsTest, TruncationReadsNoFile) {
     EXPECT_TRUE(state() == before);
 }
 
-TEST_F(LargeSnapshotsTest, NorDoesItAfterARestart) {
+TEST_F(LargeSnapshotsTest, TruncationReadsNoFileAfterARestart) {
     threads->settle();
     ASSERT_EQ(delete_first_segment(), 1u);
     const std::string committed = state();
@@ -103,7 +103,7 @@ TEST_F(LargeSnapshotsTest, NorDoesItAfterARestart) {
     EXPECT_TRUE(state() == committed);
 }
 
-TEST_F(LargeSnapshotsTest, AFileGoesWithItsSnapshotAlsoAfterARestart) {
+TEST_F(LargeSnapshotsTest, AFileIsRemovedWithItsSnapshotAfterARestart) {
     threads->settle();
     crash_and_open();
     ASSERT_TRUE(log->maintain(now).ok());
@@ -113,7 +113,7 @@ TEST_F(LargeSnapshotsTest, AFileGoesWithItsSnapshotAlsoAfterARestart) {
     EXPECT_TRUE(snapshot_files().empty());
 }
 
-TEST_F(LargeSnapshotsTest, AnOrderlyStopLeavesARowThatEveryReleaseReads) {
+TEST_F(LargeSnapshotsTest, ACleanShutdownLeavesARowThatEveryReleaseReads) {
     const std::string before = state();
     ASSERT_TRUE(log->close(many).ok());
     EXPECT_TRUE(ProducerSnapshot::parse(row(many))->producers.serialize() == before);

@@ -26,7 +26,7 @@ class Shards;
 namespace storage {
 
 class Journal;
-struct JournalStanding;
+struct JournalLease;
 
 namespace cleaner {
 struct Source;
@@ -84,7 +84,7 @@ class Sync {
     /// What the journal can take instead of all the rest: the end of one file, which is there.
     struct Tail {
         base::TopicPartition id;
-        std::shared_ptr<JournalStanding> standing;
+        std::shared_ptr<JournalLease> standing;
         std::shared_ptr<const io::File> file;
         base::Offset segment = 0;
         uint64_t from = 0;

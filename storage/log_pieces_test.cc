@@ -1,11 +1,11 @@
 #include "kafka/records/samples.h"
 #include "storage/log_fixture.h"
 
-/// Batches whose records lie in several places.
+/// Batches whose records are spread over several buffers.
 namespace storage {
 namespace {
 
-TEST_F(LogTest, WritesABatchInPiecesAsOneInOnePlace) {
+TEST_F(LogTest, WritesABatchInPiecesLikeAContiguousOne) {
     config.segment_bytes = 1 << 20;
     open();
     base::Offset end = 0;
@@ -26,7 +26,7 @@ TEST_F(LogTest, WritesABatchInPiecesAsOneInOnePlace) {
     EXPECT_EQ(log->end(), end) << "recovery finds all of them whole";
 }
 
-TEST_F(LogTest, TellsTheProducerOfABatchInPieces) {
+TEST_F(LogTest, DetectsADuplicateBatchInPieces) {
     open();
     for (const bool again : {false, true}) {
         kafka::BatchInPieces pieces(from_producer(7, 0), 10);

@@ -1,5 +1,5 @@
-// A log with transactions: what readers of committed records may see, and that it outlasts
-// restarts, truncation and retention.
+// A log with transactions: what read_committed consumers may see, across restarts, truncation and
+// retention.
 #include "storage/checkpoint.h"
 #include "storage/log_fixture.h"
 
@@ -70,7 +70,7 @@ TEST_F(LogTransactionsTest, AMarkerWithoutRecordsAbortsNothing) {
     EXPECT_EQ(aborted(0, 2), Found{});
 }
 
-TEST_F(LogTransactionsTest, FollowersLearnAllFromTheRecords) {
+TEST_F(LogTransactionsTest, FollowersDeriveTransactionStateFromTheRecords) {
     open();
     write(7, 0);
     write(8, 0);
@@ -90,8 +90,8 @@ TEST_F(LogTransactionsTest, FollowersLearnAllFromTheRecords) {
     EXPECT_EQ(aborted(0, 3), (Found{{{7}, 0, 2}}));
 }
 
-/// Of the producers and of what was aborted only what came after the newest snapshot is read.
-TEST_F(LogTransactionsTest, RestartsKnowAllWithoutReadingTheLog) {
+/// Recovery of producers and aborted transactions reads only what follows the newest snapshot.
+TEST_F(LogTransactionsTest, ARestartRestoresTransactionsWithoutReadingTheLog) {
     config.segment_bytes = 1 << 20;
     open();
     for (int i = 0; i < 1000; ++i) {
@@ -124,12 +124,12 @@ TEST_F(LogTransactionsTest, RestartsKnowAllWithoutReadingTheLog) {
     EXPECT_EQ(log->last_stable_offset(2004), 2004);
 }
 
-TEST_F(LogTransactionsTest, TruncationOpensWhatTheMarkerHadEnded) {
+TEST_F(LogTransactionsTest, TruncatingAMarkerReopensItsTransaction) {
     open();
     write(7, 0);
     abort(7);
     write(7, 1);
-    append_many(4);  // rolls, and with that stores what was aborted
+    append_many(4);  // rolls, which stores the aborted transactions
     abort(7);
     append_many(4);
     EXPECT_EQ(aborted(0, 12), (Found{{{7}, 0, 1}, {{7}, 2, 7}}));
@@ -167,7 +167,7 @@ TEST_F(LogTransactionsTest, AMarkerThatIsLostBelowTheLogStartLeavesNoTransaction
     commit(7);
     ASSERT_TRUE(log->advance_start(2).ok());
     log.reset();
-    // As a power loss may leave it.
+    // A power loss may leave the file like this.
     ASSERT_TRUE((*disk->open(path(0), io::Open::existing))->truncate(synced_bytes).ok());
     open();
     ASSERT_EQ(log->end(), 2);
@@ -176,7 +176,7 @@ TEST_F(LogTransactionsTest, AMarkerThatIsLostBelowTheLogStartLeavesNoTransaction
     EXPECT_TRUE(log->producers().states().contains({7}));
 }
 
-TEST_F(LogTransactionsTest, RetentionTakesWhatWasAbortedWithTheRecords) {
+TEST_F(LogTransactionsTest, RetentionRemovesAbortedTransactionsWithTheirRecords) {
     const auto rows = [&] {
         size_t count = 0;
         EXPECT_TRUE(store
@@ -201,7 +201,7 @@ TEST_F(LogTransactionsTest, RetentionTakesWhatWasAbortedWithTheRecords) {
     EXPECT_EQ(aborted(100, 200), Found{});
 }
 
-/// So a node goes back to 0.1.0 without a word, as long as no transaction was written.
+/// A node can be downgraded to 0.1.0 as long as no transaction was written.
 TEST_F(LogTransactionsTest, WithoutTransactionsNothingIsStoredThatTheFirstReleaseLacks) {
     open();
     for (int i = 0; i < 9; ++i) ASSERT_TRUE(append(from_producer(7, i)).ok());
@@ -217,7 +217,7 @@ TEST_F(LogTransactionsTest, WithoutTransactionsNothingIsStoredThatTheFirstReleas
                     .ok());
 }
 
-TEST_F(LogTransactionsTest, ADamagedMarkerIsNotBelieved) {
+TEST_F(LogTransactionsTest, ADamagedMarkerIsDetected) {
     open();
     write(7, 0);
     commit(7);

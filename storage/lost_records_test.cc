@@ -59,7 +59,7 @@ TEST_F(LostRecordsTest, ATornTailLeavesItComplete) {
     }
 }
 
-TEST_F(LostRecordsTest, BatchesInsideATornValueAreNotTakenForRecords) {
+TEST_F(LostRecordsTest, BatchesInsideATornValueAreNotMistakenForRecords) {
     open();
     append_many(1);
     kafka::BatchBuilder builder;
@@ -110,12 +110,12 @@ TEST_F(LostRecordsTest, OnlyASyncedHighWatermarkProvesALoss) {
 }
 
 TEST_F(LostRecordsTest, MissingFilesAreNoticedBeforeTheFirstCheckpoint) {
-    for (const std::string& gone : {path(0), std::string("data/topic-0")}) {
+    for (const std::string& missing : {path(0), std::string("data/topic-0")}) {
         crash_with(1);
         lose_power(1);
-        ASSERT_TRUE(disk->remove_all(gone).ok());
+        ASSERT_TRUE(disk->remove_all(missing).ok());
         EXPECT_TRUE(absl::IsDataLoss(try_open().status()));
-        EXPECT_FALSE(disk->exists(gone));
+        EXPECT_FALSE(disk->exists(missing));
     }
 }
 
@@ -148,7 +148,7 @@ TEST_F(LostRecordsTest, FilesFromBeforeItStartedOverAreRefused) {
     EXPECT_TRUE(absl::IsDataLoss(try_open().status()));
 }
 
-/// Its partition's directory is a link to another file system.
+/// A disk on which the partition's directory is a link to another file system.
 struct LinkingDisk final : io::DiskView {
     using DiskView::DiskView;
     bool same_volume(const std::string&, const std::string&) override { return false; }
@@ -169,8 +169,8 @@ TEST_F(LostRecordsTest, ALogOnAnotherFileSystemSyncsItsOwnFiles) {
     log = *Log::open(at, config, now);
     append_many(1);
     const auto taken = log->take_sync();
-    EXPECT_FALSE(journal->takes(*taken));
-    EXPECT_FALSE((*sync_by_volume(linking, "data"))->takes(*taken));
+    EXPECT_FALSE(journal->accepts(*taken));
+    EXPECT_FALSE((*sync_by_volume(linking, "data"))->accepts(*taken));
     log.reset();
 }
 

@@ -100,9 +100,9 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
       cleaned_(r.cleaned),
       settled_(r.settled),
       purged_(r.purged) {
-    settled_.cut_back(end());
+    settled_.truncate(end());
     if (place_.journal) {
-        standing_ = std::make_shared<JournalStanding>();
+        standing_ = std::make_shared<JournalLease>();
         // Recovery has synced it. Without a journal, the first sync may as well do so again.
         directory_dirty_ = false;
     }

@@ -239,7 +239,7 @@ class PartitionLog final : public Log {
     };
     Kept kept_;
     /// Null: there is no journal.
-    std::shared_ptr<JournalStanding> standing_;
+    std::shared_ptr<JournalLease> standing_;
     std::optional<InFlight> in_flight_;
     /// Appended to since the last sync of the segments was taken.
     std::vector<std::shared_ptr<io::File>> dirty_;
@@ -265,8 +265,8 @@ class PartitionLog final : public Log {
     uint64_t cleaning_term_ =
         new_cleaning_term();  // what a pass has read in an earlier one counts no more
     cleaner::Settled settled_;
-    base::Offset purged_ = 0;                    // as other replicas reported it
-    std::shared_ptr<cleaner::Swap::Turn> swap_;  // that is out; null: none
+    base::Offset purged_ = 0;                     // as other replicas reported it
+    std::shared_ptr<cleaner::Swap::Guard> swap_;  // that is out; null: none
     std::string stored_row_;
     std::vector<Deletion> deletions_;
 };

@@ -1,4 +1,4 @@
-// What compaction reads of a log, and how its copies take the place of segments.
+// The log's side of compaction: the input of a pass, and how its copies replace segments.
 #include <algorithm>
 #include <atomic>
 
@@ -10,10 +10,10 @@ namespace storage {
 
 namespace {
 
-/// What stays known of a producer when the log may yet be truncated to `committed`: there its last
-/// batch below must tell its epoch and sequence. If that one is not known any more, each may be it,
-/// and each marker. A marker that raised the epoch and is lost again is sent once more before
-/// anything else counts.
+/// The batches that compaction must keep for a producer, given that the log may still be truncated
+/// to `committed`: its last batch below that offset carries its epoch and sequence. If that batch
+/// is no longer known, every header and marker is kept. A lost marker that raised the epoch is
+/// resent before the producer can continue.
 cleaner::ProducerFacts facts_of(const ProducerState& state, base::Offset committed) {
     if (state.batches.empty()) {
         return {.headers_from = std::numeric_limits<base::Offset>::max(),
@@ -28,7 +28,7 @@ cleaner::ProducerFacts facts_of(const ProducerState& state, base::Offset committ
 
 }  // namespace
 
-/// No other log of this process has it, as a partition may be deleted and come back.
+/// Unique among all logs of this process, as a partition may be deleted and created again.
 uint64_t PartitionLog::new_cleaning_term() {
     static std::atomic<uint64_t> terms = 0;
     return ++terms;
@@ -40,11 +40,11 @@ PartitionLog::~PartitionLog() {
     if (place_.journal) place_.journal->end(*standing_);
     if (!swap_) return;
     const std::lock_guard running(swap_->running);
-    swap_->over = true;
+    swap_->log_closed = true;
 }
 
-/// What is not on disk yet may be lost, and then a value that it superseded is the last one. The
-/// end of a transaction may go, too: with write.caching the high watermark is ahead of the disk.
+/// Unsynced records may be lost, which makes a value they superseded the latest again. So may the
+/// end of a transaction: with write.caching the high watermark is ahead of the disk.
 cleaner::LogFacts PartitionLog::cleaning_facts(base::Offset high_watermark) const {
     const base::Offset safe = std::min(high_watermark, written_back());
     cleaner::LogFacts out{.segments = {},
@@ -105,7 +105,7 @@ bool PartitionLog::has_sources(const cleaner::Copy& copy, size_t first) const {
         if (s.file() != copy.sources[i] || s.damaged()) return false;
     }
     if (segments_[first + copy.sources.size() - 1]->end() != copy.segment->end()) return false;
-    // Should the removal of the others not be carried out, the next start must find the first.
+    // If a crash interrupts the removal of the other sources, recovery must find the first.
     return copy.sources.size() == 1 || start_ <= copy.segment->base();
 }
 
@@ -126,11 +126,11 @@ base::Result<cleaner::Swap> PartitionLog::begin_swap(cleaner::Copy copy) {
     for (size_t i = 1; i < copy.sources.size(); ++i) merged.push_back(segments_[first + i]->base());
     cleaner::Swap swap(std::move(copy), std::move(merged), *place_.disk, *place_.store,
                        place_.directory);
-    swap_ = swap.turn_;
+    swap_ = swap.guard_;
     return swap;
 }
 
-/// Nothing stored may name a place in the files that go.
+/// No stored row may refer to a position in the files being replaced.
 base::Status PartitionLog::store_before_swap(const cleaner::Copy& copy) {
     const base::Offset base = copy.segment->base();
     const base::Offset end = copy.segment->end();
@@ -167,7 +167,7 @@ void PartitionLog::cut_cleaned(base::Offset end, WriteBatch& batch) {
     if (end < cleaned_) cleaned_ = 0;
     forgotten_.below = std::min(forgotten_.below, end);
     cleaning_term_ = new_cleaning_term();
-    if (settled_.cut_back(end)) batch.put(settled_key(place_.id), settled_.serialize());
+    if (settled_.truncate(end)) batch.put(settled_key(place_.id), settled_.serialize());
     if (end < purged_) set_purged(end, batch);
 }
 
@@ -203,11 +203,11 @@ base::Status PartitionLog::set_cleaned(const cleaner::Pass& pass) {
 base::Status PartitionLog::settle(base::Offset all, base::TimestampMs now) {
     RETURN_IF_ERROR(health_);
     const base::Offset before = settled_.offset();
-    if (!settled_.hear(std::min(all, end()), now, config_.cleaning.delete_retention_ms))
+    if (!settled_.update(std::min(all, end()), now, config_.cleaning.delete_retention_ms))
         return base::ok();
     WriteBatch batch;
     batch.put(settled_key(place_.id), settled_.serialize());
-    // No record of theirs is left anywhere.
+    // No replica has records of these aborted transactions any more.
     if (settled_.offset() > before) {
         const auto done =
             ended_.aborted.remove_below(settled_.offset(), batch, *place_.store, place_.id);

@@ -214,7 +214,7 @@ base::Result<size_t> PartitionLog::remove(const Retention& decided, base::Timest
     if (decided.remove == 0) return 0;
     if (decided.roll_first) RETURN_IF_ERROR(roll(now));
     // That snapshot is all that will be left of the producers in these segments.
-    if (snapshot_files_.writing(segments_[decided.remove]->base())) return 0;
+    if (snapshot_files_.is_writing(segments_[decided.remove]->base())) return 0;
     // The segment that holds the start from now on must not be lost.
     if (auto done = sync_place(); !done.ok()) return fence_unless_full(done);
     const std::string removal = describe(decided, now);

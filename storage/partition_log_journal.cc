@@ -1,4 +1,4 @@
-// What a log has to do with the journal of its directory, if there is one.
+// The log's side of its directory's journal, if there is one.
 #include <algorithm>
 
 #include "storage/journal/journal.h"
@@ -8,8 +8,8 @@ namespace storage {
 
 namespace {
 
-/// To copy more would cost more than to read it back.
-constexpr size_t most_kept_bytes = 16 << 10;
+/// Beyond this size, copying the bytes costs more than reading them back.
+constexpr size_t max_kept_bytes = 16 << 10;
 
 }  // namespace
 
@@ -25,7 +25,7 @@ base::Offset PartitionLog::written_back() const {
 std::optional<Sync::Tail> PartitionLog::tail() {
     const Segment& s = active();
     Kept kept = std::exchange(kept_, {});
-    // All before it must be there at a start: the file, its name, and the log's row.
+    // A replay needs everything before the tail: the file, its directory entry and the log's row.
     if (!place_.journal || new_ || directory_dirty_ || durable_.segment != s.base()) {
         return std::nullopt;
     }
@@ -41,10 +41,10 @@ void PartitionLog::keep(std::span<const base::View> pieces) {
     if (!place_.journal || place_.journal->largest_tail() == 0) return;
     size_t size = 0;
     for (const base::View piece : pieces) size += piece.size();
-    const uint64_t at = active().bytes();  // before these are noted
+    const uint64_t at = active().bytes();  // does not include `pieces` yet
     const bool follows = kept_.cuts == truncations_ && kept_.from + kept_.bytes.size() == at;
     if (!follows || kept_.bytes.empty()) kept_ = {at, truncations_, {}};
-    if (kept_.bytes.size() + size > most_kept_bytes) {
+    if (kept_.bytes.size() + size > max_kept_bytes) {
         kept_.bytes = {};
         return;
     }
@@ -65,12 +65,12 @@ void PartitionLog::follow_journal() {
 
 base::Status PartitionLog::leave_journal() {
     if (!place_.journal) return base::ok();
-    // A disk reports a failed write-back once, and that may be to the sync that is out.
+    // A disk reports a failed write-back only once, possibly to the sync in flight.
     const bool in_segments = in_flight_ && !in_flight_->files.empty() && mark_ != durable_;
     if (in_segments || !place_.journal->end(*standing_))
         return absl::ResourceExhaustedError(name() + ": a sync is under way");
-    standing_ = std::make_shared<JournalStanding>();
-    ++truncations_;  // a sync that is out has nothing more to say: the journal may leave it out
+    standing_ = std::make_shared<JournalLease>();
+    ++truncations_;  // invalidates a sync in flight, which the journal may skip
     if (mark_ != durable_) {
         for (const auto& file : dirty_) {
             if (auto done = file->sync(); !done.ok()) return distrust(done);

@@ -1,4 +1,4 @@
-// What the log's rows say about transactions, when a segment from another replica replaces its own.
+// Updates the log's transaction rows when a segment from another replica replaces a local one.
 #include <algorithm>
 #include <limits>
 
@@ -9,7 +9,7 @@ namespace storage {
 
 namespace {
 
-/// Those that end in [from, to], sorted by marker.
+/// The aborted transactions that end in [from, to], sorted by marker.
 base::Result<std::vector<AbortedTransaction>> aborted_by_marker(const AbortedIndex& index,
                                                                 const Log::Place& place,
                                                                 base::Offset from,
@@ -22,7 +22,7 @@ base::Result<std::vector<AbortedTransaction>> aborted_by_marker(const AbortedInd
 
 }  // namespace
 
-/// Durable before the copy takes its place. Until then the segment is not read.
+/// The rows are durable before the copy is installed. Until then the segment is not read.
 base::Status PartitionLog::reconcile_rows(SegmentCopy& copy) {
     const ClosedSegment& segment = copy.damaged();
     RETURN_IF_ERROR(copy.transactions_.find_markers(segments_, producers_));
@@ -52,8 +52,8 @@ base::Result<bool> PartitionLog::rows_agree(const cleaner::CopiedTransactions& c
     return !copied.reopen(at_end, end());
 }
 
-/// All aborted transactions go to rows with new numbers, which each snapshot recounts. A search
-/// that is running finds its rows gone, and its client fetches again.
+/// Moves all aborted transactions to newly numbered rows, and updates each snapshot's count. A
+/// running search finds its rows missing, and its client fetches again.
 base::Status PartitionLog::rewrite_transactions(const cleaner::CopiedTransactions& copied,
                                                 WriteBatch& batch) {
     constexpr auto last = std::numeric_limits<base::Offset>::max();

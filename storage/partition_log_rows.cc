@@ -106,7 +106,7 @@ void PartitionLog::plan_snapshots(WriteBatch& batch) {
     auto usable = snapshots_.upper_bound(mark_.offset);
     if (usable == snapshots_.begin()) return;
     --usable;
-    if (snapshot_files_.writing(*usable)) return;
+    if (snapshot_files_.is_writing(*usable)) return;
     for (auto it = snapshots_.begin(); it != usable;) {
         const auto& holder = segments_[segment_of(std::max(*it, segments_.front()->base()))];
         if (holder->base() == *it) {

@@ -104,12 +104,12 @@ bool ProducerStates::merge_back(size_t chunk) {
 void ProducerStates::erase_some(size_t limit,
                                 const std::function<bool(const ProducerState&)>& matches) {
     if (slots_.empty()) return;
-    const auto goes = [&](const Entry& entry) { return matches(entry.second); };
+    const auto expired = [&](const Entry& entry) { return matches(entry.second); };
     size_t chunk = chunk_of(erase_from_);
     for (size_t examined = 0; chunk < slots_.size() && examined < limit;) {
         examined += entries(chunk).size();
-        if (std::ranges::any_of(entries(chunk), goes)) {
-            size_ -= std::erase_if(writable(chunk), goes);
+        if (std::ranges::any_of(entries(chunk), expired)) {
+            size_ -= std::erase_if(writable(chunk), expired);
             if (merge_back(chunk)) continue;
         }
         ++chunk;

@@ -26,13 +26,13 @@ struct ProducerState {
     static constexpr size_t kept = 5;  // as many as a client may have in flight
 
     int16_t epoch = -1;
-    /// Oldest first, at most `kept`. Where there are very many producers, most have written once.
+    /// Oldest first, at most `kept`. With very many producers, most have written only once.
     absl::InlinedVector<ProducerBatch, 1> batches;
     base::TimestampMs last_timestamp = -1;
     base::Offset current_transaction_start = -1;  // -1: none
     int32_t coordinator_epoch = -1;               // of its last marker; -1: none yet
-    /// Wall clock when this broker last noted a batch of it; not part of serialize(). Records may
-    /// carry old timestamps, and their producer must not be forgotten for that.
+    /// Wall-clock time when this broker last saw a batch of the producer; not serialized. Records
+    /// may carry old timestamps, which must not make their producer expire.
     base::TimestampMs seen = -1;
 };
 
@@ -100,7 +100,7 @@ class ProducerStates {
     static Slot make_slot(base::ProducerId first, std::vector<Entry>);
     const std::vector<Entry>& entries(size_t chunk) const { return slots_[chunk].chunk->entries; }
     std::vector<Entry>& writable(size_t chunk);
-    /// Where the id is or belongs. There must be a chunk.
+    /// The chunk that holds the id, or would hold it. There must be at least one.
     size_t chunk_of(base::ProducerId) const;
     /// Splits a full chunk, and returns the one that `id` belongs in.
     size_t split(size_t chunk, base::ProducerId id);

@@ -117,7 +117,7 @@ base::Status Recovery::list_segments() {
     ASSIGN_OR_RETURN(const auto names, place_.disk->list(place_.directory));
     for (std::string_view name : names) {
         if (const auto base = parse_segment_name(name)) bases_.push_back(*base);
-        out_.snapshot_files.found(name);
+        out_.snapshot_files.add_existing(name);
         for (const auto suffix : {copy_suffix, cleaned_suffix, deleted_suffix}) {
             if (!name.ends_with(suffix)) continue;
             if (!parse_segment_name(name.substr(0, name.size() - suffix.size()))) continue;

@@ -12,8 +12,8 @@ namespace storage {
 /// Consecutive segments of a log.
 using SegmentSpan = std::span<const std::unique_ptr<Segment>>;
 
-/// Visits the batches with offsets in [from, to) until `visit` returns false. Only markers come
-/// with their records. kDataLoss for corruption that it meets. Blocks.
+/// Visits the batches with offsets in [from, to) until `visit` returns false. Only markers include
+/// their records. kDataLoss on corruption. Blocks.
 base::Status walk_batches(SegmentSpan, base::Offset from, base::Offset to,
                           absl::FunctionRef<bool(const kafka::BatchView&)> visit);
 

@@ -6,22 +6,22 @@
 
 namespace storage {
 
-size_t SharedSync::together(std::span<const Sync> syncs) const { return syncs.size(); }
+size_t SharedSync::group_size(std::span<const Sync> syncs) const { return syncs.size(); }
 
-/// A volume tells a failure once, so one call is out at a time, and none after one that failed.
+/// A volume reports a failure only once, so calls are serialized, and none follows a failed one.
 class VolumeSync final : public SharedSync {
   public:
     explicit VolumeSync(std::unique_ptr<io::Volume> volume) : volume_(std::move(volume)) {}
 
-    bool takes(const Sync& sync) const override { return !sync.foreign_volume_; }
+    bool accepts(const Sync& sync) const override { return !sync.foreign_volume_; }
 
     base::Status run(std::span<Sync> syncs) override {
         {
-            const std::lock_guard one(mutex_);
+            const std::lock_guard lock(mutex_);
             if (health_.ok()) health_ = volume_->sync();
             RETURN_IF_ERROR(health_);
         }
-        // Their rows say that new logs are there: after what is in them, and once for all.
+        // The rows that mark new logs as existing are synced after the data, in one write.
         return Sync::sync_rows(syncs);
     }
 

@@ -11,45 +11,45 @@ namespace storage {
 
 class Sync;
 
-/// How what the logs of a directory have appended gets onto the disk.
+/// How the logs of a directory make their appends durable.
 enum class SyncMethod : uint8_t {
     partition,   // each log syncs its own files
-    filesystem,  // one syncfs for all that wait
-    journal,     // one write and one fdatasync for all that wait; see journal/journal.h
+    filesystem,  // one syncfs for all waiting logs
+    journal,     // one write and one fdatasync for all waiting logs; see journal/journal.h
 };
 
-/// Carries out the syncs of many logs of one directory together. Callable from any thread.
+/// Runs the syncs of many logs in one directory as a group. Thread-safe.
 class SharedSync {
   public:
     virtual ~SharedSync() = default;
 
-    /// Whether this one can be among them; if not, Sync::run() carries it out.
-    virtual bool takes(const Sync&) const = 0;
-    /// How many to give to one run(), from the last on, so that none has to wait long for others.
-    /// At least one.
-    virtual size_t together(std::span<const Sync>) const;
-    /// All of them, with one outcome, which is each one's as of Sync::run(). Blocks.
+    /// Whether the sync can join a group. If not, the caller uses Sync::run().
+    virtual bool accepts(const Sync&) const = 0;
+    /// How many syncs, counted from the end, to pass to one run() so that none waits long for the
+    /// others. At least one.
+    virtual size_t group_size(std::span<const Sync>) const;
+    /// Runs all the syncs. The result applies to each, as if from Sync::run(). Blocks.
     virtual base::Status run(std::span<Sync>) = 0;
 
-    /// Whether it would take syncs of so many bytes once it is prepared, which costs some time and
-    /// space, and pays where many come.
-    virtual bool would_take(uint64_t) const { return false; }
-    /// After an error nothing has changed. Blocks.
+    /// Whether syncs of this size would be accepted after prepare(). Preparing costs time and
+    /// space, and pays off only if syncs are frequent.
+    virtual bool would_accept(uint64_t) const { return false; }
+    /// An error leaves everything unchanged. Blocks.
     virtual base::Status prepare() { return base::ok(); }
 
-    /// Whether write_back() is to be called soon; says so once. That blocks for long, and run()
-    /// goes on beside it.
+    /// Returns true, once, when write_back() is due. A write-back may block for a long time, and
+    /// runs concurrently with run().
     virtual bool wants_write_back() { return false; }
     virtual base::Status write_back() { return base::ok(); }
-    /// The same for who waits for it, also where one is under way that gives way to others.
+    /// A write-back without pauses, for a caller that waits. Also speeds up one in progress.
     virtual base::Status write_back_now() { return write_back(); }
-    /// Whether there is room for only few more runs, unless the write-back under way ends first.
-    virtual bool crowded() const { return false; }
-    /// To be called once all logs are closed. Nothing is taken after.
+    /// Whether space will run out in a few runs, unless the write-back in progress ends first.
+    virtual bool is_crowded() const { return false; }
+    /// Call after all logs are closed. No sync is accepted afterwards.
     virtual base::Status close() { return base::ok(); }
 };
 
-/// With one syncfs. `disk` must outlive it.
+/// A SharedSync that uses syncfs. `disk` must outlive it.
 base::Result<std::unique_ptr<SharedSync>> sync_by_volume(io::Disk& disk,
                                                          const std::string& directory);
 

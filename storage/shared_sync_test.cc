@@ -11,21 +11,21 @@ class SharedSyncTest : public LogTest {
     SharedSyncTest() {
         auto made = sync_by_volume(*disk, "data");
         CHECK(made.ok()) << made.status();
-        way = *std::move(made);
+        shared_sync = *std::move(made);
         open();
     }
     base::Status share_sync() {
         auto taken = log->take_sync();
-        CHECK(taken && way->takes(*taken));
-        const auto outcome = way->run({&*taken, 1});
+        CHECK(taken && shared_sync->accepts(*taken));
+        const auto outcome = shared_sync->run({&*taken, 1});
         log->synced(*taken, outcome);
         return outcome;
     }
 
-    std::unique_ptr<SharedSync> way;
+    std::unique_ptr<SharedSync> shared_sync;
 };
 
-TEST_F(SharedSyncTest, OneOfTheFileSystemKeepsANewLogThroughAPowerLoss) {
+TEST_F(SharedSyncTest, AVolumeSyncKeepsANewLogThroughAPowerLoss) {
     append_many(5);
     ASSERT_TRUE(share_sync().ok());
     EXPECT_EQ(log->synced(), 5);
@@ -42,13 +42,13 @@ TEST_F(SharedSyncTest, OneOfTheFileSystemKeepsANewLogThroughAPowerLoss) {
     }
 }
 
-/// A file system tells of a failure once.
-TEST_F(SharedSyncTest, AfterOneThatFailedNoneGoesWell) {
+/// A file system reports a failure only once.
+TEST_F(SharedSyncTest, EverySyncFailsAfterTheFirstFailure) {
     append_many(1);
     disk->fail(io::MemoryDisk::Operation::sync_volume);
     EXPECT_TRUE(absl::IsUnavailable(share_sync()));
     EXPECT_FALSE(log->health().ok());
-    EXPECT_TRUE(absl::IsUnavailable(way->run({})));
+    EXPECT_TRUE(absl::IsUnavailable(shared_sync->run({})));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ bool all_zero(base::View bytes) {
     return std::ranges::all_of(bytes, [](std::byte b) { return b == std::byte{0}; });
 }
 
-/// Whether a sector that begins in [from, to) is zero, as far as the file reaches.
+/// Whether any sector that begins in [from, to) is all zeros, up to the end of the file.
 base::Result<bool> has_zero_sector(const io::File& file, uint64_t from, uint64_t to) {
     std::array<std::byte, sector_bytes> sector;
     const uint64_t first = (from + sector_bytes - 1) / sector_bytes * sector_bytes;

@@ -8,11 +8,11 @@
 namespace storage {
 
 void UnreplicatedMarkers::add(const Entry& entry) {
-    // Those that began later are held back for longer by this one.
+    // The new entry subsumes those that began later: it starts lower and is released later.
     while (!entries_.empty() && entries_.back().first > entry.first) entries_.pop_back();
     entries_.push_back(entry);
-    if (entries_.size() <= most) return;
-    constexpr auto pairs = static_cast<ptrdiff_t>(most / 4);
+    if (entries_.size() <= max_entries) return;
+    constexpr auto pairs = static_cast<ptrdiff_t>(max_entries / 4);
     for (ptrdiff_t i = 0; i < pairs; ++i) {
         entries_[i] = {entries_[2 * i].first, entries_[2 * i + 1].marker};
     }

@@ -11,8 +11,8 @@
 
 namespace storage {
 
-/// Transactions that have ended, by markers that may not be replicated yet. Until they are, a new
-/// leader could lack the marker, so nobody may rely on how the transaction ended. Pure.
+/// Transactions whose markers may not be replicated yet. Until a marker is, a new leader could lack
+/// it, so the transaction's outcome must not be exposed. Pure.
 class UnreplicatedMarkers {
   public:
     struct Entry {
@@ -20,21 +20,22 @@ class UnreplicatedMarkers {
         base::Offset marker = 0;
         bool operator==(const Entry&) const = default;
     };
-    /// Of the older half of more, each two count as one, which holds back for as long as the later.
-    static constexpr size_t most = 4096;
+    /// Above this size the older half is merged in pairs, each held until its later marker.
+    static constexpr size_t max_entries = 4096;
 
     UnreplicatedMarkers() = default;
     explicit UnreplicatedMarkers(std::vector<Entry> entries) : entries_(std::move(entries)) {}
 
-    /// The marker lies past all others.
+    /// The marker must follow all earlier ones.
     void add(const Entry&);
-    /// Forgets those below the high watermark.
+    /// Drops the entries whose markers are below the high watermark.
     void replicated_to(base::Offset high_watermark);
-    /// Where the oldest transaction began whose marker is not below `high_watermark`, which must
-    /// not be lower than what replicated_to() heard last. The largest offset if there is none.
+    /// The first offset of the oldest transaction whose marker is at or above `high_watermark`, or
+    /// the maximum offset if there is none. `high_watermark` must not be lower than in the last
+    /// call of replicated_to().
     base::Offset first(base::Offset high_watermark) const;
 
-    /// Only what may be the answer: first offsets rise like the markers.
+    /// Only the entries that first() can return, so first offsets increase with the markers.
     const std::vector<Entry>& entries() const { return entries_; }
     static bool valid(const std::vector<Entry>&);
 
@@ -42,15 +43,14 @@ class UnreplicatedMarkers {
     std::vector<Entry> entries_;
 };
 
-/// What a log knows of its transactions that have ended. Those that are open are with their
-/// producers.
+/// A log's completed transactions. Open ones are tracked in Producers.
 struct EndedTransactions {
     UnreplicatedMarkers unreplicated;
     AbortedIndex aborted;
 };
 
-/// Notes what a numbered batch, which is in the log, says of its producer; nothing if no producer
-/// id is in it. The header is enough, but for a marker, which is to be whole.
+/// Updates the producer state for a batch that is in the log and has its offsets. Ignores batches
+/// without a producer id. The header is sufficient, except that a marker must be complete.
 void record_batch(Producers&, EndedTransactions&, const kafka::BatchView&, base::TimestampMs now);
 
 }  // namespace storage

@@ -7,17 +7,17 @@
 namespace storage {
 namespace {
 
-constexpr base::Offset nothing = std::numeric_limits<base::Offset>::max();
+constexpr base::Offset no_offset = std::numeric_limits<base::Offset>::max();
 
 TEST(UnreplicatedMarkers, HoldBackUntilTheHighWatermarkHasPassedThem) {
     UnreplicatedMarkers markers;
-    EXPECT_EQ(markers.first(0), nothing);
+    EXPECT_EQ(markers.first(0), no_offset);
     markers.add({10, 20});
     markers.add({15, 30});
     EXPECT_EQ(markers.first(5), 10);
     EXPECT_EQ(markers.first(20), 10) << "the marker itself is not replicated yet";
     EXPECT_EQ(markers.first(21), 15);
-    EXPECT_EQ(markers.first(31), nothing);
+    EXPECT_EQ(markers.first(31), no_offset);
     markers.replicated_to(21);
     EXPECT_EQ(markers.first(21), 15);
     EXPECT_EQ(markers.entries().size(), 1u);
@@ -33,12 +33,12 @@ TEST(UnreplicatedMarkers, ALongTransactionHoldsBackThoseThatEndedWithinIt) {
     EXPECT_EQ(markers.entries().size(), 1u) << "it is the answer for as long as the others";
 }
 
-/// Followers may be away for long while a program goes on.
+/// Followers may be down for a long time while a producer keeps running.
 TEST(UnreplicatedMarkers, AreBoundedAndNeverHoldBackTooLittle) {
     UnreplicatedMarkers markers;
-    const base::Offset count = 20 * UnreplicatedMarkers::most;
+    const base::Offset count = 20 * UnreplicatedMarkers::max_entries;
     for (base::Offset i = 0; i < count; ++i) markers.add({10 * i, 10 * i + 5});
-    EXPECT_LE(markers.entries().size(), UnreplicatedMarkers::most);
+    EXPECT_LE(markers.entries().size(), UnreplicatedMarkers::max_entries);
     EXPECT_TRUE(UnreplicatedMarkers::valid(markers.entries()));
     for (base::Offset i = 0; i < count; ++i) {
         ASSERT_LE(markers.first(10 * i + 5), 10 * i);
@@ -46,7 +46,7 @@ TEST(UnreplicatedMarkers, AreBoundedAndNeverHoldBackTooLittle) {
             ASSERT_EQ(markers.first(10 * i + 5), 10 * i) << "of late, exactly";
         }
     }
-    EXPECT_EQ(markers.first(10 * count), nothing);
+    EXPECT_EQ(markers.first(10 * count), no_offset);
 }
 
 }  // namespace

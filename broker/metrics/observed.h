@@ -58,8 +58,8 @@ struct Observed {
     std::optional<QuorumFigures> quorum;
     DisksFigures disks;
     size_t failed_dirs = 0;
-    replication::CleaningFigures cleaning;
-    replication::set_aside::Figures set_aside;
+    replication::CleaningStats cleaning;
+    replication::set_aside::Stats set_aside;
     std::map<std::string, base::Histogram> failovers_ms;  // by reason
     std::vector<base::Histogram> recent_requests_us;      // by row of kafka::apis
     io::ProcessUse process;

@@ -102,11 +102,11 @@ base::Result<std::string> damage_newest_frame(const std::string& path, std::mt19
     constexpr size_t newest = 100, frame_start_bytes = 256;
     ASSIGN_OR_RETURN(const std::string text, base::read_file(path));
     const base::View journal = base::as_bytes(text);
-    const auto first = storage::journal::peek_head(journal);
+    const auto first = storage::journal::peek_header(journal);
     std::map<uint64_t, uint64_t, std::greater<>> positions;  // by the number of the frame
     for (uint64_t at = 0; at < journal.size(); at += storage::journal::block_bytes) {
-        const auto head = storage::journal::peek_head(journal.subspan(at));
-        if (head && head->file == first->file) positions.emplace(head->number, at);
+        const auto head = storage::journal::peek_header(journal.subspan(at));
+        if (head && head->file_id == first->file_id) positions.emplace(head->number, at);
     }
     if (positions.empty()) return base::precondition("there is nothing to damage in " + path);
     const auto skipped = static_cast<ptrdiff_t>(random() % std::min(positions.size(), newest));

@@ -12,10 +12,10 @@ namespace replica {
 inline constexpr BrokerId me{0}, b{1}, c{2};
 inline constexpr Options kOptions{.lag_max_ms = 1000, .join_wait_ms = 0, .retry_ms = 100};
 
-/// A log of which only the ends and the lineage are known.
+/// A log that has only its offsets and its epoch history.
 struct FakeLog final : LocalLog {
     Offset first = 0, next = 0, on_disk = 0, cleaned = 0, purged_to = 0;
-    std::vector<std::pair<LeaderEpoch, Offset>> epochs;  // and where they begin
+    std::vector<std::pair<LeaderEpoch, Offset>> epochs;  // with their start offsets
     bool lost_records = false;
 
     Offset start() const override { return first; }
@@ -54,10 +54,10 @@ class ReplicaTest : public testing::Test {
         ASSERT_TRUE(core.leading());
         log.epochs.push_back({1, end});
     }
-    Effects attach(BrokerId who, Offset end, Offset synced, LeaderEpoch last = 1,
+    Effects attach(BrokerId follower, Offset end, Offset synced, LeaderEpoch last = 1,
                    uint64_t session = 1) {
-        return core.attach({.from = who,
-                            .broker_epoch = 10 + who.value,
+        return core.attach({.from = follower,
+                            .broker_epoch = 10 + follower.value,
                             .epoch = core.epoch(),
                             .session = session,
                             .end = end,
@@ -65,9 +65,9 @@ class ReplicaTest : public testing::Test {
                             .last_epoch = last},
                            now);
     }
-    Effects acknowledge(BrokerId who, Offset held, Offset synced, uint64_t session = 1) {
-        return core.acknowledged({.from = who,
-                                  .broker_epoch = 10 + who.value,
+    Effects acknowledge(BrokerId follower, Offset held, Offset synced, uint64_t session = 1) {
+        return core.acknowledged({.from = follower,
+                                  .broker_epoch = 10 + follower.value,
                                   .epoch = core.epoch(),
                                   .session = session,
                                   .held = held,
@@ -86,7 +86,7 @@ class ReplicaTest : public testing::Test {
         const auto* outcome = reply ? std::get_if<Outcome>(&reply->outcome) : nullptr;
         return outcome ? std::optional(*outcome) : std::nullopt;
     }
-    static std::optional<Attach> asked(const Effects& e) {
+    static std::optional<Attach> sent_attach(const Effects& e) {
         const auto* attach = e.send.empty() ? nullptr : std::get_if<Attach>(&e.send.back().message);
         return attach ? std::optional(*attach) : std::nullopt;
     }

@@ -193,7 +193,7 @@ TEST_F(ReplicaTest, FindsWhereLogsPart) {
 TEST_F(ReplicaTest, AFollowerCutsItsLogUntilItIsPartOfTheLeaders) {
     log.next = log.on_disk = 30;
     log.epochs = {{0, 0}, {2, 10}};
-    const auto first = asked(core.assign(row(4, 1, {b}, b), now));
+    const auto first = sent_attach(core.assign(row(4, 1, {b}, b), now));
     ASSERT_TRUE(first);
     EXPECT_EQ(first->last_epoch, 2);
     auto e = core.attach_answered({4, 1, Diverged{{1, 15}}}, now);
@@ -202,8 +202,8 @@ TEST_F(ReplicaTest, AFollowerCutsItsLogUntilItIsPartOfTheLeaders) {
     log.next = log.on_disk = 10;
     log.epochs.pop_back();
     e = core.cut_done(now);
-    ASSERT_TRUE(asked(e));
-    EXPECT_EQ(asked(e)->session, 2u);
+    ASSERT_TRUE(sent_attach(e));
+    EXPECT_EQ(sent_attach(e)->session, 2u);
     core.attach_answered({4, 1, Accepted{30}}, now);
     EXPECT_FALSE(core.following()) << "an answer to the first";
     core.attach_answered({4, 2, Accepted{10, 0, 12}}, now);
@@ -232,8 +232,8 @@ TEST_F(ReplicaTest, AFollowerTakesWhatComesNextAndAcknowledgesIt) {
     EXPECT_FALSE(core.offered(offer, now).append) << "a copy";
     const auto gap = core.offered({.epoch = 1, .session = 1, .from = 8}, now);
     EXPECT_FALSE(gap.append);
-    ASSERT_TRUE(asked(gap));
-    EXPECT_EQ(asked(gap)->session, 2u);
+    ASSERT_TRUE(sent_attach(gap));
+    EXPECT_EQ(sent_attach(gap)->session, 2u);
 }
 
 TEST_F(ReplicaTest, AFollowerAcknowledgesWhatCountsForTheHighWatermark) {
@@ -390,7 +390,7 @@ TEST_F(ReplicaTest, ALeaderKnowsWhatAllHaveCompactedWhileAllFollow) {
 
 TEST_F(ReplicaTest, AFollowerTellsWhatItHasCompactedAndHearsOfAll) {
     log.cleaned = 3;
-    const auto asks = asked(core.assign(row(1, 1, {me, b}, b), now));
+    const auto asks = sent_attach(core.assign(row(1, 1, {me, b}, b), now));
     ASSERT_TRUE(asks);
     EXPECT_EQ(asks->compacted, 3);
     core.attach_answered({1, asks->session, Accepted{0, 0, 0}}, now);

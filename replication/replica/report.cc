@@ -1,4 +1,4 @@
-// What a replica reports to the controller about its log.
+// A replica's reports to the controller about its log.
 #include <algorithm>
 #include <utility>
 
@@ -74,7 +74,7 @@ void Replica::report(Effects& e) const {
     const bool outdated =
         lists(row_.offline, self_.id) || lists(row_.corrupt, self_.id) != damaged_;
     if (!awaited && !outdated) return;
-    // The last process may have synced more than this one knows of yet.
+    // The previous process may have synced more than this one has confirmed so far.
     if (row_.leader == kNobody && own_safe_end() < std::min(recovered_end_, log_.end())) return;
     r.log = {.broker = self_.id,
              .start = log_.start(),

@@ -14,9 +14,9 @@ class ReportTest : public ReplicaTest {
         out.log_reports = true;
         return out;
     }
-    /// The cut that follows when the leader says that epoch 2 ended at offset 20.
+    /// The truncation that follows when the leader reports that epoch 2 ended at offset 20.
     std::optional<Cut> diverge(Replica& replica, const Assignment& to) {
-        const auto attach = asked(replica.assign(to, 0));
+        const auto attach = sent_attach(replica.assign(to, 0));
         return replica.attach_answered({to.row.epoch, attach->session, Diverged{{2, 20}}}, 0).cut;
     }
 };
@@ -76,7 +76,7 @@ TEST_F(ReportTest, ACorruptEpochIsOfflineUntilItIsTruncated) {
     log.epochs.pop_back();
     log.next = log.on_disk = 25;
     const auto e = core.cut_done(0);
-    EXPECT_EQ(asked(e).value().last_epoch, 2);
+    EXPECT_EQ(sent_attach(e).value().last_epoch, 2);
     EXPECT_EQ(e.report.value().kind, Report::contents);
 }
 

@@ -28,7 +28,7 @@ class ReturningReplicaTest : public ReplicaTest {
     uint64_t session = 0;
 };
 
-TEST_F(ReturningReplicaTest, OneThatIsNotCompactedUpToThePurgedOffsetBeginsAgain) {
+TEST_F(ReturningReplicaTest, RestartsIfNotCompactedUpToThePurgedOffset) {
     EXPECT_TRUE(restarts(returning()));
     auto a = returning();
     a.end = 9;
@@ -39,7 +39,7 @@ TEST_F(ReturningReplicaTest, OneThatIsNotCompactedUpToThePurgedOffsetBeginsAgain
     EXPECT_TRUE(accepts(a));
 }
 
-TEST_F(ReturningReplicaTest, ANewReplicaGoesOnWhereItStands) {
+TEST_F(ReturningReplicaTest, ANewReplicaResumesFromItsEnd) {
     auto a = returning();
     a.end = 0;
     a.last_epoch = -1;
@@ -56,7 +56,7 @@ TEST_F(ReturningReplicaTest, AFollowerOfAnOlderVersionIsAccepted) {
     EXPECT_TRUE(accepts(a));
 }
 
-TEST_F(ReturningReplicaTest, OneThatMayBeElectedKeepsItsLog) {
+TEST_F(ReturningReplicaTest, AnElectableReplicaKeepsItsLog) {
     auto eligible = row(1, 2, {me});
     eligible.row.elr = {c};
     core.assign(eligible, now);
@@ -70,7 +70,7 @@ TEST_F(ReturningReplicaTest, ItWaitsWhileTheLeaderHasACorruptSegment) {
     EXPECT_TRUE(outcome<NotNow>(core.attach(returning(), now)));
 }
 
-TEST_F(ReturningReplicaTest, OneThatHasPurgedMoreThanAnUncleanLeaderBeginsAgain) {
+TEST_F(ReturningReplicaTest, RestartsIfItHasPurgedMoreThanAnUncleanLeader) {
     auto a = returning();
     a.end = a.purged = 8;
     EXPECT_TRUE(accepts(a));
@@ -81,7 +81,7 @@ TEST_F(ReturningReplicaTest, OneThatHasPurgedMoreThanAnUncleanLeaderBeginsAgain)
     EXPECT_TRUE(restarts(a));
 }
 
-TEST_F(ReturningReplicaTest, OneThatMayHaveDivergedBelowTheLeadersStartBeginsAgain) {
+TEST_F(ReturningReplicaTest, RestartsIfItMayHaveDivergedBelowTheLeadersStart) {
     log.first = 9;
     auto a = returning();
     a.end = 9;
@@ -91,16 +91,16 @@ TEST_F(ReturningReplicaTest, OneThatMayHaveDivergedBelowTheLeadersStartBeginsAga
     EXPECT_TRUE(accepts(a));
 }
 
-TEST_F(ReturningReplicaTest, ALeaderTakesAFollowersPurgedOffset) {
+TEST_F(ReturningReplicaTest, ALeaderAdoptsAFollowersPurgedOffset) {
     attach(b, 9, 9);
     const Acknowledgement ack{
         .from = b, .broker_epoch = 11, .epoch = 1, .session = 1, .held = 9, .purged = 8};
     EXPECT_EQ(core.acknowledged(ack, now).purged, 8);
 }
 
-TEST_F(ReplicaTest, AFollowerTakesItsLeadersPurgedOffsetAndReportsItsOwn) {
+TEST_F(ReplicaTest, AFollowerAdoptsItsLeadersPurgedOffsetAndReportsItsOwn) {
     log.purged_to = 2;
-    const auto request = asked(core.assign(row(1, 1, {me, b}, b), now));
+    const auto request = sent_attach(core.assign(row(1, 1, {me, b}, b), now));
     EXPECT_EQ(request->purged, 2);
     core.attach_answered({1, request->session, Accepted{0, 0, 0}}, now);
     EXPECT_EQ(core.offered({.epoch = 1, .session = request->session, .purged = 5}, now).purged, 5);
@@ -114,7 +114,7 @@ TEST_F(ReplicaTest, ALogThatIsCopiedAgainIsNotSetAside) {
     log.next = log.on_disk = 5;
     auto unclean = row(1, 1, {b}, b);
     unclean.row.recovering = true;
-    const auto request = asked(core.assign(unclean, now));
+    const auto request = sent_attach(core.assign(unclean, now));
     EXPECT_EQ(core.attach_answered({1, request->session, Restart{0}}, now).cut,
               (Cut{.to = 0, .restart = true}));
 }
@@ -122,7 +122,7 @@ TEST_F(ReplicaTest, ALogThatIsCopiedAgainIsNotSetAside) {
 TEST_F(ReplicaTest, AFollowerForgetsWhatAllHaveCompactedWhenThatMayHaveChanged) {
     auto two = row(1, 1, {me, b}, b);
     two.row.replicas = {me, b};
-    const auto request = asked(core.assign(two, now));
+    const auto request = sent_attach(core.assign(two, now));
     core.attach_answered({1, request->session, Accepted{0, 0, 0}}, now);
     const Offer offer{.epoch = 1, .session = request->session, .compacted = 2};
     core.taken(offer);

@@ -11,13 +11,13 @@ TEST_F(ReplicaTest, ADamagedLeaderResignsIfEnoughStay) {
     EXPECT_EQ(proposed(e), (Ids{b, c}));
     EXPECT_TRUE(core.leading()) << "until the row says otherwise";
     const auto follows = core.assign(row(2, 2, {b, c}, b), now);
-    ASSERT_TRUE(asked(follows));
-    EXPECT_TRUE(asked(follows)->damaged);
-    EXPECT_FALSE(asked(follows)->leaves);
+    ASSERT_TRUE(sent_attach(follows));
+    EXPECT_TRUE(sent_attach(follows)->damaged);
+    EXPECT_FALSE(sent_attach(follows)->leaves);
     const auto whole = core.set_damaged(false, now);
-    ASSERT_TRUE(asked(whole));
-    EXPECT_FALSE(asked(whole)->damaged);
-    EXPECT_FALSE(asked(core.set_damaged(false, now)));
+    ASSERT_TRUE(sent_attach(whole));
+    EXPECT_FALSE(sent_attach(whole)->damaged);
+    EXPECT_FALSE(sent_attach(core.set_damaged(false, now)));
 }
 
 TEST_F(ReplicaTest, WithTooFewInSyncADamagedLeaderStays) {
@@ -50,7 +50,7 @@ TEST_F(ReplicaTest, ADamagedFollowerIsInTheIsrOnlyWhereItIsNeeded) {
     EXPECT_EQ(proposed(core.assign(row(1, 4, {me}), now)), (Ids{me, b})) << "too few without it";
 }
 
-TEST_F(ReplicaTest, AfterAFailureItHasNoPartInAnything) {
+TEST_F(ReplicaTest, AFailedReplicaHasNoRole) {
     lead({me, b});
     EXPECT_TRUE(core.log_failed(now).role_changed);
     EXPECT_FALSE(core.leading());
@@ -68,26 +68,26 @@ TEST_F(ReplicaTest, AfterAFailureALeaderResigns) {
     now += 99;
     EXPECT_FALSE(core.tick(now).propose);
     EXPECT_EQ(proposed(core.tick(++now)), (Ids{b, c})) << "again, as nothing has come of it";
-    // A change of the ISR that was on its way came first.
+    // An ISR change that was already in flight is applied first.
     EXPECT_EQ(proposed(core.assign(row(1, 2, {me, b}), now)), (Ids{b}));
     EXPECT_FALSE(core.assign(row(2, 3, {b}, b), now).propose);
     EXPECT_FALSE(core.tick(now + 500).propose);
     EXPECT_TRUE(core.assign(row(3, 4, {me}), now).propose) << "elected again, in favour of the ELR";
 }
 
-TEST_F(ReplicaTest, AFollowerThatFailsTellsItsLeader) {
+TEST_F(ReplicaTest, AFailedFollowerNotifiesItsLeader) {
     core.assign(row(1, 1, {me, b}, b), now);
     const auto e = core.log_failed(now);
-    ASSERT_TRUE(asked(e));
-    EXPECT_TRUE(asked(e)->leaves);
+    ASSERT_TRUE(sent_attach(e));
+    EXPECT_TRUE(sent_attach(e)->leaves);
     EXPECT_FALSE(core.tick(now + 500).propose);
     const auto next = core.assign(row(2, 2, {me, c}, c), now);
-    ASSERT_TRUE(asked(next));
+    ASSERT_TRUE(sent_attach(next));
     EXPECT_EQ(next.send[0].to, c);
-    EXPECT_TRUE(asked(next)->leaves);
+    EXPECT_TRUE(sent_attach(next)->leaves);
 }
 
-TEST_F(ReplicaTest, WhoIsNotFitLeadsUntilAnotherDoes) {
+TEST_F(ReplicaTest, AnUnhealthyLeaderLeadsUntilItIsReplaced) {
     lead({me, b, c});
     attach(b, 0, 0, -1);
     attach(c, 0, 0, -1);
@@ -98,15 +98,15 @@ TEST_F(ReplicaTest, WhoIsNotFitLeadsUntilAnotherDoes) {
     EXPECT_EQ(acknowledge(c, 5, 5).high_watermark, 5) << "it goes on";
     const auto e = core.assign(row(2, 2, {b, c}, b), now);
     EXPECT_TRUE(e.role_changed);
-    ASSERT_TRUE(asked(e));
-    EXPECT_TRUE(asked(e)->leaves);
+    ASSERT_TRUE(sent_attach(e));
+    EXPECT_TRUE(sent_attach(e)->leaves);
     EXPECT_FALSE(core.following());
     const auto fit = core.set_fit(true, now);
-    ASSERT_TRUE(asked(fit));
-    EXPECT_FALSE(asked(fit)->leaves);
+    ASSERT_TRUE(sent_attach(fit));
+    EXPECT_FALSE(sent_attach(fit)->leaves);
 }
 
-TEST_F(ReplicaTest, AnUnfitLeaderThatIsAloneLetsOthersInFirst) {
+TEST_F(ReplicaTest, AnUnhealthyLeaderAloneInTheIsrExpandsItFirst) {
     const auto one_is_enough = [&](int32_t version, Ids isr) {
         auto to = row(1, version, std::move(isr));
         to.min_isr = 1;
@@ -127,7 +127,7 @@ TEST_F(ReplicaTest, AnUnfitLeaderThatIsAloneLetsOthersInFirst) {
     EXPECT_TRUE(core.leading()) << "until the row says otherwise";
 }
 
-TEST_F(ReplicaTest, WhoHasResignedDoesNotKnowWhetherAnotherLeads) {
+TEST_F(ReplicaTest, AResignedLeaderCannotRuleOutASuccessor) {
     lead({me, b, c});
     attach(b, 0, 0, -1);
     attach(c, 0, 0, -1);
@@ -145,7 +145,7 @@ TEST_F(ReplicaTest, WhoHasResignedDoesNotKnowWhetherAnotherLeads) {
     EXPECT_FALSE(core.resigns()) << "nobody can be elected";
 }
 
-TEST_F(ReplicaTest, WhoIsFullResignsOnlyIfEnoughAreInSyncWithoutIt) {
+TEST_F(ReplicaTest, AFullLeaderResignsOnlyIfEnoughOthersAreInSync) {
     lead({me, b, c});
     attach(b, 0, 0, -1);
     attach(c, 0, 0, -1);
@@ -155,18 +155,18 @@ TEST_F(ReplicaTest, WhoIsFullResignsOnlyIfEnoughAreInSyncWithoutIt) {
     EXPECT_TRUE(core.leading());
     EXPECT_EQ(proposed(core.assign(row(1, 3, {me, b, c}), now)), (Ids{b, c}));
     const auto e = core.assign(row(2, 4, {b, c}, b), now);
-    ASSERT_TRUE(asked(e));
-    EXPECT_TRUE(asked(e)->leaves);
+    ASSERT_TRUE(sent_attach(e));
+    EXPECT_TRUE(sent_attach(e)->leaves);
     EXPECT_FALSE(core.following());
-    EXPECT_FALSE(asked(core.set_full(false, now))->leaves);
+    EXPECT_FALSE(sent_attach(core.set_full(false, now))->leaves);
 }
 
 TEST_F(ReplicaTest, AFollowerThatIsFullLeaves) {
     core.assign(row(1, 1, {me, b}, b), now);
-    EXPECT_TRUE(asked(core.set_full(true, now))->leaves);
+    EXPECT_TRUE(sent_attach(core.set_full(true, now))->leaves);
     EXPECT_FALSE(core.set_fit(false, now).role_changed);
     EXPECT_FALSE(core.set_full(false, now).role_changed) << "there is room, but it is not fit";
-    EXPECT_FALSE(asked(core.set_fit(true, now))->leaves);
+    EXPECT_FALSE(sent_attach(core.set_fit(true, now))->leaves);
 }
 
 TEST_F(ReplicaTest, AnOnlyReplicaDoesNotResign) {

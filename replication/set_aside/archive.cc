@@ -50,9 +50,9 @@ void Archive::run(Work work, const Options& options) {
     if (work.sweep_at) files_.sweep(options, *work.sweep_at);
     std::vector<base::Result<Copy>> copies;
     if (!work.tails.empty()) copies = files_.add(work.tails, options, io::wall_clock());
-    const Figures figures = files_.figures();
-    bytes_ = figures.bytes;
-    committed_records_ = figures.committed_records;
+    const Stats stats = files_.stats();
+    bytes_ = stats.bytes;
+    committed_records_ = stats.committed_records;
     for (size_t i = 0; i < copies.size(); ++i) work.callbacks[i](std::move(copies[i]));
 }
 

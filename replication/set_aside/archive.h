@@ -11,9 +11,9 @@
 
 namespace replication::set_aside {
 
-/// Runs the work on one log directory's Files on the blocking pool, where it occupies at most one
-/// thread: the others are there for the syncs that producers wait for. Requests queue on the first
-/// shard, and those that have gathered share their directory syncs. Callable from any thread.
+/// Runs the work on one log directory's Files on the blocking pool. It uses at most one thread,
+/// which leaves the others for the syncs that producers wait for. Requests queue on the first
+/// shard, and those that run together share their directory syncs. Thread-safe.
 class Archive : public std::enable_shared_from_this<Archive> {
   public:
     using Done = base::Function<void(base::Result<Copy>)>;
@@ -26,17 +26,17 @@ class Archive : public std::enable_shared_from_this<Archive> {
     void add(Tail, Done done);
     /// Deletes a copy whose records stay in the log after all. Precedes later calls of add().
     void discard(std::string path);
-    /// See Files::sweep. Does nothing where nothing was ever set aside.
-    /// `now` is of io::trusted_clock.
+    /// See Files::sweep. Does nothing if nothing was ever set aside. `now` is from
+    /// io::trusted_clock.
     void sweep(base::TimestampMs now);
-    Figures figures() const { return {bytes_, committed_records_}; }
+    Stats stats() const { return {bytes_, committed_records_}; }
 
   private:
     struct Work {
         std::vector<std::string> discards;
         std::optional<base::TimestampMs> sweep_at;
         std::vector<Tail> tails;
-        std::vector<Done> callbacks;  // of the tails, in their order
+        std::vector<Done> callbacks;  // parallel to `tails`
     };
 
     /// Runs `change` on the first shard, and then starts what is queued.

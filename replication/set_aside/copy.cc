@@ -18,7 +18,7 @@ std::string topic_of(const storage::Log& log, base::PartitionIndex index) {
     return name.ends_with(suffix) ? name.substr(0, name.size() - suffix.size()) : name;
 }
 
-/// What a file is to hold.
+/// The planned contents of a file.
 struct Plan {
     Header header;
     std::vector<storage::FileSlice> slices = {};
@@ -95,18 +95,19 @@ Tail tail_of(const storage::Log& log, const base::TopicPartition& id, base::Offs
 }
 
 base::Result<Copy> write_copy(io::Disk& disk, const std::string& path, const Tail& tail,
-                              const Room& room, base::TimestampMs now) {
+                              const SizeLimit& size_limit, base::TimestampMs now) {
     Plan plan{.header = {.id = tail.id, .topic = tail.topic, .written_at = now},
               .unreadable = tail.unreadable};
     uint64_t bytes = serialize(plan.header).size();
     for (const auto& slice : tail.slices) bytes += slice.size;
-    uint64_t excess = bytes - std::min(bytes, room.bytes);
+    uint64_t excess = bytes - std::min(bytes, size_limit.bytes);
     for (const auto& slice : tail.slices) {
         if (excess < slice.size) plan.add(slice, excess, tail.high_watermark);
         excess -= std::min<uint64_t>(excess, slice.size);
     }
-    Copy out{.path = path,
-             .shortfall = bytes > room.bytes ? room.limit : base::message(plan.unreadable)};
+    Copy out{
+        .path = path,
+        .shortfall = bytes > size_limit.bytes ? size_limit.limit : base::message(plan.unreadable)};
     if (plan.slices.empty()) return out;
 
     plan.header.complete = out.shortfall.empty();

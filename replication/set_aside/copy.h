@@ -28,20 +28,20 @@ Tail tail_of(const storage::Log&, const base::TopicPartition&, base::Offset from
 
 struct Copy {
     std::string path;
-    std::optional<Header> header = {};  // nothing: there is no file
-    bool created = false;               // false: an earlier attempt has left it
-    std::string shortfall = {};         // why batches are missing; empty: none is
+    std::optional<Header> header = {};  // nullopt: no file was written
+    bool created = false;               // false: an earlier attempt wrote it
+    std::string shortfall = {};         // why batches are missing; empty if none is
 };
 
-/// How large a file may become, and what limits it.
-struct Room {
+/// The maximum size of a file, and a description of the limit that sets it.
+struct SizeLimit {
     uint64_t bytes = 0;
     std::string limit;
 };
 
 /// Writes the newest batches that fit to `path`, which is durable once its directory is synced.
 /// After an error no file is left. Blocks.
-base::Result<Copy> write_copy(io::Disk&, const std::string& path, const Tail&, const Room&,
+base::Result<Copy> write_copy(io::Disk&, const std::string& path, const Tail&, const SizeLimit&,
                               base::TimestampMs now);
 
 }  // namespace replication::set_aside

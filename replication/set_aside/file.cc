@@ -11,7 +11,7 @@ namespace replication::set_aside {
 namespace {
 
 constexpr uint8_t header_format = 1;
-/// The header follows its size, so that a newer format may have another.
+/// The header is prefixed with its size, so that a newer format can change that.
 using HeaderSize = uint16_t;
 
 base::Result<Header> parse_header(std::string_view bytes, const std::string& path) {

@@ -18,7 +18,7 @@
 namespace replication::set_aside {
 
 inline constexpr std::string_view file_suffix = ".aside";
-/// Follows the name of a file until it is complete and synced.
+/// Appended to a file's name until it is complete and synced.
 inline constexpr std::string_view unfinished_suffix = ".new";
 
 struct Header {
@@ -28,7 +28,7 @@ struct Header {
     base::Offset first = 0;
     base::Offset end = 0;  // after the last batch
     int64_t records = 0;   // without transaction markers
-    /// Those below the replica's high watermark. The others may have been committed, too.
+    /// Records below the replica's high watermark. The others may have been committed, too.
     int64_t committed_records = 0;
     bool complete = true;  // false: some of the truncated batches are missing
 
@@ -37,7 +37,7 @@ struct Header {
 
 std::string serialize(const Header&);
 
-/// Where the files of a log directory are.
+/// The directory that holds a log directory's set-aside files.
 std::string directory_of(const std::string& log_dir);
 /// Equal names mean equal records, as logs that agree in an offset's epoch agree up to there.
 std::string file_name(const base::TopicPartition&, base::Offset from, base::Offset end,
@@ -49,7 +49,7 @@ base::Result<std::vector<std::string>> list(io::Disk&, const std::string& log_di
 /// The partition that a file belongs to, by its name alone: the header may be corrupt.
 struct Owner {
     base::TopicId topic;
-    std::string directory;  // the name of the partition's, in the log directory
+    std::string directory;  // name of the partition's directory
 };
 std::optional<Owner> owner_of(std::string_view path);
 

@@ -33,15 +33,15 @@ base::Result<Copy> Files::add_one(const Tail& tail, const Options& options, base
                     .header = header,
                     .shortfall = header.complete ? "" : "an earlier copy is incomplete"};
     }
-    ASSIGN_OR_RETURN(Copy copy, write_copy(dir_->disk(), path, tail, room(options), now));
+    ASSIGN_OR_RETURN(Copy copy, write_copy(dir_->disk(), path, tail, size_limit(options), now));
     if (copy.created) {
         ASSIGN_OR_RETURN(known_[path], inspect(path));
     }
     return copy;
 }
 
-Room Files::room(const Options& options) const {
-    const uint64_t allowed = options.max_bytes - std::min(options.max_bytes, figures().bytes);
+SizeLimit Files::size_limit(const Options& options) const {
+    const uint64_t allowed = options.max_bytes - std::min(options.max_bytes, stats().bytes);
     if (const auto free = dir_->disk().free_bytes(dir_->path()); free.ok()) {
         const uint64_t usable = *free - std::min(*free, dir_->reserve_bytes());
         if (usable < allowed) return {usable, "the disk is full"};
@@ -70,16 +70,16 @@ void Files::sweep(const Options& options, base::TimestampMs now) {
     }
 }
 
-/// The metadata alone does not prove it: it may be lost, or lag behind. A deletion also removes the
-/// partition's directory. That alone does not either, as a reassignment does the same.
+/// The metadata alone is no proof, as it may be lost or lag behind. A deletion also removes the
+/// partition's directory, but so does a reassignment. So both are required.
 bool Files::of_deleted_topic(const std::string& path, const Options& options) const {
     const auto owner = owner_of(path);
     return owner && !options.topic_exists(owner->topic) &&
            !dir_->disk().exists(dir_->path() + "/" + owner->directory);
 }
 
-Figures Files::figures() const {
-    Figures out;
+Stats Files::stats() const {
+    Stats out;
     for (const auto& [path, known] : known_) {
         out.bytes += known.bytes;
         if (known.header) out.committed_records += known.header->committed_records;
@@ -101,12 +101,12 @@ base::Status Files::refresh() {
     return base::ok();
 }
 
-base::Result<Files::Known> Files::inspect(const std::string& path) const {
+base::Result<Files::FileInfo> Files::inspect(const std::string& path) const {
     const auto reader = Reader::open(dir_->disk(), path);
-    if (reader.ok()) return Known{reader->header(), reader->bytes()};
+    if (reader.ok()) return FileInfo{reader->header(), reader->bytes()};
     if (absl::IsResourceExhausted(reader.status())) return reader.status();
     ASSIGN_OR_RETURN(const auto file, dir_->disk().open(path, io::Open::read_only));
-    return Known{std::nullopt, file->size()};
+    return FileInfo{std::nullopt, file->size()};
 }
 
 }  // namespace replication::set_aside

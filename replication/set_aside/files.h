@@ -13,34 +13,34 @@
 namespace replication::set_aside {
 
 /// The set-aside files of one log directory, and the rules that bound them. All calls block, and
-/// come one at a time. An operator may delete files at any moment.
+/// must not overlap. An operator may delete files at any time.
 class Files {
   public:
     explicit Files(std::shared_ptr<LogDir> dir) : dir_(std::move(dir)) {}
 
-    /// Copies the tails durably; the outcome of each. No file is deleted to make room.
+    /// Copies the tails durably, and returns a result for each. Never deletes a file to free space.
     std::vector<base::Result<Copy>> add(const std::vector<Tail>&, const Options&,
                                         base::TimestampMs now);
     void remove(const std::string& path);
     /// Deletes the files that have expired, and those of deleted topics.
     void sweep(const Options&, base::TimestampMs now);
 
-    Figures figures() const;
+    Stats stats() const;
 
   private:
-    struct Known {
-        std::optional<Header> header;  // nothing: unreadable
+    struct FileInfo {
+        std::optional<Header> header;  // nullopt: unreadable
         uint64_t bytes = 0;
     };
 
     base::Status refresh();
-    base::Result<Known> inspect(const std::string& path) const;
+    base::Result<FileInfo> inspect(const std::string& path) const;
     base::Result<Copy> add_one(const Tail&, const Options&, base::TimestampMs now);
-    Room room(const Options&) const;
+    SizeLimit size_limit(const Options&) const;
     bool of_deleted_topic(const std::string& path, const Options&) const;
 
     const std::shared_ptr<LogDir> dir_;
-    std::map<std::string, Known> known_;  // by path
+    std::map<std::string, FileInfo> known_;  // by path
 };
 
 }  // namespace replication::set_aside

@@ -49,8 +49,8 @@ TEST_F(SetAsideFilesTest, CopiesWholeBatchesAndCountsTheCommittedRecords) {
     EXPECT_THAT(stored(disk), ElementsAre(10, 12, 14, 16, 18));
     EXPECT_EQ(copy.header, (Header{kId, "/data/p", 1000, 10, 20, 10, 4, true}));
     EXPECT_EQ(copy.shortfall, "");
-    EXPECT_EQ(files.figures().bytes, header_bytes + 5 * batch_bytes);
-    EXPECT_EQ(files.figures().committed_records, 4);
+    EXPECT_EQ(files.stats().bytes, header_bytes + 5 * batch_bytes);
+    EXPECT_EQ(files.stats().committed_records, 4);
 }
 
 TEST_F(SetAsideFilesTest, TheSameTailIsCopiedOnce) {
@@ -116,10 +116,10 @@ TEST_F(SetAsideFilesTest, FilesExpire) {
     EXPECT_THAT(stored(disk), ElementsAre(18));
     files.sweep(options, 1501);
     EXPECT_THAT(stored(disk), IsEmpty());
-    EXPECT_EQ(files.figures().bytes, 0U);
+    EXPECT_EQ(files.stats().bytes, 0U);
 }
 
-TEST_F(SetAsideFilesTest, FilesGoWithTheirTopicButNotWithAReassignmentOrLostMetadata) {
+TEST_F(SetAsideFilesTest, FilesAreDeletedWithTheirTopicButNotOnReassignmentOrLostMetadata) {
     const std::string replica = "/data/" + owner_of(add(18)->path).value().directory;
     EXPECT_EQ(replica, "/data/" + kId.topic.to_string() + ".0");
     files.sweep(options, 1000);

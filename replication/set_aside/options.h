@@ -14,7 +14,7 @@ struct Options {
     std::function<bool(const base::TopicId&)> topic_exists = [](const auto&) { return true; };
 };
 
-struct Figures {
+struct Stats {
     uint64_t bytes = 0;
     int64_t committed_records = 0;  // see Header
 };

@@ -10,7 +10,7 @@
 #include "replication/streams/followers.h"
 #include "replication/streams/test_broker.h"
 
-// What followers are sent and when, without a network, and by a clock that the tests set.
+// The messages that followers are sent and their timing, with a fake clock and no network.
 namespace replication::streams {
 namespace {
 
@@ -22,7 +22,7 @@ class FedFollower final : public FollowerStream {
     void wake() override { woken_ = true; }
     void end(const base::Status& why) override { ADD_FAILURE() << why; }
 
-    /// Empty if there is nothing to tell. Valid until the next call.
+    /// Empty if there is nothing to send. Valid until the next call.
     std::vector<Records> take() {
         if (!woken_) return {};
         pieces_ = feed_->take();
@@ -47,7 +47,7 @@ class FedFollower final : public FollowerStream {
     base::Bytes scratch_;
 };
 
-/// The way from the leaders of a shard to their followers.
+/// Connects the leaders on a shard to their followers.
 class LeadersExchange final : public Exchange {
   public:
     explicit LeadersExchange(Followers& followers) : followers_(followers) {}
@@ -58,7 +58,7 @@ class LeadersExchange final : public Exchange {
               const replica::Message& message) override {
         if (const auto* reply = std::get_if<replica::AttachReply>(&message))
             followers_.send(id, to, *reply);
-        else if (const auto* attach = std::get_if<replica::Attach>(&message)) asked = *attach;
+        else if (const auto* attach = std::get_if<replica::Attach>(&message)) last_attach = *attach;
     }
     void appended(const base::TopicPartition& id, const kafka::BatchBytes& batch) override {
         followers_.appended(id, batch);
@@ -68,7 +68,7 @@ class LeadersExchange final : public Exchange {
         followers_.detach(id, follower);
     }
 
-    replica::Attach asked;  // of another leader, last
+    replica::Attach last_attach;  // the last one sent to another leader
 
   private:
     Followers& followers_;
@@ -97,7 +97,7 @@ class FeedTest : public ::testing::Test {
     }
     Partition& partition() { return **partitions.find(id); }
 
-    /// It has what the log had in epoch 1 before `end`, and is sent the rest.
+    /// Attaches a follower that has the records of epoch 1 below `end`, and sends it the rest.
     void attach(FedFollower& follower, base::Offset end = 0) {
         FollowerMessage message;
         message.attaches.push_back({id,
@@ -128,7 +128,7 @@ class FeedTest : public ::testing::Test {
         partition().append(batch, Acks::none, 1s,
                            [](const auto& outcome) { EXPECT_TRUE(outcome.ok()); });
     }
-    /// Both follow and have a record, so that it is known that they are not far behind.
+    /// Attaches two followers and sends each a record, so that they count as caught up.
     void attach_two() {
         attach(a);
         attach(b);
@@ -145,7 +145,7 @@ class FeedTest : public ::testing::Test {
         CHECK(read.ok()) << read.status();
         return *read;
     }
-    /// Whether the follower was sent what the log has from there on.
+    /// Whether the follower was sent the whole log from that offset.
     bool has_all(const FedFollower& follower, base::Offset from = 0) {
         const auto all = load(logged(from));
         return all.ok() && base::equal(follower.held, all->bytes());
@@ -165,7 +165,7 @@ class FeedTest : public ::testing::Test {
     FedFollower a{2}, b{3}, c{4};
 };
 
-TEST_F(FeedTest, AHighWatermarkGoesAloneOnlyWhereRecordsPause) {
+TEST_F(FeedTest, AHighWatermarkIsSentAloneOnlyWhenRecordsPause) {
     attach(a);
     const auto pause = options.feed.watermark_pause;
     for (base::Offset end = 1; end <= 20; ++end) {
@@ -215,7 +215,7 @@ TEST_F(FeedTest, SmallBatchesAreNotReadBack) {
     EXPECT_TRUE(has_all(b));
 }
 
-TEST_F(FeedTest, SmallBatchesThatComeWhileAMessageIsOutGoTogether) {
+TEST_F(FeedTest, SmallBatchesAreCombinedWhileAMessageIsInFlight) {
     attach_two();
     const auto before = reads();
     for (int i = 0; i < 5; ++i) {
@@ -229,7 +229,7 @@ TEST_F(FeedTest, SmallBatchesThatComeWhileAMessageIsOutGoTogether) {
     EXPECT_TRUE(has_all(b));
 }
 
-TEST_F(FeedTest, WhatWasNotCopiedGoesWithWhatWas) {
+TEST_F(FeedTest, CachedAndUncachedBatchesShareAMessage) {
     attach_two();
     const std::vector<std::function<void()>> others{
         [&] { append(kSmallBytes); },
@@ -248,7 +248,7 @@ TEST_F(FeedTest, WhatWasNotCopiedGoesWithWhatWas) {
     }
 }
 
-TEST_F(FeedTest, WhereTooMuchComesTheRestIsRead) {
+TEST_F(FeedTest, BatchesBeyondTheCacheAreReadFromTheLog) {
     attach_two();
     for (int i = 0; i < 100; ++i) append(1000);
     EXPECT_EQ(a.take().size(), 1u);
@@ -258,8 +258,8 @@ TEST_F(FeedTest, WhereTooMuchComesTheRestIsRead) {
     EXPECT_TRUE(has_all(a));
 }
 
-/// Which may have been compacted since.
-TEST_F(FeedTest, WhoAttachesIsSentWhatIsInTheLogThen) {
+/// The log may have been compacted since the append.
+TEST_F(FeedTest, AnAttachingFollowerIsSentTheCurrentLog) {
     attach_two();
     append();
     EXPECT_EQ(a.take().size(), 1u);  // b has yet to get it
@@ -277,12 +277,12 @@ TEST_F(FeedTest, AFollowerThatCatchesUpIsNotSentAWrongChecksum) {
     EXPECT_TRUE(c.held.empty());
 }
 
-TEST_F(FeedTest, WhatALeaderHasLostIsSentToNobody) {
+TEST_F(FeedTest, TruncatedBatchesAreNeverSent) {
     attach_two();
     append();
     partition().assign(led_by(2, 2));
     partition().receive(replica::AttachReply{
-        .epoch = 2, .session = exchange.asked.session, .outcome = replica::Diverged{{1, 1}}});
+        .epoch = 2, .session = exchange.last_attach.session, .outcome = replica::Diverged{{1, 1}}});
     ASSERT_EQ(partition().log().end(), 1);
     partition().assign(led_by(1, 3));
     append(200);

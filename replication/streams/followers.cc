@@ -14,8 +14,6 @@ namespace {
 constexpr size_t kMostEarly = 1 << 16;
 constexpr size_t kMostStreams = 1 << 12;
 
-base::Status cut_off() { return base::unavailable("cut off"); }
-
 }  // namespace
 
 Followers::Followers(io::Shards& shards, io::Shard& home, Partitions& partitions, Quotas& quotas,

@@ -23,8 +23,6 @@ constexpr size_t kPartitionsOfMessage = 4096;
 // What is kept to put the next message together.
 constexpr size_t kMostScratchBytes = 2 << 20;
 
-base::Status cut_off() { return base::unavailable("cut off"); }
-
 /// Not a matter of the connection: it will be no better soon.
 bool rejected(const base::Status& status) {
     switch (status.code()) {

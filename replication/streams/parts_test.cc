@@ -9,18 +9,18 @@
 namespace replication::streams {
 namespace {
 
-const base::TopicPartition kA{{1, 1}, 0};
-const base::TopicPartition kB{{1, 1}, 1};
+const base::TopicPartition kFirst{{1, 1}, 0};
+const base::TopicPartition kSecond{{1, 1}, 1};
 
 TEST(OutboxTest, OnlyTheNewestOfEachPartitionLeaves) {
     Outbox box;
-    box.put(kA, replica::Acknowledgement{.held = 1});
-    box.put(kA, replica::Acknowledgement{.held = 2});
-    box.put(kB, replica::Acknowledgement{.held = 1});
-    box.put(kB, replica::Attach{.epoch = 3, .session = 1});
-    box.put(kB, replica::Attach{.epoch = 3, .session = 2});
-    EXPECT_EQ(box.asks_in(kB), 3);
-    EXPECT_EQ(box.asks_in(kA), std::nullopt);
+    box.put(kFirst, replica::Acknowledgement{.held = 1});
+    box.put(kFirst, replica::Acknowledgement{.held = 2});
+    box.put(kSecond, replica::Acknowledgement{.held = 1});
+    box.put(kSecond, replica::Attach{.epoch = 3, .session = 1});
+    box.put(kSecond, replica::Attach{.epoch = 3, .session = 2});
+    EXPECT_EQ(box.asks_in(kSecond), 3);
+    EXPECT_EQ(box.asks_in(kFirst), std::nullopt);
     const auto message = box.take(10);
     ASSERT_EQ(message.acknowledgements.size(), 1u);
     EXPECT_EQ(message.acknowledgements[0].second.held, 2);
@@ -34,7 +34,7 @@ TEST(OutboxTest, AMessageHasABound) {
     for (int i = 0; i < 10; ++i) box.put({{1, 1}, i}, replica::Acknowledgement{});
     EXPECT_EQ(box.take(4).acknowledgements.size(), 4u);
     EXPECT_EQ(box.size(), 6u);
-    box.put(kA, replica::Attach{});
+    box.put(kFirst, replica::Attach{});
     EXPECT_EQ(box.take_attaches().size(), 1u);
     EXPECT_TRUE(box.empty()) << "acknowledgements belong to one stream";
 }
@@ -71,15 +71,15 @@ Chunk chunk(base::Offset from, int count, size_t bytes = 100) {
 
 TEST(ChunksTest, WhatWasReadIsFoundFromEveryBatchOn) {
     Chunks chunks(1 << 20);
-    chunks.keep(kA, chunk(10, 5));
-    EXPECT_FALSE(chunks.find(kB, 1, 10));
-    EXPECT_FALSE(chunks.find(kA, 2, 10)) << "of another epoch";
-    EXPECT_FALSE(chunks.find(kA, 1, 9));
-    EXPECT_FALSE(chunks.find(kA, 1, 15));
-    const auto whole = chunks.find(kA, 1, 10);
+    chunks.keep(kFirst, chunk(10, 5));
+    EXPECT_FALSE(chunks.find(kSecond, 1, 10));
+    EXPECT_FALSE(chunks.find(kFirst, 2, 10)) << "of another epoch";
+    EXPECT_FALSE(chunks.find(kFirst, 1, 9));
+    EXPECT_FALSE(chunks.find(kFirst, 1, 15));
+    const auto whole = chunks.find(kFirst, 1, 10);
     ASSERT_TRUE(whole);
     for (base::Offset from = 11; from < 15; ++from) {
-        const auto rest = chunks.find(kA, 1, from);
+        const auto rest = chunks.find(kFirst, 1, from);
         ASSERT_TRUE(rest);
         EXPECT_EQ(rest->from, from);
         EXPECT_EQ(rest->next, 15);
@@ -87,8 +87,8 @@ TEST(ChunksTest, WhatWasReadIsFoundFromEveryBatchOn) {
         auto view = rest->bytes.bytes();
         EXPECT_EQ(kafka::take_batch(view)->base_offset(), from);
     }
-    chunks.drop(kA);
-    EXPECT_FALSE(chunks.find(kA, 1, 10));
+    chunks.drop(kFirst);
+    EXPECT_FALSE(chunks.find(kFirst, 1, 10));
     EXPECT_EQ(chunks.bytes(), 0u);
 }
 
@@ -99,23 +99,23 @@ TEST(ChunksTest, TheOldestGoesWhereTheBoundIs) {
     EXPECT_EQ(chunks.bytes(), 3 * size);
     EXPECT_FALSE(chunks.find({{1, 1}, 1}, 1, 0));
     EXPECT_TRUE(chunks.find({{1, 1}, 4}, 1, 0));
-    for (int i = 0; i < 100; ++i) chunks.keep(kA, chunk(i, 2, 1000));
+    for (int i = 0; i < 100; ++i) chunks.keep(kFirst, chunk(i, 2, 1000));
     EXPECT_LE(chunks.bytes(), 3 * size);
-    EXPECT_TRUE(chunks.find(kA, 1, 99));
-    chunks.keep(kB, chunk(0, 4, 1000));
-    EXPECT_FALSE(chunks.find(kB, 1, 0)) << "larger than all";
+    EXPECT_TRUE(chunks.find(kFirst, 1, 99));
+    chunks.keep(kSecond, chunk(0, 4, 1000));
+    EXPECT_FALSE(chunks.find(kSecond, 1, 0)) << "larger than all";
 }
 
 TEST(ChunksTest, WhatIsKeptAgainIsNotTheOldest) {
     const auto size = chunk(0, 1, 1000).bytes.size();
     Chunks chunks(2 * size);
-    chunks.keep(kA, chunk(0, 1, 1000));
-    chunks.drop(kA);
-    chunks.keep(kB, chunk(0, 1, 1000));
-    chunks.keep(kA, chunk(0, 1, 1000));
+    chunks.keep(kFirst, chunk(0, 1, 1000));
+    chunks.drop(kFirst);
+    chunks.keep(kSecond, chunk(0, 1, 1000));
+    chunks.keep(kFirst, chunk(0, 1, 1000));
     chunks.keep({{1, 1}, 2}, chunk(0, 1, 1000));
-    EXPECT_FALSE(chunks.find(kB, 1, 0));
-    EXPECT_TRUE(chunks.find(kA, 1, 0));
+    EXPECT_FALSE(chunks.find(kSecond, 1, 0));
+    EXPECT_TRUE(chunks.find(kFirst, 1, 0));
 }
 
 /// As a leader does that has appended it.
@@ -123,46 +123,46 @@ void hand_over(Chunks& chunks, base::Offset offset, bool wanted, size_t bytes = 
                base::LeaderEpoch epoch = 1) {
     auto appended = batch(offset, bytes);
     kafka::BatchEditor(appended).set_leader_epoch(epoch);
-    chunks.add(kA, appended, wanted);
+    chunks.add(kFirst, appended, wanted);
 }
 
 TEST(ChunksTest, SmallBatchesFollowEachOther) {
     Chunks chunks(1 << 20);
     hand_over(chunks, 9, false);
-    EXPECT_FALSE(chunks.find(kA, 1, 9)) << "nobody wants it";
+    EXPECT_FALSE(chunks.find(kFirst, 1, 9)) << "nobody wants it";
     hand_over(chunks, 10, true);
-    const auto first = chunks.find(kA, 1, 10);
+    const auto first = chunks.find(kFirst, 1, 10);
     ASSERT_TRUE(first);
     const auto bytes = first->bytes.bytes();
     const base::Bytes as_it_was(bytes.begin(), bytes.end());
     for (base::Offset offset = 11; offset < 15; ++offset) hand_over(chunks, offset, false);
     EXPECT_TRUE(base::equal(bytes, as_it_was)) << "it may be on its way";
-    const auto all = chunks.find(kA, 1, 10);
+    const auto all = chunks.find(kFirst, 1, 10);
     ASSERT_TRUE(all);
     EXPECT_EQ(all->next, 15);
     EXPECT_TRUE(verify(all->bytes.bytes()).ok());
     EXPECT_EQ(all->bytes.size(), 5 * as_it_was.size());
-    EXPECT_TRUE(chunks.find(kA, 1, 14));
+    EXPECT_TRUE(chunks.find(kFirst, 1, 14));
     hand_over(chunks, 15, false, 100, 2);
     hand_over(chunks, 16, false);
     hand_over(chunks, 15, true, kSmallBytes);
-    EXPECT_EQ(chunks.find(kA, 1, 10)->next, 15) << "of another epoch, not the next, too large";
+    EXPECT_EQ(chunks.find(kFirst, 1, 10)->next, 15) << "of another epoch, not the next, too large";
     hand_over(chunks, 16, true);
-    EXPECT_FALSE(chunks.find(kA, 1, 10));
-    EXPECT_TRUE(chunks.find(kA, 1, 16));
+    EXPECT_FALSE(chunks.find(kFirst, 1, 10));
+    EXPECT_TRUE(chunks.find(kFirst, 1, 16));
 }
 
 TEST(ChunksTest, WhatWasReadGrowsAsWellWhileItIsSmall) {
     Chunks chunks(1 << 20);
-    chunks.keep(kA, chunk(0, 1));
+    chunks.keep(kFirst, chunk(0, 1));
     for (base::Offset offset = 1; offset < 100; ++offset) hand_over(chunks, offset, false, 1000);
-    const auto grown = chunks.find(kA, 1, 0);
+    const auto grown = chunks.find(kFirst, 1, 0);
     ASSERT_TRUE(grown);
     EXPECT_GE(grown->bytes.size(), kSmallBytes);
     EXPECT_LT(grown->bytes.size(), 2 * kSmallBytes);
     EXPECT_TRUE(verify(grown->bytes.bytes()).ok());
     EXPECT_LE(chunks.bytes(), 2 * kSmallBytes);
-    chunks.drop(kA);
+    chunks.drop(kFirst);
     EXPECT_EQ(chunks.bytes(), 0u);
 }
 
@@ -172,8 +172,8 @@ TEST(ChunksTest, ABatchInPiecesIsPutTogether) {
     const auto all = base::MutableView(whole);
     const std::vector<base::View> records{
         all.subspan(kafka::batch_header_size, 10), {}, all.subspan(kafka::batch_header_size + 10)};
-    chunks.add(kA, kafka::BatchBytes(all.first(kafka::batch_header_size), records), true);
-    const auto found = chunks.find(kA, -1, 0);
+    chunks.add(kFirst, kafka::BatchBytes(all.first(kafka::batch_header_size), records), true);
+    const auto found = chunks.find(kFirst, -1, 0);
     ASSERT_TRUE(found);
     EXPECT_TRUE(base::equal(found->bytes.bytes(), whole));
 }

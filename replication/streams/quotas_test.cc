@@ -7,8 +7,8 @@ namespace {
 
 using base::BrokerId;
 
-const base::TopicPartition kA{{1, 1}, 0};
-const base::TopicPartition kB{{1, 1}, 1};
+const base::TopicPartition kOrders{{1, 1}, 0};
+const base::TopicPartition kPayments{{1, 1}, 1};
 constexpr BrokerId kTwo{2};
 constexpr BrokerId kThree{3};
 
@@ -26,38 +26,38 @@ int64_t sent(Quotas& quotas, const base::TopicPartition& id, const std::vector<B
 
 TEST(QuotasTest, HoldOnlyWhatIsNamed) {
     Quotas quotas;
-    EXPECT_FALSE(quotas.hold(kA, kTwo));
+    EXPECT_FALSE(quotas.hold(kOrders, kTwo));
     quotas.set({.rate = 1000,
                 .follower_rates = {{kTwo, 500}},
-                .partitions = {{kA, {.leader = true, .followers = {}}},
-                               {kB, {.leader = false, .followers = {kTwo}}}}},
+                .partitions = {{kOrders, {.leader = true, .followers = {}}},
+                               {kPayments, {.leader = false, .followers = {kTwo}}}}},
                0);
-    EXPECT_TRUE(quotas.hold(kA, kTwo));
-    EXPECT_TRUE(quotas.hold(kA, kThree)) << "whoever gets it";
-    EXPECT_TRUE(quotas.hold(kB, kTwo));
-    EXPECT_FALSE(quotas.hold(kB, kThree));
-    EXPECT_EQ(sent(quotas, kB, {kThree}), 1'000'000) << "all that was asked for";
+    EXPECT_TRUE(quotas.hold(kOrders, kTwo));
+    EXPECT_TRUE(quotas.hold(kOrders, kThree)) << "whoever gets it";
+    EXPECT_TRUE(quotas.hold(kPayments, kTwo));
+    EXPECT_FALSE(quotas.hold(kPayments, kThree));
+    EXPECT_EQ(sent(quotas, kPayments, {kThree}), 1'000'000) << "all that was asked for";
     quotas.set({}, 200'000);
-    EXPECT_FALSE(quotas.hold(kA, kTwo));
-    EXPECT_EQ(quotas.wait_ms(kA, kTwo, 200'000), 0);
+    EXPECT_FALSE(quotas.hold(kOrders, kTwo));
+    EXPECT_EQ(quotas.wait_ms(kOrders, kTwo, 200'000), 0);
 }
 
 TEST(QuotasTest, NamesWithoutARateHoldNothing) {
     Quotas quotas;
     quotas.set({.follower_rates = {{kTwo, INT64_MAX}},
-                .partitions = {{kA, {.leader = true, .followers = {kTwo}}}}},
+                .partitions = {{kOrders, {.leader = true, .followers = {kTwo}}}}},
                0);
-    EXPECT_FALSE(quotas.hold(kA, kTwo));
-    EXPECT_EQ(quotas.wait_ms(kA, kTwo, 1), 0);
+    EXPECT_FALSE(quotas.hold(kOrders, kTwo));
+    EXPECT_EQ(quotas.wait_ms(kOrders, kTwo, 1), 0);
 }
 
 TEST(QuotasTest, ALeadersRateIsForAllFollowersTogether) {
     Quotas quotas;
     quotas.set({.rate = 1000,
                 .follower_rates = {},
-                .partitions = {{kA, {.leader = true, .followers = {}}}}},
+                .partitions = {{kOrders, {.leader = true, .followers = {}}}}},
                0);
-    const auto bytes = sent(quotas, kA, {kTwo, kThree});
+    const auto bytes = sent(quotas, kOrders, {kTwo, kThree});
     EXPECT_GE(bytes, 10'000);
     EXPECT_LE(bytes, 11'300) << "and what a second allows at once";
 }
@@ -67,9 +67,9 @@ TEST(QuotasTest, TheLowerRateCounts) {
         Quotas quotas;
         quotas.set({.rate = leader,
                     .follower_rates = {{kTwo, follower}},
-                    .partitions = {{kA, {.leader = true, .followers = {kTwo}}}}},
+                    .partitions = {{kOrders, {.leader = true, .followers = {kTwo}}}}},
                    0);
-        const auto bytes = sent(quotas, kA, {kTwo});
+        const auto bytes = sent(quotas, kOrders, {kTwo});
         EXPECT_GE(bytes, 10'000);
         EXPECT_LE(bytes, 11'300);
     }
@@ -77,11 +77,12 @@ TEST(QuotasTest, TheLowerRateCounts) {
 
 TEST(QuotasTest, ARateOfNothingIsTheLeastThereIs) {
     Quotas quotas;
-    quotas.set(
-        {.rate = 0, .follower_rates = {}, .partitions = {{kA, {.leader = true, .followers = {}}}}},
-        0);
-    EXPECT_TRUE(quotas.hold(kA, kTwo));
-    EXPECT_EQ(sent(quotas, kA, {kTwo}), 100);
+    quotas.set({.rate = 0,
+                .follower_rates = {},
+                .partitions = {{kOrders, {.leader = true, .followers = {}}}}},
+               0);
+    EXPECT_TRUE(quotas.hold(kOrders, kTwo));
+    EXPECT_EQ(sent(quotas, kOrders, {kTwo}), 100);
 }
 
 }  // namespace

@@ -93,4 +93,7 @@ base::Result<FollowerMessage> decode_follower(base::View, base::BrokerId from);
 /// one.
 base::Result<LeaderMessage> decode_leader(std::span<const base::View> pieces, base::Bytes& scratch);
 
+/// The error that ends a stream whose link was cut by fault injection.
+inline base::Status cut_off() { return base::unavailable("cut off"); }
+
 }  // namespace replication::streams

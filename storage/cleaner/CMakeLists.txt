@@ -5,7 +5,7 @@ moldau_test(cleaner_test
         pass_transactions_test.cc plan_test.cc reconcile_test.cc settled_test.cc
     DEPS storage)
 
-# What simulation and mutants share.
+# Shared by the simulation and the mutants test.
 add_library(cleaner_sim_parts OBJECT
     sim.cc sim_checks.cc sim_journal.cc sim_replica.cc sim_rows.cc sim_set.cc sim_set_events.cc
     sim_workload.cc table_reader.cc)
@@ -18,8 +18,8 @@ moldau_test(cleaner_sim
     DEPS cleaner_sim_parts sim_tests
     LABELS sim)
 
-# The core once more, with faults that can be switched on; see mutants/mutants.txt. All files that
-# the library has in one object with them.
+# A copy of the core with faults that can be switched on; see mutants/mutants.txt. The list must match
+# the separate object in ../CMakeLists.txt.
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} storage::cleaner
     filter.cc gap.cc key_map.cc pass.cc plan.cc reconcile.cc settled.cc)
 moldau_test(cleaner_mutants_test

@@ -9,24 +9,23 @@
 
 namespace storage::cleaner {
 
-/// Which records of a log belong to transactions that were aborted, as the log itself knows. There
-/// may be millions, so it looks up those of a few offsets at a time.
+/// Finds the batches of a log that belong to aborted transactions. A log may have millions of
+/// those, so they are loaded for one range of offsets at a time.
 class Aborts {
   public:
-    /// `all`: of the part of the log that is asked about.
+    /// `all` must cover every batch that will be queried.
     explicit Aborts(AbortedSearch all) : all_(std::move(all)) {}
 
-    /// Whether the batch, a transactional one, was written in one of them. Quick for batches that
-    /// come in their order. Blocks.
-    base::Result<bool> holds(const kafka::BatchView&);
+    /// Whether a transactional batch was aborted. Fast for batches in offset order. Blocks.
+    base::Result<bool> is_aborted(const kafka::BatchView&);
 
   private:
-    base::Status look_up(base::Offset from);
+    base::Status load(base::Offset from);
 
     AbortedSearch all_;
-    base::Offset from_ = 0;  // of these offsets `known_` has all
+    base::Offset from_ = 0;  // `cached_` is complete for [from_, to_)
     base::Offset to_ = 0;
-    absl::flat_hash_map<base::ProducerId, std::vector<AbortedTransaction>> known_;
+    absl::flat_hash_map<base::ProducerId, std::vector<AbortedTransaction>> cached_;
 };
 
 }  // namespace storage::cleaner

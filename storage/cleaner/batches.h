@@ -9,7 +9,7 @@
 /// Batches for tests of compaction.
 namespace storage::cleaner {
 
-/// A key, and its value; nothing: a tombstone.
+/// A key and its value, or nullopt for a tombstone.
 struct Entry {
     std::string key;
     std::optional<std::string> value;
@@ -27,7 +27,7 @@ inline base::Bytes batch_of(const std::vector<Entry>& entries,
     return std::move(builder).build();
 }
 
-/// The marker that ends a transaction, where the options say.
+/// A transaction marker, with the producer and offset from `options`.
 inline base::Bytes marker_of(bool commit, const kafka::BatchBuilder::Options& options) {
     base::Bytes bytes = kafka::build_marker({.producer = options.producer_id,
                                              .producer_epoch = options.producer_epoch,

@@ -6,7 +6,7 @@
 #include "storage/partition_log.h"
 #include "storage/recovery.h"
 
-/// For tests of compaction: logs as the cleaner sees them, and a whole pass over one.
+/// Test helpers for compaction: open a log, and run a whole pass over it.
 namespace storage::cleaner {
 
 inline base::Result<std::unique_ptr<PartitionLog>> open_log(const Log::Place& place,
@@ -26,16 +26,16 @@ inline base::Status replace_segments(Log& log, Copy copy) {
     return log.end_swap(std::move(swap), done);
 }
 
-/// The next copy that a pass makes; nothing: all is done.
+/// The next copy that a pass makes, or nullopt when it is done.
 inline base::Result<std::optional<Copy>> next_copy(Pass& pass, uint64_t piece_bytes = 100) {
     while (true) {
-        ASSIGN_OR_RETURN(const Pass::Step step, pass.go_on(piece_bytes));
+        ASSIGN_OR_RETURN(const Pass::Step step, pass.advance(piece_bytes));
         if (step == Pass::Step::copied) return std::optional(pass.take_copy());
         if (step == Pass::Step::done) return std::optional<Copy>();
     }
 }
 
-/// Cleans all that may be, worth it or not; the offset after it.
+/// Runs a pass whether or not the log is due. Returns the offset it cleaned up to.
 inline base::Result<base::Offset> clean(Log& log, base::Offset high_watermark,
                                         base::TimestampMs now, KeyMap& map) {
     Pass pass(log.cleaning_source(high_watermark), log.find_dirty(high_watermark, now), map);

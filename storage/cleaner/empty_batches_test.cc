@@ -1,4 +1,4 @@
-// What is left of a read of a compacted log without its empty batches.
+// Reads of a compacted log with the empty batches dropped.
 #include "storage/empty_batches.h"
 
 #include "storage/cleaner/pass_fixture.h"
@@ -57,7 +57,7 @@ class EmptyBatchesTest : public PassTest {
     const Offsets with_records{0, 5, 7, 8, 10, 11};
 };
 
-TEST_F(EmptyBatchesTest, NoneIsLeftWhereverAReadBeginsAndEnds) {
+TEST_F(EmptyBatchesTest, AreDroppedForEveryReadRange) {
     write_compacted_log(160);
     for (base::Offset from = 0; from < 12; ++from) {
         for (base::Offset limit = from + 1; limit <= 12; ++limit) {
@@ -117,7 +117,7 @@ TEST_F(EmptyBatchesTest, ALogOfRecordsWithoutKeysDoesNotEndInOne) {
     EXPECT_EQ(log->find_record(0, 4), (NextRecord{3, true}));
 }
 
-TEST_F(EmptyBatchesTest, NothingBehindDamageIsDropped) {
+TEST_F(EmptyBatchesTest, NothingAfterDamageIsDropped) {
     write_compacted_log(4096);
     auto read = log->read(0, 11, 1 << 20, true).value();
     const uint32_t before = read.bytes;

@@ -12,10 +12,10 @@ namespace storage::cleaner {
 
 namespace {
 
-/// More than the largest batch that is ever accepted could unpack to in earnest.
-constexpr size_t most_unpacked_bytes = size_t{1} << 30;
+/// More than any legitimate batch of the maximum size decompresses to.
+constexpr size_t max_unpacked_bytes = size_t{1} << 30;
 
-/// Takes a whole record, its length included, off the front of what a RecordReader has checked.
+/// Consumes one record, including its length, from bytes that a RecordReader has validated.
 base::View take_record(base::View& records) {
     base::View rest = records;
     const auto length = base::take_zigzag32(rest);
@@ -26,9 +26,9 @@ base::View take_record(base::View& records) {
     return record;
 }
 
-base::Status nonsense(const kafka::BatchView& batch, std::string_view why) {
+base::Status corrupt_batch(const kafka::BatchView& batch, std::string_view reason) {
     return base::data_loss("the batch at offset " + std::to_string(batch.base_offset()) + ": " +
-                           std::string(why));
+                           std::string(reason));
 }
 
 }  // namespace
@@ -36,39 +36,39 @@ base::Status nonsense(const kafka::BatchView& batch, std::string_view why) {
 base::Result<Unpacked> unpack(const kafka::BatchView& batch) {
     if (!batch.compressed()) return Unpacked{batch.records(), {}};
     const auto codec = batch.codec();
-    if (!codec) return nonsense(batch, "unknown codec");
-    auto done = kafka::decompress(*codec, batch.records(), most_unpacked_bytes);
-    if (!done.ok()) return nonsense(batch, base::message(done.status()));
+    if (!codec) return corrupt_batch(batch, "unknown codec");
+    auto done = kafka::decompress(*codec, batch.records(), max_unpacked_bytes);
+    if (!done.ok()) return corrupt_batch(batch, base::message(done.status()));
     Unpacked out{{}, *std::move(done)};
     out.records = out.memory.bytes();
     return out;
 }
 
-Filter::Filter(const KeyMap& map, const ProducerTable& producers, const Terms& terms)
-    : map_(map), producers_(producers), terms_(terms) {}
+Filter::Filter(const KeyMap& map, const ProducerTable& producers, const Bounds& bounds)
+    : map_(map), producers_(producers), bounds_(bounds) {}
 
 base::Result<base::View> Filter::keep(const kafka::BatchView& batch, bool aborted) {
-    if (batch.base_offset() >= terms_.end) return batch.bytes();
+    if (batch.base_offset() >= bounds_.end) return batch.bytes();
     if (!batch.control()) return keep_data(batch, aborted);
     const base::View kept = keep_marker(batch);
     if (kept.empty()) forgotten_ = batch.next_offset();
     return kept;
 }
 
-/// Below the settled offset no replica has a batch left that is part of a transaction.
+/// Below the settled offset, no replica still has a transactional batch.
 base::View Filter::keep_marker(const kafka::BatchView& batch) const {
     const auto producer = producers_.find(batch.producer_id());
     const bool fences = producer != producers_.end() && producer->second.markers_from &&
                         batch.producer_epoch() >= *producer->second.markers_from;
-    return fences || batch.last_offset() >= terms_.settled ? batch.bytes() : base::View();
+    return fences || batch.last_offset() >= bounds_.settled ? batch.bytes() : base::View();
 }
 
-bool Filter::stays(const Candidate& record) const {
-    if (record.offset >= terms_.end) return true;
-    if (!record.key) return record.offset == terms_.last;
+bool Filter::should_keep(const Candidate& record) const {
+    if (record.offset >= bounds_.end) return true;
+    if (!record.key) return record.offset == bounds_.last;
     const auto last = map_.last(*record.key);
     if (last && *last > record.offset) return false;
-    return record.has_value || record.offset >= terms_.settled;
+    return record.has_value || record.offset >= bounds_.settled;
 }
 
 base::Result<base::View> Filter::keep_data(const kafka::BatchView& batch, bool aborted) {
@@ -79,15 +79,15 @@ base::Result<base::View> Filter::keep_data(const kafka::BatchView& batch, bool a
         base::View rest = unpacked.records;
         kafka::RecordReader reader(batch, rest);
         for (bool more = true; more;) {
-            std::array<Candidate, KeyMap::at_once> found;
+            std::array<Candidate, KeyMap::prefetch_keys> found;
             size_t count = 0;
             while (count < found.size() && (more = reader.next())) {
                 const kafka::Record& r = reader.record();
                 found[count++] = {take_record(rest), r.offset, r.timestamp, r.value.has_value(),
-                                  r.key ? std::optional(map_.look_for(*r.key)) : std::nullopt};
+                                  r.key ? std::optional(map_.locate(*r.key)) : std::nullopt};
             }
             for (const Candidate& one : std::span(found).first(count)) {
-                if (!stays(one)) {
+                if (!should_keep(one)) {
                     if (!one.has_value) forgotten_ = one.offset + 1;
                     continue;
                 }
@@ -95,25 +95,25 @@ base::Result<base::View> Filter::keep_data(const kafka::BatchView& batch, bool a
                 kept_.push_back(one.bytes);
             }
         }
-        if (!reader.ok()) return nonsense(batch, reader.error());
-        if (kept_.size() == static_cast<size_t>(batch.count())) return whole(batch);
+        if (!reader.ok()) return corrupt_batch(batch, reader.error());
+        if (kept_.size() == static_cast<size_t>(batch.count())) return keep_all(batch);
         if (!kept_.empty()) return rebuild(batch, newest);
     }
     const auto producer = producers_.find(batch.producer_id());
     if (producer == producers_.end() || batch.base_offset() < producer->second.headers_from)
         return base::View();
-    return batch.count() == 0 ? whole(batch) : header_alone(batch);
+    return batch.count() == 0 ? keep_all(batch) : keep_header(batch);
 }
 
-base::View Filter::whole(const kafka::BatchView& batch) {
+base::View Filter::keep_all(const kafka::BatchView& batch) {
     if (!batch.transactional()) return batch.bytes();
     out_.assign(batch.bytes().begin(), batch.bytes().end());
     seal(batch.count());
     return out_;
 }
 
-/// Without timestamps: a search by time must not stop where no record is.
-base::View Filter::header_alone(const kafka::BatchView& batch) {
+/// Clears the timestamps, so that a search by time does not stop at a batch without records.
+base::View Filter::keep_header(const kafka::BatchView& batch) {
     const base::View header = batch.bytes().first(kafka::batch_header_size);
     out_.assign(header.begin(), header.end());
     kafka::BatchEditor editor(out_);
@@ -138,7 +138,7 @@ base::View Filter::rebuild(const kafka::BatchView& batch, base::TimestampMs newe
     return out_;
 }
 
-/// Its transaction has ended, and whoever copies it is not to wait for a marker.
+/// Clears the transactional bit: a replica that copies the batch must not wait for a marker.
 void Filter::seal(int32_t count) {
     const size_t length = out_.size() - kafka::batch_frame_size;
     CHECK(length <= std::numeric_limits<int32_t>::max()) << "a batch counts its bytes in 31 bits";

@@ -17,53 +17,54 @@
 
 namespace storage::cleaner {
 
-/// What must stay known of a producer, so that the log tells it as before: its last data batch, or
-/// if it has none in its epoch, the marker that fences the older ones. By default all may be it.
+/// The batches to keep so that a producer's state can be rebuilt from the log: its last data batch
+/// or, if it has none in its epoch, the marker that fences older epochs. The default keeps all.
 struct ProducerFacts {
-    base::Offset headers_from = 0;  // the headers of its data batches stay from this offset on
-    std::optional<int16_t> markers_from = 0;  // its markers, from this epoch on; nothing: none
+    base::Offset headers_from = 0;            // keep data batch headers from this offset on
+    std::optional<int16_t> markers_from = 0;  // keep markers from this epoch on; nullopt: none
 };
 using ProducerTable = absl::flat_hash_map<base::ProducerId, ProducerFacts>;
 
-/// What a pass goes by.
-struct Terms {
-    /// Records below are clean, or in the map. The others stay as they are.
+/// The offsets that bound a pass.
+struct Bounds {
+    /// Records below this offset are clean, or in the key map. Later ones are left unchanged.
     base::Offset end = 0;
-    /// Tombstones and markers from here on stay: see Settled.
+    /// Tombstones and markers at or above this offset are kept: see Settled.
     base::Offset settled = std::numeric_limits<base::Offset>::max();
-    /// The last offset of the log. A record there stays although it has no key, as in Kafka, where
-    /// it is in the active segment: several clients fail at a log that ends in an empty batch.
+    /// The last offset of the log. Its record is kept even without a key, as in Kafka, where it is
+    /// in the active segment: several clients fail on a log that ends in an empty batch.
     base::Offset last = -1;
 };
 
-/// The records of a batch, unpacked if they are compressed. kDataLoss if that fails.
+/// The records of a batch, decompressed if necessary. unpack() fails with kDataLoss.
 struct Unpacked {
     base::View records;
     kafka::Decompressed memory;
 };
 base::Result<Unpacked> unpack(const kafka::BatchView&);
 
-/// Decides what a copy keeps of each batch of a log, by Kafka's rules; pure. Batches come in their
-/// order, from the log start on; transactions may span segments.
+/// Decides by Kafka's rules what a copy keeps of each batch. Pure. Batches must arrive in order
+/// from the log start; transactions may span segments.
 ///
-/// A record goes when its key has a later one, when it has no key, and when its transaction was
-/// aborted. What stays of a transaction was committed: it loses the transactional bit, and needs no
-/// marker from then on. Tombstones and markers go below the settled offset. That is why there is no
-/// delete horizon in batches, as Kafka has it. Offsets, sequences and leader epochs stay as they
-/// are.
+/// A record is removed if a later one has its key, if it has no key, or if its transaction was
+/// aborted. The remaining records of a transaction are committed, so they lose the transactional
+/// bit and no longer need a marker. Tombstones and markers are removed below the settled offset,
+/// which is why batches have no delete horizon, unlike Kafka's. Offsets, sequences and leader
+/// epochs are preserved.
 class Filter {
   public:
-    /// All outlive it.
-    Filter(const KeyMap&, const ProducerTable&, const Terms&);
+    /// The map and the table must outlive the filter.
+    Filter(const KeyMap&, const ProducerTable&, const Bounds&);
 
-    /// What takes the place of the batch: its own bytes if nothing goes, others, valid until the
-    /// next call, or none. `aborted`: its transaction was. kDataLoss: its records make no sense.
+    /// Returns the batch's replacement: its own bytes if unchanged, new bytes that are valid until
+    /// the next call, or an empty view. `aborted`: its transaction was aborted. kDataLoss if its
+    /// records are malformed.
     base::Result<base::View> keep(const kafka::BatchView&, bool aborted);
-    /// Past the last tombstone or marker that has gone since it was asked last; 0: none has.
+    /// The offset after the last tombstone or marker removed since the previous call; 0: none.
     base::Offset take_forgotten() { return std::exchange(forgotten_, 0); }
 
   private:
-    /// What decides about a record.
+    /// The fields that decide whether a record is kept.
     struct Candidate {
         base::View bytes;
         base::Offset offset = 0;
@@ -74,18 +75,18 @@ class Filter {
 
     base::View keep_marker(const kafka::BatchView&) const;
     base::Result<base::View> keep_data(const kafka::BatchView&, bool aborted);
-    bool stays(const Candidate&) const;
-    base::View whole(const kafka::BatchView&);
-    base::View header_alone(const kafka::BatchView&);
+    bool should_keep(const Candidate&) const;
+    base::View keep_all(const kafka::BatchView&);
+    base::View keep_header(const kafka::BatchView&);
     /// The batch with kept_ as its records.
     base::View rebuild(const kafka::BatchView&, base::TimestampMs newest);
     void seal(int32_t count);
 
     const KeyMap& map_;
     const ProducerTable& producers_;
-    const Terms terms_;
+    const Bounds bounds_;
     base::Offset forgotten_ = 0;
-    std::vector<base::View> kept_;  // records as they lie in their batch
+    std::vector<base::View> kept_;  // views into the source batch
     base::Bytes records_;
     base::Bytes out_;
 };

@@ -8,7 +8,7 @@
 namespace storage::cleaner {
 namespace {
 
-/// A log in memory, and what passes make of it.
+/// An in-memory log that is compacted by a Filter.
 class FilterTest : public testing::Test {
   protected:
     using Options = kafka::BatchBuilder::Options;
@@ -31,7 +31,7 @@ class FilterTest : public testing::Test {
                 .transactional = true};
     }
 
-    /// Cleans all below `end`, with every key in the map, and takes the result for the log.
+    /// Compacts the log in place below `end`, with every key in the map.
     void clean(base::Offset end = 1000) {
         map.clear(0);
         for (const auto& bytes : log) {
@@ -58,7 +58,7 @@ class FilterTest : public testing::Test {
         log = std::move(after);
     }
 
-    /// By the next marker of the producer.
+    /// Decided by the producer's next marker.
     bool aborted(const kafka::BatchView& data) const {
         for (const auto& bytes : log) {
             const kafka::BatchView batch(bytes);
@@ -110,7 +110,7 @@ TEST_F(FilterTest, TheLastValueOfEachKeyStays) {
     EXPECT_EQ(content(), "1:b=1 4:a=3 5:c=2 ");
 }
 
-TEST_F(FilterTest, WhatStaysWholeStaysByteForByte) {
+TEST_F(FilterTest, AnUnchangedBatchKeepsItsBytes) {
     for (const auto codec : kafka::all_codecs) {
         append(
             {{std::string(kafka::name(codec)), "1"}, {"x" + std::string(kafka::name(codec)), "2"}},
@@ -121,7 +121,7 @@ TEST_F(FilterTest, WhatStaysWholeStaysByteForByte) {
     EXPECT_EQ(log, before);
 }
 
-TEST_F(FilterTest, ABatchKeepsItsCodecAndAllElseThatItsHeaderSays) {
+TEST_F(FilterTest, ARebuiltBatchKeepsItsCodecAndHeaderFields) {
     for (const auto codec : kafka::all_codecs) {
         log.clear();
         next = 40;
@@ -145,14 +145,14 @@ TEST_F(FilterTest, ABatchKeepsItsCodecAndAllElseThatItsHeaderSays) {
     }
 }
 
-TEST_F(FilterTest, RecordsPastTheEndStayWhateverTheyAre) {
+TEST_F(FilterTest, RecordsPastTheEndAreAlwaysKept) {
     append({{"a", "1"}, {"a", "2"}, {"a", "3"}, {"a", "4"}});
     append({{"a", "5"}});
     clean(2);
     EXPECT_EQ(content(), "1:a=2 2:a=3 3:a=4 4:a=5 ");
 }
 
-TEST_F(FilterTest, RecordsWithoutAKeyGo) {
+TEST_F(FilterTest, RecordsWithoutAKeyAreRemoved) {
     append({{"a", "1"}});
     kafka::BatchBuilder builder({.base_offset = next});
     builder.add({.timestamp = now, .value = base::as_bytes("no key")});
@@ -174,7 +174,7 @@ TEST_F(FilterTest, TombstonesAndMarkersStayUntilAllReplicasHaveCompacted) {
     EXPECT_EQ(content(), "");
 }
 
-TEST_F(FilterTest, AbortedRecordsGoAndSupersedeNothing) {
+TEST_F(FilterTest, AbortedRecordsAreRemovedAndSupersedeNothing) {
     append({{"a", "1"}});
     append({{"a", "2"}, {"b", "2"}}, in_transaction());
     append_marker(false);
@@ -184,7 +184,7 @@ TEST_F(FilterTest, AbortedRecordsGoAndSupersedeNothing) {
     EXPECT_EQ(content(), "0:a=1 4:b=3 ");
 }
 
-// KAFKA-14055: keys of users that look like those of markers.
+// KAFKA-14055: user keys that look like marker keys.
 TEST_F(FilterTest, NoKeySupersedesAMarker) {
     append({{"a", "1"}}, in_transaction());
     append_marker(false);
@@ -194,7 +194,7 @@ TEST_F(FilterTest, NoKeySupersedesAMarker) {
     EXPECT_EQ(content(), "1!abort 2:" + std::string(4, '\0') + "=x ");
 }
 
-TEST_F(FilterTest, WhatStaysOfATransactionNeedsNoMarker) {
+TEST_F(FilterTest, CompactedRecordsOfATransactionNeedNoMarker) {
     append({{"a", "1"}}, in_transaction());
     append({{"b", "1"}, {"a", "2"}}, in_transaction(1));
     append({{"b", "2"}}, in_transaction(3));
@@ -211,7 +211,8 @@ TEST_F(FilterTest, WhatStaysOfATransactionNeedsNoMarker) {
     EXPECT_EQ(kafka::BatchView(log[1]).base_sequence(), 3);
 }
 
-// KAFKA-5490, 8335: one header a producer, that of its last batch by offset; here all begin at 0.
+// KAFKA-5490, 8335: one header is kept per producer, that of its last batch by offset. Here all
+// batches have sequence 0.
 TEST_F(FilterTest, TheHeaderOfAProducersLastBatchStays) {
     for (int i = 0; i < 5; ++i) append({{"a", "1"}, {"a", "2"}}, in_transaction());
     append_marker(true);
@@ -235,7 +236,7 @@ TEST_F(FilterTest, AMarkerThatFencesStays) {
 }
 
 // KAFKA-7467
-TEST_F(FilterTest, AMarkerThatWasEmptiedIsPassedOver) {
+TEST_F(FilterTest, AnEmptyMarkerIsSkipped) {
     append({{"a", "1"}});
     log.push_back(kafka::BatchBuilder({.base_offset = next++,
                                        .producer_id = pid,
@@ -247,7 +248,7 @@ TEST_F(FilterTest, AMarkerThatWasEmptiedIsPassedOver) {
     EXPECT_EQ(content(), "0:a=1 ");
 }
 
-TEST_F(FilterTest, RecordsThatMakeNoSenseAreRefused) {
+TEST_F(FilterTest, MalformedRecordsAreRejected) {
     append({{"a", "1"}}, {.compression = {.codec = kafka::Codec::lz4}});
     log[0].resize(log[0].size() - 3);
     Filter filter(map, producers, {.end = 9});

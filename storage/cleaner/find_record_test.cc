@@ -1,4 +1,4 @@
-// Where those go on who read a compacted log for its records.
+// Finding the next record in a compacted log.
 #include "storage/cleaner/pass_fixture.h"
 
 namespace storage::cleaner {
@@ -6,7 +6,7 @@ namespace {
 
 using FindRecordTest = PassTest;
 
-TEST_F(FindRecordTest, ReadersAreLedPastWhatWasRemoved) {
+TEST_F(FindRecordTest, SkipsRemovedRecords) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     clean();
     ASSERT_EQ(content(), "5:a=5 6:a=6 ");
@@ -17,7 +17,7 @@ TEST_F(FindRecordTest, ReadersAreLedPastWhatWasRemoved) {
     EXPECT_EQ(log->find_record(0, 3), (NextRecord{0, false})) << "the next one reaches past it";
 }
 
-TEST_F(FindRecordTest, RecordsBelowTheOffsetAreNoneForTheReader) {
+TEST_F(FindRecordTest, IgnoresRecordsBelowTheOffset) {
     append({{"a", "1"}, {"b", "1"}, {"c", "1"}});
     append({{"b", "2"}});
     append({{"c", "2"}});
@@ -31,7 +31,7 @@ TEST_F(FindRecordTest, RecordsBelowTheOffsetAreNoneForTheReader) {
     EXPECT_EQ(log->find_record(1, 3), (NextRecord{1, false}));
 }
 
-/// That the last record of three is left, its header does not tell.
+/// The header does not show that the last of the three records remains.
 TEST_F(FindRecordTest, RecordsOfACompressedBatchAreFound) {
     append({{"a", "1"}, {"b", "1"}, {"c", "1"}}, {.compression = {kafka::Codec::lz4}});
     append({{"a", "2"}});
@@ -44,7 +44,7 @@ TEST_F(FindRecordTest, RecordsOfACompressedBatchAreFound) {
 }
 
 /// The last batch of each producer leaves its header.
-TEST_F(FindRecordTest, AnyNumberOfEmptyBatchesIsPassedOver) {
+TEST_F(FindRecordTest, SkipsAnyNumberOfEmptyBatches) {
     constexpr int producers = 3000;
     config.segment_bytes = 1 << 20;
     log->set_config(config);
@@ -59,7 +59,7 @@ TEST_F(FindRecordTest, AnyNumberOfEmptyBatchesIsPassedOver) {
     EXPECT_EQ(log->find_record(0, log->end()), (NextRecord{producers, true}));
 }
 
-TEST_F(FindRecordTest, TimesLeadToRecordsThatAreLeft) {
+TEST_F(FindRecordTest, TimestampLookupsFindRemainingRecords) {
     for (int i = 0; i < 7; ++i) {
         auto bytes = batch_of({{i < 5 ? "a" : "b", std::to_string(i)}}, {}, 1000 * (i + 1));
         ASSERT_TRUE(log->append(bytes, epoch, now).ok());
@@ -75,8 +75,8 @@ TEST_F(FindRecordTest, TimesLeadToRecordsThatAreLeft) {
     }
 }
 
-/// The read there reports it, and the right offset with it.
-TEST_F(FindRecordTest, ReadersAreLedToDamageBehindWhatWasRemoved) {
+/// A read at that offset reports the damage, with the right offset.
+TEST_F(FindRecordTest, StopsAtDamageAfterRemovedRecords) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     clean();
     disk->flip_bit("data/t-0/" + segment_name(2), kafka::batch_field::magic, 1);

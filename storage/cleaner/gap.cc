@@ -9,7 +9,7 @@ namespace storage::cleaner {
 
 namespace {
 
-/// Without records, nor anything else that an empty batch says.
+/// A gap has no records, and unlike other empty batches no producer or control flag.
 bool is_gap(const kafka::BatchView& batch) {
     return batch.size() == kafka::batch_header_size && batch.count() == 0 &&
            !batch.has_producer() && !batch.control();
@@ -17,13 +17,13 @@ bool is_gap(const kafka::BatchView& batch) {
 
 }  // namespace
 
-bool Gap::takes(const kafka::BatchView& batch) const {
+bool Gap::can_extend(const kafka::BatchView& batch) const {
     return empty() || (batch.leader_epoch() == epoch_ && batch.base_offset() == next_ &&
                        batch.last_offset() - from_ <= std::numeric_limits<int32_t>::max());
 }
 
 void Gap::add(const kafka::BatchView& batch) {
-    as_before_ = empty() && is_gap(batch);
+    unchanged_ = empty() && is_gap(batch);
     if (empty()) {
         from_ = batch.base_offset();
         epoch_ = batch.leader_epoch();

@@ -8,19 +8,19 @@
 
 namespace storage::cleaner {
 
-/// An empty batch in place of all that was removed between two that stay: so a log has no gaps
-/// between its batches. Readers, followers and older versions of this program find each offset, and
-/// an epoch whose records are all gone is still there.
+/// An empty batch that stands for a run of removed batches, so that a log's offsets stay
+/// contiguous. Consumers, followers and older releases find every offset, and an epoch survives the
+/// removal of all its records.
 class Gap {
   public:
     using Bytes = std::array<std::byte, kafka::batch_header_size>;
 
     bool empty() const { return next_ == from_; }
-    /// Whether the batch can be counted to this gap: it follows on, in the same epoch.
-    bool takes(const kafka::BatchView&) const;
+    /// Whether the batch can be merged into this gap: it is adjacent, and in the same epoch.
+    bool can_extend(const kafka::BatchView&) const;
     void add(const kafka::BatchView&);
-    /// It is the empty batch that was there before, and nothing more.
-    bool as_before() const { return as_before_; }
+    /// Whether the gap consists of exactly one empty batch from an earlier pass.
+    bool is_unchanged() const { return unchanged_; }
     Bytes bytes() const;
 
   private:
@@ -29,12 +29,12 @@ class Gap {
     base::Offset from_ = 0;
     base::Offset next_ = 0;
     base::LeaderEpoch epoch_ = -1;
-    bool as_before_ = false;
+    bool unchanged_ = false;
 };
 
-/// Replicas clean by themselves, so that such a batch of another one may reach over the offsets
-/// [from, to) that are wanted here: then what of it lies within. Nothing for any other batch, which
-/// begins and ends where it was appended.
+/// Replicas compact independently, so another replica's gap may extend beyond the range [from, to)
+/// that is needed here. Returns the part within that range. Returns nullopt for any other batch,
+/// whose bounds never change.
 std::optional<Gap::Bytes> part_of_gap(const kafka::BatchView&, base::Offset from, base::Offset to);
 
 }  // namespace storage::cleaner

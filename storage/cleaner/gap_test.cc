@@ -7,15 +7,15 @@
 namespace storage::cleaner {
 namespace {
 
-TEST(GapTest, IsOneBatchOfEachEpoch) {
+TEST(GapTest, IsOneBatchPerEpoch) {
     Gap gap;
     const auto first = batch_of({{"a", "1"}, {"b", "1"}}, {.base_offset = 5, .leader_epoch = 1});
     const auto second = batch_of({{"a", "1"}}, {.base_offset = 7, .leader_epoch = 1});
     const auto third = batch_of({{"a", "1"}}, {.base_offset = 8, .leader_epoch = 2});
     gap.add(kafka::BatchView(first));
-    ASSERT_TRUE(gap.takes(kafka::BatchView(second)));
+    ASSERT_TRUE(gap.can_extend(kafka::BatchView(second)));
     gap.add(kafka::BatchView(second));
-    EXPECT_FALSE(gap.takes(kafka::BatchView(third)));
+    EXPECT_FALSE(gap.can_extend(kafka::BatchView(third)));
     const auto bytes = gap.bytes();
     const kafka::BatchView batch(bytes);
     EXPECT_TRUE(batch.crc_ok());
@@ -24,14 +24,14 @@ TEST(GapTest, IsOneBatchOfEachEpoch) {
     EXPECT_EQ(batch.leader_epoch(), 1);
     EXPECT_EQ(batch.count(), 0);
     EXPECT_FALSE(batch.has_producer());
-    EXPECT_FALSE(gap.as_before());
+    EXPECT_FALSE(gap.is_unchanged());
     gap = Gap();
     gap.add(batch);
-    EXPECT_TRUE(gap.as_before());
+    EXPECT_TRUE(gap.is_unchanged());
     EXPECT_EQ(gap.bytes(), bytes);
 }
 
-TEST(GapTest, OnlyWhatIsWantedOfItIsTaken) {
+TEST(GapTest, IsTrimmedToTheRequestedRange) {
     Gap gap;
     const auto removed = batch_of({{"a", "1"}, {"b", "1"}, {"c", "1"}, {"d", "1"}},
                                   {.base_offset = 10, .leader_epoch = 3});

@@ -10,9 +10,9 @@ namespace storage::cleaner {
 
 namespace {
 
-constexpr size_t most_buckets = std::numeric_limits<uint32_t>::max();
+constexpr size_t max_buckets = std::numeric_limits<uint32_t>::max();
 
-/// A number below `end`, each as likely as any other.
+/// Maps a hash uniformly to [0, end).
 uint32_t scaled(uint64_t hash, uint32_t end) {
     return static_cast<uint32_t>(static_cast<unsigned __int128>(hash) * end >> 64);
 }
@@ -40,7 +40,7 @@ struct SipState {
             c = std::rotl(c, 32);
         }
     }
-    void take(uint64_t word) {
+    void absorb(uint64_t word) {
         d ^= word;
         mix(2);
         a ^= word;
@@ -54,8 +54,8 @@ Hash128 siphash(base::View in, const Seed& seed) {
     SipState s{0x736f6d6570736575 ^ seed[0], 0x646f72616e646f6d ^ seed[1] ^ 0xee,
                0x6c7967656e657261 ^ seed[0], 0x7465646279746573 ^ seed[1]};
     const uint64_t size = in.size();
-    for (; in.size() >= 8; in = in.subspan(8)) s.take(load_le(in.data(), 8));
-    s.take(load_le(in.data(), in.size()) | size << 56);
+    for (; in.size() >= 8; in = in.subspan(8)) s.absorb(load_le(in.data(), 8));
+    s.absorb(load_le(in.data(), in.size()) | size << 56);
     s.c ^= 0xee;
     s.mix(4);
     Hash128 out{.high = s.fold()};
@@ -68,9 +68,9 @@ Hash128 siphash(base::View in, const Seed& seed) {
 KeyMap::KeyMap(size_t bytes, const Seed& seed)
     : seed_(seed),
       buckets_(static_cast<uint32_t>(
-          std::clamp<size_t>((bytes + sizeof(Bucket) - 1) / sizeof(Bucket), 1, most_buckets))),
-      // 96 in 100 slots: it gets slow to find room for more.
-      most_(std::max<size_t>(std::min<size_t>(bytes, buckets_ * sizeof(Bucket)) * 3 / 40, 1)) {
+          std::clamp<size_t>((bytes + sizeof(Bucket) - 1) / sizeof(Bucket), 1, max_buckets))),
+      // A load factor of 96 %: inserts get slow above that.
+      capacity_(std::max<size_t>(std::min<size_t>(bytes, buckets_ * sizeof(Bucket)) * 3 / 40, 1)) {
     clear(0);
 }
 
@@ -83,18 +83,17 @@ void KeyMap::clear(base::Offset base) {
     table_ = static_cast<Bucket*>(memory_->data());
 }
 
-KeyMap::Place KeyMap::look_for(base::View key) const {
+KeyMap::Place KeyMap::locate(base::View key) const {
     const Hash128 hash = siphash(key, seed_);
     const uint32_t first = scaled(hash.low, buckets_);
-    const Place out{hash.high, first, other(first, hash.high)};
+    const Place out{hash.high, first, other_bucket(first, hash.high)};
     __builtin_prefetch(&table_[out.first]);
     __builtin_prefetch(&table_[out.second]);
     return out;
 }
 
-/// The hash says what the numbers of both buckets add up to, so that a key can be moved without
-/// knowing more of it.
-uint32_t KeyMap::other(uint32_t bucket, uint64_t hash) const {
+/// The hash determines the sum of the two bucket numbers, so an entry can be moved without its key.
+uint32_t KeyMap::other_bucket(uint32_t bucket, uint64_t hash) const {
     const uint32_t sum = scaled(hash, buckets_);
     return sum >= bucket ? sum - bucket : sum + (buckets_ - bucket);
 }
@@ -108,8 +107,8 @@ uint32_t* KeyMap::find(const Place& at) const {
     return nullptr;
 }
 
-/// Where a bucket is full, one of its keys goes to its other bucket, and so on. If that finds no
-/// end all goes back.
+/// Cuckoo insertion: a full bucket evicts an entry to its other bucket, and so on. If that does not
+/// terminate, all moves are undone.
 bool KeyMap::insert(Entry entry, uint32_t number) {
     struct Move {
         uint32_t bucket, slot;
@@ -126,7 +125,7 @@ bool KeyMap::insert(Entry entry, uint32_t number) {
         exchange(number, slot);
         if (entry.offset == 0) return true;
         moved[moves] = {number, slot};
-        number = other(number, entry.hash);
+        number = other_bucket(number, entry.hash);
     }
     for (const auto& [in, slot] : std::views::reverse(moved)) exchange(in, slot);
     return false;
@@ -139,9 +138,9 @@ bool KeyMap::put(const Place& at, base::Offset offset) {
         *found = from_base;
         return true;
     }
-    const auto room = [&](uint32_t in) { return std::ranges::count(table_[in].offsets, 0u); };
-    const uint32_t emptier = room(at.first) >= room(at.second) ? at.first : at.second;
-    if (size_ == most_ || !insert({at.hash, from_base}, emptier)) return false;
+    const auto free_slots = [&](uint32_t in) { return std::ranges::count(table_[in].offsets, 0u); };
+    const uint32_t emptier = free_slots(at.first) >= free_slots(at.second) ? at.first : at.second;
+    if (size_ == capacity_ || !insert({at.hash, from_base}, emptier)) return false;
     ++size_;
     return true;
 }

@@ -11,8 +11,8 @@ namespace {
 
 constexpr Seed seed{0x0706050403020100, 0x0f0e0d0c0b0a0908};
 
-// As `openssl mac -macopt hexkey:000102030405060708090a0b0c0d0e0f -macopt size:16 SIPHASH` has it.
-TEST(SipHash, IsThatOfOthers) {
+// From `openssl mac -macopt hexkey:000102030405060708090a0b0c0d0e0f -macopt size:16 SIPHASH`.
+TEST(SipHash, MatchesOpenSsl) {
     EXPECT_EQ(siphash({}, seed), (Hash128{0xe6a825ba047f81a3, 0x930255c71472f66d}));
     EXPECT_EQ(siphash(base::as_bytes("customer-4711-address"), seed),
               (Hash128{0xfba7597950056ea8, 0xfaa1073577801448}));
@@ -35,7 +35,7 @@ TEST(KeyMap, KnowsTheLastOffsetOfEachKey) {
     EXPECT_EQ(map.last(base::as_bytes(expected.begin()->first)), std::nullopt);
 }
 
-TEST(KeyMap, AFullOneStillTakesNewerOffsetsOfItsKeys) {
+TEST(KeyMap, AFullMapStillUpdatesItsKeys) {
     KeyMap map(1 << 20, seed);
     base::Offset at = 0;
     for (; map.put(base::as_bytes(std::to_string(at)), at); ++at) {
@@ -50,7 +50,7 @@ TEST(KeyMap, AFullOneStillTakesNewerOffsetsOfItsKeys) {
     EXPECT_GE(KeyMap(1, seed).capacity(), 1u) << "or no pass would come any further";
 }
 
-TEST(KeyMap, OffsetsTooFarApartEndIt) {
+TEST(KeyMap, RejectsAnOffsetTooFarFromItsBase) {
     KeyMap map(1 << 10, seed);
     map.clear(7);
     constexpr base::Offset far = std::numeric_limits<uint32_t>::max();
@@ -59,8 +59,8 @@ TEST(KeyMap, OffsetsTooFarApartEndIt) {
     EXPECT_FALSE(map.put(base::as_bytes("b"), 7 + far));
 }
 
-/// All keys have the same two buckets, so that moving them leads nowhere.
-TEST(KeyMap, WhereNoRoomIsFoundNothingChanges) {
+/// All keys have the same two buckets, so eviction can't free a slot.
+TEST(KeyMap, AFailedInsertChangesNothing) {
     KeyMap map(128, seed);
     constexpr KeyMap::Place place{.hash = 0, .first = 0, .second = 0};
     for (uint64_t i = 0; i < 5; ++i) ASSERT_TRUE(map.put({i, place.first, place.second}, 7));

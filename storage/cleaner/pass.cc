@@ -24,16 +24,16 @@ Pass::Pass(Source source, const Dirty& dirty, KeyMap& map)
     : source_(std::move(source)),
       dirty_(dirty),
       map_(map),
-      terms_{.end = dirty.to, .settled = source_.settled},
+      bounds_{.end = dirty.to, .settled = source_.settled},
       aborts_(std::move(source_.aborted)) {
     map_.clear(dirty_.from);
-    if (!source_.facts.segments.empty()) terms_.last = source_.facts.segments.back().end - 1;
+    if (!source_.facts.segments.empty()) bounds_.last = source_.facts.segments.back().end - 1;
 }
 
 Pass::~Pass() = default;
 
-base::Result<Pass::Step> Pass::go_on(uint64_t most_bytes) {
-    const uint64_t goal = bytes_ + most_bytes;
+base::Result<Pass::Step> Pass::advance(uint64_t max_bytes) {
+    const uint64_t goal = bytes_ + max_bytes;
     while (bytes_ < goal) {
         if (!filter_) {
             ASSIGN_OR_RETURN(const bool more, read_keys());
@@ -41,7 +41,7 @@ base::Result<Pass::Step> Pass::go_on(uint64_t most_bytes) {
             continue;
         }
         if (!copying_ && !begin_next_copy()) return Step::done;
-        RETURN_IF_ERROR(copy_on());
+        RETURN_IF_ERROR(copy_step());
         if (copy_) return Step::copied;
     }
     return Step::more;
@@ -50,13 +50,13 @@ base::Result<Pass::Step> Pass::go_on(uint64_t most_bytes) {
 bool Pass::discard_copy_across(base::Offset log_start) {
     if (copy_->sources.size() == 1 || log_start <= copy_->segment->base()) return false;
     take_copy().discard();
-    // All that was copied before lies below the new start, and so is skipped.
+    // Everything copied earlier lies below the new start, and so is skipped.
     source_.facts.start = log_start;
     plan_groups();
     return true;
 }
 
-base::Offset Pass::reads_at() const {
+base::Offset Pass::current_segment() const {
     const size_t at = copying_ ? copying_->next : segment_;
     return at < source_.facts.segments.size() ? source_.facts.segments[at].base : dirty_.to;
 }
@@ -76,38 +76,39 @@ base::Result<bool> Pass::read_keys() {
     }
     const kafka::BatchView& batch = stream_->batch();
     bytes_ += batch.size();
-    return batch.next_offset() <= dirty_.from ? true : note_keys(batch);
+    return batch.next_offset() <= dirty_.from ? true : map_keys(batch);
 }
 
-/// Of the clean part there are no aborted records left. The dirty one may begin within a batch, as
-/// the log start may lie there.
+/// The clean part has no aborted records left. The dirty part may begin within a batch, as the log
+/// start may lie there.
 base::Result<bool> Pass::aborted(const kafka::BatchView& batch) {
     const bool may_be = batch.transactional() && !batch.control() &&
-                        batch.next_offset() > dirty_.from && batch.base_offset() < terms_.end;
-    return may_be ? aborts_.holds(batch) : false;
+                        batch.next_offset() > dirty_.from && batch.base_offset() < bounds_.end;
+    return may_be ? aborts_.is_aborted(batch) : false;
 }
 
-base::Result<bool> Pass::note_keys(const kafka::BatchView& batch) {
-    ASSIGN_OR_RETURN(const bool gone, aborted(batch));
-    dirty_stays_ = dirty_stays_ && !batch.control() && !batch.transactional() && batch.count() != 0;
-    if (batch.control() || batch.count() == 0 || gone) return true;
+base::Result<bool> Pass::map_keys(const kafka::BatchView& batch) {
+    ASSIGN_OR_RETURN(const bool was_aborted, aborted(batch));
+    dirty_unchanged_ =
+        dirty_unchanged_ && !batch.control() && !batch.transactional() && batch.count() != 0;
+    if (batch.control() || batch.count() == 0 || was_aborted) return true;
     ASSIGN_OR_RETURN(const Unpacked unpacked, unpack(batch));
     kafka::RecordReader reader(batch, unpacked.records);
     for (bool more = true; more;) {
-        std::array<std::pair<KeyMap::Place, base::Offset>, KeyMap::at_once> found;
+        std::array<std::pair<KeyMap::Place, base::Offset>, KeyMap::prefetch_keys> found;
         size_t count = 0;
         while (count < found.size() && (more = reader.next())) {
             const kafka::Record& record = reader.record();
-            dirty_stays_ = dirty_stays_ && record.key && record.value;
+            dirty_unchanged_ = dirty_unchanged_ && record.key && record.value;
             if (record.offset < dirty_.from || !record.key) continue;
-            found[count++] = {map_.look_for(*record.key), record.offset};
+            found[count++] = {map_.locate(*record.key), record.offset};
         }
         for (const auto& [place, offset] : std::span(found).first(count)) {
             if (!map_.put(place, offset)) {
-                terms_.end = offset;
+                bounds_.end = offset;
                 return false;
             }
-            ++noted_;
+            ++mapped_records_;
         }
     }
     if (reader.ok()) return true;
@@ -118,18 +119,18 @@ base::Result<bool> Pass::note_keys(const kafka::BatchView& batch) {
 void Pass::begin_copies() {
     stream_.reset();
     producers_ = std::exchange(source_.producers, nullptr)();
-    filter_.emplace(map_, producers_, terms_);
+    filter_.emplace(map_, producers_, bounds_);
     plan_groups();
 }
 
 void Pass::plan_groups() {
     next_group_ = 0;
     const auto& segments = source_.facts.segments;
-    // One that ends past the dirty part may grow yet, or go back: none of it is copied.
+    // A segment that ends past the dirty part may still grow or be truncated, so it is skipped.
     const auto whole =
         std::ranges::find_if(segments, [&](const auto& s) { return s.end > dirty_.to; });
     groups_ =
-        group_segments({segments.begin(), whole}, source_.facts.start, terms_.end, source_.limits);
+        group_segments({segments.begin(), whole}, source_.facts.start, bounds_.end, source_.limits);
 }
 
 bool Pass::begin_next_copy() {
@@ -138,10 +139,12 @@ bool Pass::begin_next_copy() {
         if (next_group_ == groups_.size()) return false;
         const Group& group = groups_[next_group_++];
         const SegmentFacts& first = source_.facts.segments[group.first];
-        // What lies below the log start is retention's.
+        // Segments below the log start are left to retention.
         if (first.end <= source_.facts.start) continue;
-        // As when a table is written for the first time: only what is clean need be read again.
-        const bool stays = dirty_stays_ && noted_ == map_.size() && first.base >= dirty_.from;
+        // If all dirty keys are distinct, as in a first load of a table, only clean segments
+        // change.
+        const bool stays =
+            dirty_unchanged_ && mapped_records_ == map_.size() && first.base >= dirty_.from;
         if (stays && group.count == 1) continue;
         copying_ = std::make_unique<Copying>(source_, group);
         return true;
@@ -154,10 +157,10 @@ void Pass::release_files(const Group& group) {
     for (auto& file : std::span(source_.files).subspan(group.first, group.count)) file.reset();
 }
 
-/// The next batch, or what is due instead.
-base::Status Pass::copy_on() {
+/// Does one step of the current copy, usually one batch.
+base::Status Pass::copy_step() {
     Copying& c = *copying_;
-    if (c.writer.behind()) {
+    if (c.writer.is_behind()) {
         ASSIGN_OR_RETURN(const uint64_t copied, c.writer.catch_up());
         bytes_ += 2 * copied;
         return base::ok();
@@ -176,13 +179,13 @@ base::Status Pass::copy_on() {
         return ++c.next == c.end ? c.writer.close_gap() : base::ok();
     }
     const kafka::BatchView& batch = c.stream->batch();
-    ASSIGN_OR_RETURN(const bool gone, aborted(batch));
-    ASSIGN_OR_RETURN(const base::View kept, filter_->keep(batch, gone));
+    ASSIGN_OR_RETURN(const bool was_aborted, aborted(batch));
+    ASSIGN_OR_RETURN(const base::View kept, filter_->keep(batch, was_aborted));
     bytes_ += batch.size() + kept.size();
     return c.writer.add(batch, kept);
 }
 
-/// Segments from which nothing goes stay as they are.
+/// Yields no copy if the segment is unchanged.
 base::Status Pass::finish_copy() {
     const auto copying = std::exchange(copying_, nullptr);
     ASSIGN_OR_RETURN(copying->copy.segment, copying->writer.finish());

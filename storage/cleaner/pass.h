@@ -17,27 +17,27 @@
 #include "storage/cleaner/stream.h"
 #include "storage/segment.h"
 
-/// How a log is compacted beside appends and reads:
+/// Compaction runs concurrently with appends and reads:
 ///
 ///     // on the log's shard
 ///     auto source = log.cleaning_source(high_watermark);
 ///     const Dirty dirty = log.find_dirty(high_watermark, now);
-///     // on a thread that may block, a piece at a time
+///     // on a thread that may block, in chunks
 ///     Pass pass(std::move(source), dirty, map);
-///     pass.go_on(1 << 20);               // Step::copied: there is a copy for the log
-///     // on the log's shard, there again, and back
+///     pass.advance(1 << 20);             // Step::copied: a copy is ready
+///     // on the log's shard, except for run(), which blocks
 ///     auto swap = log.begin_swap(pass.take_copy());
 ///     const auto done = swap->run();
 ///     log.end_swap(*std::move(swap), done);
-///     // and at the end, which is Step::done
+///     // after Step::done
 ///     log.set_cleaned(pass);
 ///
-/// Appends need no pause: they are no part of the pass. A log that was truncated or emptied since
-/// refuses the copies, and so does one whose retention has removed their sources: the pass is given
-/// up then, and what it has replaced so far stays good.
+/// Appends continue, as they are not part of the pass. The log rejects a copy if it has since been
+/// truncated or emptied, or if retention has removed the copy's sources. The pass is then
+/// abandoned, and the segments it has already replaced remain valid.
 namespace storage::cleaner {
 
-/// What a pass reads of a log; stays good whatever becomes of the log.
+/// The input of a pass. It stays valid whatever happens to the log.
 struct Source {
     LogFacts facts;
     std::vector<std::shared_ptr<const io::File>> files;  // of facts.segments
@@ -52,70 +52,70 @@ struct Source {
     std::string directory;
 };
 
-/// One segment that is to take the place of those it was made of, complete and synced.
+/// A complete, synced segment that is to replace its sources.
 struct Copy {
-    std::unique_ptr<Segment> segment;  // its file has a name of its own
+    std::unique_ptr<Segment> segment;  // its file has a temporary name
     std::vector<std::shared_ptr<const io::File>> sources;
     uint64_t source_bytes = 0;
     uint64_t term = 0;
-    base::Offset forgotten = 0;  // past the last tombstone or marker that it lacks; 0: none
+    base::Offset forgotten = 0;  // after the last removed tombstone or marker; 0: none
 
     void discard() { segment->discard_copy(); }
 };
 
-/// One round over a log: notes the last offset of each dirty key, then copies the segments from the
-/// log start on without what is superseded. On one thread at a time. A pass whose map fills up ends
-/// earlier, if need be within a segment.
+/// One compaction of a log: records the last offset of each dirty key, then copies the segments
+/// from the log start without the superseded records. Not thread-safe. If the map fills up, the
+/// pass ends early, possibly within a segment.
 ///
-/// Errors: kDataLoss, damage that makes the log uncleanable; others are the disk's, or of a log
-/// that was changed or deleted meanwhile.
+/// Errors: kDataLoss for damage that makes the log uncleanable. Others come from the disk, or from
+/// a log that was changed or deleted meanwhile.
 class Pass {
   public:
-    /// `map` outlives it.
+    /// `map` must outlive the pass.
     Pass(Source, const Dirty&, KeyMap& map);
     ~Pass();
 
     enum class Step : uint8_t { more, copied, done };
-    /// Reads and writes on, about `most_bytes`. After `copied` the copy is to be taken.
-    base::Result<Step> go_on(uint64_t most_bytes);
+    /// Reads and writes about `max_bytes`. After `copied`, call take_copy().
+    base::Result<Step> advance(uint64_t max_bytes);
     Copy take_copy() { return *std::exchange(copy_, std::nullopt); }
-    /// Before take_copy(): the log refuses a copy that merges segments if its start has moved into
-    /// them. True: this one is discarded for that, and go_on() copies again from `log_start`.
+    /// Call before take_copy(). The log rejects a merged copy if its start has moved into the
+    /// sources. Then this discards the copy and returns true, and advance() resumes at `log_start`.
     bool discard_copy_across(base::Offset log_start);
 
-    /// Where the segment begins that it reads: if it is damaged, that is to be looked at.
-    base::Offset reads_at() const;
+    /// The base offset of the segment being read: the one to check after kDataLoss.
+    base::Offset current_segment() const;
     /// Read and written so far.
     uint64_t bytes() const { return bytes_; }
-    /// Everything below is clean once all copies are in place. Known with the first copy.
-    base::Offset end() const { return terms_.end; }
+    /// The log is clean below this offset once all copies are installed. Known by the first copy.
+    base::Offset end() const { return bounds_.end; }
     uint64_t term() const { return source_.term; }
 
   private:
     /// Segments that are being copied into one.
     struct Copying;
 
-    /// Notes the keys of the next batch; false: of the last one, or the map is full.
+    /// Adds the keys of the next batch to the map. False after the last, or if the map is full.
     base::Result<bool> read_keys();
-    base::Result<bool> note_keys(const kafka::BatchView&);
+    base::Result<bool> map_keys(const kafka::BatchView&);
     base::Result<bool> aborted(const kafka::BatchView&);
     void begin_copies();
     void plan_groups();
-    /// False: there are no more.
+    /// Returns false if no group is left.
     bool begin_next_copy();
     void release_files(const Group&);
-    base::Status copy_on();
+    base::Status copy_step();
     base::Status finish_copy();
 
     Source source_;
     const Dirty dirty_;
     KeyMap& map_;
-    Terms terms_;
+    Bounds bounds_;
     Aborts aborts_;
     uint64_t bytes_ = 0;
-    size_t segment_ = 0;       // whose keys are read
-    size_t noted_ = 0;         // records, by their keys
-    bool dirty_stays_ = true;  // all of it, if no key came twice
+    size_t segment_ = 0;           // the segment whose keys are being read
+    size_t mapped_records_ = 0;    // records whose keys were added to the map
+    bool dirty_unchanged_ = true;  // provided that no key occurred twice
     std::optional<BatchStream> stream_;
     ProducerTable producers_;
     std::optional<Filter> filter_;  // once all keys are known

@@ -1,4 +1,4 @@
-// What compaction makes of deletes, and of logs that are deleted themselves.
+// Compaction of tombstones, and of logs that are themselves deleted.
 #include "storage/cleaner/pass_fixture.h"
 #include "storage/destroy.h"
 
@@ -7,8 +7,8 @@ namespace {
 
 using PassDeletesTest = PassTest;
 
-// KAFKA-4529, 8522: whatever the records' own timestamps say.
-TEST_F(PassDeletesTest, ATombstoneGoesAfterItsRetentionByTheBrokersClock) {
+// KAFKA-4529, 8522: regardless of the records' own timestamps.
+TEST_F(PassDeletesTest, ATombstoneExpiresByTheBrokersClock) {
     const int64_t day = config.cleaning.delete_retention_ms;
     auto ahead = batch_of({{"a", "1"}}, {}, now + 100 * day);
     ASSERT_TRUE(log->append(ahead, epoch, now).ok());
@@ -23,7 +23,7 @@ TEST_F(PassDeletesTest, ATombstoneGoesAfterItsRetentionByTheBrokersClock) {
 }
 
 // KAFKA-8362: its partition has moved away and come back, under the same id.
-TEST_F(PassDeletesTest, ALogThatBeginsAnewIsCompactedAnew) {
+TEST_F(PassDeletesTest, ARecreatedLogIsCompactedFromTheStart) {
     config.cleaning.delete_retention_ms = 0;
     log->set_config(config);
     for (int life = 0; life < 2; ++life) {

@@ -14,7 +14,7 @@
 
 namespace storage::cleaner {
 
-/// A log whose segments hold two batches of a record each, and passes over it.
+/// A log whose segments hold two single-record batches each, and helpers to compact it.
 class PassTest : public testing::Test {
   protected:
     using Options = kafka::BatchBuilder::Options;
@@ -67,7 +67,7 @@ class PassTest : public testing::Test {
         const auto done = cleaner::clean(*log, log->end(), at, map);
         ASSERT_TRUE(done.ok()) << done.status();
     }
-    /// What another replica is sent that lacks all from an offset on.
+    /// The bytes sent to a follower that fetches from this offset.
     base::Bytes bytes_from(base::Offset from) const { return bytes_of(*log, from, log->end()); }
     static base::Bytes bytes_of(const PartitionLog& log, base::Offset from, base::Offset to) {
         base::Bytes all;
@@ -88,7 +88,7 @@ class PassTest : public testing::Test {
     }
     std::vector<std::string> files() { return *disk->list("data/t-0"); }
 
-    /// "1:b=1 4:a=3": the records from an offset on, each where a reader finds it.
+    /// "1:b=1 4:a=3": the records from an offset on, read as a consumer would.
     std::string content(base::Offset from = 0) const {
         std::string out;
         for (base::Offset at = std::max(from, log->start()); at < log->end();) {

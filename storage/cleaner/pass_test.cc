@@ -24,7 +24,7 @@ TEST_F(PassTest, LeavesTheLastValuesAndEveryOffset) {
     EXPECT_EQ(log->end_of_epoch(2).end, 4);
 }
 
-// KAFKA-17076: a new replica must come to the same end offset, lineage and records.
+// KAFKA-17076: a new replica must reach the same end offset, epoch history and records.
 TEST_F(PassTest, AFollowerOfAnyVersionCopiesACleanedLog) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}}, {.leader_epoch = 1});
     clean();
@@ -37,7 +37,7 @@ TEST_F(PassTest, AFollowerOfAnyVersionCopiesACleanedLog) {
     EXPECT_EQ(content(), expected);
 }
 
-TEST_F(PassTest, AReplicaThatStandsWithinWhatWasRemovedGoesOn) {
+TEST_F(PassTest, AFollowerResumesFromWithinAGap) {
     for (int i = 0; i < 9; ++i) append({{"a", std::to_string(i)}});
     auto follower = open_follower();
     auto first = bytes_from(0);
@@ -52,7 +52,7 @@ TEST_F(PassTest, AReplicaThatStandsWithinWhatWasRemovedGoesOn) {
     EXPECT_EQ(content(), "0:a=0 1:a=1 2:a=2 7:a=7 8:a=8 ");
 }
 
-TEST_F(PassTest, AReplicaWithoutRecordsPassesOverWhatWasRemovedAndKnowsItsProducers) {
+TEST_F(PassTest, AnEmptyFollowerSkipsAGapAndKeepsItsProducers) {
     append({{"a", "0"}}, {.producer_id = {7}, .producer_epoch = 0, .base_sequence = 0});
     for (int i = 1; i < 9; ++i) append({{"a", std::to_string(i)}});
     auto follower = open_follower();
@@ -120,7 +120,7 @@ TEST_F(PassTest, BatchesLargerThanEveryLimitAreCleaned) {
 }
 
 /// Only closed segments are compacted.
-TEST_F(PassTest, TheActiveSegmentIsClosedByTheLongestLag) {
+TEST_F(PassTest, TheActiveSegmentRollsAfterTheMaxCompactionLag) {
     config.cleaning.max_compaction_lag_ms = 1000;
     log->set_config(config);
     append({{"a", "1"}});
@@ -160,7 +160,7 @@ TEST_F(PassTest, ALogThatStartsInItsActiveSegmentStaysAsItIs) {
 }
 
 // KAFKA-19862
-TEST_F(PassTest, TombstonesThatGoAreToldBeforeItEnds) {
+TEST_F(PassTest, RemovedTombstonesAreReportedBeforeThePassEnds) {
     config.cleaning.delete_retention_ms = 0;
     log->set_config(config);
     append({{"a", "1"}});
@@ -178,7 +178,7 @@ TEST_F(PassTest, TombstonesThatGoAreToldBeforeItEnds) {
     EXPECT_EQ(log->forgotten().below, 2);
 }
 
-TEST_F(PassTest, LaterPassesTellOfTheirsToo) {
+TEST_F(PassTest, LaterPassesReportRemovedTombstonesToo) {
     config.cleaning.delete_retention_ms = 0;
     log->set_config(config);
     for (const char* key : {"a", "b"}) {
@@ -221,7 +221,7 @@ TEST_F(PassTest, ALogThatWasTruncatedMeanwhileRefusesTheCopy) {
     for (const auto& name : files()) EXPECT_FALSE(name.ends_with(cleaned_suffix)) << name;
 }
 
-// KAFKA-6568, 7322: also if it is what it was again.
+// KAFKA-6568, 7322: even if the policy is changed back.
 TEST_F(PassTest, APolicyThatIsChangedMeanwhileEndsThePass) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     sync();
@@ -238,8 +238,8 @@ TEST_F(PassTest, APolicyThatIsChangedMeanwhileEndsThePass) {
     EXPECT_EQ(content(), "5:a=5 6:a=6 ");
 }
 
-// KAFKA-5490: all its records are superseded.
-TEST_F(PassTest, AProducerGoesOnAtAReplicaThatCopiedACleanedLog) {
+// KAFKA-5490: all of the producer's records are superseded.
+TEST_F(PassTest, AProducerContinuesOnAReplicaThatCopiedACleanedLog) {
     const auto from_producer = [](int32_t sequence) {
         return batch_of({{"a", "x"}},
                         {.producer_id = {7}, .producer_epoch = 0, .base_sequence = sequence});
@@ -270,14 +270,14 @@ TEST_F(PassTest, APassThatIsStoppedLeavesNothing) {
         {
             Pass pass(log->cleaning_source(7), log->find_dirty(7, now), map);
             auto step = Pass::Step::more;
-            for (int i = 0; i < pieces && step == Pass::Step::more; ++i) step = *pass.go_on(1);
+            for (int i = 0; i < pieces && step == Pass::Step::more; ++i) step = *pass.advance(1);
             if (step == Pass::Step::copied) return pass.take_copy().discard();
         }
         EXPECT_EQ(files(), before);
     }
 }
 
-/// What can't wait for a swap is done: reads and appends. The rest is tried again later.
+/// Reads and appends proceed during a swap. Other operations are retried later.
 TEST_F(PassTest, ALogIsUsedWhileSegmentsAreReplaced) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     sync();
@@ -310,8 +310,8 @@ TEST_F(PassTest, ASwapThatOutlivesItsLogDoesNothing) {
     EXPECT_EQ(content(), "0:a=0 1:a=1 2:a=2 3:a=3 4:a=4 5:a=5 6:a=6 ");
 }
 
-/// A version that knows nothing of compaction writes the checkpoint without what it does not know.
-TEST_F(PassTest, WhatAnOlderVersionHasWrittenIsDirty) {
+/// A release without compaction drops the `cleaned` flag when it writes the checkpoint.
+TEST_F(PassTest, ALogWrittenByAnOlderVersionIsDirty) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     clean();
     ASSERT_TRUE(log->checkpoint(7).ok());
@@ -325,7 +325,7 @@ TEST_F(PassTest, WhatAnOlderVersionHasWrittenIsDirty) {
     EXPECT_EQ(log->cleaned(), 0);
 }
 
-// KAFKA-12889: offsets that reach further than an index counts.
+// KAFKA-12889: offsets beyond the range of an index.
 TEST_F(PassTest, AMergedSegmentOfBillionsOfOffsetsIsSearched) {
     constexpr base::Offset far = std::numeric_limits<int32_t>::max();
     config.segment_bytes = 100;
@@ -350,8 +350,8 @@ TEST_F(PassTest, AMergedSegmentOfBillionsOfOffsetsIsSearched) {
     EXPECT_EQ(content(3 * far + 5), b);
 }
 
-/// A power loss at each step of a pass that merges segments, and one at each step of the start
-/// after it: what is read is the same, and the log can be cleaned to its end.
+/// Power is lost at each step of a pass that merges segments, and of the recovery after it. Reads
+/// return the same records, and the log can still be compacted to its end.
 TEST_F(PassTest, APowerLossAtAnyPointLeavesOldOrNewWhole) {
     for (int i = 0; i < 9; ++i) append({{std::to_string(i % 2), std::to_string(i)}});
     sync();
@@ -383,7 +383,7 @@ TEST_F(PassTest, APowerLossAtAnyPointLeavesOldOrNewWhole) {
     }
 }
 
-/// A table that is written for the first time: there is nothing to remove yet.
+/// The first load of a table has nothing to remove.
 TEST_F(PassTest, NewKeysAreReadOnce) {
     for (int i = 0; i < 5; ++i) append({{std::to_string(i), "1"}});
     sync();
@@ -401,9 +401,9 @@ TEST_F(PassTest, NewKeysAreReadOnce) {
     EXPECT_EQ(pass_over_all(), 4 * batch_bytes + 2 * 4 * batch_bytes) << "what is clean as well";
 }
 
-/// The recovery point moves to a segment that was just begun. Were its file lost, the one before
-/// would be read under the epochs of all, and refused.
-TEST_F(PassTest, TheSegmentBehindACopyOutlastsAPowerLoss) {
+/// The recovery point moves to a segment that was just created. If its file were lost, recovery
+/// would check the previous segment against the later epochs, and reject it.
+TEST_F(PassTest, TheSegmentAfterACopySurvivesAPowerLoss) {
     for (uint64_t steps = 0, done = false; !done; ++steps) {
         for (uint64_t seed = 0; seed < 20; ++seed) {
             log.reset();

@@ -51,8 +51,9 @@ TEST_F(PassTransactionsTest, RecordsOfSeveralSegmentsOutliveTheirMarker) {
     EXPECT_EQ(follower->last_stable_offset(8), 8);
 }
 
-/// Of a transaction one replica has removed all, its marker too, when another still has its record.
-/// A new replica that copies this one, and then goes on at the first, must not wait for the marker.
+/// One replica has removed a whole transaction, including its marker, while another still has its
+/// record. A new replica that copies the record and then continues from the first replica must not
+/// wait for the marker.
 TEST_F(PassTransactionsTest, AReplicaMayCopyEachPartOfATransactionFromAnother) {
     append({{"a", "1"}}, in_transaction(0));
     end_transaction(true);
@@ -78,7 +79,7 @@ TEST_F(PassTransactionsTest, AReplicaMayCopyEachPartOfATransactionFromAnother) {
     EXPECT_EQ(fresh->last_stable_offset(fresh->end()), fresh->end());
 }
 
-// Redpanda 16295: it has the records, and does not know yet how their transaction ended.
+// Redpanda 16295: the replica has the records, but not yet the outcome of their transaction.
 TEST_F(PassTransactionsTest, AReplicaLearnsOfAnAbortThatWasCompactedMeanwhile) {
     append({{"a", "1"}}, in_transaction(0));
     end_transaction(false);
@@ -96,8 +97,8 @@ TEST_F(PassTransactionsTest, AReplicaLearnsOfAnAbortThatWasCompactedMeanwhile) {
     EXPECT_EQ((*behind->aborted(0, 5).run()).size(), 1u);
 }
 
-// KAFKA-6854: more in a row than is read at once.
-TEST_F(PassTransactionsTest, ManyAbortedBatchesInARowGo) {
+// KAFKA-6854: more consecutive aborted batches than one read holds.
+TEST_F(PassTransactionsTest, ManyConsecutiveAbortedBatchesAreRemoved) {
     config.segment_bytes = 4 << 20;
     log->set_config(config);
     append({{"a", "1"}});
@@ -125,8 +126,8 @@ TEST_F(PassTransactionsTest, ATransactionWithoutAnEndIsNotCleaned) {
     EXPECT_EQ(content(), "0:a=1 1:a=2 2:a=3 3:a=4 4:a=5 ");
 }
 
-/// Records that follow, in its epoch or a later one, may be truncated yet.
-TEST_F(PassTransactionsTest, AMarkerThatFencesStaysUntilCommittedRecordsTellTheEpoch) {
+/// Later records, in the marker's epoch or a newer one, may still be truncated.
+TEST_F(PassTransactionsTest, AFencingMarkerStaysUntilCommittedRecordsCarryItsEpoch) {
     append({{"a", "1"}}, in_transaction(0));
     const kafka::TransactionMarker marker{
         .producer = {7}, .producer_epoch = 1, .coordinator_epoch = 0, .committed = true};
@@ -149,7 +150,7 @@ TEST_F(PassTransactionsTest, AMarkerThatFencesStaysUntilCommittedRecordsTellTheE
     EXPECT_EQ(content(), "3:a=3 4:a=4 5:a=5 ");
 }
 
-/// With write.caching the high watermark is ahead of the disk: a power loss may take the marker.
+/// With write.caching the high watermark is ahead of the disk, so the marker may be lost.
 TEST_F(PassTransactionsTest, AMarkerThatIsNotOnDiskYetDecidesNothing) {
     append({{"a", "1"}});
     append({{"a", "2"}}, in_transaction(0));
@@ -162,30 +163,30 @@ TEST_F(PassTransactionsTest, AMarkerThatIsNotOnDiskYetDecidesNothing) {
     EXPECT_EQ(content(), "0:a=1 1:a=2 2:b=1 3!commit ");
 }
 
-/// Consumers pass over all that the producer writes after such a transaction until they meet the
-/// marker, which may have gone.
-TEST_F(PassTransactionsTest, AnAbortedTransactionIsToldAsLongAsItsMarkerIsThere) {
+/// After a listed transaction, consumers skip all of the producer's records until they see its
+/// marker, so the listing must not outlive the marker.
+TEST_F(PassTransactionsTest, AnAbortedTransactionIsListedWhileItsMarkerExists) {
     append({{"a", "1"}}, in_transaction(0));
     end_transaction(false);
     append({{"a", "2"}}, in_transaction(1));
     end_transaction(true);
     for (int i = 0; i < 3; ++i) append({{"b", std::to_string(i)}});
-    const auto told = [&] { return (*log->aborted(0, log->end()).run()).size(); };
+    const auto listed = [&] { return (*log->aborted(0, log->end()).run()).size(); };
     const int64_t day = config.cleaning.delete_retention_ms;
     clean();
     EXPECT_EQ(content(), "1!abort 2:a=2 3!commit 5:b=1 6:b=2 ");
-    EXPECT_EQ(told(), 1u);
+    EXPECT_EQ(listed(), 1u);
     sync();
     for (int i = 0; i < 3; ++i)
         ASSERT_TRUE(cleaner::clean(*log, log->end(), now + i * day, map).ok());
-    EXPECT_EQ(told(), 1u);
+    EXPECT_EQ(listed(), 1u);
     EXPECT_TRUE(content().starts_with("1!abort")) << "another replica has the records yet";
     clean(now + 7 * day);
     clean(now + 9 * day);
     EXPECT_EQ(content(), "2:a=2 5:b=1 6:b=2 ");
-    EXPECT_EQ(told(), 0u);
+    EXPECT_EQ(listed(), 0u);
     crash();
-    EXPECT_EQ(told(), 0u);
+    EXPECT_EQ(listed(), 0u);
 }
 
 }  // namespace

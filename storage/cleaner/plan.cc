@@ -6,10 +6,10 @@ namespace storage::cleaner {
 
 namespace {
 
-/// A file of so few bytes needs no entry in its index, so that its offsets may lie any distance
-/// apart: what is left of 2^31 removed records is a few bytes, and not to be a file of its own.
+/// A file this small needs no index entries, so its offsets may be any distance apart. The few
+/// bytes left of 2^31 removed records should not need a separate file.
 constexpr uint64_t needs_no_index_bytes = 4096;
-constexpr base::Offset most_indexed_offsets = std::numeric_limits<int32_t>::max();
+constexpr base::Offset max_indexed_offsets = std::numeric_limits<int32_t>::max();
 
 base::Offset first_uncleanable(const LogFacts& log, const Config& config, base::TimestampMs now) {
     for (size_t i = 0; i < log.segments.size(); ++i) {
@@ -36,7 +36,7 @@ Dirty find_dirty(const LogFacts& log, const Config& config, base::TimestampMs no
             out.clean_bytes += s.bytes;
             continue;
         }
-        // Cleaned in part, and what is left of it may not be yet.
+        // The segment is partly clean, and its rest is not cleanable yet.
         if (s.end > out.to) continue;
         out.dirty_bytes += s.bytes;
         overdue |= s.first_timestamp >= 0 && now - s.first_timestamp > config.max_compaction_lag_ms;
@@ -62,7 +62,7 @@ std::vector<Group> group_segments(std::span<const SegmentFacts> segments, base::
         const uint64_t bytes = merged.bytes + s.bytes;
         const uint64_t index_bytes = merged.index_bytes + s.index_bytes;
         const bool near =
-            s.end - merged.base <= most_indexed_offsets || bytes <= needs_no_index_bytes;
+            s.end - merged.base <= max_indexed_offsets || bytes <= needs_no_index_bytes;
         if (!out.empty() && merged.base >= start && bytes <= limits.bytes &&
             index_bytes <= limits.index_bytes && near) {
             merged.bytes = bytes;

@@ -9,11 +9,11 @@
 #include "base/ids.h"
 #include "base/time.h"
 
-/// Log compaction: what it cleans and when. Pure: time and facts in, a plan out. *Clean* is what
-/// earlier passes have covered, *dirty* what came after.
+/// Decides which part of a log to compact, and when. Pure. The *clean* part is what earlier passes
+/// have covered, and the *dirty* part is the rest.
 namespace storage::cleaner {
 
-/// What a topic asks for.
+/// A topic's compaction settings.
 struct Config {
     double min_dirty_ratio = 0.5;  // min.cleanable.dirty.ratio
     int64_t min_compaction_lag_ms = 0;
@@ -23,7 +23,7 @@ struct Config {
     bool operator==(const Config&) const = default;
 };
 
-/// What planning needs to know of a segment.
+/// The properties of a segment that planning uses.
 struct SegmentFacts {
     base::Offset base = 0;
     base::Offset end = 0;
@@ -34,7 +34,7 @@ struct SegmentFacts {
 };
 
 struct LogFacts {
-    std::vector<SegmentFacts> segments;  // from the oldest on; the last takes appends
+    std::vector<SegmentFacts> segments;  // oldest first; the last is active
     base::Offset start = 0;
     base::Offset cleaned = 0;  // everything below is clean; 0: nothing is known
     base::Offset high_watermark = 0;
@@ -45,7 +45,7 @@ struct LogFacts {
 /// The dirty part of a log that may be cleaned now.
 struct Dirty {
     base::Offset from = 0;
-    base::Offset to = 0;  // where a segment begins: one is cleaned when all of it may be
+    base::Offset to = 0;  // a segment boundary: only whole segments are cleanable
     uint64_t clean_bytes = 0;
     uint64_t dirty_bytes = 0;
     bool due = false;  // worth a pass
@@ -56,12 +56,12 @@ struct Dirty {
     }
 };
 
-/// A log is due if its dirty part outgrows min.cleanable.dirty.ratio, or if records in it are older
-/// than max.compaction.lag.ms. The active segment is never cleaned, nor what comes after the first
-/// segment with a record younger than min.compaction.lag.ms.
+/// A log is due if its dirty part exceeds min.cleanable.dirty.ratio, or has records older than
+/// max.compaction.lag.ms. Cleaning stops at the active segment, or at the first segment with a
+/// record younger than min.compaction.lag.ms.
 Dirty find_dirty(const LogFacts&, const Config&, base::TimestampMs now);
 
-/// Which of several logs to clean next: of those that are due the one with the highest ratio.
+/// The log to clean next: the one with the highest ratio among those that are due.
 std::optional<size_t> choose(std::span<const Dirty>);
 
 /// How large a segment may get.
@@ -69,13 +69,13 @@ struct SegmentLimits {
     uint64_t bytes = 0;
     uint64_t index_bytes = 0;
 };
-/// Neighbouring segments, by their number, that are copied into one.
+/// Adjacent segments, by index, that are copied into one.
 struct Group {
     size_t first = 0;
     size_t count = 0;
 };
-/// Splits the segments that begin below `end` into groups, so that small ones merge. A segment that
-/// holds the log start in its middle stays by itself: the start names the file that must be there.
+/// Splits the segments that begin below `end` into groups, so that small ones merge. A segment with
+/// the log start in its middle is not merged: recovery needs the file that holds the start.
 std::vector<Group> group_segments(std::span<const SegmentFacts>, base::Offset start,
                                   base::Offset end, const SegmentLimits&);
 

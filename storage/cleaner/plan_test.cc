@@ -33,7 +33,7 @@ TEST(CleaningPlan, TheActiveSegmentIsNeverCleaned) {
     EXPECT_FALSE(find_dirty(LogFacts(), {}, today).due);
 }
 
-TEST(CleaningPlan, NothingThatCanGoBackIsCleaned) {
+TEST(CleaningPlan, NothingUncommittedIsCleaned) {
     LogFacts log = log_of(4);
     log.stable = 25;
     EXPECT_EQ(find_dirty(log, {}, today).to, 20) << "a transaction is open in the segment";
@@ -47,7 +47,7 @@ TEST(CleaningPlan, YoungRecordsStayAsTheyAre) {
     EXPECT_EQ(dirty.to, 20);
 }
 
-TEST(CleaningPlan, WhatCanNotBeCleanedYetDoesNotCount) {
+TEST(CleaningPlan, UncleanableSegmentsDoNotCountInTheRatio) {
     LogFacts log = log_of(10);
     log.cleaned = 60;
     EXPECT_DOUBLE_EQ(find_dirty(log, {}, today).ratio(), 3.0 / 9);
@@ -90,7 +90,7 @@ TEST(CleaningPlan, ALogThatStartsInItsActiveSegmentHasNothingToClean) {
     EXPECT_FALSE(dirty.due);
 }
 
-// KAFKA-8764, 9826: a pass without progress would be repeated for ever.
+// KAFKA-8764, 9826: a pass that makes no progress would repeat forever.
 TEST(CleaningPlan, ASegmentThatIsCleanInPartWaitsUntilTheRestMayBeCleaned) {
     LogFacts log = log_of(4);
     log.cleaned = 25;

@@ -13,7 +13,7 @@ struct Progress {
 };
 
 /// Whether a follower may still hold values or transactions whose tombstones and markers its leader
-/// no longer has. It was no replica while they were removed.
+/// no longer has, because it was not a replica when they were removed.
 constexpr bool needs_purged(const Progress& follower, const Progress& leader) {
     return leader.purged > std::max({follower.purged, follower.cleaned, leader.start});
 }

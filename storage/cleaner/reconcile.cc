@@ -9,8 +9,8 @@ namespace storage::cleaner {
 
 namespace {
 
-/// Of the producer's first transactional batch in [from, to); -1: none. Corrupt segments are
-/// skipped: their repair reopens what they hold.
+/// The offset of the producer's first transactional batch in [from, to), or -1. Corrupt segments
+/// are skipped: their repair reopens their transactions.
 base::Result<base::Offset> first_transactional(SegmentSpan segments, base::ProducerId producer,
                                                base::Offset from, base::Offset to) {
     base::Offset found = -1;

@@ -1,5 +1,5 @@
-// Keeps what a log's rows say about transactions true when its bytes are not those that the rows
-// were derived from: docs/decisions/0028-rows-follow-the-bytes.md.
+// Keeps a log's transaction rows correct when its bytes differ from those that the rows were
+// derived from: docs/decisions/0028-rows-follow-the-bytes.md.
 #pragma once
 #include <map>
 #include <optional>
@@ -26,18 +26,18 @@ class CopiedTransactions {
     /// The copy has the offsets [base, end).
     CopiedTransactions(base::Offset base, base::Offset end) : base_(base), end_(end) {}
 
-    /// Each batch of the copy, in order.
+    /// Call for each batch of the copy, in order.
     void add(const kafka::BatchView&);
-    /// Reads on in the log until it has the marker of each transaction that the copy leaves open,
-    /// unless that is open at the end of the log, as `at_end` has it.
+    /// Scans the rest of the log for the marker of each transaction that the copy leaves open,
+    /// except those that `at_end` shows as still open at the end of the log.
     base::Status find_markers(SegmentSpan, const Producers& at_end);
 
     // After find_markers():
 
-    /// No transaction of the copy is open past this offset; less than its end if none is open
-    /// there.
+    /// No transaction of the copy is open past this offset. It is below the copy's end if none is
+    /// open there.
     base::Offset open_until() const;
-    /// Opens those that are missing in the producers of an offset. Returns whether any was.
+    /// Adds the missing open transactions to the producer state at `at`. True if any was missing.
     bool reopen(Producers&, base::Offset at) const;
     /// `known`, with the aborted transactions of the copy and without those whose markers the copy
     /// lacks. Both are sorted by marker.

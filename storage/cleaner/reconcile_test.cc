@@ -1,4 +1,4 @@
-// What a log's rows say about transactions after its bytes have changed.
+// A log's transaction rows after its bytes have changed.
 #include "storage/cleaner/pass_fixture.h"
 
 namespace storage::cleaner {
@@ -28,10 +28,10 @@ class ReconcileTest : public PassTest {
         return replica;
     }
     /// Replaces the segment that holds the offset.
-    static base::Status repair(PartitionLog& log, base::Offset at, const PartitionLog& donor) {
+    static base::Status repair(PartitionLog& log, base::Offset at, const PartitionLog& source) {
         EXPECT_TRUE(log.mark_damaged(*log.closed_segment(at, log.end())));
         ASSIGN_OR_RETURN(auto copy, log.begin_copy(*log.damaged()));
-        RETURN_IF_ERROR(copy->take(bytes_of(donor, copy->next(), donor.end())));
+        RETURN_IF_ERROR(copy->take(bytes_of(source, copy->next(), source.end())));
         RETURN_IF_ERROR(copy->sync());
         return log.mend(std::move(copy));
     }
@@ -50,7 +50,7 @@ TEST_F(ReconcileTest, AbortedRecordsThatARepairBringsBackAreListed) {
     EXPECT_EQ(aborted(*open_follower(2)), (Aborted{{{7}, 1, 3}})) << "after a restart";
 }
 
-TEST_F(ReconcileTest, AnAbortedRangeGoesWithTheMarkerThatARepairRemoves) {
+TEST_F(ReconcileTest, ARepairThatRemovesAMarkerDropsItsAbortedRange) {
     write(false);
     const auto other = replica_of_log(1);
     ASSERT_TRUE(cleaner::clean(*other, other->end(), now, map).ok());
@@ -60,7 +60,7 @@ TEST_F(ReconcileTest, AnAbortedRangeGoesWithTheMarkerThatARepairRemoves) {
     EXPECT_EQ(aborted(*other), Aborted{});
 }
 
-TEST_F(ReconcileTest, ADonorThatWasAwayBringsNoTransactionBack) {
+TEST_F(ReconcileTest, AStaleRepairSourceRevivesNoTransaction) {
     write(false);
     const auto away = replica_of_log(1);
     for (int i = 0; i < 2; ++i) clean();
@@ -78,7 +78,7 @@ TEST_F(ReconcileTest, ATransactionWhoseMarkerIsGoneStaysEndedAfterATruncation) {
     EXPECT_EQ(log->last_stable_offset(log->end()), log->end());
 }
 
-TEST_F(ReconcileTest, ThePurgedOffsetOfAnotherReplicaIsKeptUntilTheLogIsCut) {
+TEST_F(ReconcileTest, ThePurgedOffsetOfAnotherReplicaIsKeptUntilATruncation) {
     ASSERT_TRUE(log->raise_purged(20).ok());
     write(true);
     crash();

@@ -8,23 +8,23 @@ namespace storage::cleaner {
 
 namespace {
 
-constexpr uint8_t row_format = 1;
+constexpr uint8_t settled_row_format = 1;
 
 }  // namespace
 
-bool Settled::hear(base::Offset all, base::TimestampMs now, int64_t delete_retention_ms) {
+bool Settled::update(base::Offset compacted, base::TimestampMs now, int64_t delete_retention_ms) {
     const Settled before = *this;
-    next_ = std::max(offset_, std::min(next_, all));
+    next_ = std::max(offset_, std::min(next_, compacted));
     since_ = std::min(since_, now);  // the clock may have been set back
-    if (next_ == offset_ && all > next_) {
-        next_ = all;
+    if (next_ == offset_ && compacted > next_) {
+        next_ = compacted;
         since_ = now;
     }
     if (now - since_ >= delete_retention_ms) offset_ = next_;
     return *this != before;
 }
 
-bool Settled::cut_back(base::Offset end) {
+bool Settled::truncate(base::Offset end) {
     const Settled before = *this;
     offset_ = std::min(offset_, end);
     next_ = std::min(next_, end);
@@ -33,7 +33,7 @@ bool Settled::cut_back(base::Offset end) {
 
 std::string Settled::serialize() const {
     Encoder out;
-    out.put<uint8_t>(row_format);
+    out.put<uint8_t>(settled_row_format);
     out.put<int64_t>(offset_);
     out.put<int64_t>(next_);
     out.put<int64_t>(since_);
@@ -42,7 +42,7 @@ std::string Settled::serialize() const {
 
 Settled Settled::parse(std::string_view text) {
     auto in = Decoder::unseal(text);
-    if (!in || in->get<uint8_t>() != row_format) return {};
+    if (!in || in->get<uint8_t>() != settled_row_format) return {};
     Settled out;
     out.offset_ = in->get<int64_t>();
     out.next_ = in->get<int64_t>();

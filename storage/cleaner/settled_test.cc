@@ -7,57 +7,57 @@ namespace {
 
 constexpr int64_t retention = 100;
 
-TEST(Settled, IsWhatAllHaveCompactedForTheRetention) {
+TEST(Settled, FollowsTheCompactedOffsetAfterTheRetention) {
     Settled settled;
-    EXPECT_TRUE(settled.hear(10, 1000, retention));
-    EXPECT_FALSE(settled.hear(20, 1099, retention)) << "the first is waited for";
+    EXPECT_TRUE(settled.update(10, 1000, retention));
+    EXPECT_FALSE(settled.update(20, 1099, retention)) << "the first is waited for";
     EXPECT_EQ(settled.offset(), 0);
-    EXPECT_TRUE(settled.hear(20, 1100, retention));
+    EXPECT_TRUE(settled.update(20, 1100, retention));
     EXPECT_EQ(settled.offset(), 10);
-    EXPECT_TRUE(settled.hear(20, 1101, retention));
-    EXPECT_TRUE(settled.hear(20, 1201, retention));
+    EXPECT_TRUE(settled.update(20, 1101, retention));
+    EXPECT_TRUE(settled.update(20, 1201, retention));
     EXPECT_EQ(settled.offset(), 20);
 }
 
-TEST(Settled, WithoutARetentionItIsSoAtOnce) {
+TEST(Settled, AdvancesImmediatelyWithoutARetention) {
     Settled settled;
-    EXPECT_TRUE(settled.hear(10, 1000, 0));
+    EXPECT_TRUE(settled.update(10, 1000, 0));
     EXPECT_EQ(settled.offset(), 10);
 }
 
-/// Such as by a leader that had not heard yet that a replica is being repaired.
-TEST(Settled, WhatIsTakenBackInTimeDoesNotCount) {
+/// For example by a leader that did not know yet that a replica is being repaired.
+TEST(Settled, AnOffsetWithdrawnInTimeDoesNotCount) {
     Settled settled;
-    settled.hear(10, 1000, retention);
-    settled.hear(3, 1050, retention);
-    settled.hear(10, 1100, retention);
+    settled.update(10, 1000, retention);
+    settled.update(3, 1050, retention);
+    settled.update(10, 1100, retention);
     EXPECT_EQ(settled.offset(), 3);
-    settled.hear(0, 1200, retention);
+    settled.update(0, 1200, retention);
     EXPECT_EQ(settled.offset(), 3) << "for good";
 }
 
-TEST(Settled, AClockThatIsSetBackStartsAnew) {
+TEST(Settled, AClockThatIsSetBackRestartsTheWait) {
     Settled settled;
-    settled.hear(10, 1000, retention);
-    settled.hear(10, 500, retention);
-    settled.hear(10, 599, retention);
+    settled.update(10, 1000, retention);
+    settled.update(10, 500, retention);
+    settled.update(10, 599, retention);
     EXPECT_EQ(settled.offset(), 0);
-    settled.hear(10, 600, retention);
+    settled.update(10, 600, retention);
     EXPECT_EQ(settled.offset(), 10);
 }
 
-TEST(Settled, EndsWithTheLog) {
+TEST(Settled, IsTruncatedWithTheLog) {
     Settled settled;
-    settled.hear(10, 1000, 0);
-    EXPECT_FALSE(settled.cut_back(10));
-    EXPECT_TRUE(settled.cut_back(7));
+    settled.update(10, 1000, 0);
+    EXPECT_FALSE(settled.truncate(10));
+    EXPECT_TRUE(settled.truncate(7));
     EXPECT_EQ(settled.offset(), 7);
 }
 
 TEST(Settled, IsReadAsItWasStored) {
     Settled settled;
-    settled.hear(10, 1000, 0);
-    settled.hear(20, 1100, retention);
+    settled.update(10, 1000, 0);
+    settled.update(20, 1100, retention);
     auto text = settled.serialize();
     using namespace std::string_view_literals;
     EXPECT_EQ(text.substr(0, text.size() - 4),

@@ -10,7 +10,7 @@ namespace storage::cleaner {
 
 namespace {
 
-constexpr int most_steps = 200;
+constexpr int max_steps = 200;
 
 class ForgetfulDisk final : public io::DiskView {
   public:
@@ -26,8 +26,8 @@ CleaningSim::CleaningSim(uint64_t seed, Fault fault, bool journaled)
       journaled_(journaled),
       disk_(std::make_unique<io::MemoryDisk>(random_())),
       store_(std::make_unique<MemoryStore>()),
-      map_(drawn_map()),
-      replica_map_(drawn_map()) {
+      map_(random_map()),
+      replica_map_(random_map()) {
     CHECK(disk_->make_directories("data").ok() && disk_->sync_directory("/").ok());
     config_.segment_bytes = static_cast<uint32_t>(300 + below(700));
     config_.index_interval_bytes = static_cast<uint32_t>(below(300));
@@ -43,7 +43,7 @@ CleaningSim::CleaningSim(uint64_t seed, Fault fault, bool journaled)
 
 std::string CleaningSim::run() {
     open();
-    while (failure_.empty() && steps_ < most_steps) {
+    while (failure_.empty() && steps_ < max_steps) {
         ++steps_;
         step();
     }
@@ -54,36 +54,36 @@ std::string CleaningSim::run() {
 
 void CleaningSim::step() {
     now_ += static_cast<base::TimestampMs>(below(chance(2) ? 2 * retention_ms : 10));
-    const uint64_t dice = below(1000);
-    if (dice < 300) take(drawn_batch());
-    else if (dice < 360) end_transaction();
-    else if (dice < 460) sync();
-    else if (dice < 480) truncate();
-    else if (dice < 485) advance_start();
-    else if (dice < 735) pass_ ? go_on_with_pass() : begin_pass();
-    else if (dice < 740) check();
-    else if (dice < 750) add_replica();
-    else if (dice < 800) copy_to_replica(model_.high_watermark);
-    else if (dice < 850) clean_replica();
-    else if (dice < 860) repair();
-    else if (dice < 965) read_on();
-    else if (dice < 980) disk_->stop_after(below(25));
+    const uint64_t roll = below(1000);
+    if (roll < 300) append_batch(random_batch());
+    else if (roll < 360) end_transaction();
+    else if (roll < 460) sync();
+    else if (roll < 480) truncate();
+    else if (roll < 485) advance_start();
+    else if (roll < 735) pass_ ? advance_pass() : begin_pass();
+    else if (roll < 740) check();
+    else if (roll < 750) add_replica();
+    else if (roll < 800) copy_to_replica(model_.high_watermark);
+    else if (roll < 850) clean_replica();
+    else if (roll < 860) repair();
+    else if (roll < 965) step_reader();
+    else if (roll < 980) disk_->stop_after(below(25));
     else crash();
     if (failure_.empty() && !log_->health().ok()) crash();
 }
 
 void CleaningSim::end_transaction() {
-    auto marker = drawn_marker(static_cast<int64_t>(below(producer_count)));
+    auto marker = random_marker(static_cast<int64_t>(below(producer_count)));
     if (!marker) return;
     const bool raises_epoch = marker->raises_epoch;
-    take(*std::move(marker));
+    append_batch(*std::move(marker));
     if (!raises_epoch || !log_->health().ok()) return;
-    // Were it lost, its coordinator would send it again before the producer goes on.
+    // If the marker were lost, its coordinator would resend it before the producer continues.
     sync();
     if (log_->health().ok()) model_.high_watermark = synced_;
 }
 
-void CleaningSim::take(Model::Batch batch) {
+void CleaningSim::append_batch(Model::Batch batch) {
     base::Bytes& bytes = batch.bytes;
     note((batch.entries.empty() ? "end " : "append ") + std::to_string(batch.first));
     if (chance(5)) ++epoch_;
@@ -92,7 +92,7 @@ void CleaningSim::take(Model::Batch batch) {
     const auto done =
         marker ? log_->append_marker(*marker, 1, epoch_, now_) : log_->append(bytes, epoch_, now_);
     if (!done.ok() && log_->health().ok()) return fail("append: " + done.error().message);
-    model_.batches.push_back(std::move(batch));  // after a failure all of it may be there, or none
+    model_.batches.push_back(std::move(batch));  // after a failure it is either whole or absent
 }
 
 void CleaningSim::sync() {
@@ -144,17 +144,17 @@ void CleaningSim::begin_pass() {
     pass_.emplace(std::move(source), dirty, map_);
 }
 
-void CleaningSim::go_on_with_pass() {
-    if (copy_) return put_in_place();
-    const auto step = pass_->go_on(1 + below(2000));
+void CleaningSim::advance_pass() {
+    if (copy_) return install_copy();
+    const auto step = pass_->advance(1 + below(2000));
     if (!step.ok()) return end_pass(step.status());
     if (*step == Pass::Step::done) return end_pass(log_->set_cleaned(*pass_));
     if (*step == Pass::Step::more) return;
     copy_ = pass_->take_copy();
-    if (chance(70)) put_in_place();
+    if (chance(70)) install_copy();
 }
 
-void CleaningSim::put_in_place() {
+void CleaningSim::install_copy() {
     note("replace " + std::to_string(copy_->segment->base()) + ".." +
          std::to_string(copy_->segment->end()));
     Copy copy = *std::exchange(copy_, std::nullopt);
@@ -185,10 +185,10 @@ void CleaningSim::crash() {
 }
 
 void CleaningSim::open() {
-    disk_seen_ = std::make_unique<io::DiskView>(*disk_);
-    if (fault_ == Fault::no_directory_sync) disk_seen_ = std::make_unique<ForgetfulDisk>(*disk_);
+    disk_view_ = std::make_unique<io::DiskView>(*disk_);
+    if (fault_ == Fault::no_directory_sync) disk_view_ = std::make_unique<ForgetfulDisk>(*disk_);
     if (journaled_ && !open_journal()) return;
-    Log::Place place{"data/topic-0", {{1, 2}, 0}, disk_seen_.get(), store_.get()};
+    Log::Place place{"data/topic-0", {{1, 2}, 0}, disk_view_.get(), store_.get()};
     place.journal = journal_.get();
     auto opened = open_log(place, config_, now_);
     if (absl::IsUnavailable(opened.status())) return crash();
@@ -202,19 +202,19 @@ void CleaningSim::open() {
     check();
 }
 
-/// Nothing disturbs it any more: each key comes down to one record, and deletes to none.
+/// Without further faults, each key is reduced to one record, and deleted keys to none.
 void CleaningSim::clean_to_the_end() {
     sync();
     if (journal_) write_back();
     model_.high_watermark = synced_;
     while (replica_->end() < log_->end() && failure_.empty()) copy_to_replica(log_->end());
-    // Some more than it takes for what all have compacted to settle.
+    // A few more rounds than the compacted offset needs to settle.
     for (int left = 4; left >= 0 && failure_.empty();) {
         const auto before = std::min(log_->cleaned(), replica_->cleaned());
         now_ += retention_ms;
         clean_replica();
         begin_pass();
-        while (pass_ && failure_.empty()) go_on_with_pass();
+        while (pass_ && failure_.empty()) advance_pass();
         if (std::min(log_->cleaned(), replica_->cleaned()) == before) --left;
     }
     check();

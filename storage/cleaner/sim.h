@@ -16,48 +16,48 @@
 
 namespace storage::cleaner {
 
-/// A log of random keyed records and transactions, cleaned again and again beside appends, cuts and
-/// crashes, while a replica copies it, which is cleaned at other times. Damaged segments are had
-/// from the other of the two. Consumers and new replicas read now here, now there. The seed decides
-/// all of it.
+/// A log of random keyed records and transactions, compacted repeatedly during appends, truncations
+/// and crashes. A replica copies it and is compacted at other times; its damaged segments are
+/// repaired from the log. Consumers and new replicas switch between the two. Deterministic for a
+/// seed.
 class CleaningSim : Workload {
   public:
-    /// `journaled`: syncs of the log go to a journal where it takes them.
+    /// `journaled`: the log syncs through a journal whenever that accepts the sync.
     CleaningSim(uint64_t seed, Fault, bool journaled = false);
-    /// What went wrong, and when; empty: nothing.
+    /// Returns the failure and its trace, or an empty string.
     std::string run();
 
   private:
     void step();
     void end_transaction();
-    void take(Model::Batch);
+    void append_batch(Model::Batch);
     void sync();
     void sync_log();
     void write_back();
     void truncate();
     void advance_start();
     void begin_pass();
-    void go_on_with_pass();
+    void advance_pass();
     void end_pass(const base::Status&);
-    void put_in_place();
+    void install_copy();
     void copy_to_replica(base::Offset limit);
     void add_replica();
     void clean_replica();
     void settle();
     void repair();
-    void read_on();
+    void step_reader();
     bool fetch(TableReader&);
     void crash();
     void open();
-    /// False: it crashed once more, and all was opened after that.
+    /// Returns false if another crash occurred, which has already reopened everything.
     bool open_journal();
     void clean_to_the_end();
     void check_nothing_is_left_to_clean();
 
     void check();
-    /// Every batch, and that readers find each offset in one.
+    /// Returns every batch, and checks that each offset lies in one.
     std::vector<base::Bytes> read_all();
-    /// Notes the records that a consumer sees who reads committed ones only.
+    /// Adds the records that a read_committed consumer sees to `seen`.
     void check_batch(const kafka::BatchView&, const Model::Batch* appended,
                      std::optional<bool> committed, std::map<base::Offset, std::string>& seen);
     void check_records(const std::vector<base::Bytes>& found);
@@ -70,13 +70,13 @@ class CleaningSim : Workload {
     const Fault fault_;
     const bool journaled_;
     std::unique_ptr<io::MemoryDisk> disk_;
-    std::unique_ptr<io::Disk> disk_seen_;
+    std::unique_ptr<io::Disk> disk_view_;
     std::unique_ptr<MemoryStore> store_;
-    std::unique_ptr<Store> store_seen_;  // by the journal
+    std::unique_ptr<Store> store_view_;  // the journal's view
     std::unique_ptr<Journal> journal_;   // null: none
-    uint64_t lives_ = 0;
+    uint64_t writer_id_ = 0;
     std::unique_ptr<PartitionLog> log_;
-    io::MemoryDisk replica_disk_;  // nothing happens to these
+    io::MemoryDisk replica_disk_;  // the replica gets no faults
     MemoryStore replica_store_;
     std::unique_ptr<PartitionLog> replica_;
     LogConfig config_;
@@ -84,11 +84,11 @@ class CleaningSim : Workload {
     KeyMap replica_map_;
     base::Offset synced_ = 0;
     std::optional<TableReader> reader_;
-    base::Offset reader_start_ = 0;          // where the log started when it began
-    base::TimestampMs reader_whole_at_ = 0;  // when it had all there was, or began
+    base::Offset reader_start_ = 0;              // the log start when the reader began
+    base::TimestampMs reader_caught_up_at_ = 0;  // when it last caught up, or began
     std::optional<Pass> pass_;
     std::optional<Copy> copy_;
-    bool refusal_expected_ = false;  // the log was cut since the pass began
+    bool refusal_expected_ = false;  // the log was truncated during the pass
 };
 
 }  // namespace storage::cleaner

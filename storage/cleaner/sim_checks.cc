@@ -7,7 +7,7 @@ namespace storage::cleaner {
 
 namespace {
 
-/// As Log::find_record, among all batches of a log.
+/// A model of Log::find_record over all batches of a log.
 NextRecord next_record(const std::vector<base::Bytes>& batches, base::Offset from) {
     NextRecord out{from, false};
     for (const auto& bytes : batches) {
@@ -58,7 +58,7 @@ std::vector<base::Bytes> CleaningSim::read_all() {
             return {};
         }
         const auto next = kafka::BatchView(*bytes).next_offset();
-        // Somewhere within the batch a reader may stand as well, and gets it again.
+        // A reader may also be positioned within the batch, and then gets it again.
         at = next - at > 1 && chance(5) ? at + 1 : next;
         if (at == next) out.push_back(*std::move(bytes));
     }
@@ -68,7 +68,7 @@ std::vector<base::Bytes> CleaningSim::read_all() {
 void CleaningSim::check_records(const std::vector<base::Bytes>& found) {
     const auto outcomes = model_.outcomes(model_.high_watermark);
     std::map<base::Offset, std::string> seen;
-    std::map<int64_t, bool> commits;  // what the next marker of a producer says
+    std::map<int64_t, bool> commits;  // the outcome of each producer's next marker
     auto appended = model_.batches.rbegin();
     for (auto it = found.rbegin(); it != found.rend(); ++it) {
         const kafka::BatchView batch(*it);
@@ -132,8 +132,8 @@ void CleaningSim::check_young(const std::vector<base::Bytes>& found) {
     }
 }
 
-/// Whoever reads all comes to the last value of each key, and learns of every delete that is not
-/// older than its retention.
+/// A consumer of the whole log ends up with the last value of each key, and sees every tombstone
+/// that is within its retention.
 void CleaningSim::check_last_values(const std::map<base::Offset, std::string>& seen) {
     struct Last {
         base::Offset offset = 0;
@@ -169,10 +169,10 @@ void CleaningSim::check_last_values(const std::map<base::Offset, std::string>& s
     }
 }
 
-/// As a new replica comes to know the producers.
+/// Rebuilds the producer state from the batches, as a new replica does.
 void CleaningSim::check_producers(const std::vector<base::Bytes>& found) {
     Producers expected;
-    Producers is;
+    Producers actual;
     EndedTransactions ended;
     std::map<int64_t, base::Offset> known_from;  // the last batch that must be there
     for (const auto& b : model_.batches) {
@@ -180,12 +180,12 @@ void CleaningSim::check_producers(const std::vector<base::Bytes>& found) {
         record_batch(expected, ended, batch, -1);
         if (!batch.control() || b.raises_epoch) known_from[batch.producer_id().value] = b.first;
     }
-    for (const auto& bytes : found) record_batch(is, ended, kafka::BatchView(bytes), -1);
+    for (const auto& bytes : found) record_batch(actual, ended, kafka::BatchView(bytes), -1);
     for (const auto& [id, from] : known_from) {
         if (id < 0 || from < model_.start) continue;
-        const auto it = is.states().find({id});
+        const auto it = actual.states().find({id});
         const std::string producer = "producer " + std::to_string(id);
-        if (it == is.states().end()) return fail(producer + " is forgotten");
+        if (it == actual.states().end()) return fail(producer + " is forgotten");
         const auto& a = it->second;
         const auto& b = expected.states().at({id});
         const auto last = [](const ProducerState& s) {
@@ -202,17 +202,18 @@ void CleaningSim::check_producers(const std::vector<base::Bytes>& found) {
 
 void CleaningSim::check_lineage(const std::vector<base::Bytes>& found) {
     Lineage expected;
-    Lineage is;
+    Lineage actual;
     for (const auto& b : model_.batches)
         expected.assign(kafka::BatchView(b.bytes).leader_epoch(), b.first);
     for (const auto& bytes : found)
-        is.assign(kafka::BatchView(bytes).leader_epoch(), kafka::BatchView(bytes).base_offset());
+        actual.assign(kafka::BatchView(bytes).leader_epoch(),
+                      kafka::BatchView(bytes).base_offset());
     expected.cut_front(model_.start);
-    is.cut_front(model_.start);
-    if (is.entries() != expected.entries()) fail("leader epochs begin elsewhere");
+    actual.cut_front(model_.start);
+    if (actual.entries() != expected.entries()) fail("leader epochs begin elsewhere");
 }
 
-/// From some offsets, which no dice choose: seeds go on to lead to what they taught.
+/// Draws no random numbers, so that regression seeds keep their meaning.
 void CleaningSim::check_next_records(const std::vector<base::Bytes>& found) {
     const auto length = model_.end() - model_.start;
     for (int i = 0; i < 5; ++i) {

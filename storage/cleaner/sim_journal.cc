@@ -1,4 +1,4 @@
-// The simulated log with a journal, whose frames may outlast the segments that they are of.
+// The simulated log with a journal, whose frames may outlive the segments they refer to.
 #include "storage/checkpoint.h"
 #include "storage/cleaner/sim.h"
 
@@ -6,7 +6,7 @@ namespace storage::cleaner {
 
 namespace {
 
-/// Of a log, all that it says of where it was synced is lost.
+/// A store that loses the recovery point of every log.
 class ForgetfulStore final : public Store {
   public:
     explicit ForgetfulStore(Store& store) : store_(store) {}
@@ -34,11 +34,11 @@ class ForgetfulStore final : public Store {
 }  // namespace
 
 bool CleaningSim::open_journal() {
-    store_seen_ = std::make_unique<ForgetfulStore>(*store_);
-    Store* const rows = fault_ == Fault::recovery_point_lost ? store_seen_.get() : store_.get();
+    store_view_ = std::make_unique<ForgetfulStore>(*store_);
+    Store* const rows = fault_ == Fault::recovery_point_lost ? store_view_.get() : store_.get();
     const auto directory_of = [](const auto&) { return std::string("data/topic-0"); };
-    // So small that it goes round every few syncs.
-    auto opened = open_prepared({"data", {disk_seen_.get(), rows, directory_of}, ++lives_},
+    // Small enough to wrap around every few syncs.
+    auto opened = open_prepared({"data", {disk_view_.get(), rows, directory_of}, ++writer_id_},
                                 14 * journal::block_bytes);
     if (opened.ok()) {
         journal_ = *std::move(opened);
@@ -52,15 +52,15 @@ bool CleaningSim::open_journal() {
 void CleaningSim::sync_log() {
     auto taken = log_->take_sync();
     if (!taken) return;
-    const bool shared = journal_ && journal_->takes(*taken);
+    const bool shared = journal_ && journal_->accepts(*taken);
     const auto outcome = shared ? journal_->run({&*taken, 1}) : taken->run();
     log_->synced(*taken, outcome);
 }
 
-/// And has the log know of it.
+/// Also writes a checkpoint, so that the log notices the write-back.
 void CleaningSim::write_back() {
     note("write back");
-    journal_->write_back().IgnoreError();  // the next sync tells
+    journal_->write_back().IgnoreError();  // the next sync reports it
     log_->checkpoint(model_.high_watermark).IgnoreError();
 }
 

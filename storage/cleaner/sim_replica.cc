@@ -7,7 +7,7 @@
 
 namespace storage::cleaner {
 
-/// As a follower does that may stand anywhere, also below what is left of its leader's log.
+/// Replicates like a follower at any offset, including one below its leader's log start.
 void CleaningSim::copy_to_replica(base::Offset limit) {
     if (replica_->end() < log_->start() && !replica_->restart_at(log_->start()).ok())
         return fail("the replica can't begin at " + std::to_string(log_->start()));
@@ -15,8 +15,8 @@ void CleaningSim::copy_to_replica(base::Offset limit) {
     note("replica at " + std::to_string(replica_->end()));
 }
 
-/// Its leader changes while it copies the log. Wherever it stands, it knows which transactions have
-/// ended: one that it took for open would hold back its last stable offset for ever.
+/// Copies the log to a new replica while the leader changes. At every offset the replica must know
+/// which transactions have ended, or its last stable offset would be stuck forever.
 void CleaningSim::add_replica() {
     io::MemoryDisk disk;
     MemoryStore store;
@@ -45,7 +45,7 @@ void CleaningSim::clean_replica() {
     note("replica cleaned to " + std::to_string(*end));
 }
 
-/// A segment of the replica is had from the log, whatever either of them has compacted.
+/// Repairs a segment of the replica from the log, however far either is compacted.
 void CleaningSim::repair() {
     sync_now(*replica_);
     const auto committed = std::min(model_.high_watermark, replica_->end());
@@ -58,7 +58,7 @@ void CleaningSim::repair() {
     const bool filled = copy.ok() && fill(**copy, *log_, model_.high_watermark);
     note("repair " + std::to_string(segment->base) + ".." + std::to_string(segment->end));
     if (!filled) {
-        // Nobody else has it: the replica copies all again.
+        // No source has the segment, so the replica copies the whole log again.
         if (!replica_->restart_at(log_->start()).ok()) fail("the replica can't restart");
         return;
     }
@@ -67,22 +67,22 @@ void CleaningSim::repair() {
     check_rows(*replica_, model_);
 }
 
-/// Whoever reads on within delete.retention.ms has the last values, and nothing that was deleted,
-/// wherever each record comes from.
-void CleaningSim::read_on() {
-    const bool late = now_ - reader_whole_at_ >= retention_ms;
+/// A consumer that catches up within delete.retention.ms has the last values and no deleted keys,
+/// whichever replica each record comes from.
+void CleaningSim::step_reader() {
+    const bool late = now_ - reader_caught_up_at_ >= retention_ms;
     if (!reader_ || late || reader_start_ != model_.start) {
         reader_.emplace(model_.start);
         reader_start_ = model_.start;
-        reader_whole_at_ = now_;
+        reader_caught_up_at_ = now_;
     }
-    if (fetch(*reader_)) reader_whole_at_ = now_;
+    if (fetch(*reader_)) reader_caught_up_at_ = now_;
     TableReader quick(model_.start);
     for (int i = 0; i < 20 && !fetch(quick); ++i) {
     }
 }
 
-/// From one of the two; true: it has all there is, and that is right.
+/// Fetches from either replica. Returns true, after checking its values, if the reader caught up.
 bool CleaningSim::fetch(TableReader& reader) {
     const bool here = chance(50);
     const PartitionLog& log = here ? *log_ : *replica_;
@@ -101,8 +101,8 @@ bool CleaningSim::fetch(TableReader& reader) {
     return true;
 }
 
-/// Each replica hears now and then what both have compacted, but not during a pass, which may need
-/// what goes then.
+/// Reports to each replica how far both have compacted, but not during a pass, which may still need
+/// the entries that settling removes.
 void CleaningSim::settle() {
     const bool alone = fault_ == Fault::replica_forgotten;
     const auto both = std::min(log_->cleaned(), replica_->cleaned());

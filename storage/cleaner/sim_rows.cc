@@ -1,4 +1,4 @@
-// Compares what a log's rows say about transactions with what its batches hold.
+// Compares a log's transaction rows with its batches.
 #include <algorithm>
 
 #include "storage/cleaner/sim_workload.h"
@@ -7,7 +7,7 @@ namespace storage::cleaner {
 
 namespace {
 
-/// The transactions of a log, by its batches alone.
+/// The transactions of a log, derived from its batches alone.
 struct Transactions {
     struct Batch {
         base::ProducerId producer;
@@ -15,7 +15,7 @@ struct Transactions {
         base::Offset marker = -1;  // the producer's next; -1: none
         bool aborted = false;
     };
-    std::vector<Batch> batches;  // that are transactional
+    std::vector<Batch> batches;  // only transactional ones
     std::map<base::Offset, base::ProducerId> abort_markers;
 
     void add(const kafka::BatchView& batch) {
@@ -44,7 +44,7 @@ base::Result<Transactions> read_transactions(const PartitionLog& log) {
     return out;
 }
 
-/// Empty: a reader that begins at this batch learns how its transaction stands.
+/// Returns an empty string if a reader that starts at this batch learns its transaction's state.
 std::string fault_of(const PartitionLog& log, const Transactions::Batch& batch) {
     if (batch.marker < 0) {
         const auto& states = log.producers().states();
@@ -61,7 +61,7 @@ std::string fault_of(const PartitionLog& log, const Transactions::Batch& batch) 
     return listed ? "was committed, and is listed as aborted" : "was aborted, and is not listed";
 }
 
-/// Where the marker of the transaction lies that has a batch at `first`, if it has one.
+/// The marker offset of the transaction that has a batch at `first`, if it has ended.
 std::optional<base::Offset> marker_offset(const Model& history, base::Offset first) {
     int transaction = -1;
     for (const auto& b : history.batches) {

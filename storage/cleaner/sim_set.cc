@@ -1,4 +1,4 @@
-// The course of a run, its checks, and replication as replication/replica/ does it.
+// The main loop of a run, its checks, and replication as replication/replica/ does it.
 #include "storage/cleaner/sim_set.h"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ ReplicaSetSim::ReplicaSetSim(uint64_t seed, Fault fault) : Workload(seed), fault
     config_.cleanup_compact = true;
     config_.cleaning.delete_retention_ms = odd_ ? retention_ms / 10 : 0;
     for (const char* name : {"A", "B", "C"}) {
-        Node& node = nodes_.emplace_back(Node{name, drawn_map()});
+        Node& node = nodes_.emplace_back(Node{name, random_map()});
         node.disk = std::make_unique<io::MemoryDisk>(random_());
         node.store = std::make_unique<MemoryStore>();
         CHECK(node.disk->make_directories("data").ok() && node.disk->sync_directory("/").ok());
@@ -45,21 +45,21 @@ std::string ReplicaSetSim::run() {
 
 void ReplicaSetSim::step() {
     now_ += static_cast<base::TimestampMs>(below(10));
-    const uint64_t dice = below(1000);
-    if (dice < 200) {
-        append(drawn_batch());
-    } else if (dice < 350) {
-        if (auto marker = drawn_marker(static_cast<int64_t>(below(producer_count))))
+    const uint64_t roll = below(1000);
+    if (roll < 200) {
+        append(random_batch());
+    } else if (roll < 350) {
+        if (auto marker = random_marker(static_cast<int64_t>(below(producer_count))))
             append(*std::move(marker));
-    } else if (dice < 430) commit();
-    else if (dice < 660) follow(any());
-    else if (dice < 860) clean(any());
-    else if (dice < 920) repair(any());
-    else if (dice < 940) crash(any());
-    else if (dice < 950) lose_log(any());
-    else if (dice < 975) reassign(any());
-    else if (dice < 988) elect_cleanly();
-    else if (dice < 997) elect_uncleanly();
+    } else if (roll < 430) commit();
+    else if (roll < 660) follow(any());
+    else if (roll < 860) clean(any());
+    else if (roll < 920) repair(any());
+    else if (roll < 940) crash(any());
+    else if (roll < 950) lose_log(any());
+    else if (roll < 975) reassign(any());
+    else if (roll < 988) elect_cleanly();
+    else if (roll < 997) elect_uncleanly();
     else advance_start();
     exchange_offsets();
 }
@@ -90,7 +90,7 @@ void ReplicaSetSim::check_touched() {
     }
 }
 
-/// Once a replica has all that is stable, a consumer finds the last value of each key there.
+/// Once a replica has all stable records, a consumer finds the last value of each key there.
 void ReplicaSetSim::check_table(const Node& node) {
     const PartitionLog& log = *node.log;
     const base::Offset stable = model_.stable();
@@ -108,7 +108,7 @@ void ReplicaSetSim::check_table(const Node& node) {
     if (reader.values() != expected) fail("a consumer of committed records has other values");
 }
 
-/// All replicas are back and catch up: no transaction may hold one of them up.
+/// All replicas return and catch up. No transaction may hold back a last stable offset.
 void ReplicaSetSim::finish() {
     end_all_transactions();
     commit();
@@ -214,7 +214,7 @@ void ReplicaSetSim::detach(Node& node) {
     node.all_cleaned = -1;
 }
 
-/// What offers and acknowledgements carry beside records.
+/// Exchanges the offsets that offers and acknowledgements carry besides records.
 void ReplicaSetSim::exchange_offsets() {
     bool all_attached = true;
     base::Offset all_cleaned = leader_->log->cleaned();

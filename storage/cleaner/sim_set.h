@@ -11,14 +11,14 @@
 
 namespace storage::cleaner {
 
-/// Three replicas that compact at different times. They crash, lose their logs, are moved away and
-/// given back with their old logs, are elected cleanly and uncleanly, and repair segments from each
-/// other. After every event the rows of each log that it touched are checked against its bytes, and
-/// what a consumer reads there against the model. The seed decides all of it.
+/// Three replicas that compact at different times. They crash, lose their logs, are reassigned away
+/// and back with their old logs, are elected cleanly and uncleanly, and repair segments from each
+/// other. After every event, each affected log's rows are checked against its bytes, and a
+/// consumer's view of it against the model. Deterministic for a seed.
 class ReplicaSetSim : Workload {
   public:
     ReplicaSetSim(uint64_t seed, Fault);
-    /// What went wrong, and when; empty: nothing.
+    /// Returns the failure and its trace, or an empty string.
     std::string run();
 
   private:
@@ -28,11 +28,11 @@ class ReplicaSetSim : Workload {
         std::unique_ptr<io::MemoryDisk> disk = nullptr;
         std::unique_ptr<MemoryStore> store = nullptr;
         std::unique_ptr<PartitionLog> log = nullptr;
-        bool member = true;     // of the partition's replicas; if not, its broker is down
+        bool member = true;     // is assigned the partition; if not, its broker is down
         bool attached = false;  // it leads, or the leader has accepted it
         bool touched = false;   // by this event
         base::Offset high_watermark = 0;
-        base::Offset all_cleaned = -1;  // as the leader told it last; -1: not known
+        base::Offset all_cleaned = -1;  // as last reported by the leader; -1: unknown
         /// The model when an election left it behind; null: its log is a prefix of the current one.
         std::shared_ptr<const Model> history = nullptr;
     };

@@ -1,4 +1,4 @@
-// What happens to the replicas of the set: compaction, repairs, crashes, moves and elections.
+// Events in the replica set: compaction, repairs, crashes, reassignments and elections.
 #include <algorithm>
 
 #include "storage/cleaner/cleanable_log.h"
@@ -18,7 +18,7 @@ void ReplicaSetSim::clean(Node& node) {
     node.touched = true;
 }
 
-/// The segments are only marked, so a restart finds one whole that could not be repaired.
+/// The segments are only marked as damaged, so a restart finds an unrepaired one intact.
 void ReplicaSetSim::repair(Node& node) {
     if (!node.attached) return;
     PartitionLog& log = *node.log;
@@ -26,7 +26,7 @@ void ReplicaSetSim::repair(Node& node) {
         const auto from = static_cast<base::Offset>(below(static_cast<uint64_t>(log.end()) + 1));
         const auto segment = log.closed_segment(from, node.high_watermark);
         if (!segment || segment->base < model_.start) continue;
-        // A log that began within a batch can't take that batch from a donor that has it whole.
+        // A log that began within a batch can't copy that batch from a source that has all of it.
         if (std::ranges::count(model_.batches, segment->base, &Model::Batch::first) > 0)
             log.mark_damaged(*segment);
     }
@@ -37,16 +37,16 @@ void ReplicaSetSim::repair(Node& node) {
 
 bool ReplicaSetSim::repair_last(Node& node) {
     const ClosedSegment segment = *node.log->damaged();
-    std::vector<const Node*> donors;
+    std::vector<const Node*> sources;
     for (const Node& other : nodes_)
         if (other.attached && &other != &node && other.log->end() >= segment.end)
-            donors.push_back(&other);
-    if (donors.empty()) return false;
-    const Node& donor = *donors[below(donors.size())];
+            sources.push_back(&other);
+    if (sources.empty()) return false;
+    const Node& source = *sources[below(sources.size())];
     note(node.name + " repairs " + std::to_string(segment.base) + ".." +
-         std::to_string(segment.end) + " from " + donor.name);
+         std::to_string(segment.end) + " from " + source.name);
     auto copy = node.log->begin_copy(segment);
-    if (!expect(node, copy.status()) || !fill(**copy, *donor.log, donor.log->end()) ||
+    if (!expect(node, copy.status()) || !fill(**copy, *source.log, source.log->end()) ||
         !expect(node, (*copy)->sync()))
         return false;
     const bool power_fails = chance(10);
@@ -79,7 +79,7 @@ void ReplicaSetSim::lose_log(Node& node) {
     open(node);
 }
 
-/// Its broker is down while the replica is moved away, and so keeps the log until it is given back.
+/// The broker is down while its replica is unassigned, and so still has the log when it returns.
 void ReplicaSetSim::reassign(Node& node) {
     if (&node == leader_) return;
     if (node.member) restart(node);
@@ -96,7 +96,7 @@ void ReplicaSetSim::elect_cleanly() {
     elect(node);
 }
 
-/// All replicas crash, and any of them is elected. What the lost records had superseded may be
+/// All replicas crash, and any of them is elected. Values that the lost records superseded may be
 /// compacted away, so every key is written again.
 void ReplicaSetSim::elect_uncleanly() {
     Node& node = any();
@@ -128,7 +128,7 @@ void ReplicaSetSim::elect(Node& node) {
     model_ = *std::exchange(node.history, nullptr);
     model_.cut_back(log.end());
     if (model_.end() < log.end()) {
-        // It is empty, and begins within a batch: this one stands for the deleted part.
+        // The log is empty and begins within a batch. A placeholder stands for the deleted part.
         const std::vector<Entry> entries{{"deleted", ""}};
         model_.batches.push_back({model_.end(), log.end(), batch_of(entries), entries});
     }
@@ -143,7 +143,7 @@ void ReplicaSetSim::elect(Node& node) {
 
 void ReplicaSetSim::end_all_transactions() {
     for (int64_t producer = 0; producer < producer_count; ++producer)
-        if (auto marker = drawn_marker(producer)) append(*std::move(marker));
+        if (auto marker = random_marker(producer)) append(*std::move(marker));
 }
 
 }  // namespace storage::cleaner

@@ -1,4 +1,4 @@
-// Compaction under random schedules of appends, transactions, cuts and crashes. Replay:
+// Compaction under random schedules of appends, transactions, truncations and crashes. Replay:
 // `cleaner_sim --seeds 4711..4711`.
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
@@ -16,7 +16,7 @@ constexpr uint64_t seeds_by_default = base::sim::share_of(1500);
 
 class CleaningSimTest : public testing::Test {
   protected:
-    // Every recovery tells what it cut.
+    // Every recovery logs what it truncated.
     void SetUp() override { spdlog::set_level(spdlog::level::off); }
 };
 
@@ -36,14 +36,14 @@ TEST_F(CleaningSimTest, RowsFollowTheBytesInASetOfReplicas) {
                            [](uint64_t seed) { return ReplicaSetSim(seed, Fault::none).run(); });
 }
 
-/// A process that ends right after a copy has taken its place has not synced the directory. The
-/// next one did without the aborted transactions of the old segment, which then came back.
-TEST_F(CleaningSimTest, ASegmentThatTheNextProcessFindsIsThereToStay) {
+/// A process that died right after installing a copy had not synced the directory. The next one
+/// dropped the aborted transactions of the old segment, which then came back.
+TEST_F(CleaningSimTest, ASegmentFoundByRecoveryIsDurable) {
     EXPECT_EQ(CleaningSim(417446, Fault::none).run(), "");
 }
 
-/// A marker that had raised its producer's epoch went once records of that epoch followed. A power
-/// loss took these, and the log knew nothing of the producer any more.
+/// A marker that had raised its producer's epoch was removed once records of that epoch followed. A
+/// power loss destroyed these, and the log forgot the producer.
 TEST_F(CleaningSimTest, RecordsThatMayBeLostDoNotReplaceAMarker) {
     EXPECT_EQ(CleaningSim(782070, Fault::none).run(), "");
 }

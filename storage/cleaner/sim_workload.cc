@@ -43,8 +43,8 @@ std::map<std::string, std::string> Model::table(base::Offset limit) const {
     return out;
 }
 
-/// One draw after the other: compilers differ in the order of a call's arguments.
-KeyMap Workload::drawn_map() {
+/// Draws in separate statements, as compilers evaluate arguments in different orders.
+KeyMap Workload::random_map() {
     const Seed seed{random_(), random_()};
     const size_t bytes = 16 * (2 + below(40));
     return {bytes, seed};
@@ -72,13 +72,13 @@ Workload::Writer Workload::writer(int64_t id) const {
     return out;
 }
 
-/// Two may be those that markers have, which means nothing.
+/// With odd seeds two keys equal those of markers, which must make no difference.
 std::string Workload::key_of(uint64_t number) const {
     if (odd_ && number < 2) return {0, 0, 0, static_cast<char>(number)};
     return {static_cast<char>('a' + number)};
 }
 
-Model::Batch Workload::drawn_batch() {
+Model::Batch Workload::random_batch() {
     Model::Batch batch{.first = model_.end(), .appended_at = now_};
     for (uint64_t n = 1 + below(4); n > 0; --n) {
         Entry entry{.key = key_of(below(key_count))};
@@ -103,7 +103,7 @@ Model::Batch Workload::drawn_batch() {
     return batch;
 }
 
-std::optional<Model::Batch> Workload::drawn_marker(int64_t producer) {
+std::optional<Model::Batch> Workload::random_marker(int64_t producer) {
     const Writer from = writer(producer);
     if (from.transaction < 0) return std::nullopt;
     Model::Batch batch{.first = model_.end(),
@@ -120,8 +120,8 @@ std::optional<Model::Batch> Workload::drawn_marker(int64_t producer) {
 }
 
 bool Workload::copy(const PartitionLog& from, PartitionLog& to, base::Offset limit) {
-    const auto most = static_cast<uint32_t>(below(1000));
-    const auto read = from.read(to.end(), limit, most, true);
+    const auto max_bytes = static_cast<uint32_t>(below(1000));
+    const auto read = from.read(to.end(), limit, max_bytes, true);
     if (!read.ok()) return false;
     for (const auto& slice : read->slices) {
         base::Bytes bytes(slice.size);
@@ -132,9 +132,9 @@ bool Workload::copy(const PartitionLog& from, PartitionLog& to, base::Offset lim
     return true;
 }
 
-bool Workload::fill(SegmentCopy& copy, const PartitionLog& donor, base::Offset limit) {
+bool Workload::fill(SegmentCopy& copy, const PartitionLog& source, base::Offset limit) {
     while (!copy.complete()) {
-        const auto read = donor.read(copy.next(), limit, 1000, true);
+        const auto read = source.read(copy.next(), limit, 1000, true);
         if (!read.ok() || read->slices.empty()) return false;
         for (const auto& slice : read->slices) {
             base::Bytes bytes(slice.size);

@@ -13,30 +13,30 @@
 
 namespace storage::cleaner {
 
-/// Faults in what a pass relies on, which the checks must notice.
+/// Faults in the inputs of a pass, which the checks must detect.
 enum class Fault : uint8_t {
     none,
-    uncommitted_counts,   // the high watermark that it is told of is the end of the log
-    producers_unknown,    // it is told of none
-    clock_ahead,          // its clock is
-    segment_skipped,      // the log is taken for clean further than it is
-    copy_lost,            // a copy is not put in its place, and the pass counts all the same
-    no_directory_sync,    // the disk forgets sync_directory
-    replica_forgotten,    // what it has compacted itself is taken for what all have
-    recovery_point_lost,  // a start reads the journal without it
+    uncommitted_counts,   // the pass gets the log end offset as its high watermark
+    producers_unknown,    // the pass gets an empty producer table
+    clock_ahead,          // the log's clock runs ahead
+    segment_skipped,      // the dirty part starts too late
+    copy_lost,            // a copy is not installed, but the pass still counts
+    no_directory_sync,    // the disk ignores sync_directory
+    replica_forgotten,    // a replica settles by its own compacted offset alone
+    recovery_point_lost,  // the journal is replayed without the recovery point
     // In a set of replicas:
-    returning_log_kept,     // a follower goes on although it needs what its leader has purged
+    returning_log_kept,     // a follower keeps its log, but needs what its leader has purged
     purged_not_inherited,   // a replica knows only what it has settled itself
-    unclean_leader_trusted  // a follower goes on although it has purged more than its leader
+    unclean_leader_trusted  // a follower keeps its log, but has purged more than its leader
 };
 
-/// What was appended to a log, kept by hand.
+/// A reference model of everything appended to a log.
 struct Model {
     struct Batch {
         base::Offset first = 0;
         base::Offset next = 0;
         base::Bytes bytes;
-        std::vector<Entry> entries;  // none: a marker
+        std::vector<Entry> entries;  // empty for a marker
         base::TimestampMs appended_at = 0;
         int transaction = -1;  // its number
         bool commits = false;
@@ -48,7 +48,7 @@ struct Model {
 
     base::Offset end() const { return batches.empty() ? 0 : batches.back().next; }
     void cut_back(base::Offset to);
-    /// Of each transaction that ended below the limit, whether it was committed.
+    /// For each transaction that ended below the limit, whether it was committed.
     std::map<int, bool> outcomes(base::Offset limit) const;
     /// The last stable offset.
     base::Offset stable() const;
@@ -56,7 +56,7 @@ struct Model {
     std::map<std::string, std::string> table(base::Offset limit) const;
 };
 
-/// What the cleaner's simulations share: random records and transactions, their model, and the
+/// The base of the cleaner's simulations: random records and transactions, their model, and the
 /// trace of a run.
 class Workload {
   protected:
@@ -68,33 +68,33 @@ class Workload {
 
     uint64_t below(uint64_t n) { return random_() % n; }
     bool chance(unsigned percent) { return below(100) < percent; }
-    KeyMap drawn_map();
+    KeyMap random_map();
     void fail(const std::string& what);
     void note(const std::string& what) { trace_.push_back(what); }
 
     std::string key_of(uint64_t number) const;
     /// The next batch of the model.
-    Model::Batch drawn_batch();
-    /// The marker for the producer's open transaction; nothing if it has none.
-    std::optional<Model::Batch> drawn_marker(int64_t producer);
+    Model::Batch random_batch();
+    /// The marker for the producer's open transaction, or nullopt if it has none.
+    std::optional<Model::Batch> random_marker(int64_t producer);
 
-    /// Some of what it lacks. False: the power is off.
+    /// Replicates a random amount of what `to` lacks. Returns false if the power is off.
     bool copy(const PartitionLog& from, PartitionLog& to, base::Offset limit);
-    /// Fills a repair's copy with what the donor has below `limit`. False: that is not enough.
-    bool fill(SegmentCopy&, const PartitionLog& donor, base::Offset limit);
-    /// What the log's rows say about transactions must be true of its batches.
+    /// Fills a repair's copy from `source` below `limit`. Returns false if that is not enough.
+    bool fill(SegmentCopy&, const PartitionLog& source, base::Offset limit);
+    /// Checks the log's transaction rows against its batches.
     void check_rows(const PartitionLog&, const Model& history);
 
     struct Writer {
         int16_t epoch = 0;
         int32_t next_sequence = 0;
-        int transaction = -1;  // that is open
+        int transaction = -1;  // the open one
     };
-    /// As the log has them now: what was cut is forgotten.
+    /// A producer's state according to the model, which excludes truncated batches.
     Writer writer(int64_t id) const;
 
     std::mt19937_64 random_;
-    const bool odd_;  // the others still do what they did when some of them found a bug
+    const bool odd_;  // only odd seeds use newer features, so even regression seeds stay valid
     Model model_;
     int transactions_ = 0;
     base::LeaderEpoch epoch_ = 0;

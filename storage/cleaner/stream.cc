@@ -6,7 +6,7 @@ namespace storage::cleaner {
 
 namespace {
 
-constexpr size_t stream_piece = size_t{512} << 10;
+constexpr size_t stream_chunk_bytes = size_t{512} << 10;
 
 }  // namespace
 
@@ -16,9 +16,10 @@ BatchStream::BatchStream(const io::File& file, uint64_t from, uint64_t to)
 base::Result<base::View> BatchStream::fill(size_t size) {
     size = static_cast<size_t>(std::min<uint64_t>(size, to_ - position_));
     if (position_ < buffer_at_ || position_ + size > buffer_at_ + buffered_) {
-        const size_t want = std::max(size, std::min<uint64_t>(stream_piece, to_ - position_));
-        // One large batch is no reason to hold so much for all that follow.
-        if (buffer_.size() < want || buffer_.size() > 2 * stream_piece) buffer_ = base::Bytes(want);
+        const size_t want = std::max(size, std::min<uint64_t>(stream_chunk_bytes, to_ - position_));
+        // Shrinks the buffer again after a large batch.
+        if (buffer_.size() < want || buffer_.size() > 2 * stream_chunk_bytes)
+            buffer_ = base::Bytes(want);
         ASSIGN_OR_RETURN(buffered_,
                          file_.read_at(position_, base::MutableView(buffer_).first(want)));
         buffer_at_ = position_;
@@ -31,8 +32,9 @@ base::Result<bool> BatchStream::next() {
     position_ += batch_.size();
     batch_ = kafka::BatchView({});
     if (position_ >= to_) return false;
-    const auto damage = [&](const char* why) {
-        return base::data_loss(file_.path() + " at byte " + std::to_string(position_) + ": " + why);
+    const auto damage = [&](const char* reason) {
+        return base::data_loss(file_.path() + " at byte " + std::to_string(position_) + ": " +
+                               reason);
     };
     ASSIGN_OR_RETURN(const base::View head, fill(kafka::batch_peek_size));
     const auto peek = kafka::peek_batch(head);

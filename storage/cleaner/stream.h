@@ -8,14 +8,14 @@
 
 namespace storage::cleaner {
 
-/// Reads the batches of a segment file whole, one after the other, and verifies their checksums.
-/// Holds a piece of the file, or one batch where that is larger.
+/// Reads the batches of a segment file in order, and verifies their checksums. Buffers one chunk of
+/// the file, or one batch if that is larger.
 class BatchStream {
   public:
-    /// [from, to) of the file, which outlives it; `from` is where a batch begins.
+    /// Reads [from, to) of the file, which must outlive the stream. `from` is a batch boundary.
     BatchStream(const io::File&, uint64_t from, uint64_t to);
 
-    /// Moves to the next batch; false at `to`. kDataLoss: damaged, and where.
+    /// Moves to the next batch; false at `to`. Damage yields kDataLoss with its position.
     base::Result<bool> next();
     /// Valid until next().
     const kafka::BatchView& batch() const { return batch_; }
@@ -23,7 +23,7 @@ class BatchStream {
     uint64_t end() const { return position_ + batch_.size(); }
 
   private:
-    /// Brings at least `size` bytes from `position_` on into the buffer, if there are as many.
+    /// Buffers at least `size` bytes from `position_`, or as many as remain.
     base::Result<base::View> fill(size_t size);
 
     const io::File& file_;
@@ -32,7 +32,7 @@ class BatchStream {
     base::Bytes buffer_;
     uint64_t buffer_at_ = 0;
     size_t buffered_ = 0;
-    base::Offset expected_ = -1;  // of the next batch; -1: any
+    base::Offset expected_ = -1;  // base offset of the next batch; -1: any
     kafka::BatchView batch_{{}};
 };
 

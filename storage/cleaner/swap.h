@@ -14,15 +14,15 @@ class PartitionLog;
 
 namespace storage::cleaner {
 
-/// Puts a copy in the place of the segments that it was made of: after a crash these or the copy
-/// are there. Begun and ended by the log, on its shard; run() is for a thread that may block.
+/// Replaces a copy's source segments with the copy; a crash leaves one or the other. The log begins
+/// and ends a swap on its shard, and run() belongs on a thread that may block.
 class Swap {
   public:
-    /// What a log and its swap both hold: the log waits for a swap that is being carried out before
-    /// it goes, as its directory may be deleted then, and made anew.
-    struct Turn {
+    /// Shared by a log and its swap. The log's destructor waits for a running swap, as the
+    /// directory may then be deleted and recreated.
+    struct Guard {
         std::mutex running;
-        bool over = false;  // the log has gone
+        bool log_closed = false;
     };
 
     Swap(Copy copy, std::vector<base::Offset> merged, io::Disk& disk, Store& store,
@@ -38,14 +38,14 @@ class Swap {
   private:
     friend class storage::PartitionLog;
 
-    base::Status remove_index(base::Offset of);
+    base::Status remove_index(base::Offset base_offset);
 
     Copy copy_;
-    std::vector<base::Offset> merged_;  // where the other segments begin that it replaces
+    std::vector<base::Offset> merged_;  // base offsets of the sources after the first
     io::Disk* disk_;
     Store* store_;
     std::string directory_;
-    std::shared_ptr<Turn> turn_ = std::make_shared<Turn>();
+    std::shared_ptr<Guard> guard_ = std::make_shared<Guard>();
 };
 
 }  // namespace storage::cleaner

@@ -13,26 +13,26 @@ bool TableReader::fetch(const PartitionLog& log, base::Offset high_watermark, ui
     const auto aborted = log.aborted(position_, read->next).run();
     if (!aborted.ok()) return false;
     auto next = aborted->begin();
-    std::set<base::ProducerId> passed_over;
+    std::set<base::ProducerId> skipped;
     for (const auto& slice : read->slices) {
         base::Bytes bytes(slice.size);
         if (!slice.file->read_at(slice.position, bytes).ok()) return false;
         base::View rest = bytes;
         while (const auto batch = kafka::take_batch(rest)) {
             for (; next != aborted->end() && next->first <= batch->last_offset(); ++next)
-                passed_over.insert(next->producer);
+                skipped.insert(next->producer);
             const auto marker = kafka::parse_marker(*batch);
-            if (marker && !marker->committed) passed_over.erase(marker->producer);
-            const bool wanted = !batch->control() && !(batch->transactional() &&
-                                                       passed_over.contains(batch->producer_id()));
-            if (wanted) take(*batch);
+            if (marker && !marker->committed) skipped.erase(marker->producer);
+            const bool visible = !batch->control() && !(batch->transactional() &&
+                                                        skipped.contains(batch->producer_id()));
+            if (visible) apply(*batch);
         }
     }
     position_ = std::max(position_, read->next);
     return true;
 }
 
-void TableReader::take(const kafka::BatchView& batch) {
+void TableReader::apply(const kafka::BatchView& batch) {
     const auto unpacked = unpack(batch);
     kafka::RecordReader reader(batch, unpacked->records);
     while (reader.next()) {

@@ -6,8 +6,8 @@ namespace storage::cleaner {
 
 namespace {
 
-/// The syncs of produces wait behind what of it is not written yet.
-constexpr size_t write_piece = size_t{512} << 10;
+/// Bounds the unwritten data that the syncs of produces wait behind.
+constexpr size_t write_chunk_bytes = size_t{512} << 10;
 
 }  // namespace
 
@@ -32,7 +32,7 @@ base::Status Writer::begin() {
 
 base::Result<uint64_t> Writer::catch_up() {
     base::Bytes piece;
-    while (piece.size() < write_piece) {
+    while (piece.size() < write_chunk_bytes) {
         ASSIGN_OR_RETURN(const bool more, before_->next());
         if (!more) {
             before_.reset();
@@ -47,7 +47,7 @@ base::Result<uint64_t> Writer::catch_up() {
 
 base::Status Writer::add(const kafka::BatchView& batch, base::View kept) {
     if (kept.empty()) {
-        if (!gap_.takes(batch)) RETURN_IF_ERROR(close_gap());
+        if (!gap_.can_extend(batch)) RETURN_IF_ERROR(close_gap());
         gap_.add(batch);
         return base::ok();
     }
@@ -62,7 +62,7 @@ base::Status Writer::add(const kafka::BatchView& batch, base::View kept) {
 
 base::Status Writer::close_gap() {
     if (gap_.empty()) return base::ok();
-    if (!segment_ && gap_.as_before()) {
+    if (!segment_ && gap_.is_unchanged()) {
         unchanged_ += kafka::batch_header_size;
         gap_ = Gap();
         return base::ok();
@@ -74,13 +74,13 @@ base::Status Writer::close_gap() {
 
 base::Status Writer::write(base::View batches) {
     pending_.insert(pending_.end(), batches.begin(), batches.end());
-    return pending_.size() >= write_piece && !behind() ? flush() : base::ok();
+    return pending_.size() >= write_chunk_bytes && !is_behind() ? flush() : base::ok();
 }
 
 base::Status Writer::flush() {
     RETURN_IF_ERROR(append(pending_));
     pending_.clear();
-    if (pending_.capacity() > 4 * write_piece) pending_.shrink_to_fit();
+    if (pending_.capacity() > 4 * write_chunk_bytes) pending_.shrink_to_fit();
     return base::ok();
 }
 
@@ -93,8 +93,8 @@ base::Status Writer::append(base::View batches) {
     return segment_->file()->write_back(from, segment_->bytes() - from);
 }
 
-/// The segment that follows may have been begun lately. It must not be lost once the recovery point
-/// moves there, so the directory is synced as well.
+/// The following segment may be newly created. It must not be lost once the recovery point moves
+/// there, so the directory is synced as well.
 base::Result<std::unique_ptr<Segment>> Writer::finish() {
     if (!segment_) return nullptr;
     RETURN_IF_ERROR(flush());

@@ -11,28 +11,28 @@
 
 namespace storage::cleaner {
 
-/// Makes one segment of what stays of a group. Nothing is written before something goes, unless
-/// there is more than one to merge. Its file is removed unless finish() gives it away.
+/// Writes the surviving batches of a group into one segment. Writes nothing until a batch changes,
+/// unless there are several segments to merge. The file is removed unless finish() returns it.
 class Writer {
   public:
-    /// Source outlives it.
+    /// The source must outlive the writer.
     Writer(const Source&, const Group&);
     ~Writer();
 
-    /// Writes from now on whatever comes: it is more than the first source.
+    /// Starts writing even if no batch changes, as a merge requires.
     base::Status begin();
-    /// The next batch, and what takes its place.
+    /// Adds the next batch; `kept` is its replacement.
     base::Status add(const kafka::BatchView&, base::View kept);
-    /// After the last one.
+    /// Call after the last batch.
     base::Status close_gap();
 
-    /// What stood before the first change is to be copied yet: by catch_up(), a piece at a time,
-    /// before anything else.
-    bool behind() const { return before_.has_value(); }
-    /// How many bytes.
+    /// Whether the batches before the first change still need copying. If so, call catch_up()
+    /// repeatedly before anything else.
+    bool is_behind() const { return before_.has_value(); }
+    /// Copies one chunk, and returns its size in bytes.
     base::Result<uint64_t> catch_up();
 
-    /// The complete segment, synced; null: it would be what is there.
+    /// The complete, synced segment, or null if it would equal its source.
     base::Result<std::unique_ptr<Segment>> finish();
 
   private:
@@ -43,8 +43,8 @@ class Writer {
     const Source& source_;
     const size_t first_;
     const base::TimestampMs written_at_;  // of the newest source
-    std::unique_ptr<Segment> segment_;    // null: nothing has gone yet
-    uint64_t unchanged_ = 0;              // bytes of the first source that stay as they are
+    std::unique_ptr<Segment> segment_;    // null until the first change
+    uint64_t unchanged_ = 0;              // leading bytes of the first source that are kept as is
     std::optional<BatchStream> before_;
     Gap gap_;
     base::Bytes pending_;

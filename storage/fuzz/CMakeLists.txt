@@ -1,10 +1,10 @@
-# Fuzz targets take clang's libFuzzer; ./dev fuzz builds and runs them.
+# Fuzz targets need clang's libFuzzer; ./dev fuzz builds and runs them.
 option(MOLDAU_FUZZ "Build the fuzz targets, with clang" OFF)
 if(MOLDAU_FUZZ)
-    # The library's sources once more, so that they report what they cover.
+    # Recompile the library's sources with coverage instrumentation.
     get_target_property(sources moldau_storage SOURCES)
     list(TRANSFORM sources PREPEND ${CMAKE_SOURCE_DIR}/storage/)
-    # Of io/ only the disk in memory: clang 14 can't build all of it with libstdc++ 12's ranges.
+    # Only the in-memory disk from io/: clang 14 can't build the rest with libstdc++ 12's ranges.
     foreach(name disk memory_disk memory_tree volatile_bytes)
         list(APPEND sources ${CMAKE_SOURCE_DIR}/io/${name}.cc)
     endforeach()
@@ -19,7 +19,7 @@ if(MOLDAU_FUZZ)
     endforeach()
 endif()
 
-# What fuzzing found is tried again in every test run, with any compiler.
+# The corpus is replayed in every test run, with any compiler.
 moldau_test(storage_corpus_test
     SOURCES corpus_test.cc storage_fuzz.cc
     DEPS storage)

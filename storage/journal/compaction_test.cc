@@ -1,4 +1,4 @@
-// A journal whose frames outlast the segments that they are of.
+// A journal whose frames outlive the segments they refer to.
 #include "storage/cleaner/batches.h"
 #include "storage/cleaner/cleanable_log.h"
 #include "storage/journal/journal_fixture.h"
@@ -15,7 +15,7 @@ class CompactedJournalTest : public JournalTest {
     static base::Bytes value(const std::string& key, const std::string& value) {
         return cleaner::batch_of({{key, value}}, {}, now);
     }
-    /// Of which the second record is in the journal, and the last one in a segment of its own.
+    /// The second record goes to the journal, and the last one begins a new segment.
     void append_values() {
         start();
         ASSERT_TRUE(append(value("a", "1")).ok());
@@ -42,15 +42,15 @@ TEST_F(CompactedJournalTest, ACompactedSegmentIsNotWrittenTo) {
         compact();
         const auto compacted = content(0);
         ASSERT_LT(compacted.size(), before.size());
-        restart_without_power(seed);
+        restart_after_power_loss(seed);
         EXPECT_EQ(log->end(), 4);
         EXPECT_TRUE(base::equal(content(0), compacted)) << seed;
     }
 }
 
-/// What is only in the journal could be lost with it, and a value that it superseded would be the
-/// last one.
-TEST_F(CompactedJournalTest, WhatTheJournalAloneHasSupersedesNothingYet) {
+/// A record that is only in the journal could be lost with it, which would make the value it
+/// superseded the latest again.
+TEST_F(CompactedJournalTest, ARecordThatIsOnlyJournaledSupersedesNothing) {
     append_values();
     ASSERT_TRUE(append(value("b", "2")).ok());
     EXPECT_TRUE(share_sync());

@@ -1,4 +1,4 @@
-// Disks that fail, lose power or are damaged, under logs that have a journal.
+// Journaled logs on disks that fail, lose power or are damaged.
 #include <functional>
 
 #include "io/disk_view.h"
@@ -9,9 +9,9 @@ namespace {
 
 class JournalDamageTest : public JournalTest {
   protected:
-    /// More than the journal has room for, with nobody writing it back meanwhile, as
-    /// JournalTest.WithoutRoomSyncsGoByTheirSegments shows. False: the power went off.
-    bool append_for_long() {
+    /// Appends more than the journal holds, without a write-back; see
+    /// JournalTest.WhenItIsFullSyncsGoToTheSegments. Returns false if the power went off.
+    bool overfill_journal() {
         for (int i = 0; i < 30; ++i) {
             if (!append(batch(now + i)).ok()) return false;
             auto taken = log->take_sync();
@@ -20,7 +20,7 @@ class JournalDamageTest : public JournalTest {
         }
         return true;
     }
-    /// Also at the starts after this one, when the journal has nothing of it any more.
+    /// Also checks the following start, when the journal no longer has entries for the log.
     void expect_only_the_log_to_stay_closed() {
         for (int i = 0; i < 2; ++i) {
             auto opened = open_prepared(journal_place(), 2 * side_bytes);
@@ -37,9 +37,9 @@ TEST_F(JournalDamageTest, APowerLossAtAnyStepLosesNothingAcknowledged) {
         use_new_disk(steps);
         start_with_a_synced_record();
         disk->stop_after(steps);
-        whole = append_for_long();
+        whole = overfill_journal();
         const auto acknowledged = log->synced();
-        restart_without_power(steps);
+        restart_after_power_loss(steps);
         ASSERT_GE(log->end(), acknowledged) << steps;
     }
 }
@@ -57,11 +57,11 @@ TEST_F(JournalDamageTest, AFailedSyncFencesTheLogAndLosesNothingAcknowledged) {
     log->synced(*taken, outcome);
     EXPECT_FALSE(log->health().ok());
     EXPECT_EQ(log->synced(), 3);
-    restart_without_power(9);
+    restart_after_power_loss(9);
     EXPECT_GE(log->end(), 3);
 }
 
-TEST_F(JournalDamageTest, ADamagedFrameOfTheOlderSideIsToldAndNothingIsOpened) {
+TEST_F(JournalDamageTest, ADamagedFrameOfTheOlderSideFailsTheOpen) {
     start_with_a_synced_record();
     while (!journal->wants_write_back()) {
         append_many(1);
@@ -72,8 +72,8 @@ TEST_F(JournalDamageTest, ADamagedFrameOfTheOlderSideIsToldAndNothingIsOpened) {
     EXPECT_TRUE(absl::IsDataLoss(Journal::open(journal_place()).status()));
 }
 
-/// It looks like the torn end of the journal, but for what comes behind it.
-TEST_F(JournalDamageTest, SoIsOneBehindWhichThereAreOthers) {
+/// Only the frames after it distinguish the damage from a torn end.
+TEST_F(JournalDamageTest, ADamagedFrameWithLaterFramesFailsTheOpen) {
     start_with_a_synced_record();
     for (int i = 0; i < 3; ++i) {
         append_many(1);
@@ -90,8 +90,8 @@ TEST_F(JournalDamageTest, SoIsOneBehindWhichThereAreOthers) {
     EXPECT_EQ(log->end(), 4);
 }
 
-/// No frame is left then that tells which file the others are of.
-TEST_F(JournalDamageTest, SoAreTheFirstFramesOfBothSides) {
+/// Then no frame is left to identify the file that the others belong to.
+TEST_F(JournalDamageTest, DamagedFirstFramesOnBothSidesFailTheOpen) {
     start_with_a_synced_record();
     while (!journal->wants_write_back()) {
         append_many(1);
@@ -102,7 +102,7 @@ TEST_F(JournalDamageTest, SoAreTheFirstFramesOfBothSides) {
     EXPECT_TRUE(absl::IsDataLoss(Journal::open(journal_place()).status()));
 }
 
-TEST_F(JournalDamageTest, AFileThatWasNotMadeToItsEndIsMadeAnew) {
+TEST_F(JournalDamageTest, AnIncompleteFileIsRecreated) {
     const auto file = *disk->open("data/journal", io::Open::create_new);
     const base::Bytes zeros(2 * side_bytes);
     const base::View piece = zeros;
@@ -112,7 +112,7 @@ TEST_F(JournalDamageTest, AFileThatWasNotMadeToItsEndIsMadeAnew) {
     EXPECT_TRUE(*journal::parse_frame(made)) << "it has none by which others are known";
 }
 
-/// The others are served, and nobody takes its loss for a torn end.
+/// Other logs are still served, and the loss is not mistaken for a torn end.
 TEST_F(JournalDamageTest, ALogWhoseSegmentLostItsEndIsNotOpened) {
     start_with_a_synced_record();
     append_many(2);
@@ -123,7 +123,7 @@ TEST_F(JournalDamageTest, ALogWhoseSegmentLostItsEndIsNotOpened) {
     EXPECT_EQ(content(0).size(), 10u);
 }
 
-TEST_F(JournalDamageTest, NorIsOneWhoseSegmentIsGone) {
+TEST_F(JournalDamageTest, ALogWhoseSegmentIsMissingIsNotOpened) {
     start_with_a_synced_record();
     append_many(2);
     share_sync();
@@ -132,8 +132,8 @@ TEST_F(JournalDamageTest, NorIsOneWhoseSegmentIsGone) {
     expect_only_the_log_to_stay_closed();
 }
 
-/// As on a disk that has forgotten what it had synced.
-TEST_F(JournalDamageTest, ALogThatEndsTooEarlySaysSoAtEachStart) {
+/// Models a disk that has lost synced data.
+TEST_F(JournalDamageTest, ALogThatEndsTooEarlyIsReportedAtEachStart) {
     start_with_a_synced_record();
     append_many(2);
     share_sync();
@@ -146,7 +146,7 @@ TEST_F(JournalDamageTest, ALogThatEndsTooEarlySaysSoAtEachStart) {
         << why;
 }
 
-/// Whose files tell when they are synced.
+/// A disk that runs a callback during a file's sync.
 class SlowDisk final : public io::DiskView {
   public:
     SlowDisk(io::Disk& disk, std::function<void()>& during) : DiskView(disk), during_(during) {}
@@ -174,8 +174,8 @@ class SlowDisk final : public io::DiskView {
     std::function<void()>& during_;
 };
 
-/// A disk tells of a failed write once, and here that would be to the sync that is out.
-TEST_F(JournalDamageTest, NothingIsCutWhileItsSegmentIsSyncedForWantOfRoom) {
+/// A disk reports a failed write only once, and here that would be to the sync in flight.
+TEST_F(JournalDamageTest, TruncationWaitsWhileAFullJournalSyncsTheSegment) {
     start_with_a_synced_record();
     std::function<void()> during;
     SlowDisk slow(*disk, during);
@@ -188,7 +188,7 @@ TEST_F(JournalDamageTest, NothingIsCutWhileItsSegmentIsSyncedForWantOfRoom) {
     log = *std::move(opened);
     append_many(1);
     share_sync();
-    ASSERT_TRUE(append_for_long());
+    ASSERT_TRUE(overfill_journal());
     append_many(1);
     const auto end = log->end();
     base::Status cut;
@@ -201,8 +201,8 @@ TEST_F(JournalDamageTest, NothingIsCutWhileItsSegmentIsSyncedForWantOfRoom) {
     log.reset();
 }
 
-/// The next start may find all of the frame, and put back what was cut.
-TEST_F(JournalDamageTest, NothingIsCutThatAFailedWriteMayHaveLeft) {
+/// The next start may find the whole frame, and restore the truncated records.
+TEST_F(JournalDamageTest, TruncationIsRefusedAfterAFailedJournalWrite) {
     start_with_a_synced_record();
     append_many(2);
     auto taken = log->take_sync();

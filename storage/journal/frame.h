@@ -9,59 +9,61 @@
 
 namespace storage::journal {
 
-/// Every frame begins at a multiple of it, so that no write touches a block of an earlier one.
+/// Frames are aligned to blocks, so that no write touches a block of an earlier frame.
 inline constexpr uint64_t block_bytes = 4096;
-/// So many entries that forget a partition make a frame of one block.
-inline constexpr size_t most_forgotten_in_a_block = 192;
+/// This many forget entries fit in a frame of one block.
+inline constexpr size_t max_forgets_per_block = 192;
 
 /// Bytes of a segment file, and where they belong.
 struct Entry {
     base::TopicPartition id;
-    bool forget = false;       // no bytes; what came before of this partition counts no more
+    bool forget = false;       // has no bytes, and voids the partition's earlier entries
     base::Offset segment = 0;  // base offset of the segment
-    uint64_t position = 0;     // in its file
+    uint64_t position = 0;     // in the segment file
     base::View bytes;
 };
 
-struct Head {
-    uint64_t number = 0;  // one more than that of the frame before
-    uint64_t oldest = 0;  // all frames before that one are in the segments
-    uint64_t synced = 0;  // up to that one the journal had been synced when this was written
-    /// Drawn at random by each process that writes to the journal; and that of the frame before.
-    /// What an earlier process left behind the newest frame does not follow on by them.
-    uint64_t life = 0;
-    uint64_t life_before = 0;
-    uint64_t file = 0;  // the life in which it was made: records may look like a frame
+struct Header {
+    uint64_t number = 0;  // one more than the previous frame's
+    uint64_t oldest = 0;  // all frames below this number are in the segments
+    uint64_t synced = 0;  // the last frame that was synced when this one was written
+    /// Random ids of the processes that wrote this frame and the previous one. They keep stale
+    /// frames that an earlier process left after the newest from passing as its successors.
+    uint64_t writer_id = 0;
+    uint64_t previous_writer_id = 0;
+    uint64_t file_id =
+        0;  // id of the process that created the file, as records may imitate a frame
 
-    bool follows(const Head& before) const {
-        return number == before.number + 1 && life_before == before.life && file == before.file;
+    bool follows(const Header& before) const {
+        return number == before.number + 1 && previous_writer_id == before.writer_id &&
+               file_id == before.file_id;
     }
 };
 
-/// What is written to the journal at once.
+/// The unit of a write to the journal.
 struct Frame {
-    Head head;
+    Header header;
     uint64_t size = 0;  // in the journal
     std::vector<Entry> entries;
 };
 
-/// What the head of a frame that begins there would say, as far as nothing is damaged.
-std::optional<Head> peek_head(base::View from);
-/// The size that its head gives, without the padding. `from` must hold a head.
+/// Decodes the header at the start of `from` without validating it.
+std::optional<Header> peek_header(base::View from);
+/// The frame's size according to its header, without padding. `from` must hold a header.
 uint64_t peek_size(base::View from);
-/// The bits of `from`, counted from the lowest of the first byte, of which any one may be all that
-/// keeps the checksum of the frame there from matching. `from` must hold a head.
+/// The bits of `from`, counted from the lowest of the first byte, whose flipping alone could
+/// explain the frame's checksum mismatch. `from` must hold a header.
 std::vector<uint64_t> suspect_bits(base::View from);
-/// The frame that begins there; its entries refer to `from`. Nothing: none does, or it is torn.
-/// kFailedPrecondition if a newer version wrote it. A record's value can imitate a frame, so except
-/// at the start of a side, check the random numbers of the head first.
+/// Parses the frame at the start of `from`, which its entries refer to. Returns nullopt if there is
+/// none or it is torn, and kFailedPrecondition if a newer version wrote it. A record's value can
+/// imitate a frame, so except at the start of a side, check the header's random ids first.
 base::Result<std::optional<Frame>> parse_frame(base::View from);
 
 /// Whether an entry's bytes are whole batches with valid checksums.
-bool all_whole(base::View batches);
+bool all_batches_valid(base::View batches);
 
-/// The room that a frame takes with so many entries, of `bytes` of segments together.
-uint64_t frame_room(size_t entries, uint64_t bytes);
+/// The size in the journal of a frame with this many entries and `bytes` of segment data.
+uint64_t frame_size(size_t entries, uint64_t bytes);
 
 class FrameWriter {
   public:
@@ -70,13 +72,13 @@ class FrameWriter {
     bool empty() const;
     uint64_t size() const;  // in the journal
 
-    /// Gives the room for the entry's bytes, which is to be filled before the next call.
+    /// Returns the buffer for the entry's bytes, which must be filled before the next call.
     base::MutableView add(const base::TopicPartition&, base::Offset segment, uint64_t position,
                           uint64_t size);
     void forget(const base::TopicPartition&);
-    /// Whole blocks, as the system may have to read the rest of one that is written in part. To be
-    /// called once.
-    base::View finish(const Head&);
+    /// Pads to whole blocks, as a partial write may make the kernel read the rest of the block.
+    /// Call only once.
+    base::View finish(const Header&);
 
   private:
     base::Bytes bytes_;

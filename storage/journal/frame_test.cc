@@ -18,24 +18,25 @@ void add(FrameWriter& frame, base::Offset segment, uint64_t position, const std:
                       frame.add(orders, segment, position, text.size()).begin());
 }
 
-base::Bytes written(FrameWriter& frame, const Head& head) {
-    const base::View bytes = frame.finish(head);
+base::Bytes written(FrameWriter& frame, const Header& header) {
+    const base::View bytes = frame.finish(header);
     base::Bytes out(bytes.begin(), bytes.end());
     out.resize(frame.size());
     return out;
 }
 
-TEST(Frame, HasWhatWasWritten) {
+TEST(Frame, RoundTrips) {
     FrameWriter frame;
     EXPECT_TRUE(frame.empty());
     add(frame, 42, 7, "records");
     frame.forget(orders);
-    const auto bytes = written(frame, {.number = 5, .oldest = 4, .life = 10, .life_before = 9});
+    const auto bytes =
+        written(frame, {.number = 5, .oldest = 4, .writer_id = 10, .previous_writer_id = 9});
     const auto read = parse_frame(bytes);
     ASSERT_TRUE(read.ok() && *read) << read.status();
     const Frame& found = **read;
-    EXPECT_EQ(found.head.number, 5u);
-    EXPECT_EQ(found.head.oldest, 4u);
+    EXPECT_EQ(found.header.number, 5u);
+    EXPECT_EQ(found.header.oldest, 4u);
     EXPECT_EQ(found.size, block_bytes);
     ASSERT_EQ(found.entries.size(), 2u);
     EXPECT_EQ(found.entries[0].id, orders);
@@ -47,26 +48,30 @@ TEST(Frame, HasWhatWasWritten) {
 
 TEST(Frame, ForgetsManyPartitionsInOneBlock) {
     FrameWriter frame;
-    for (size_t i = 0; i < most_forgotten_in_a_block; ++i) frame.forget(orders);
+    for (size_t i = 0; i < max_forgets_per_block; ++i) frame.forget(orders);
     EXPECT_EQ(frame.size(), block_bytes);
 }
 
 /// The example in docs/storage-format.md.
-TEST(Frame, LiesOnDiskAsDocumented) {
+TEST(Frame, HasTheDocumentedLayout) {
     FrameWriter frame;
     add(frame, 42, 7, "abc");
-    const auto bytes = written(
-        frame, {.number = 5, .oldest = 4, .synced = 3, .life = 10, .life_before = 9, .file = 8});
+    const auto bytes = written(frame, {.number = 5,
+                                       .oldest = 4,
+                                       .synced = 3,
+                                       .writer_id = 10,
+                                       .previous_writer_id = 9,
+                                       .file_id = 8});
     const auto byte = [&](size_t at) { return std::to_integer<int>(bytes[at]); };
     EXPECT_EQ(byte(7), 1);    // format
     EXPECT_EQ(byte(15), 5);   // number
     EXPECT_EQ(byte(23), 4);   // oldest
     EXPECT_EQ(byte(31), 3);   // synced
-    EXPECT_EQ(byte(39), 10);  // life
-    EXPECT_EQ(byte(47), 9);   // life before
-    EXPECT_EQ(byte(55), 8);   // file
+    EXPECT_EQ(byte(39), 10);  // writer id
+    EXPECT_EQ(byte(47), 9);   // previous writer id
+    EXPECT_EQ(byte(55), 8);   // file id
     EXPECT_EQ(byte(59), 44);  // bytes of entries
-    EXPECT_EQ(byte(60), 1);   // a segment's
+    EXPECT_EQ(byte(60), 1);   // kind: segment
     EXPECT_EQ(byte(68), 1);   // topic id
     EXPECT_EQ(byte(76), 2);
     EXPECT_EQ(byte(80), 3);   // partition
@@ -82,7 +87,7 @@ TEST(Frame, IsWrittenInWholeBlocks) {
     EXPECT_EQ(frame.finish({.number = 1}).size(), 2 * block_bytes);
 }
 
-TEST(Frame, IsNoneIfAnyByteIsLost) {
+TEST(Frame, IsNotParsedIfAnyByteIsLost) {
     FrameWriter frame;
     add(frame, 0, 0, std::string(5000, 'x'));
     const auto whole = written(frame, {.number = 1});
@@ -98,7 +103,7 @@ TEST(Frame, IsNoneIfAnyByteIsLost) {
     EXPECT_FALSE(*parse_frame(base::Bytes(block_bytes)));
 }
 
-TEST(Frame, OfANewerFormatIsRefusedWithTheWayBack) {
+TEST(Frame, ANewerFormatIsRejectedWithDowngradeAdvice) {
     constexpr size_t format_at = 4, end = 60;
     FrameWriter frame;
     auto bytes = written(frame, {.number = 1});
@@ -112,11 +117,11 @@ TEST(Frame, OfANewerFormatIsRefusedWithTheWayBack) {
     EXPECT_NE(why.find("log.sync.method=partition"), std::string::npos) << why;
 }
 
-TEST(Frame, DoesNotFollowOneOfAnotherLife) {
-    const Head last{.number = 7, .life = 10};
-    EXPECT_TRUE((Head{.number = 8, .life = 11, .life_before = 10}.follows(last)));
-    EXPECT_FALSE((Head{.number = 8, .life = 10, .life_before = 9}.follows(last)));
-    EXPECT_FALSE((Head{.number = 9, .life = 10, .life_before = 10}.follows(last)));
+TEST(Frame, DoesNotFollowAFrameOfAnotherWriter) {
+    const Header last{.number = 7, .writer_id = 10};
+    EXPECT_TRUE((Header{.number = 8, .writer_id = 11, .previous_writer_id = 10}.follows(last)));
+    EXPECT_FALSE((Header{.number = 8, .writer_id = 10, .previous_writer_id = 9}.follows(last)));
+    EXPECT_FALSE((Header{.number = 9, .writer_id = 10, .previous_writer_id = 10}.follows(last)));
 }
 
 }  // namespace

@@ -7,9 +7,9 @@ namespace storage {
 namespace {
 
 /// A frame is written and copied whole.
-constexpr uint64_t most_frame_bytes = uint64_t{4} << 20;
-constexpr uint64_t most_tail_bytes = uint64_t{128} << 10;
-constexpr uint64_t piece_bytes = uint64_t{1} << 20;
+constexpr uint64_t max_frame_bytes = uint64_t{4} << 20;
+constexpr uint64_t max_tail_bytes = uint64_t{128} << 10;
+constexpr uint64_t io_chunk_bytes = uint64_t{1} << 20;
 
 std::string journal_path(const Journal::Place& place) { return place.directory + "/journal"; }
 
@@ -61,15 +61,15 @@ base::Result<std::unique_ptr<Journal>> Journal::open(const Place& place, uint64_
         RETURN_IF_ERROR(note_no_journal(place));
         return out;
     }
-    ASSIGN_OR_RETURN(const bool intact, out->take_over());
+    ASSIGN_OR_RETURN(const bool intact, out->recover());
     const bool whole = intact && out->file_->size() == bytes && out->space_.newest() > 0;
-    // Whoever left it after a stop in order has let older versions in again.
+    // A process that left the file at a clean shutdown has readmitted older releases.
     if (whole && place.before_used().ok() && create_marker(place).ok()) {
         out->begin();
         return out;
     }
-    // It was made for another size, or not to its end, or may not be used. Nothing in it is needed
-    // any more.
+    // The file has another size, is incomplete, or may not be used. Nothing in it is needed any
+    // more.
     out->file_.reset();
     out->set_space({});
     RETURN_IF_ERROR(remove_journal(place));
@@ -77,7 +77,7 @@ base::Result<std::unique_ptr<Journal>> Journal::open(const Place& place, uint64_
 }
 
 base::Status Journal::prepare() {
-    const std::lock_guard one(volume_mutex_);
+    const std::lock_guard volume_lock(volume_mutex_);
     {
         const std::lock_guard writing(mutex_);
         RETURN_IF_ERROR(health_);
@@ -89,15 +89,15 @@ base::Status Journal::prepare() {
         return base::exhausted(path_ + ": less than " + std::to_string(bytes_ >> 20) +
                                " MiB are free");
     RETURN_IF_ERROR(place_.before_used());
-    auto made = create();
-    if (made.ok()) made = create_marker(place_);
-    if (made.ok()) begin();
-    else give_up();
-    return made;
+    auto created = create();
+    if (created.ok()) created = create_marker(place_);
+    if (created.ok()) begin();
+    else undo_prepare();
+    return created;
 }
 
-/// As if it had never been begun, so that the next prepare() may go well.
-void Journal::give_up() {
+/// Undoes a failed prepare(), so that the next one can succeed.
+void Journal::undo_prepare() {
     const std::lock_guard writing(mutex_);
     file_.reset();
     set_space({});
@@ -110,7 +110,7 @@ base::Status Journal::remove(const Place& place, uint64_t bytes) {
     auto volume = disk.volume(place.directory);
     if (!volume.ok() && !absl::IsFailedPrecondition(volume.status())) return volume.status();
     Journal last(place, bytes, volume.ok() ? *std::move(volume) : nullptr);
-    RETURN_IF_ERROR(last.take_over().status());
+    RETURN_IF_ERROR(last.recover().status());
     return last.remove_file();
 }
 
@@ -126,8 +126,8 @@ std::string Journal::damaged_path(const std::string& directory) {
     return directory + "/journal.damaged";
 }
 
-/// That nothing is needed any more is on disk before a log is opened, and may truncate.
-base::Result<bool> Journal::take_over() {
+/// The frame that releases all others is durable before any log is opened and can truncate.
+base::Result<bool> Journal::recover() {
     ASSIGN_OR_RETURN(file_, place_.logs.disk->open(path_, io::Open::existing));
     const uint64_t side = file_->size() / 2 / journal::block_bytes * journal::block_bytes;
     const bool sync_each = volume_ == nullptr;
@@ -135,8 +135,8 @@ base::Result<bool> Journal::take_over() {
     const std::string loss = loss_in(found);
     if (!loss.empty()) RETURN_IF_ERROR(place_.on_loss(loss));
     const journal::Newest& newest = found.newest;
-    set_space(journal::Space(side, newest, place_.life));
-    RETURN_IF_ERROR(write_again(newest.side * side, newest.end));
+    set_space(journal::Space(side, newest, place_.writer_id));
+    RETURN_IF_ERROR(rewrite(newest.side * side, newest.end));
     if (space_.needed()) {
         if (volume_) RETURN_IF_ERROR(volume_->sync());
         RETURN_IF_ERROR(release());
@@ -147,14 +147,14 @@ base::Result<bool> Journal::take_over() {
 std::string Journal::loss_in(const journal::Replayed& found) const {
     if (found.lost_last_frame) return "the last frame of its journal is corrupt";
     if (!journal_expected(place_)) return {};
-    if (found.newest.head.number == 0) return "its journal has no valid frame";
+    if (found.newest.header.number == 0) return "its journal has no valid frame";
     return file_->size() != bytes_ ? "its journal has the wrong size" : "";
 }
 
-/// If the last sync had failed and the machine went on, the newest frames may be in memory alone. A
-/// power loss would take them, and hide all that is written behind them.
-base::Status Journal::write_again(uint64_t from, uint64_t size) {
-    base::Bytes piece(std::min(size, piece_bytes));
+/// If the last sync failed and the machine kept running, the newest frames may be only in the page
+/// cache. A power loss would destroy them, and hide all frames written after them.
+base::Status Journal::rewrite(uint64_t from, uint64_t size) {
+    base::Bytes piece(std::min(size, io_chunk_bytes));
     for (uint64_t done = 0; done < size; done += piece.size()) {
         piece.resize(std::min<uint64_t>(piece.size(), size - done));
         ASSIGN_OR_RETURN(const size_t count, file_->read_at(from + done, piece));
@@ -164,27 +164,28 @@ base::Status Journal::write_again(uint64_t from, uint64_t size) {
     return file_->sync();
 }
 
-/// Zeros that are written, not only reserved: to fill them then changes nothing but the data. One
-/// half always has a frame that is whole, by which others are told from what only looks like one.
+/// The zeros are written rather than just allocated, so that overwriting them changes no metadata.
+/// One side always has a valid frame, which distinguishes real frames from imitations.
 base::Status Journal::create() {
     ASSIGN_OR_RETURN(auto file, place_.logs.disk->open(path_, io::Open::create_new));
-    const base::Bytes zeros(std::min(bytes_, piece_bytes));
+    const base::Bytes zeros(std::min(bytes_, io_chunk_bytes));
     while (file->size() < bytes_) {
         const uint64_t left = bytes_ - file->size();
         const base::View piece = base::View(zeros).first(std::min<uint64_t>(left, zeros.size()));
         RETURN_IF_ERROR(file->append({&piece, 1}));
     }
-    // Partitions sync by themselves meanwhile, and would have to wait until the disk has all of it.
+    // Partitions sync separately meanwhile, and would otherwise wait behind the whole file.
     journal::WriteOut unwritten;
     unwritten.add(path_, 0, bytes_);
-    unwritten.run(*place_.logs.disk, [this] { return in_a_hurry_ > 0; });
+    unwritten.run(*place_.logs.disk, [this] { return urgent_waiters_ > 0; });
     RETURN_IF_ERROR(file->sync());
     RETURN_IF_ERROR(place_.logs.disk->sync_directory(place_.directory));
     const std::lock_guard writing(mutex_);
     file_ = std::move(file);
-    set_space(journal::Space(bytes_ / 2, {.head = {.file = place_.life}}, place_.life));
+    set_space(
+        journal::Space(bytes_ / 2, {.header = {.file_id = place_.writer_id}}, place_.writer_id));
     RETURN_IF_ERROR(release());
-    space_.turn();
+    space_.switch_sides();
     return base::ok();
 }
 
@@ -194,24 +195,25 @@ void Journal::set_space(const journal::Space& space) {
 }
 
 void Journal::begin() {
-    largest_tail_.store(std::min(most_tail_bytes, space_.most() / 2), std::memory_order_release);
+    largest_tail_.store(std::min(max_tail_bytes, space_.max_frame_size() / 2),
+                        std::memory_order_release);
 }
 
-bool Journal::takes(const Sync& sync) const { return sync.tail_.has_value(); }
+bool Journal::accepts(const Sync& sync) const { return sync.tail_.has_value(); }
 
-bool Journal::would_take(uint64_t bytes) const {
-    return largest_tail() == 0 && bytes <= most_tail_bytes;
+bool Journal::would_accept(uint64_t bytes) const {
+    return largest_tail() == 0 && bytes <= max_tail_bytes;
 }
 
-size_t Journal::together(std::span<const Sync> syncs) const {
+size_t Journal::group_size(std::span<const Sync> syncs) const {
     const std::lock_guard writing(mutex_);
-    const uint64_t most = std::min(most_frame_bytes, space_.most());
+    const uint64_t max_size = std::min(max_frame_bytes, space_.max_frame_size());
     uint64_t bytes = 0;
     size_t count = 0;
     while (count < syncs.size()) {
         bytes += syncs[syncs.size() - count - 1].tail_->size();
-        const uint64_t room = journal::frame_room(count + 1, bytes);
-        if (room > most || !space_.takes_records(room)) break;
+        const uint64_t room = journal::frame_size(count + 1, bytes);
+        if (room > max_size || !space_.accepts_records(room)) break;
         ++count;
     }
     return std::max<size_t>(count, 1);
@@ -219,13 +221,13 @@ size_t Journal::together(std::span<const Sync> syncs) const {
 
 base::Status Journal::run(std::span<Sync> syncs) {
     while (!syncs.empty()) {
-        const size_t count = together(syncs);
+        const size_t count = group_size(syncs);
         RETURN_IF_ERROR(write_group(syncs.last(count)));
         syncs = syncs.first(syncs.size() - count);
     }
     const std::lock_guard writing(mutex_);
     RETURN_IF_ERROR(health_);
-    return keep(sync_file());
+    return record_failure(sync_file());
 }
 
 base::Status Journal::write_group(std::span<Sync> syncs) {
@@ -234,53 +236,53 @@ base::Status Journal::write_group(std::span<Sync> syncs) {
     {
         const std::lock_guard writing(mutex_);
         RETURN_IF_ERROR(health_);
-        const uint64_t room = journal::frame_room(syncs.size(), bytes);
-        if (space_.takes_records(room)) return keep(write_tails(syncs));
+        const uint64_t room = journal::frame_size(syncs.size(), bytes);
+        if (space_.accepts_records(room)) return record_failure(write_tails(syncs));
     }
-    for (Sync& sync : syncs) RETURN_IF_ERROR(run_alone(sync));
+    for (Sync& sync : syncs) RETURN_IF_ERROR(sync_segment(sync));
     return base::ok();
 }
 
-base::Status Journal::run_alone(Sync& sync) {
-    JournalStanding& standing = *sync.tail_->standing;
+base::Status Journal::sync_segment(Sync& sync) {
+    JournalLease& standing = *sync.tail_->standing;
     {
         const std::lock_guard writing(mutex_);
-        if (standing.ended) return base::ok();
-        standing.alone = true;
+        if (standing.revoked) return base::ok();
+        standing.syncing_segment = true;
     }
     const auto done = sync.run();
     const std::lock_guard writing(mutex_);
-    standing.alone = false;
+    standing.syncing_segment = false;
     return done;
 }
 
-/// What the log has not kept is read back from the segment, which has it in memory.
+/// Bytes that the log has not kept are read back from the segment's page cache.
 base::Status Journal::copy(const Sync::Tail& tail, base::MutableView to) {
     if (!tail.bytes.empty()) {
         std::ranges::copy(tail.bytes, to.begin());
         return base::ok();
     }
     ASSIGN_OR_RETURN(const size_t count, tail.file->read_at(tail.from, to));
-    // A page that could not be written may have left the memory, and older bytes be read.
-    if (count == to.size() && journal::all_whole(to)) return base::ok();
+    // A page whose write failed may have been evicted, so that the read returns older bytes.
+    if (count == to.size() && journal::all_batches_valid(to)) return base::ok();
     return base::unavailable(tail.file->path() + " has other records than were appended");
 }
 
-/// While a log stands, what it has appended stays as it is, and it can't cut anything off before
-/// forget() has the lock.
+/// While a log holds its lease, its appended bytes don't change: it can't truncate until forget()
+/// has acquired the lock.
 base::Status Journal::write_tails(std::span<Sync> syncs) {
     journal::FrameWriter frame;
     for (const Sync& sync : syncs) {
         const Sync::Tail& tail = *sync.tail_;
-        if (tail.standing->ended) continue;
+        if (tail.standing->revoked) continue;
         const base::MutableView room = frame.add(tail.id, tail.segment, tail.from, tail.size());
         RETURN_IF_ERROR(copy(tail, room));
     }
     if (frame.empty()) return base::ok();
     RETURN_IF_ERROR(make_room(frame.size()));
-    // First, as all of a frame may be there although its write has failed.
+    // Recorded first, as a frame may be complete on disk even if its write fails.
     for (const Sync& sync : syncs) {
-        held_[space_.side()].insert(sync.tail_->id);
+        partitions_by_side_[space_.side()].insert(sync.tail_->id);
         unwritten_.add(sync.tail_->file->path(), sync.tail_->from, sync.tail_->to);
     }
     RETURN_IF_ERROR(put(frame, space_.add(frame.size())));
@@ -290,11 +292,11 @@ base::Status Journal::write_tails(std::span<Sync> syncs) {
 }
 
 base::Status Journal::make_room(uint64_t bytes) {
-    return space_.has_room(bytes) ? base::ok() : turn();
+    return space_.has_room(bytes) ? base::ok() : switch_sides();
 }
 
 base::Status Journal::put(journal::FrameWriter& frame, const journal::Space::Place& at) {
-    return file_->write_at(at.position, frame.finish(at.head));
+    return file_->write_at(at.position, frame.finish(at.header));
 }
 
 base::Status Journal::release() {
@@ -303,12 +305,12 @@ base::Status Journal::release() {
     return sync_file();
 }
 
-/// What the other side has is in the segments, and a frame on disk must say so before it is
-/// written over.
-base::Status Journal::turn() {
+/// The other side is written back, and a durable frame must record that before the side is
+/// overwritten.
+base::Status Journal::switch_sides() {
     if (!space_.released()) RETURN_IF_ERROR(release());
-    space_.turn();
-    held_[space_.side()].clear();
+    space_.switch_sides();
+    partitions_by_side_[space_.side()].clear();
     wants_write_back_ = true;
     return base::ok();
 }
@@ -320,20 +322,20 @@ base::Status Journal::sync_file() {
     return base::ok();
 }
 
-base::Status Journal::keep(const base::Status& outcome) {
+base::Status Journal::record_failure(const base::Status& outcome) {
     if (health_.ok() && !outcome.ok()) health_ = base::unavailable(base::message(outcome));
     return health_;
 }
 
 base::Status Journal::write_back_now() {
-    ++in_a_hurry_;
+    ++urgent_waiters_;
     auto done = write_back();
-    --in_a_hurry_;
+    --urgent_waiters_;
     return done;
 }
 
 base::Status Journal::write_back() {
-    const std::lock_guard one(volume_mutex_);
+    const std::lock_guard volume_lock(volume_mutex_);
     uint64_t newest = 0;
     journal::WriteOut unwritten;
     {
@@ -343,55 +345,56 @@ base::Status Journal::write_back() {
         if (space_.written_back() >= newest) return base::ok();
         std::swap(unwritten, unwritten_);
     }
-    unwritten.run(*place_.logs.disk, [this] { return crowded_ || in_a_hurry_ > 0; });
+    unwritten.run(*place_.logs.disk, [this] { return crowded_ || urgent_waiters_ > 0; });
     const auto done = volume_->sync();
     const std::lock_guard writing(mutex_);
     if (done.ok()) {
-        space_.wrote_back(newest);
+        space_.set_written_back(newest);
         written_back_.store(newest, std::memory_order_release);
     }
-    return keep(done);
+    return record_failure(done);
 }
 
 base::Status Journal::close() {
     RETURN_IF_ERROR(write_back_now());
-    // Nor is the file being made any more: nobody would remove it.
+    // Also waits for a prepare() in progress, whose file would otherwise never be removed.
     const std::scoped_lock all(volume_mutex_, mutex_);
-    if (space_.needed()) RETURN_IF_ERROR(keep(release()));
-    held_ = {};  // deletions may still be under way
-    // No failure of the disk, for a sync that was still under way when its log was closed.
+    if (space_.needed()) RETURN_IF_ERROR(record_failure(release()));
+    partitions_by_side_ = {};  // deletions may still be under way
+    // Not a disk failure: a sync may still have been in flight when its log was closed.
     health_ = base::precondition("the journal is closed");
     return base::ok();
 }
 
-bool Journal::end(JournalStanding& standing) {
+bool Journal::end(JournalLease& standing) {
     const std::lock_guard writing(mutex_);
-    if (!standing.alone) standing.ended = true;
-    return standing.ended;
+    if (!standing.syncing_segment) standing.revoked = true;
+    return standing.revoked;
 }
 
-base::Status Journal::forget_few(std::span<const base::TopicPartition> ids) {
+base::Status Journal::forget_batch(std::span<const base::TopicPartition> ids) {
     const std::lock_guard writing(mutex_);
     journal::FrameWriter frame;
     for (const auto& id : ids)
-        if (held_[0].contains(id) || held_[1].contains(id)) frame.forget(id);
+        if (partitions_by_side_[0].contains(id) || partitions_by_side_[1].contains(id))
+            frame.forget(id);
     if (frame.empty()) return base::ok();
     RETURN_IF_ERROR(health_);
-    if (!space_.takes(frame.size()))
+    if (!space_.accepts(frame.size()))
         return base::exhausted("the journal is full until it is written back");
-    RETURN_IF_ERROR(keep(make_room(frame.size())));
-    RETURN_IF_ERROR(keep(put(frame, space_.add(frame.size()))));
-    RETURN_IF_ERROR(keep(sync_file()));
-    for (auto& side : held_)
+    RETURN_IF_ERROR(record_failure(make_room(frame.size())));
+    RETURN_IF_ERROR(record_failure(put(frame, space_.add(frame.size()))));
+    RETURN_IF_ERROR(record_failure(sync_file()));
+    for (auto& side : partitions_by_side_)
         for (const auto& id : ids) side.erase(id);
     return base::ok();
 }
 
-base::Status Journal::forget_for_good(std::span<const base::TopicPartition> ids) {
+base::Status Journal::forget_all(std::span<const base::TopicPartition> ids) {
     while (!ids.empty()) {
-        const auto few = ids.first(std::min(ids.size(), journal::most_forgotten_in_a_block));
-        const auto forgotten = forget_few(few);
-        if (forgotten.ok()) ids = ids.subspan(few.size());
+        const auto batch = ids.first(std::min(ids.size(), journal::max_forgets_per_block));
+        const auto forgotten = forget_batch(batch);
+        if (forgotten.ok()) ids = ids.subspan(batch.size());
         else if (absl::IsResourceExhausted(forgotten)) RETURN_IF_ERROR(write_back_now());
         else return forgotten;
     }

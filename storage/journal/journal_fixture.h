@@ -15,7 +15,7 @@ class JournalTest : public LogTest {
     JournalTest() { config.segment_bytes = 1 << 20; }
     ~JournalTest() override { log.reset(); }  // the journal outlives it
 
-    /// Nothing is left of what was.
+    /// Starts over with an empty disk and store.
     void use_new_disk(uint64_t seed) {
         log.reset();
         disk = std::make_unique<io::MemoryDisk>(seed);
@@ -24,7 +24,7 @@ class JournalTest : public LogTest {
     }
     Journal::Place journal_place() {
         const auto directory_of = [](const auto&) { return std::string("data/topic-0"); };
-        Journal::Place out{"data", {disk.get(), store.get(), directory_of}, ++lives_};
+        Journal::Place out{"data", {disk.get(), store.get(), directory_of}, ++writer_id_};
         out.was_used = was_used;
         out.on_loss = [this](const auto&) { return mark_incomplete(*store, {&id, 1}); };
         return out;
@@ -46,25 +46,25 @@ class JournalTest : public LogTest {
         ASSERT_TRUE(opened.ok()) << opened.status();
         log = *std::move(opened);
     }
-    /// The first sync of a log is for its file, its directory and its row.
+    /// The first sync of a log bypasses the journal: it covers the file, directory and row.
     void start_with_a_synced_record() {
         start();
         append_many(1);
         share_sync();
         ASSERT_EQ(log->synced(), 1);
     }
-    /// Whether the journal has taken it.
+    /// Returns whether the journal accepted the sync.
     bool share_sync() {
         auto taken = log->take_sync();
         if (!taken) return false;
-        const bool shared = journal->takes(*taken);
+        const bool shared = journal->accepts(*taken);
         const auto outcome = shared ? journal->run({&*taken, 1}) : taken->run();
         EXPECT_TRUE(outcome.ok()) << outcome;
         log->synced(*taken, outcome);
         return shared;
     }
     uint64_t syncs() { return disk->count(io::MemoryDisk::Operation::sync); }
-    void restart_without_power(uint64_t seed) {
+    void restart_after_power_loss(uint64_t seed) {
         lose_power(seed);
         start();
     }
@@ -73,7 +73,7 @@ class JournalTest : public LogTest {
     bool was_used = false;  // see Journal::Place
 
   private:
-    uint64_t lives_ = 0;
+    uint64_t writer_id_ = 0;
 };
 
 }  // namespace storage

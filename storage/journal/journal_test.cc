@@ -19,13 +19,13 @@ TEST_F(JournalTest, OneSyncOfTheJournalKeepsRecordsThroughAPowerLoss) {
         EXPECT_EQ(syncs(), before + 1);
         EXPECT_EQ(log->synced(), 4);
         const auto all = content(0);
-        restart_without_power(seed);
+        restart_after_power_loss(seed);
         ASSERT_EQ(log->end(), 4);
         EXPECT_TRUE(base::equal(content(0), all));
     }
 }
 
-TEST_F(JournalTest, WhatANewLeaderTruncatedStaysAway) {
+TEST_F(JournalTest, TruncatedRecordsAreNotReplayed) {
     for (uint64_t seed = 0; seed < 30; ++seed) {
         use_new_disk(seed);
         start_with_a_synced_record();
@@ -36,18 +36,18 @@ TEST_F(JournalTest, WhatANewLeaderTruncatedStaysAway) {
         share_sync();
         EXPECT_EQ(log->synced(), 4);
         const auto all = content(0);
-        restart_without_power(seed);
+        restart_after_power_loss(seed);
         ASSERT_EQ(log->end(), 4);
         EXPECT_EQ(log->last_epoch(), 7);
         EXPECT_TRUE(base::equal(content(0), all));
     }
 }
 
-TEST_F(JournalTest, ASyncThatWasOutWhileTheLogWasCutIsNotWritten) {
+TEST_F(JournalTest, ASyncInFlightDuringATruncationIsNotWritten) {
     start_with_a_synced_record();
     append_many(3);
     auto taken = log->take_sync();
-    ASSERT_TRUE(taken && journal->takes(*taken));
+    ASSERT_TRUE(taken && journal->accepts(*taken));
     ASSERT_TRUE(log->truncate_to(2).ok());
     ASSERT_TRUE(log->append_replicated(numbered(2, 7), 7, now).ok());
     const auto outcome = journal->run({&*taken, 1});
@@ -56,12 +56,12 @@ TEST_F(JournalTest, ASyncThatWasOutWhileTheLogWasCutIsNotWritten) {
     EXPECT_LT(log->synced(), 3);
     share_sync();
     EXPECT_EQ(log->synced(), 3);
-    restart_without_power(3);
+    restart_after_power_loss(3);
     EXPECT_EQ(log->end(), 3);
     EXPECT_EQ(log->last_epoch(), 7);
 }
 
-TEST_F(JournalTest, APartitionThatComesBackHasNothingOfItsFirstLife) {
+TEST_F(JournalTest, ARecreatedPartitionGetsNoOldRecords) {
     start_with_a_synced_record();
     append_many(5);
     share_sync();
@@ -74,7 +74,7 @@ TEST_F(JournalTest, APartitionThatComesBackHasNothingOfItsFirstLife) {
     ASSERT_TRUE(log->append_replicated(numbered(0, 9), 9, now).ok());
     share_sync();
     const auto all = content(0);
-    restart_without_power(5);
+    restart_after_power_loss(5);
     EXPECT_EQ(log->end(), 1);
     EXPECT_TRUE(base::equal(content(0), all));
 }
@@ -88,13 +88,13 @@ TEST_F(JournalTest, ForgetsAPartitionAmongHundredsWithOneSync) {
     for (int index = 0; index < 500; ++index) ids.push_back({{7, 7}, index});
     ids.push_back(place().id);
     const uint64_t before = syncs();
-    ASSERT_TRUE(journal->forget_for_good(ids).ok());
+    ASSERT_TRUE(journal->forget_all(ids).ok());
     EXPECT_EQ(syncs(), before + 1);
     ASSERT_TRUE(journal->forget(place().id).ok());
     EXPECT_EQ(syncs(), before + 1) << "there is nothing left to forget";
 }
 
-TEST_F(JournalTest, OneThatHasFailedKeepsOnlyItsOwnPartitionsFromBeingDeleted) {
+TEST_F(JournalTest, AFailedJournalBlocksOnlyTheDeletionOfItsOwnPartitions) {
     start_with_a_synced_record();
     append_many(1);
     share_sync();
@@ -110,7 +110,7 @@ TEST_F(JournalTest, OneThatHasFailedKeepsOnlyItsOwnPartitionsFromBeingDeleted) {
     EXPECT_TRUE(outcomes[1].ok()) << outcomes[1];
 }
 
-TEST_F(JournalTest, OneThatIsClosedKeepsNoPartitionFromBeingDeleted) {
+TEST_F(JournalTest, AClosedJournalBlocksNoDeletion) {
     start_with_a_synced_record();
     append_many(1);
     share_sync();
@@ -119,7 +119,7 @@ TEST_F(JournalTest, OneThatIsClosedKeepsNoPartitionFromBeingDeleted) {
     EXPECT_TRUE(journal->forget(place().id).ok());
 }
 
-TEST_F(JournalTest, UsesItsSpaceAgain) {
+TEST_F(JournalTest, ReusesItsSpace) {
     start_with_a_synced_record();
     for (int i = 0; i < 100; ++i) {
         append_many(1);
@@ -129,7 +129,7 @@ TEST_F(JournalTest, UsesItsSpaceAgain) {
         }
         ASSERT_EQ(log->synced(), i + 2);
     }
-    restart_without_power(6);
+    restart_after_power_loss(6);
     EXPECT_EQ(log->end(), 101);
 }
 
@@ -146,7 +146,7 @@ TEST_F(JournalTest, TheRecoveryPointFollowsWhatWasWrittenBack) {
     EXPECT_EQ(recovery_point(), 5);
 }
 
-/// A partition asks for a checkpoint only after something has changed.
+/// A partition requests a checkpoint only after a change.
 TEST_F(JournalTest, TheRecoveryPointOfAQuietLogFollowsToo) {
     start_with_a_synced_record();
     append_many(4);
@@ -159,18 +159,18 @@ TEST_F(JournalTest, TheRecoveryPointOfAQuietLogFollowsToo) {
     EXPECT_EQ(row->high_watermark, 5);
 }
 
-TEST_F(JournalTest, TakesTheFirstSyncAfterAStart) {
+TEST_F(JournalTest, AcceptsTheFirstSyncAfterARestart) {
     start_with_a_synced_record();
     for (uint64_t seed = 0; seed < 10; ++seed) {
-        restart_without_power(seed);
+        restart_after_power_loss(seed);
         append_many(1);
         EXPECT_TRUE(share_sync());
-        restart_without_power(seed);
+        restart_after_power_loss(seed);
         EXPECT_EQ(log->end(), static_cast<base::Offset>(seed) + 2);
     }
 }
 
-TEST_F(JournalTest, AfterACleanStopAVersionWithoutAJournalHasAll) {
+TEST_F(JournalTest, AfterACleanStopAVersionWithoutAJournalHasAllRecords) {
     start_with_a_synced_record();
     append_many(4);
     share_sync();
@@ -179,23 +179,23 @@ TEST_F(JournalTest, AfterACleanStopAVersionWithoutAJournalHasAll) {
     lose_power(7);
     open();
     ASSERT_EQ(log->end(), 5);
-    // What it does, the journal does not undo.
+    // The journal does not undo what that release does.
     ASSERT_TRUE(log->truncate_to(2).ok());
     start();
     EXPECT_EQ(log->end(), 2);
 }
 
-TEST_F(JournalTest, ASyncThatComesAfterItsCloseIsNoFailureOfTheDisk) {
+TEST_F(JournalTest, ASyncAfterCloseIsNotADiskFailure) {
     start_with_a_synced_record();
     append_many(1);
     auto taken = log->take_sync();
-    ASSERT_TRUE(taken && journal->takes(*taken));
+    ASSERT_TRUE(taken && journal->accepts(*taken));
     ASSERT_TRUE(log->close(2).ok());
     ASSERT_TRUE(journal->close().ok());
     EXPECT_TRUE(absl::IsFailedPrecondition(journal->run({&*taken, 1})));
 }
 
-TEST_F(JournalTest, WithoutOneItsFileGoesOnceAllIsInTheSegments) {
+TEST_F(JournalTest, RemoveReplaysTheFileFirst) {
     start_with_a_synced_record();
     append_many(4);
     share_sync();
@@ -206,8 +206,8 @@ TEST_F(JournalTest, WithoutOneItsFileGoesOnceAllIsInTheSegments) {
     EXPECT_EQ(log->end(), 5);
 }
 
-/// As after a move to an older kernel, or to a file system that tells of no failures.
-TEST_F(JournalTest, ItsFileGoesWhereOnlyEachSegmentCanBeSynced) {
+/// For example after a move to an older kernel, or to a file system that reports no failures.
+TEST_F(JournalTest, RemoveWorksWithoutSyncfs) {
     struct NoVolumes final : io::DiskView {
         using DiskView::DiskView;
         base::Result<std::unique_ptr<io::Volume>> volume(const std::string& path) override {
@@ -232,7 +232,7 @@ TEST_F(JournalTest, ItsFileGoesWhereOnlyEachSegmentCanBeSynced) {
     }
 }
 
-TEST_F(JournalTest, WhereTheDiskHasNoRoomForItThereIsNone) {
+TEST_F(JournalTest, IsNotCreatedOnAFullDisk) {
     disk->set_capacity(10 * journal::block_bytes);
     const auto opened = Journal::open(journal_place(), 2 * side_bytes);
     ASSERT_TRUE(opened.ok()) << opened.status();
@@ -240,7 +240,7 @@ TEST_F(JournalTest, WhereTheDiskHasNoRoomForItThereIsNone) {
     EXPECT_FALSE(disk->exists("data/journal"));
 }
 
-TEST_F(JournalTest, ItTakesNothingBeforeItIsPrepared) {
+TEST_F(JournalTest, AcceptsNothingBeforeItIsPrepared) {
     Journal::Place at = journal_place();
     base::Status allowed = base::unavailable("meta.properties can't be written");
     at.before_used = [&] { return allowed; };
@@ -253,58 +253,59 @@ TEST_F(JournalTest, ItTakesNothingBeforeItIsPrepared) {
         EXPECT_FALSE(share_sync());
     }
     EXPECT_TRUE(log->truncate_to(2).ok());
-    EXPECT_TRUE(journal->would_take(1));
+    EXPECT_TRUE(journal->would_accept(1));
     EXPECT_EQ(journal->prepare(), allowed);
     EXPECT_FALSE(disk->exists("data/journal")) << "an older version may open the directory";
 
     allowed = base::ok();
     ASSERT_TRUE(journal->prepare().ok());
-    EXPECT_FALSE(journal->would_take(1)) << "it takes them now";
+    EXPECT_FALSE(journal->would_accept(1)) << "it takes them now";
     append_many(3);
     EXPECT_TRUE(share_sync());
-    restart_without_power(11);
+    restart_after_power_loss(11);
     EXPECT_EQ(log->end(), 5);
 }
 
-TEST_F(JournalTest, WhereItsLastStepFailsItCanBePreparedAnew) {
+TEST_F(JournalTest, PrepareCanBeRetriedAfterItsLastStepFails) {
     auto opened = Journal::open(journal_place(), 2 * side_bytes);
     ASSERT_TRUE(opened.ok()) << opened.status();
-    disk->fail(io::MemoryDisk::Operation::append, 2, 1, "journal");  // the first has its zeros
+    // the first append writes the zeros
+    disk->fail(io::MemoryDisk::Operation::append, 2, 1, "journal");
     EXPECT_FALSE((*opened)->prepare().ok());
     EXPECT_FALSE(disk->exists("data/journal"));
     ASSERT_TRUE((*opened)->prepare().ok());
-    EXPECT_FALSE((*opened)->would_take(1)) << "it takes them now";
+    EXPECT_FALSE((*opened)->would_accept(1)) << "it takes them now";
     ASSERT_TRUE((*opened)->close().ok());
     EXPECT_TRUE((*opened)->remove_file().ok());
 }
 
-/// Versions that left the file at a stop have also let those in that know no journal.
-TEST_F(JournalTest, OneThatWasLeftIsNotUsedBeforeOlderVersionsAreKeptOut) {
+/// Releases that left the file at a shutdown also readmitted releases without a journal.
+TEST_F(JournalTest, ALeftoverFileIsNotUsedBeforeOlderVersionsAreLockedOut) {
     start_with_a_synced_record();
     ASSERT_TRUE(log->close(1).ok());
     ASSERT_TRUE(journal->close().ok());
     crash();
-    int asked = 0;
+    int calls = 0;
     base::Status allowed = base::ok();
     Journal::Place at = journal_place();
     at.before_used = [&] {
-        ++asked;
+        ++calls;
         return allowed;
     };
     auto opened = Journal::open(at, 2 * side_bytes);
     ASSERT_TRUE(opened.ok()) << opened.status();
-    EXPECT_EQ(asked, 1);
-    EXPECT_FALSE((*opened)->would_take(1)) << "it takes them now";
+    EXPECT_EQ(calls, 1);
+    EXPECT_FALSE((*opened)->would_accept(1)) << "it takes them now";
 
     allowed = base::unavailable("meta.properties can't be written");
     opened = Journal::open(at, 2 * side_bytes);
     ASSERT_TRUE(opened.ok()) << opened.status();
-    EXPECT_EQ(asked, 2);
-    EXPECT_TRUE((*opened)->would_take(1));
+    EXPECT_EQ(calls, 2);
+    EXPECT_TRUE((*opened)->would_accept(1));
     EXPECT_FALSE(disk->exists("data/journal"));
 }
 
-TEST_F(JournalTest, AfterAStopItsFileMayGo) {
+TEST_F(JournalTest, ItsFileCanBeRemovedAfterClose) {
     start_with_a_synced_record();
     append_many(2);
     share_sync();
@@ -318,8 +319,8 @@ TEST_F(JournalTest, AfterAStopItsFileMayGo) {
     EXPECT_EQ(log->end(), 3);
 }
 
-/// What was appended is kept in memory, if it is little, and must not be taken for what came later.
-TEST_F(JournalTest, ItHasWhatWasAppendedLast) {
+/// Small appends are cached in memory, and must not be mistaken for those that replace them.
+TEST_F(JournalTest, HoldsTheRecordsAppendedAfterATruncation) {
     start_with_a_synced_record();
     append_many(3);
     ASSERT_TRUE(log->truncate_to(1).ok());
@@ -328,23 +329,23 @@ TEST_F(JournalTest, ItHasWhatWasAppendedLast) {
     share_sync();
     ASSERT_TRUE(append(batch(later)).ok());
     EXPECT_TRUE(share_sync());
-    restart_without_power(13);
+    restart_after_power_loss(13);
     ASSERT_EQ(log->end(), 5);
     const auto found = log->find_timestamp(later, 5);
     ASSERT_TRUE(found.ok() && *found);
     EXPECT_EQ((*found)->offset, 1);
 }
 
-/// So that others can sync in between. But for thousands of segments the pauses are minutes.
-TEST_F(JournalTest, WritesInPiecesUnlessSomebodyWaitsForIt) {
+/// The pauses let other syncs through, but add up to minutes for thousands of segments.
+TEST_F(JournalTest, WritesBackInChunksUnlessACallerWaits) {
     struct Pieces final : io::DiskView {
         using DiskView::DiskView;
         base::Result<std::unique_ptr<io::File>> open(const std::string& path,
                                                      io::Open how) override {
-            if (how == io::Open::read_only) of.push_back(path);
+            if (how == io::Open::read_only) paths.push_back(path);
             return DiskView::open(path, how);
         }
-        std::vector<std::string> of;
+        std::vector<std::string> paths;
     };
     Pieces pieces(*disk);
     Journal::Place at = journal_place();
@@ -352,16 +353,16 @@ TEST_F(JournalTest, WritesInPiecesUnlessSomebodyWaitsForIt) {
     auto opened = open_prepared(at, 2 * side_bytes);
     ASSERT_TRUE(opened.ok()) << opened.status();
     journal = *std::move(opened);
-    EXPECT_EQ(pieces.of, std::vector<std::string>{"data/journal"}) << "its zeros";
+    EXPECT_EQ(pieces.paths, std::vector<std::string>{"data/journal"}) << "its zeros";
     open_log();
     append_many(1);
     share_sync();
     const auto written = [&](auto write_back) {
         append_many(1);
         EXPECT_TRUE(share_sync());
-        pieces.of.clear();
+        pieces.paths.clear();
         EXPECT_TRUE(write_back().ok());
-        return pieces.of;
+        return pieces.paths;
     };
     EXPECT_EQ(written([&] { return journal->write_back(); }), std::vector{path(0)});
     EXPECT_TRUE(written([&] { return journal->write_back_now(); }).empty());
@@ -369,7 +370,7 @@ TEST_F(JournalTest, WritesInPiecesUnlessSomebodyWaitsForIt) {
     journal.reset();
 }
 
-TEST_F(JournalTest, WhatWasWrittenBackIsNotSyncedOnceMoreAtAStop) {
+TEST_F(JournalTest, WrittenBackDataIsNotSyncedAgainOnClose) {
     start_with_a_synced_record();
     for (int i = 0; i < 3; ++i) {
         append_many(1);
@@ -385,21 +386,21 @@ TEST_F(JournalTest, WhatWasWrittenBackIsNotSyncedOnceMoreAtAStop) {
     EXPECT_EQ(log->end(), 4);
 }
 
-TEST_F(JournalTest, LargeBatchesGoByTheirSegment) {
+TEST_F(JournalTest, LargeSyncsBypassTheJournal) {
     start_with_a_synced_record();
     append_many(200);
     auto taken = log->take_sync();
     ASSERT_TRUE(taken);
-    EXPECT_FALSE(journal->takes(*taken));
+    EXPECT_FALSE(journal->accepts(*taken));
     EXPECT_TRUE(taken->run().ok());
 }
 
-TEST_F(JournalTest, WithoutRoomSyncsGoByTheirSegments) {
+TEST_F(JournalTest, WhenItIsFullSyncsGoToTheSegments) {
     start_with_a_synced_record();
     const auto syncs_segment = [this] {
         append_many(1);
         auto taken = log->take_sync();
-        EXPECT_TRUE(taken && journal->takes(*taken));
+        EXPECT_TRUE(taken && journal->accepts(*taken));
         disk->fail(io::MemoryDisk::Operation::sync, 1, 1, ".log");
         const bool failed = !journal->run({&*taken, 1}).ok();
         disk->heal();
@@ -407,37 +408,37 @@ TEST_F(JournalTest, WithoutRoomSyncsGoByTheirSegments) {
         return failed;
     };
     EXPECT_FALSE(syncs_segment());
-    EXPECT_FALSE(journal->crowded());
+    EXPECT_FALSE(journal->is_crowded());
     for (int i = 0; i < 30; ++i) {
         append_many(1);
         share_sync();
     }
-    EXPECT_TRUE(journal->crowded());
+    EXPECT_TRUE(journal->is_crowded());
     EXPECT_TRUE(syncs_segment());
     ASSERT_TRUE(journal->write_back().ok());
     EXPECT_FALSE(syncs_segment()) << "there is room again";
 }
 
-/// For who has several to carry out.
-TEST_F(JournalTest, WithoutRoomEachIsForARunOfItsOwn) {
+/// The caller uses this to split a group.
+TEST_F(JournalTest, WhenItIsFullTheGroupSizeIsOne) {
     start_with_a_synced_record();
-    const auto together = [this] {
+    const auto next_group_size = [this] {
         append_many(1);
         const std::vector<Sync> three(3, *log->take_sync());
         log->synced(three[0], base::ok());
-        return journal->together(three);
+        return journal->group_size(three);
     };
-    EXPECT_EQ(together(), 3u);
+    EXPECT_EQ(next_group_size(), 3u);
     for (int i = 0; i < 30; ++i) {
         append_many(1);
         share_sync();
     }
-    EXPECT_EQ(together(), 1u);
+    EXPECT_EQ(next_group_size(), 1u);
     ASSERT_TRUE(journal->write_back().ok());
-    EXPECT_EQ(together(), 3u);
+    EXPECT_EQ(next_group_size(), 3u);
 }
 
-TEST_F(JournalTest, WhereRecordsFindNoRoomATruncationDoes) {
+TEST_F(JournalTest, ATruncationFitsWhenRecordsDoNot) {
     start_with_a_synced_record();
     for (int i = 0; i < 30; ++i) {
         append_many(1);
@@ -447,7 +448,7 @@ TEST_F(JournalTest, WhereRecordsFindNoRoomATruncationDoes) {
     append_many(1);
     share_sync();
     EXPECT_EQ(log->synced(), 4);
-    restart_without_power(14);
+    restart_after_power_loss(14);
     EXPECT_EQ(log->end(), 4);
 }
 

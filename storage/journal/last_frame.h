@@ -11,9 +11,9 @@ namespace storage::journal {
 
 /// If one flipped bit is all that is wrong with that frame, corrects it and returns the position of
 /// its byte. Whether damage or a tear caused it, the frame is then as it was written.
-std::optional<uint64_t> correct_flipped_bit(base::MutableView from, const Head& newest);
+std::optional<uint64_t> correct_flipped_bit(base::MutableView from, const Header& newest);
 
 /// Whether an unreadable successor begins there that is too small to be torn.
-bool is_corrupt_successor(base::View from, const Head& newest);
+bool is_corrupt_successor(base::View from, const Header& newest);
 
 }  // namespace storage::journal

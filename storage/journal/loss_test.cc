@@ -24,7 +24,7 @@ class JournalLossTest : public JournalTest {
         start();
         EXPECT_TRUE(log->incomplete());
         log->mark_complete();
-        restart_without_power(1);
+        restart_after_power_loss(1);
         EXPECT_FALSE(log->incomplete());
     }
 };
@@ -35,19 +35,19 @@ TEST_F(JournalLossTest, AMissingJournalMarksTheLogsIncomplete) {
     expect_incomplete_once();
 }
 
-TEST_F(JournalLossTest, SoDoesAZeroedOne) {
+TEST_F(JournalLossTest, AZeroedJournalMarksTheLogsIncomplete) {
     crash_with_journaled(2);
     ASSERT_TRUE(file()->write_at(0, base::Bytes(2 * side_bytes)).ok());
     expect_incomplete_once();
 }
 
-TEST_F(JournalLossTest, SoDoesAShortenedOne) {
+TEST_F(JournalLossTest, AShortenedJournalMarksTheLogsIncomplete) {
     crash_with_journaled(2);
     ASSERT_TRUE(file()->truncate(side_bytes).ok());
     expect_incomplete_once();
 }
 
-TEST_F(JournalLossTest, SoDoesABadLastFrameThatIsTooSmallToBeTorn) {
+TEST_F(JournalLossTest, ABadLastFrameTooSmallToBeTornMarksTheLogsIncomplete) {
     crash_with_journaled(2);
     ASSERT_TRUE(file()->write_at(side_bytes + 200, base::as_bytes("garbage")).ok());
     expect_incomplete_once();
@@ -68,30 +68,31 @@ TEST_F(JournalLossTest, APowerLossWhileItIsCreatedOrRemovedIsNoLoss) {
         disk->stop_after(seed / 8);
         if (const auto opened = open_prepared(journal_place(), 2 * side_bytes); opened.ok())
             done = (*opened)->close().ok() && (*opened)->remove_file().ok();
-        restart_without_power(seed);
+        restart_after_power_loss(seed);
         ASSERT_FALSE(log->incomplete()) << seed;
     }
 }
 
 TEST_F(JournalLossTest, AFlippedBitOfTheLastFrameIsCorrected) {
     constexpr int batches = 4;
-    constexpr uint64_t head_bytes = 60 + 41;
-    for (uint64_t at = 0; at < head_bytes + batches * batch_bytes; at += at < head_bytes ? 1 : 17) {
+    constexpr uint64_t header_bytes = 60 + 41;
+    for (uint64_t at = 0; at < header_bytes + batches * batch_bytes;
+         at += at < header_bytes ? 1 : 17) {
         crash_with_journaled(batches);
         disk->flip_bit("data/journal", side_bytes + at, at % 8);
         start();
         ASSERT_EQ(log->end(), 1 + batches) << at;
-        restart_without_power(at);
+        restart_after_power_loss(at);
         ASSERT_EQ(log->end(), 1 + batches) << at;
         ASSERT_FALSE(log->incomplete()) << at;
     }
 }
 
-/// What a value can hold: a frame with a valid checksum and any numbers but the random ones.
-base::Bytes imitation(const journal::Head& head, size_t byte, uint8_t value) {
+/// A frame that a record's value could hold: the checksum is valid, but the random ids are not.
+base::Bytes imitation(const journal::Header& header, size_t byte, uint8_t value) {
     journal::FrameWriter writer;
     std::ranges::fill(writer.add({{1, 2}, 0}, 0, 0, 8), std::byte{'x'});
-    const base::View written = writer.finish(head);
+    const base::View written = writer.finish(header);
     base::Bytes out(written.begin(), written.end());
     out[byte] = std::byte{value};
     const auto covered = base::View(out).first(journal::peek_size(out)).subspan(4);
@@ -99,7 +100,7 @@ base::Bytes imitation(const journal::Head& head, size_t byte, uint8_t value) {
     return out;
 }
 
-TEST_F(JournalLossTest, OldValuesBehindTheLastFrameAreNotTakenForFrames) {
+TEST_F(JournalLossTest, OldValuesAfterTheLastFrameAreNotMistakenForFrames) {
     constexpr size_t format = 7, entry_kind = 60;
     constexpr uint64_t guess = 12345;
     const std::array<std::pair<size_t, uint8_t>, 3> variants{

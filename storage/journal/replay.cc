@@ -25,10 +25,10 @@ struct Side {
 };
 
 using Sides = std::array<Side, 2>;
-/// What the journal has of each partition, in the order written.
+/// The entries of each partition, in the order written.
 using Entries = std::map<base::TopicPartition, std::vector<Entry>>;
 
-/// Up to the first frame that is torn, or left from when the side was filled the time before.
+/// Stops at the first frame that is torn, or left over from the side's previous use.
 base::Result<Side> read_side(const io::File& journal, uint64_t from, uint64_t size) {
     Side out;
     out.bytes.resize(size);
@@ -36,10 +36,10 @@ base::Result<Side> read_side(const io::File& journal, uint64_t from, uint64_t si
     out.bytes.resize(count);
     while (out.end < count) {
         const base::View rest = base::View(out.bytes).subspan(out.end);
-        // A side always begins with a head. Further on there may be old values, which can imitate
-        // all of a frame but its random numbers.
-        const auto head = peek_head(rest);
-        if (!head || (!out.frames.empty() && !head->follows(out.frames.back().head))) break;
+        // A side always begins with a header. Further on there may be old values, which can imitate
+        // everything in a frame but its random ids.
+        const auto header = peek_header(rest);
+        if (!header || (!out.frames.empty() && !header->follows(out.frames.back().header))) break;
         ASSIGN_OR_RETURN(auto frame, parse_frame(rest));
         if (!frame) break;
         out.end += frame->size;
@@ -52,8 +52,8 @@ Newest newest_of(const Sides& sides) {
     Newest out;
     for (size_t i = 0; i < sides.size(); ++i) {
         if (sides[i].frames.empty()) continue;
-        const Head& last = sides[i].frames.back().head;
-        if (last.number > out.head.number) out = {i, sides[i].end, last};
+        const Header& last = sides[i].frames.back().header;
+        if (last.number > out.header.number) out = {i, sides[i].end, last};
     }
     return out;
 }
@@ -63,17 +63,17 @@ base::Status damaged(uint64_t frame, uint64_t newest) {
                            std::to_string(newest) + " is the last");
 }
 
-/// A damaged frame ends its side as a torn one does. Those that were written behind it tell
-/// whether it had been synced. Without a newest frame nothing tells which file they are of; but in
-/// one that was not made to its end there are none.
-base::Status check_behind(const Side& side, const Head& newest) {
+/// A damaged frame ends its side just as a torn one does. The frames after it show whether it had
+/// been synced. Without a newest frame their file id can't be checked, but a file whose creation
+/// was interrupted has no frames.
+base::Status check_later_frames(const Side& side, const Header& newest) {
     for (uint64_t at = side.end; at < side.bytes.size(); at += block_bytes) {
         const base::View rest = base::View(side.bytes).subspan(at);
-        const auto head = peek_head(rest);
-        if (!head || head->synced <= newest.number) continue;
-        if (newest.number > 0 && head->file != newest.file) continue;
+        const auto header = peek_header(rest);
+        if (!header || header->synced <= newest.number) continue;
+        if (newest.number > 0 && header->file_id != newest.file_id) continue;
         const auto frame = parse_frame(rest);
-        if (!frame.ok() || *frame) return damaged(newest.number + 1, head->number);
+        if (!frame.ok() || *frame) return damaged(newest.number + 1, header->number);
     }
     return base::ok();
 }
@@ -84,7 +84,7 @@ base::Result<Sides> read_sides(const io::File& journal, uint64_t side_bytes) {
         ASSIGN_OR_RETURN(sides[i], read_side(journal, i * side_bytes, side_bytes));
     }
     const Newest newest = newest_of(sides);
-    for (const Side& side : sides) RETURN_IF_ERROR(check_behind(side, newest.head));
+    for (const Side& side : sides) RETURN_IF_ERROR(check_later_frames(side, newest.header));
     return sides;
 }
 
@@ -96,12 +96,12 @@ uint64_t successor_at(size_t side, const Newest& newest) {
 /// Whether a frame was corrected, in `sides` and in the file.
 base::Result<bool> correct_last_frame(io::File& journal, uint64_t side_bytes, Sides& sides) {
     const Newest newest = newest_of(sides);
-    for (size_t i = 0; i < sides.size() && newest.head.number > 0; ++i) {
+    for (size_t i = 0; i < sides.size() && newest.header.number > 0; ++i) {
         const uint64_t at = successor_at(i, newest);
         const auto rest = base::MutableView(sides[i].bytes).subspan(at);
-        const auto byte = correct_flipped_bit(rest, newest.head);
+        const auto byte = correct_flipped_bit(rest, newest.header);
         if (!byte) continue;
-        spdlog::warn("{}: corrected one bit of frame {}", journal.path(), newest.head.number + 1);
+        spdlog::warn("{}: corrected one bit of frame {}", journal.path(), newest.header.number + 1);
         RETURN_IF_ERROR(journal.write_at(i * side_bytes + at + *byte, rest.subspan(*byte, 1)));
         return true;
     }
@@ -109,19 +109,19 @@ base::Result<bool> correct_last_frame(io::File& journal, uint64_t side_bytes, Si
 }
 
 bool lost_last_frame(const Sides& sides, const Newest& newest) {
-    for (size_t i = 0; i < sides.size() && newest.head.number > 0; ++i) {
+    for (size_t i = 0; i < sides.size() && newest.header.number > 0; ++i) {
         const auto rest = base::View(sides[i].bytes).subspan(successor_at(i, newest));
-        if (is_corrupt_successor(rest, newest.head)) return true;
+        if (is_corrupt_successor(rest, newest.header)) return true;
     }
     return false;
 }
 
 base::Result<Entries> needed_entries(const Sides& sides, const Newest& newest) {
     Entries out;
-    uint64_t next = newest.head.oldest;
+    uint64_t next = newest.header.oldest;
     for (const size_t side : {1 - newest.side, newest.side}) {
         for (const Frame& frame : sides[side].frames) {
-            if (frame.head.number != next) continue;
+            if (frame.header.number != next) continue;
             ++next;
             for (const Entry& entry : frame.entries) {
                 if (entry.forget) out.erase(entry.id);
@@ -129,8 +129,8 @@ base::Result<Entries> needed_entries(const Sides& sides, const Newest& newest) {
             }
         }
     }
-    if (next == newest.head.number + 1) return out;
-    return damaged(next, newest.head.number);
+    if (next == newest.header.number + 1) return out;
+    return damaged(next, newest.header.number);
 }
 
 base::Offset end_of(base::View batches) {
@@ -139,25 +139,25 @@ base::Offset end_of(base::View batches) {
     return end;
 }
 
-/// Each into its segment. False if some can't be, as what lies before them is lost.
+/// Writes each entry to its segment. Returns false if the data before some entry is lost.
 base::Result<bool> write_entries(const Logs& logs, const std::string& directory,
                                  const Checkpoint& row, const std::vector<Entry>& entries,
                                  bool sync_each) {
     bool whole = true;
     std::unique_ptr<io::File> file;
-    const auto leave = [&] {
+    const auto sync_if_needed = [&] {
         // A sync of the log directory's file system does not cover a link to another one.
         const bool covered =
             !file || (!sync_each && logs.disk->same_volume(parent_of(directory), file->path()));
         return covered ? base::ok() : file->sync();
     };
     for (const Entry& entry : entries) {
-        // What came before the recovery point's segment is on disk, and may have been compacted or
+        // Segments before that of the recovery point are durable, and may have been compacted or
         // repaired since.
         if (entry.segment < row.recovery.segment) continue;
         const std::string path = directory + "/" + segment_name(entry.segment);
         if (!file || file->path() != path) {
-            RETURN_IF_ERROR(leave());
+            RETURN_IF_ERROR(sync_if_needed());
             file.reset();
             if (logs.disk->exists(path)) {
                 ASSIGN_OR_RETURN(file, logs.disk->open(path, io::Open::existing));
@@ -169,13 +169,13 @@ base::Result<bool> write_entries(const Logs& logs, const std::string& directory,
             whole = false;  // below the log start, retention has removed the file
         }
     }
-    RETURN_IF_ERROR(leave());
+    RETURN_IF_ERROR(sync_if_needed());
     return whole;
 }
 
-/// No log reaches it, so that none is opened which has it for a recovery point, by any version.
-constexpr SyncedMark out_of_reach{.offset = std::numeric_limits<base::Offset>::max(),
-                                  .segment = std::numeric_limits<base::Offset>::max()};
+/// A recovery point that no log reaches, so that every release refuses to open the log.
+constexpr SyncedMark unreachable_mark{.offset = std::numeric_limits<base::Offset>::max(),
+                                      .segment = std::numeric_limits<base::Offset>::max()};
 
 base::Status restore(const Logs& logs, const base::TopicPartition& id,
                      const std::vector<Entry>& entries, bool sync_each) {
@@ -189,10 +189,10 @@ base::Status restore(const Logs& logs, const base::TopicPartition& id,
     if (row->restarting) return base::ok();
     ASSIGN_OR_RETURN(const bool whole, write_entries(logs, directory, *row, entries, sync_each));
     if (whole) return base::ok();
-    // Past its recovery point a start takes a loss for a torn end, and would cut the log there.
+    // Past the recovery point, recovery would mistake the loss for a torn end and truncate there.
     spdlog::error("{}: acknowledged records before those in the journal are lost, stays offline",
                   directory);
-    row->recovery = out_of_reach;
+    row->recovery = unreachable_mark;
     WriteBatch batch;
     batch.put(checkpoint_key(id), row->serialize());
     return logs.store->write(batch, Store::Durability::synced);
@@ -211,7 +211,8 @@ base::Result<Replayed> replay(io::File& journal, uint64_t side_bytes, const Logs
     const Replayed out{newest, lost_last_frame(sides, newest)};
     if (!newest.needed()) return out;
     ASSIGN_OR_RETURN(const Entries entries, needed_entries(sides, newest));
-    for (const auto& [id, of_it] : entries) RETURN_IF_ERROR(restore(logs, id, of_it, sync_each));
+    for (const auto& [id, partition_entries] : entries)
+        RETURN_IF_ERROR(restore(logs, id, partition_entries, sync_each));
     if (!entries.empty())
         spdlog::info("{}: restored the unsynced records of {} partitions", journal.path(),
                      entries.size());

@@ -21,10 +21,9 @@ struct Replayed {
     bool lost_last_frame = false;  // a frame after `newest` is corrupt, and may have been synced
 };
 
-/// Writes what the segments may lack from a journal's file into them, and with `sync_each` syncs
-/// those. Nothing may have been opened there since the process that left it. kDataLoss if frames
-/// are missing. A log whose segments lack what lies before is not opened from then on, until it is
-/// deleted.
+/// Replays a journal into the segments, and with `sync_each` syncs each of them. No log may have
+/// been opened since the journal's process ended. kDataLoss if frames are missing. A log whose
+/// segments lack the data before its entries can't be opened again until it is deleted.
 base::Result<Replayed> replay(io::File& journal, uint64_t side_bytes, const Logs&, bool sync_each);
 
 }  // namespace storage::journal

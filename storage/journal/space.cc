@@ -7,16 +7,16 @@
 
 namespace storage::journal {
 
-Space::Space(uint64_t side_bytes, const Newest& found, uint64_t life)
+Space::Space(uint64_t side_bytes, const Newest& found, uint64_t writer_id)
     : side_bytes_(std::max(side_bytes, reserved_bytes)),
       side_(found.side),
       end_(found.end),
-      newest_(found.head.number),
-      written_back_(found.head.number),
-      synced_(found.head.number),
-      life_(life),
-      life_before_(found.head.life),
-      file_(found.head.file),
+      newest_(found.header.number),
+      written_back_(found.header.number),
+      synced_(found.header.number),
+      writer_id_(writer_id),
+      previous_writer_id_(found.header.writer_id),
+      file_id_(found.header.file_id),
       released_(!found.needed()),
       needed_(found.needed()) {
     last_[side_] = newest_;
@@ -25,8 +25,8 @@ Space::Space(uint64_t side_bytes, const Newest& found, uint64_t life)
 Space::Place Space::place(uint64_t bytes) {
     CHECK(end_ + bytes <= side_bytes_) << "a frame of " << bytes << " bytes at " << end_;
     const Place out{side_ * side_bytes_ + end_,
-                    {newest_ + 1, written_back_ + 1, synced_, life_,
-                     std::exchange(life_before_, life_), file_}};
+                    {newest_ + 1, written_back_ + 1, synced_, writer_id_,
+                     std::exchange(previous_writer_id_, writer_id_), file_id_}};
     end_ += bytes;
     last_[side_] = ++newest_;
     return out;
@@ -44,19 +44,19 @@ Space::Place Space::release() {
     Place out = place(block_bytes);
     released_ = true;
     if (!all) return out;
-    // It has no entries, so that not even this one is needed.
-    out.head.oldest = out.head.number + 1;
+    // This frame has no entries, so it is not needed either.
+    out.header.oldest = out.header.number + 1;
     written_back_ = newest_;
     needed_ = false;
     return out;
 }
 
-void Space::turn() {
-    CHECK(released_ && may_turn());
+void Space::switch_sides() {
+    CHECK(released_ && can_switch_sides());
     side_ = 1 - side_;
     end_ = 0;
 }
 
-void Space::wrote_back(uint64_t number) { written_back_ = std::max(written_back_, number); }
+void Space::set_written_back(uint64_t number) { written_back_ = std::max(written_back_, number); }
 
 }  // namespace storage::journal

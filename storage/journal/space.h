@@ -7,65 +7,65 @@
 
 namespace storage::journal {
 
-/// The last frame that a journal has. Number 0: there is none.
+/// The newest frame of a journal. Its number is 0 if there is none.
 struct Newest {
     size_t side = 0;
-    uint64_t end = 0;  // where it ends, from the beginning of that side
-    Head head;
+    uint64_t end = 0;  // relative to the start of that side
+    Header header;
 
-    /// Whether any frame holds what the segments may lack.
-    bool needed() const { return head.number > 0 && head.oldest <= head.number; }
+    /// Whether any frame holds data that the segments may lack.
+    bool needed() const { return header.number > 0 && header.oldest <= header.number; }
 };
 
-/// Where in the journal frames go. It has two sides of one size. One is filled from its beginning
-/// on, while what the other has is brought into the segments.
+/// Allocates space for frames. The journal has two sides of equal size: one is filled from its
+/// start while the other's data is written back to the segments.
 ///
-/// The side of the newest frame is never written from its beginning: whatever a power loss leaves
-/// of a side that is begun anew, the other one's newest frame says that nothing there is needed.
+/// The side with the newest frame is never restarted. So whatever a power loss leaves of a
+/// restarted side, the other side's newest frame shows that nothing there is needed.
 class Space {
   public:
     struct Place {
         uint64_t position = 0;  // in the file
-        Head head;
+        Header header;
     };
 
     Space() = default;
-    /// All that was needed up to the newest frame is in the segments. `life`: see Head.
-    Space(uint64_t side_bytes, const Newest&, uint64_t life);
+    /// All frames up to the newest must be in the segments. `writer_id`: see Header.
+    Space(uint64_t side_bytes, const Newest&, uint64_t writer_id);
 
-    /// The largest frame that there is ever room for.
-    uint64_t most() const { return side_bytes_ - reserved_bytes; }
-    bool has_room(uint64_t bytes) const { return end_ + bytes <= most(); }
-    /// Whether a quarter of this side is left, or less.
-    bool nearly_full() const { return end_ > most() / 4 * 3; }
-    /// Whether there is room, or the other side may be begun anew.
-    bool takes(uint64_t bytes) const { return has_room(bytes) || may_turn(); }
-    /// The same for records, which leave some room to whoever has to forget some.
-    bool takes_records(uint64_t bytes) const { return takes(bytes + most() / 32); }
-    /// The next frame, for which there must be room.
+    /// The largest frame that can ever fit.
+    uint64_t max_frame_size() const { return side_bytes_ - reserved_bytes; }
+    bool has_room(uint64_t bytes) const { return end_ + bytes <= max_frame_size(); }
+    /// Whether at most a quarter of this side is free.
+    bool nearly_full() const { return end_ > max_frame_size() / 4 * 3; }
+    /// Whether the frame fits on this side, or the other side can be reused.
+    bool accepts(uint64_t bytes) const { return has_room(bytes) || can_switch_sides(); }
+    /// Like accepts(), but leaves some space for forget entries.
+    bool accepts_records(uint64_t bytes) const { return accepts(bytes + max_frame_size() / 32); }
+    /// Allocates the next frame, which must fit.
     Place add(uint64_t bytes);
 
-    /// For an empty frame, which says from which one on they are needed. For these, two blocks of
-    /// a side are kept: for one before turn(), and one after a crash that came in between.
+    /// Allocates an empty frame that records the oldest frame still needed. Each side reserves two
+    /// blocks for these: one before switch_sides(), and one for a restart after a crash in between.
     Place release();
-    /// Whether the newest frame says so already, and nothing came after.
+    /// Whether the newest frame is such a release frame.
     bool released() const { return released_; }
-    /// Whether any frame holds what the segments may lack, by what the newest one says.
+    /// Whether, according to the newest frame, any frame holds data that the segments may lack.
     bool needed() const { return needed_; }
 
-    /// Whether all that the other side has is in the segments; its last frame.
-    bool may_turn() const { return last_of_other() <= written_back_; }
+    /// Whether the other side is fully written back.
+    bool can_switch_sides() const { return last_of_other() <= written_back_; }
     uint64_t last_of_other() const { return last_[1 - side_]; }
-    /// Goes on with the other side. The release must be on disk.
-    void turn();
+    /// The release frame must be durable.
+    void switch_sides();
 
     size_t side() const { return side_; }
     /// Number of the newest frame.
     uint64_t newest() const { return newest_; }
-    /// All up to this frame is in the segments, and on disk there.
-    void wrote_back(uint64_t number);
+    /// Records that all frames up to this one are durable in the segments.
+    void set_written_back(uint64_t number);
     uint64_t written_back() const { return written_back_; }
-    /// The journal is on disk up to the newest frame.
+    /// Records that the journal is durable up to the newest frame.
     void synced() { synced_ = newest_; }
     bool is_synced() const { return synced_ == newest_; }
 
@@ -80,10 +80,10 @@ class Space {
     uint64_t newest_ = 0;
     uint64_t written_back_ = 0;
     uint64_t synced_ = 0;
-    uint64_t life_ = 0;
-    uint64_t life_before_ = 0;  // that of the newest frame
-    uint64_t file_ = 0;
-    std::array<uint64_t, 2> last_{};  // frame of each side
+    uint64_t writer_id_ = 0;
+    uint64_t previous_writer_id_ = 0;  // of the newest frame
+    uint64_t file_id_ = 0;
+    std::array<uint64_t, 2> last_{};  // the last frame of each side
     bool released_ = true;
     bool needed_ = false;
 };

@@ -7,30 +7,30 @@ namespace {
 
 constexpr uint64_t side_bytes = 6 * block_bytes;
 
-/// Until a side is full.
+/// Adds frames until the side is full, and returns their number.
 int fill(Space& space) {
     int count = 0;
     for (; space.has_room(block_bytes); ++count) space.add(block_bytes);
     return count;
 }
 
-TEST(Space, TurnsOnceTheOtherSideIsWrittenBack) {
+TEST(Space, SwitchesSidesOnceTheOtherIsWrittenBack) {
     Space space(side_bytes, {}, 1);
     EXPECT_EQ(fill(space), 4);
-    ASSERT_TRUE(space.may_turn());
-    EXPECT_EQ(space.release().head.oldest, 1u);
-    space.turn();
+    ASSERT_TRUE(space.can_switch_sides());
+    EXPECT_EQ(space.release().header.oldest, 1u);
+    space.switch_sides();
     const auto next = space.add(block_bytes);
     EXPECT_EQ(next.position, side_bytes);
-    EXPECT_EQ(next.head.number, 6u);
+    EXPECT_EQ(next.header.number, 6u);
     fill(space);
-    EXPECT_FALSE(space.may_turn());
-    space.wrote_back(4);
-    EXPECT_FALSE(space.may_turn());
-    space.wrote_back(5);
-    EXPECT_TRUE(space.may_turn());
-    EXPECT_EQ(space.release().head.oldest, 6u);
-    space.turn();
+    EXPECT_FALSE(space.can_switch_sides());
+    space.set_written_back(4);
+    EXPECT_FALSE(space.can_switch_sides());
+    space.set_written_back(5);
+    EXPECT_TRUE(space.can_switch_sides());
+    EXPECT_EQ(space.release().header.oldest, 6u);
+    space.switch_sides();
     EXPECT_EQ(space.add(block_bytes).position, 0u);
 }
 
@@ -39,26 +39,26 @@ TEST(Space, NothingIsNeededOnceAllIsWrittenBack) {
     EXPECT_FALSE(space.needed());
     space.add(block_bytes);
     EXPECT_TRUE(space.needed());
-    space.wrote_back(space.newest());
+    space.set_written_back(space.newest());
     EXPECT_TRUE(space.needed()) << "no frame says so yet";
     const auto release = space.release();
     EXPECT_FALSE(space.needed());
-    EXPECT_FALSE((Newest{.end = 2 * block_bytes, .head = release.head}.needed()));
+    EXPECT_FALSE((Newest{.end = 2 * block_bytes, .header = release.header}.needed()));
 }
 
-/// Should a crash come between a release and the turn, the next start needs room for its own.
-TEST(Space, HasRoomToReleaseAfterACrashBeforeTheTurn) {
+/// After a crash between a release and the switch, the next start needs space for its own release.
+TEST(Space, HasSpaceToReleaseAfterACrashBeforeTheSwitch) {
     Space space(side_bytes, {}, 1);
     fill(space);
     const auto last = space.release();
-    ASSERT_TRUE((Newest{.head = last.head}.needed()));
-    Space after(side_bytes, {0, 5 * block_bytes, last.head}, 2);
+    ASSERT_TRUE((Newest{.header = last.header}.needed()));
+    Space after(side_bytes, {0, 5 * block_bytes, last.header}, 2);
     const auto release = after.release();
     EXPECT_EQ(release.position, 5 * block_bytes);
-    EXPECT_EQ(release.head.life, 2u);
-    EXPECT_EQ(release.head.life_before, 1u);
+    EXPECT_EQ(release.header.writer_id, 2u);
+    EXPECT_EQ(release.header.previous_writer_id, 1u);
     EXPECT_FALSE(after.has_room(block_bytes));
-    EXPECT_TRUE(after.released() && after.may_turn());
+    EXPECT_TRUE(after.released() && after.can_switch_sides());
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 namespace storage {
 
-/// One that takes syncs at once. Null: the disk has no room for it.
+/// Opens a journal that accepts syncs immediately. Returns null if the disk is too full for it.
 inline base::Result<std::unique_ptr<Journal>> open_prepared(const Journal::Place& place,
                                                             uint64_t bytes) {
     ASSIGN_OR_RETURN(auto journal, Journal::open(place, bytes));

@@ -8,10 +8,10 @@ namespace storage::journal {
 
 namespace {
 
-constexpr uint64_t piece_bytes = uint64_t{128} << 10;
-// So the disk has a third of its time for this.
-constexpr int pause_by_work = 2;
-constexpr std::chrono::milliseconds longest_pause{10};
+constexpr uint64_t write_out_chunk_bytes = uint64_t{128} << 10;
+// Limits this work to a third of the disk's time.
+constexpr int pause_factor = 2;
+constexpr std::chrono::milliseconds max_write_pause{10};
 
 }  // namespace
 
@@ -26,15 +26,15 @@ void WriteOut::run(io::Disk& disk, const std::function<bool()>& urgent) const {
     using Clock = std::chrono::steady_clock;
     for (const auto& [path, range] : files_) {
         if (urgent()) return;
-        // Each descriptor is told of a failure once: the log's own must not miss it.
+        // A failure is reported once per descriptor, so this must not use the log's own.
         const auto file = disk.open(path, io::Open::read_only);
         if (!file.ok()) continue;  // it was removed, or there are too few descriptors
-        for (uint64_t at = range.from; at < range.to && !urgent(); at += piece_bytes) {
-            const auto began = Clock::now();
-            (*file)->write_back(at, std::min(piece_bytes, range.to - at)).IgnoreError();
-            const auto took = Clock::now() - began;
+        for (uint64_t at = range.from; at < range.to && !urgent(); at += write_out_chunk_bytes) {
+            const auto start = Clock::now();
+            (*file)->write_back(at, std::min(write_out_chunk_bytes, range.to - at)).IgnoreError();
+            const auto elapsed = Clock::now() - start;
             std::this_thread::sleep_for(
-                std::min<Clock::duration>(took * pause_by_work, longest_pause));
+                std::min<Clock::duration>(elapsed * pause_factor, max_write_pause));
         }
     }
 }

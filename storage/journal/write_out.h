@@ -9,12 +9,12 @@
 
 namespace storage::journal {
 
-/// Writes what segments have in memory alone, in small pieces with pauses: a disk that is given all
-/// of it at once keeps the syncs of the journal waiting until it has taken that.
+/// Writes the segments' dirty pages in small chunks with pauses. Flushing them in one go would
+/// stall the journal's syncs until the disk is done.
 class WriteOut {
   public:
     void add(const std::string& path, uint64_t from, uint64_t to);
-    /// Returns early once it is `urgent`. What could not be written a sync of the disk has to tell.
+    /// Returns early when `urgent` returns true. Write errors are left for a later sync to report.
     /// Blocks.
     void run(io::Disk&, const std::function<bool()>& urgent) const;
 

@@ -1,4 +1,4 @@
-// What the simulated process has to do with its journal, and with the disk as a whole.
+// The simulated process's use of its journal, and of whole-disk syncs.
 #include "storage/sim/log_sim.h"
 
 namespace storage {
@@ -18,7 +18,7 @@ bool LogSim::open_journal() {
         place.on_loss = [](const std::string& why) {
             return base::internal("no damage, yet " + why);
         };
-    // So small that it goes round every few syncs.
+    // Small enough to wrap around every few syncs.
     auto opened = open_prepared(place, 12 * journal::block_bytes);
     if (opened.ok()) {
         journal_ = *std::move(opened);
@@ -34,7 +34,7 @@ bool LogSim::open_journal() {
     return false;
 }
 
-/// As a broker does that has many logs to open.
+/// Syncs the whole disk, like a broker that has many logs to open.
 bool LogSim::sync_all_at_once() {
     const auto volume = disk_seen_->volume("data");
     return volume.ok() && (*volume)->sync().ok() &&

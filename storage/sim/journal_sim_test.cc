@@ -1,6 +1,6 @@
-// Several logs that share a journal, under random schedules of appends, syncs in groups, cuts,
-// deletions, faults and crashes, and of lives without the journal. Replay: `log_sim --seeds
-// 4711..4711`.
+// Several logs that share a journal, under random schedules of appends, grouped syncs, truncations,
+// deletions, faults, crashes, and runs without the journal.
+// Replay: `log_sim --seeds 4711..4711`.
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
 
@@ -23,8 +23,8 @@ namespace {
 
 constexpr int shared_steps = 120;
 
-/// A journal that does not learn of cuts: what it is to forget never gets into its file.
-class DeafFile final : public io::FileView {
+/// A journal file that drops forget entries, and so misses truncations.
+class ForgetDroppingFile final : public io::FileView {
   public:
     using FileView::FileView;
 
@@ -33,7 +33,7 @@ class DeafFile final : public io::FileView {
         if (!frame.ok() || !*frame || (*frame)->entries.empty() || !(*frame)->entries[0].forget)
             return FileView::write_at(position, bytes);
         journal::FrameWriter nothing;
-        return FileView::write_at(position, nothing.finish((*frame)->head));
+        return FileView::write_at(position, nothing.finish((*frame)->header));
     }
 };
 
@@ -42,23 +42,23 @@ class IdleVolume final : public io::Volume {
     base::Status sync() override { return base::ok(); }
 };
 
-/// Faults in what the journal relies on, which the checks must notice.
+/// Faults in the journal's environment, which the checks must detect.
 enum class JournalFault : uint8_t {
     none,
-    cuts_forgotten,     // see DeafFile
+    cuts_forgotten,     // see ForgetDroppingFile
     never_written_back  // a sync of the file system does nothing
 };
 
 class FaultyDisk final : public io::DiskView {
   public:
-    /// Without volumes, as where a syncfs does not tell of failures, only each file can be synced.
+    /// Without volumes only single files can be synced, as when syncfs reports no failures.
     FaultyDisk(io::Disk& disk, JournalFault fault, bool has_volumes)
         : DiskView(disk), fault_(fault), has_volumes_(has_volumes) {}
 
     base::Result<std::unique_ptr<io::File>> open(const std::string& path, io::Open how) override {
         ASSIGN_OR_RETURN(auto file, DiskView::open(path, how));
         if (fault_ != JournalFault::cuts_forgotten || !path.ends_with("/journal")) return file;
-        return std::make_unique<DeafFile>(std::move(file));
+        return std::make_unique<ForgetDroppingFile>(std::move(file));
     }
     base::Result<std::unique_ptr<io::Volume>> volume(const std::string& path) override {
         if (!has_volumes_) return base::precondition(path + ": has no volume");
@@ -81,7 +81,7 @@ class SharedJournalSim {
     }
     ~SharedJournalSim() { close(); }
 
-    /// What went wrong; empty: nothing.
+    /// Returns the failure, or an empty string.
     std::string run() {
         start(false);
         for (step_ = 1; step_ <= shared_steps && failure_.empty(); ++step_) act(below(100));
@@ -90,8 +90,8 @@ class SharedJournalSim {
     }
 
   private:
-    /// Each batch has one record, so that its place is its offset.
-    struct One {
+    /// Each batch has one record, so its index is its offset.
+    struct SimLog {
         std::unique_ptr<Log> log;
         std::vector<base::Bytes> batches;
         size_t acked = 0;
@@ -112,16 +112,16 @@ class SharedJournalSim {
         return out;
     }
 
-    void act(uint64_t dice) {
-        One& one = logs_[below(logs_.size())];
-        if (dice < 45) append(one);
-        else if (dice < 70) sync_group();
-        else if (dice < 78) truncate(one);
-        else if (dice < 82) remove(static_cast<size_t>(&one - logs_.data()));
-        else if (dice < 88) write_back();
-        else if (dice < 93) one.log->checkpoint(one.log->synced()).IgnoreError();
-        else if (dice < 94) fail_soon();
-        else if (dice < 96) stop();
+    void act(uint64_t roll) {
+        SimLog& entry = logs_[below(logs_.size())];
+        if (roll < 45) append(entry);
+        else if (roll < 70) sync_group();
+        else if (roll < 78) truncate(entry);
+        else if (roll < 82) remove(static_cast<size_t>(&entry - logs_.data()));
+        else if (roll < 88) write_back();
+        else if (roll < 93) entry.log->checkpoint(entry.log->synced()).IgnoreError();
+        else if (roll < 94) fail_soon();
+        else if (roll < 96) stop();
         else crash(below(2) == 0);
         if (failure_.empty() && failed()) crash(true);
     }
@@ -136,11 +136,11 @@ class SharedJournalSim {
         disk_->fail(operation, 1 + below(4));
     }
 
-    /// In order, after which a version that knows no journal may be next.
+    /// A clean shutdown, after which a release without a journal may start.
     void stop() {
         bool whole = true;
-        for (One& one : logs_) {
-            if (one.log->close(one.log->end()).ok()) one.acked = one.batches.size();
+        for (SimLog& entry : logs_) {
+            if (entry.log->close(entry.log->end()).ok()) entry.acked = entry.batches.size();
             else whole = false;
         }
         if (whole && (!journal_ || journal_->close().ok())) older_version_ = below(3) == 0;
@@ -149,73 +149,74 @@ class SharedJournalSim {
 
     bool failed() const {
         return std::ranges::any_of(logs_,
-                                   [](const One& o) { return !o.log || !o.log->health().ok(); });
+                                   [](const SimLog& o) { return !o.log || !o.log->health().ok(); });
     }
 
     void write_back() {
-        if (journal_) journal_->write_back().IgnoreError();  // the next sync tells
+        if (journal_) journal_->write_back().IgnoreError();  // the next sync reports it
     }
 
-    void append(One& one) {
-        for (uint64_t n = 1 + below(4); n > 0 && one.log->health().ok(); --n) {
+    void append(SimLog& entry) {
+        for (uint64_t n = 1 + below(4); n > 0 && entry.log->health().ok(); --n) {
             kafka::BatchBuilder builder;
             builder.add(1, "", std::string(below(300), static_cast<char>('a' + below(26))));
             base::Bytes bytes = std::move(builder).build();
-            const bool done = one.log->append(bytes, one.epoch, 1).ok();
-            // One that failed is there whole, or not at all.
-            if (done || !one.log->health().ok()) one.batches.push_back(std::move(bytes));
+            const bool done = entry.log->append(bytes, entry.epoch, 1).ok();
+            // A failed append is either whole or absent.
+            if (done || !entry.log->health().ok()) entry.batches.push_back(std::move(bytes));
         }
     }
 
-    /// Between taking and running a log may be cut.
+    /// A log may be truncated between take_sync() and run().
     void sync_group() {
-        std::vector<Sync> together;
-        std::vector<One*> of;
-        for (One& one : logs_) {
+        std::vector<Sync> group;
+        std::vector<SimLog*> of;
+        for (SimLog& entry : logs_) {
             if (below(3) == 0) continue;
-            auto taken = one.log->take_sync();
+            auto taken = entry.log->take_sync();
             if (!taken) continue;
-            if (!journal_ || !journal_->takes(*taken)) {
-                finish(one, *taken, taken->run());
+            if (!journal_ || !journal_->accepts(*taken)) {
+                finish(entry, *taken, taken->run());
                 continue;
             }
-            together.push_back(*std::move(taken));
-            of.push_back(&one);
+            group.push_back(*std::move(taken));
+            of.push_back(&entry);
         }
         if (below(6) == 0) truncate(logs_[below(logs_.size())]);
-        if (together.empty()) return;
-        const auto outcome = journal_->run(together);
-        for (size_t i = 0; i < of.size(); ++i) finish(*of[i], together[i], outcome);
+        if (group.empty()) return;
+        const auto outcome = journal_->run(group);
+        for (size_t i = 0; i < of.size(); ++i) finish(*of[i], group[i], outcome);
     }
 
-    static void finish(One& one, const Sync& sync, const base::Status& outcome) {
-        one.log->synced(sync, outcome);
-        if (one.log->health().ok()) one.acked = static_cast<size_t>(one.log->synced());
+    static void finish(SimLog& entry, const Sync& sync, const base::Status& outcome) {
+        entry.log->synced(sync, outcome);
+        if (entry.log->health().ok()) entry.acked = static_cast<size_t>(entry.log->synced());
     }
 
-    void truncate(One& one) {
-        const size_t to = one.batches.size() - below(std::min<size_t>(one.batches.size(), 6) + 1);
-        ++one.epoch;
-        const auto done = one.log->truncate_to(static_cast<base::Offset>(to));
+    void truncate(SimLog& entry) {
+        const size_t to =
+            entry.batches.size() - below(std::min<size_t>(entry.batches.size(), 6) + 1);
+        ++entry.epoch;
+        const auto done = entry.log->truncate_to(static_cast<base::Offset>(to));
         if (absl::IsResourceExhausted(done)) return;
-        one.acked = std::min(one.acked, to);
-        if (done.ok()) one.batches.resize(to);
+        entry.acked = std::min(entry.acked, to);
+        if (done.ok()) entry.batches.resize(to);
     }
 
-    /// As when a partition moves to another broker, and then back.
+    /// Models a partition that moves to another broker and back.
     void remove(size_t i) {
         if (failing_) return;  // it would stop halfway
-        One& one = logs_[i];
-        one.log.reset();
+        SimLog& entry = logs_[i];
+        entry.log.reset();
         const auto at = place(i);
-        auto doomed = at;
-        doomed.directory += ".deleted";
-        if (disk_->exists(at.directory) && !disk_->rename(at.directory, doomed.directory).ok())
+        auto deleted = at;
+        deleted.directory += ".deleted";
+        if (disk_->exists(at.directory) && !disk_->rename(at.directory, deleted.directory).ok())
             return fail("rename");
-        if (!disk_->sync_directory("data").ok() || !destroy_logs({&doomed, 1})[0].ok() ||
+        if (!disk_->sync_directory("data").ok() || !destroy_logs({&deleted, 1})[0].ok() ||
             !disk_->sync_directory("data").ok())
             return fail("deletion");
-        one = One{};
+        entry = SimLog{};
         open(i);
     }
 
@@ -227,7 +228,7 @@ class SharedJournalSim {
     }
 
     void close() {
-        for (One& one : logs_) one.log.reset();
+        for (SimLog& entry : logs_) entry.log.reset();
         journal_.reset();
     }
 
@@ -240,8 +241,8 @@ class SharedJournalSim {
         start(all);
     }
 
-    /// What could not be written earlier may be told by the first sync after it. Whoever sees that
-    /// gets another disk.
+    /// The first sync after a restart may report an earlier write failure. The simulation then
+    /// continues with a power loss, which replaces the disk.
     void start(bool all) {
         const auto ready = open_journal();
         if (absl::IsUnavailable(ready)) return crash(true);
@@ -256,35 +257,35 @@ class SharedJournalSim {
 
     base::Status open_journal() {
         if (std::exchange(older_version_, false)) return base::ok();
-        const bool goes = below(8) == 0;
-        const bool has_volumes = !goes || below(2) == 0;
-        disk_seen_ = std::make_unique<FaultyDisk>(*disk_, fault_, has_volumes);
-        Journal::Place place{"data", {disk_seen_.get(), &*store_, directory_of}, ++lives_};
+        const bool removes_journal = below(8) == 0;
+        const bool has_volumes = !removes_journal || below(2) == 0;
+        disk_view_ = std::make_unique<FaultyDisk>(*disk_, fault_, has_volumes);
+        Journal::Place place{"data", {disk_view_.get(), &*store_, directory_of}, ++writer_id_};
         place.was_used = true;
         if (!writes_fail_)
             place.on_loss = [](const std::string& why) {
                 return base::internal("no damage, yet " + why);
             };
         constexpr uint64_t bytes = 14 * journal::block_bytes;
-        if (goes) return Journal::remove(place, bytes);
+        if (removes_journal) return Journal::remove(place, bytes);
         ASSIGN_OR_RETURN(journal_, open_prepared(place, bytes));
         return base::ok();
     }
 
     void check(size_t i, bool all) {
-        One& one = logs_[i];
-        if (one.log->incomplete()) return fail("log " + std::to_string(i) + " is incomplete");
-        const auto end = static_cast<size_t>(one.log->end());
-        const size_t lowest = all ? one.batches.size() : one.acked;
-        if (end < lowest || end > one.batches.size())
+        SimLog& entry = logs_[i];
+        if (entry.log->incomplete()) return fail("log " + std::to_string(i) + " is incomplete");
+        const auto end = static_cast<size_t>(entry.log->end());
+        const size_t lowest = all ? entry.batches.size() : entry.acked;
+        if (end < lowest || end > entry.batches.size())
             return fail("log " + std::to_string(i) + " ends at " + std::to_string(end) + ", not " +
-                        std::to_string(lowest) + ".." + std::to_string(one.batches.size()));
-        one.batches.resize(end);
-        one.acked = end;
+                        std::to_string(lowest) + ".." + std::to_string(entry.batches.size()));
+        entry.batches.resize(end);
+        entry.acked = end;
         base::Bytes expected;
-        for (const auto& batch : one.batches)
+        for (const auto& batch : entry.batches)
             expected.insert(expected.end(), batch.begin(), batch.end());
-        const auto read = one.log->read(0, one.log->end(), 1u << 30, true);
+        const auto read = entry.log->read(0, entry.log->end(), 1u << 30, true);
         if (!read.ok() || !base::equal(content(*read), expected))
             fail("log " + std::to_string(i) + " has other records");
     }
@@ -293,15 +294,15 @@ class SharedJournalSim {
     const JournalFault fault_;
     LogConfig config_;
     std::unique_ptr<io::MemoryDisk> disk_;
-    std::unique_ptr<io::Disk> disk_seen_;  // by the journal
+    std::unique_ptr<io::Disk> disk_view_;  // the journal's view
     std::unique_ptr<MemoryStore> store_ = std::make_unique<MemoryStore>();
     std::unique_ptr<Journal> journal_;
-    std::array<One, 4> logs_;
-    uint64_t lives_ = 0;
+    std::array<SimLog, 4> logs_;
+    uint64_t writer_id_ = 0;
     int step_ = 0;
-    bool failing_ = false;        // the disk does, or the power goes off, at some step to come
-    bool older_version_ = false;  // is started next, which knows no journal
-    bool writes_fail_ = false;    // one can stop within a sector, as no crash does
+    bool failing_ = false;        // a disk fault or power loss is scheduled
+    bool older_version_ = false;  // the next start is of a release without a journal
+    bool writes_fail_ = false;    // a failed write can stop within a sector, unlike a crash
     std::string failure_;
 };
 
@@ -310,7 +311,7 @@ class SharedJournalTest : public testing::Test {
     void SetUp() override { spdlog::set_level(spdlog::level::off); }
 };
 
-TEST_F(SharedJournalTest, EveryLogKeepsWhatWasAcknowledgedAndNothingThatWasCut) {
+TEST_F(SharedJournalTest, EveryLogKeepsAcknowledgedRecordsAndNoTruncatedOnes) {
     base::sim::expect_each(base::sim::seeds_or(base::sim::share_of(3000)), [](uint64_t seed) {
         return SharedJournalSim(seed, JournalFault::none).run();
     });

@@ -234,7 +234,7 @@ void LogSim::run_sync() {
     if (!sync_ || sync_outcome_) return;
     trace_.push_back("run sync");
     if (mutant_ == Mutant::synced_before_run) sync_outcome_ = base::ok();
-    else if (journal_ && journal_->takes(*sync_)) sync_outcome_ = journal_->run({&*sync_, 1});
+    else if (journal_ && journal_->accepts(*sync_)) sync_outcome_ = journal_->run({&*sync_, 1});
     else sync_outcome_ = sync_->run();
 }
 

@@ -12,7 +12,7 @@ constexpr base::ProducerId of_version_2{5};
 
 }  // namespace
 
-/// Mostly one that fits. Returns the version of transactions that its producer uses.
+/// Draws a marker that is usually valid. Returns its producer's transaction version.
 int16_t LogSim::draw_marker(kafka::TransactionMarker& marker) {
     marker.producer = chance(50) ? first_transactional : of_version_2;
     const int16_t version = marker.producer == of_version_2 ? 2 : 1;
@@ -51,7 +51,7 @@ void LogSim::end_transaction() {
     if (!done.ok() && done.error().code == kafka::ErrorCode::kafka_storage_error) {
         if (log_->health().ok()) return;
         batch.bytes = std::move(bytes);
-        model_.batches.push_back(std::move(batch));  // it may be there, or not
+        model_.batches.push_back(std::move(batch));  // it may or may not be in the log
         return;
     }
     const auto code = done.ok() ? kafka::ErrorCode::none : done.error().code;

@@ -1,4 +1,4 @@
-// A log that was damaged is refused; one that a power loss has torn is not.
+// A damaged write-ahead log is rejected; one torn by a power loss is accepted.
 #include <gmock/gmock.h>
 #include <unistd.h>
 
@@ -36,8 +36,8 @@ class RocksStoreDamageTest : public testing::Test {
         EXPECT_TRUE(store.ok()) << store.status();
         return *std::move(store);
     }
-    /// Rows "0", "1" … in batches of their own. Each takes 64 bytes of the log, so that its blocks
-    /// and the disk's begin with one.
+    /// Writes rows "0", "1" … in separate batches. Each takes 64 bytes of the log, so that log
+    /// blocks and disk blocks begin with a row.
     void put(Store& store, int count, Durability durability) {
         for (; count > 0; --count, ++rows_) {
             WriteBatch batch;
@@ -46,7 +46,7 @@ class RocksStoreDamageTest : public testing::Test {
             ASSERT_TRUE(store.write(batch, durability).ok());
         }
     }
-    /// How many rows there are, which must be the first ones.
+    /// Counts the rows, and checks that they are the first ones written.
     static int rows(const Store& store) {
         int found = 0;
         EXPECT_TRUE(store.scan("", [&](auto, auto) { return ++found > 0; }).ok());
@@ -59,7 +59,7 @@ class RocksStoreDamageTest : public testing::Test {
             if (entry.path().extension() == extension) found = std::max(found, entry.path());
         return found;
     }
-    /// What a start says to a copy that `change` was done to; and its rows, if it is taken.
+    /// Applies `change` to a copy and opens it. Returns the status, and the row count on success.
     std::pair<StatusCode, int> after(const std::function<void(const fs::path&)>& change) {
         const fs::path copy = folder_ / "copy";
         fs::remove_all(copy);
@@ -94,7 +94,7 @@ TEST_F(RocksStoreDamageTest, AFlippedBitInWhatWasSyncedIsRefusedAndNothingIsChan
     EXPECT_EQ(rows(*open()), 10);
 }
 
-TEST_F(RocksStoreDamageTest, WhatIsMissingIsRefused) {
+TEST_F(RocksStoreDamageTest, MissingFilesAreRefused) {
     put(*open(), 10, Durability::synced);
     put(*open(), 10, Durability::synced);
     const auto log = newest(".log").filename();
@@ -127,7 +127,7 @@ TEST_F(RocksStoreDamageTest, AFlippedBitInATableIsRefused) {
     EXPECT_EQ(flipped(200), StatusCode::kDataLoss);
 }
 
-/// Whatever is left of the pages that were not synced: some are zeros, though later ones are whole.
+/// Any unsynced page may be lost: some are zeros although later ones are intact.
 TEST_F(RocksStoreDamageTest, ATornTailIsCutAtItsFirstHole) {
     constexpr uint64_t kPage = 4096;
     auto store = open();
@@ -150,7 +150,7 @@ TEST_F(RocksStoreDamageTest, ATornTailIsCutAtItsFirstHole) {
     EXPECT_EQ(torn(size, kPage).first, StatusCode::kDataLoss) << "the last synced rows lie there";
 }
 
-/// The mark tells of what was synced, to the row, whoever else writes at the time.
+/// The mark is exact to the row, even with concurrent writers.
 TEST_F(RocksStoreDamageTest, TheMarkIsThatOfTheLastSyncedRow) {
     auto store = open();
     const auto write = [&](const std::string& side, Durability durability) {

@@ -15,10 +15,10 @@ namespace storage {
 namespace {
 
 constexpr off_t kBlock = 4096;
-using Place = std::array<std::byte, sizeof(uint64_t) + sizeof(uint32_t)>;
+using Slot = std::array<std::byte, sizeof(uint64_t) + sizeof(uint32_t)>;
 
-Place encode(uint64_t number) {
-    Place out;
+Slot encode_slot(uint64_t number) {
+    Slot out;
     base::store_be(out.data(), number);
     base::store_be(out.data() + sizeof number, base::crc32c({out.data(), sizeof number}));
     return out;
@@ -48,15 +48,15 @@ base::Result<std::unique_ptr<SyncMark>> SyncMark::open(const std::string& direct
 SyncMark::~SyncMark() { ::close(file_); }
 
 base::Status SyncMark::read() {
-    for (const int place : {0, 1}) {
-        Place bytes;
-        const auto size = ::pread(file_, bytes.data(), bytes.size(), place * kBlock);
+    for (const int slot : {0, 1}) {
+        Slot bytes;
+        const auto size = ::pread(file_, bytes.data(), bytes.size(), slot * kBlock);
         if (size < 0) return failed(path_);
         const auto number = base::load_be<uint64_t>(bytes.data());
-        if (size != static_cast<ssize_t>(bytes.size()) || bytes != encode(number)) continue;
+        if (size != static_cast<ssize_t>(bytes.size()) || bytes != encode_slot(number)) continue;
         if (number <= number_) continue;
         number_ = number;
-        next_place_ = 1 - place;
+        next_slot_ = 1 - slot;
     }
     synced_ = number_;
     return base::ok();
@@ -70,13 +70,13 @@ base::Status SyncMark::advance(uint64_t to) {
     const uint64_t number = synced_;
     RETURN_IF_ERROR(write(number));
     number_ = number;
-    next_place_ = 1 - next_place_;
+    next_slot_ = 1 - next_slot_;
     return base::ok();
 }
 
 base::Status SyncMark::write(uint64_t number) {
-    const auto bytes = encode(number);
-    const auto size = ::pwrite(file_, bytes.data(), bytes.size(), next_place_ * kBlock);
+    const auto bytes = encode_slot(number);
+    const auto size = ::pwrite(file_, bytes.data(), bytes.size(), next_slot_ * kBlock);
     if (size != static_cast<ssize_t>(bytes.size()) || ::fdatasync(file_) != 0) return failed(path_);
     return base::ok();
 }

@@ -9,24 +9,24 @@
 
 namespace storage {
 
-/// How much of a store's log is on disk for good, in a small file of its own: the number of the
-/// last row that was synced. A log that ends before it was damaged; one that ends after it was torn
-/// by a crash. Without that, nobody can tell the two apart.
+/// A small file with the number of the last synced row in a store's write-ahead log. A log that
+/// ends before that row was damaged; one that ends after it was torn by a crash. The two can't be
+/// distinguished otherwise.
 ///
-/// Two places take turns, so that a torn write leaves the number before. Each is the number (u64)
-/// and its CRC-32C (u32), big-endian, in a block of its own.
+/// Writes alternate between two slots, so that a torn write leaves the previous number. Each slot
+/// is a separate block with the number (u64) and its CRC-32C (u32), big-endian.
 class SyncMark {
   public:
-    /// The file is made if it is not there. With that, or without a place that is whole, the number
-    /// is 0: nothing is known.
+    /// Creates the file if it is missing. If it is new or has no valid slot, the number is 0, which
+    /// means unknown.
     static base::Result<std::unique_ptr<SyncMark>> open(const std::string& directory);
     ~SyncMark();
     SyncMark(const SyncMark&) = delete;
     SyncMark& operator=(const SyncMark&) = delete;
 
     uint64_t number() const { return number_; }
-    /// All rows up to that one are synced: it is on disk when this returns. From any thread; those
-    /// that come at the same time share a write. After an error it must not be called again.
+    /// Durably records that all rows up to `to` are synced. Thread-safe; concurrent calls share a
+    /// write. Must not be called again after an error.
     base::Status advance(uint64_t to);
 
   private:
@@ -36,10 +36,10 @@ class SyncMark {
 
     const int file_;
     const std::string path_;
-    std::atomic<uint64_t> synced_ = 0;  // what the next write is to tell
+    std::atomic<uint64_t> synced_ = 0;  // the number for the next write
     std::mutex writing_;
     uint64_t number_ = 0;
-    int next_place_ = 0;
+    int next_slot_ = 0;
 };
 
 }  // namespace storage

@@ -21,9 +21,9 @@ class SyncMarkTest : public testing::Test {
         EXPECT_TRUE(mark.ok()) << mark.status();
         return *std::move(mark);
     }
-    void damage(int place) {
+    void damage(int slot) {
         std::fstream file(directory_ + "/SYNCED", std::ios::in | std::ios::out | std::ios::binary);
-        file.seekp(place * 4096 + 3);
+        file.seekp(slot * 4096 + 3);
         file.put('x');
     }
 
@@ -37,7 +37,7 @@ TEST_F(SyncMarkTest, KeepsTheHighestNumber) {
     EXPECT_EQ(open()->number(), 300u);
 }
 
-TEST_F(SyncMarkTest, AWriteThatWasTornLeavesTheNumberBefore) {
+TEST_F(SyncMarkTest, ATornWriteLeavesThePreviousNumber) {
     const auto mark = open();
     for (uint64_t number = 1; number <= 4; ++number) ASSERT_TRUE(mark->advance(number).ok());
     damage(1);
@@ -50,7 +50,7 @@ TEST_F(SyncMarkTest, AWriteThatWasTornLeavesTheNumberBefore) {
     EXPECT_EQ(open()->number(), 0u) << "nothing is known";
 }
 
-TEST_F(SyncMarkTest, TakesNumbersFromSeveralThreads) {
+TEST_F(SyncMarkTest, AdvancesFromSeveralThreads) {
     const auto mark = open();
     std::vector<std::thread> threads;
     for (uint64_t t = 0; t < 4; ++t)

@@ -9,7 +9,7 @@
 
 namespace storage::cleaner {
 
-int mutant = 0;  // the one that is on; 0: none
+int mutant = 0;  // the active one; 0: none
 
 namespace {
 
