@@ -10,7 +10,7 @@
 namespace lab {
 namespace {
 
-// The layouts are those of docs/storage-format.md, written out here because any producer can.
+// The layouts are those of docs/storage-format.md, spelled out here as any producer could do.
 
 /// Repeated, these bytes are overlapping frames: 0x16d is both the size of the entries (bytes 56
 /// to 59) and the CRC-32C of the frame. The last three bytes were solved for that.
@@ -37,7 +37,7 @@ base::Bytes record_batch() {
     return std::move(builder).build();
 }
 
-/// Of an empty segment.
+/// The index head of an empty segment.
 base::Bytes index_head() {
     base::Bytes out(72);
     std::ranges::copy(base::as_bytes("MIDX"), out.begin());

@@ -5,7 +5,7 @@
 namespace lab {
 namespace {
 
-/// Of one in a transaction the commit decides.
+/// The outcome of a value in a transaction is that of its commit.
 Outcome outcome_of(const Trace& trace, Value value, const Sent& sent) {
     if (!trace.processes[value.producer].transactional || sent.outcome == Outcome::fail)
         return sent.outcome;
@@ -57,8 +57,8 @@ void KeyChecks::judge(Trace& trace, uint32_t partition, uint64_t key, const Hist
         const Value value = value_of(history.read);
         const Sent* const sent = trace.find(value);
         const Outcome outcome = sent == nullptr ? Outcome::fail : outcome_of(trace, value, *sent);
-        if (outcome == Outcome::fail) return;  // wrong by itself, and told as such
-        // What was in doubt may have come after the last that was acknowledged, but not before.
+        if (outcome == Outcome::fail) return;  // an anomaly in itself, reported elsewhere
+        // A value in doubt may follow the last acknowledged one, but must not precede it.
         const bool later = model.last_at < 0 || history.read_at > model.last_at;
         if (later && is_in_doubt(outcome)) return;
     }

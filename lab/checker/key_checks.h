@@ -8,14 +8,13 @@
 
 namespace lab {
 
-/// What a compacted partition promises: of each key its last value is there, and a key that was
-/// deleted has none. Each key has one writer, so its values come in the order in which they were
-/// sent.
+/// Checks the promises of a compacted partition: each key has its last value, and a deleted key has
+/// none. Each key has one writer, so its values arrive in the order in which they were sent.
 class KeyChecks {
   public:
-    /// send (invoke) and drain. Others, and those of other partitions, are none of its business.
+    /// Handles send (invoke) and drain events of compacted partitions, and ignores all others.
     void take(const Trace&, const Event&);
-    /// After judge(): what became of each value is known.
+    /// Call this after judge(Trace&), when the outcome of each value is known.
     void judge(Trace&) const;
 
   private:
@@ -25,14 +24,14 @@ class KeyChecks {
     };
     struct History {
         std::vector<Change> changes;
-        // What the last reader got last.
+        // The last message that the final reader received.
         base::Offset read_at = -1;
         Key read = 0;
     };
-    /// What was acknowledged last, and what else may have come after it.
+    /// The last acknowledged change, and whether the key may have no value.
     struct Model {
         const Change* last = nullptr;
-        base::Offset last_at = -1;  // -1: not told
+        base::Offset last_at = -1;  // -1: unknown
         bool may_be_deleted = false;
     };
 

@@ -7,13 +7,13 @@
 namespace lab {
 namespace {
 
-/// Records stay hidden from committed readers there, though every producer has come to an end.
+/// Whether records stay hidden from read_committed consumers although every producer has finished.
 bool hangs(const PartitionTrace& partition) {
     return partition.transactional && partition.drained_until >= 0 &&
            partition.proven > partition.drained_until;
 }
 
-/// Whether the last reader could have got it, and it was not to go.
+/// Whether the final reader could have received the value, and it was not due for removal.
 bool can_be_seen(const Trace& trace, const Sent& sent) {
     const PartitionTrace& partition = trace.partitions[sent.partition];
     return partition.drained_from >= 0 && !partition.compacted && !hangs(partition) &&

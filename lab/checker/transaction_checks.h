@@ -7,20 +7,20 @@
 
 namespace lab {
 
-/// The rules about transactions. All readers of a history read committed records only, so of a
-/// transaction they get everything, or nothing.
+/// Checks transactions. All readers of a history read committed records only, so they must see
+/// either all of a transaction or none of it.
 class TransactionChecks {
   public:
-    /// commit_values. kDataLoss: of values that can't be committed together.
+    /// Handles a commit_values event. kDataLoss: its values can't be committed together.
     base::Status take(Trace&, const Event&);
-    /// After judge(): what was drained is known.
+    /// Call this after judge(Trace&), when the drained values are known.
     void judge(Trace&) const;
 
     uint64_t committed() const { return committed_; }
     uint64_t in_doubt() const { return transactions_.size() - committed_; }
 
   private:
-    /// What a process wanted to commit, by the counters of its values.
+    /// The values that a process tried to commit, as a range of counters.
     struct Transaction {
         uint32_t process = 0;
         uint64_t first = 0;

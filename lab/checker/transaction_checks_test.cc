@@ -7,8 +7,8 @@
 namespace lab {
 namespace {
 
-/// A transactional producer (0), a writer of keys (1), the last reader (2), a partition (0) and a
-/// compacted one (1).
+/// Processes: a transactional producer (0), a key writer (1) and the final reader (2). Partitions:
+/// a plain one (0) and a compacted one (1).
 class TransactionChecksTest : public testing::Test {
   protected:
     TransactionChecksTest() {
@@ -21,7 +21,7 @@ class TransactionChecksTest : public testing::Test {
     }
     void add(const Event& e) { ASSERT_TRUE(checker_.add(e).ok()); }
 
-    /// Two values, acknowledged at offsets 0 and 1, that are to be committed.
+    /// Sends two values, acknowledged at offsets 0 and 1, and commits them with that outcome.
     void commit_two(Phase outcome) {
         for (const uint64_t counter : {0U, 1U})
             for (const Phase phase : {Phase::invoke, Phase::ok})
@@ -41,7 +41,7 @@ class TransactionChecksTest : public testing::Test {
         }
         add({.op = Op::drained, .process = 2, .partition = partition, .offset = 0, .until = until});
     }
-    /// The next value of key 7, or its deletion.
+    /// Writes the next value of key 7, or deletes the key.
     void write(Phase outcome, base::Offset offset, uint8_t flags = 0) {
         for (const Phase phase : {Phase::invoke, outcome})
             add({.op = Op::send,

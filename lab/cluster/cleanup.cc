@@ -11,7 +11,7 @@
 namespace cli::trial {
 namespace {
 
-/// kAborted: it has members.
+/// Returns kAborted if the group has members.
 base::Status look_for_members(KafkaClient& client, const std::string& group) {
     kafka::DescribeGroupsRequest request;
     request.groups.push_back(group);
@@ -29,7 +29,7 @@ base::Status look_for_members(KafkaClient& client, const std::string& group) {
 
 void remove_traces(const Traces& traces, const Common& clients,
                    base::Function<void(const std::string& line)> tell) {
-    // A member whose last request was lost counts until its session ends, after 45 s.
+    // A member whose last request was lost stays in the group until its session expires after 45 s.
     constexpr std::chrono::seconds patience{60};
     auto client = KafkaClient::connect(clients, std::chrono::steady_clock::now() + patience);
     const auto remove = [&](const std::string& what, auto ask) {

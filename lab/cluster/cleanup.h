@@ -6,13 +6,14 @@
 
 namespace cli::trial {
 
-/// What the lab makes in a cluster of others.
+/// The resources that the lab creates in an external cluster.
 struct Traces {
     std::string topic;
     std::string group;  // empty: none yet
 };
 
-/// Deletes them, the group as soon as it has no members; `tell` hears of what stays there.
+/// Deletes the topic, and the group once it has no members. `warn` receives a line for each one
+/// that remains.
 void remove_traces(const Traces&, const Common& clients,
                    base::Function<void(const std::string& line)> tell);
 

@@ -21,7 +21,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-/// A broker whose group has a member until somebody has looked at it twice.
+/// A broker whose group has a member in the first two DescribeGroups responses.
 class TracesTest : public testing::Test {
   protected:
     kafka::Encoded answer(const kafka::Request& request) {

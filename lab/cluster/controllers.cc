@@ -38,7 +38,8 @@ base::Result<KafkaClient> client_of_controller(KafkaClient& client, const Common
 }
 
 std::string unseen_of_controllers(KafkaClient& client) {
-    constexpr auto update_metadata = static_cast<kafka::ApiKey>(6);  // it went with ZooKeeper
+    // only brokers with ZooKeeper serve it
+    constexpr auto update_metadata = static_cast<kafka::ApiKey>(6);
     const auto broker = client.any();
     if (broker.ok() && (*broker)->serves(update_metadata))
         return "this cluster keeps its metadata in ZooKeeper, which the lab can't see: check that "

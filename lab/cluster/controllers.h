@@ -8,19 +8,19 @@
 
 namespace cli::trial {
 
-/// The node whose controller is active. Without a quorum, as with ZooKeeper, that is the broker
-/// which Metadata names; elsewhere it names any. kAborted: none is active now.
-/// kFailedPrecondition: nobody tells this user.
+/// Returns the node of the active controller. Without a quorum, as with ZooKeeper, that is the
+/// broker that Metadata names; with a quorum, Metadata names an arbitrary one. kAborted: no
+/// controller is active. kFailedPrecondition: the cluster does not reveal it to this user.
 base::Result<int32_t> active_controller(KafkaClient&);
 
-/// Whether a broker there is the active controller, which else can't be hit.
+/// Whether the active controller is also a broker. If not, faults can't target it.
 base::Result<bool> is_controlled_by_broker(const Common&);
 
-/// Its requests go to the active controller, or to a broker that forwards them: brokers with
-/// ZooKeeper forward none. Until the deadline of `client`, whose cluster it is.
+/// Returns a client whose requests reach the active controller, directly or through a broker that
+/// forwards them (brokers with ZooKeeper don't). It has the cluster and the deadline of `client`.
 base::Result<KafkaClient> client_of_controller(KafkaClient& client, const Common&);
 
-/// What nobody tells the lab of the controllers, and what to do about it; empty: all is told.
+/// A warning with advice if the lab can't observe the controllers; otherwise empty.
 std::string unseen_of_controllers(KafkaClient&);
 
 }  // namespace cli::trial

@@ -17,8 +17,8 @@ using kafka::ApiKey;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-/// Two brokers of Kafka 2.8 to 3.9 with ZooKeeper: they serve no DescribeQuorum, UpdateMetadata
-/// instead, and only the controller changes anything. It is the second one.
+/// Two brokers of Kafka 2.8 to 3.9 with ZooKeeper. They serve UpdateMetadata but not
+/// DescribeQuorum, and only the controller, which is the second one, accepts changes.
 class ZooKeeperTest : public testing::Test {
   protected:
     static constexpr int32_t controller = 2;

@@ -11,9 +11,9 @@ bool has(const std::vector<int32_t>& all, int32_t one) {
     return std::ranges::find(all, one) != all.end();
 }
 
-/// One of these brokers, as its leader or from its ISR.
+/// Whether the partition has lost one of these brokers, as its leader or from its ISR.
 bool has_lost(const std::vector<int32_t>& brokers, const Told& before, const Told& now) {
-    // Between two looks the leadership may have left it, and come back.
+    // Leadership may have moved away and back between two polls.
     const int32_t changes = now.leader == before.leader ? 2 : 1;
     if (now.epoch >= before.epoch + changes && has(brokers, before.leader)) return true;
     return std::ranges::any_of(

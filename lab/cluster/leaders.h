@@ -8,34 +8,34 @@
 
 namespace cli::trial {
 
-/// What a broker says of a partition.
+/// A partition's state as a broker reports it.
 struct Told {
     int32_t leader = -1;
-    int32_t epoch = -1;  // of the leader; -1: brokers of its kind don't tell
+    int32_t epoch = -1;  // the leader epoch; -1: the broker does not report it
     std::vector<int32_t> replicas;
-    std::vector<int32_t> in_sync;  // in order
+    std::vector<int32_t> in_sync;  // sorted
 
     bool operator==(const Told&) const = default;
 };
 
-/// What holds, by what brokers say who answer: the newest epoch, and the word of its leader, who
-/// knows first. Without any answer nobody leads.
+/// Picks the state with the newest epoch, preferring the leader's own report, as the leader learns
+/// of changes first. Without any report the partition has no leader.
 Told newest_of(const std::map<int32_t, const Told*>& by_broker);
 
 bool all_in_sync(const std::vector<Told>&);
 bool all_led(const std::vector<Told>&);
-/// Whether these brokers lead nothing and are in sync nowhere. Without a leader a partition keeps
-/// who was in sync last.
+/// Whether these brokers are in no ISR, and so lead nothing. Leaderless partitions are ignored, as
+/// they keep their last ISR.
 bool are_out(const std::vector<int32_t>& brokers, const std::vector<Told>&);
 /// Whether some partition has lost one of these brokers, as its leader or from its ISR.
 bool has_lost_any(const std::vector<int32_t>& brokers, const std::vector<Told>& before,
                   const std::vector<Told>& now);
-/// Whether some partition had lost one of them for a while, and all replicas are in sync again: who
-/// was ended was soon started again, by somebody else. `since`: what was told of each partition
-/// after `before`, in order.
+/// Whether some partition lost one of these brokers for a while, and all replicas are in sync
+/// again, as when a supervisor quickly restarts a killed broker. `since` has each partition's
+/// states after `before`, in order.
 bool have_come_back(const std::vector<int32_t>& brokers, const std::vector<Told>& before,
                     const std::vector<std::vector<Told>>& since);
-/// How many partitions each broker leads; those that lead none are in it if they have a replica.
+/// The number of partitions that each broker leads; 0 for a broker that only has follower replicas.
 std::map<int32_t, int> led_by_each(const std::vector<Told>&);
 /// Whether more than half of `all` are among `some`.
 bool is_majority(const std::vector<int32_t>& some, const std::vector<int32_t>& all);
@@ -43,15 +43,15 @@ bool is_majority(const std::vector<int32_t>& some, const std::vector<int32_t>& a
 /// Finds partitions that stay without a leader although a majority with their data runs.
 class LeaderlessTimer {
   public:
-    /// Far more than an election takes, as the machine may be busy.
+    /// Far longer than an election takes, as the machine may be busy.
     static constexpr int max_seconds = 30;
 
-    /// `sound`: those of `brokers` that run with their data and without a fault.
+    /// `healthy`: those of `brokers` that run with their data and without a fault.
     void observe(double now, const std::vector<Told>&, const std::vector<int32_t>& sound,
                  const std::vector<int32_t>& brokers);
-    /// For a time in which nothing is observed.
+    /// Call this before a period without observations.
     void reset() { since_.clear(); }
-    /// The first case; empty: there was none.
+    /// A description of the first such partition, or empty.
     const std::string& finding() const { return finding_; }
 
   private:

@@ -29,7 +29,7 @@ TEST(LeadersTest, ABrokerIsOutOnceItIsInSyncNowhere) {
     const Told second{.leader = 2, .epoch = 3, .replicas = three, .in_sync = three};
     EXPECT_TRUE(are_out({0}, {first}));
     EXPECT_FALSE(are_out({0}, {first, second}));
-    // The last one in sync stays in the list when it dies.
+    // The last in-sync replica stays in the ISR when it dies.
     const Told last{.leader = -1, .epoch = 6, .replicas = three, .in_sync = {0}};
     EXPECT_TRUE(are_out({0}, {last}));
 }

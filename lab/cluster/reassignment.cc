@@ -29,7 +29,7 @@ base::Result<Visit> visit_of(int32_t broker, const std::vector<int32_t>& all,
     for (const int32_t one : found->replicas)
         if (one != broker) out.away.push_back(one);
     out.back.insert(out.back.end(), out.away.begin(), out.away.end());
-    // The only replica goes to any other broker.
+    // A sole replica moves to any other broker.
     for (const int32_t one : all)
         if (out.away.empty() && one != broker) out.away.push_back(one);
     if (out.away.empty()) return base::precondition("there is no other broker for its partition");
@@ -50,7 +50,7 @@ base::Status Reassignment::elect_preferred(size_t partition) const {
     });
 }
 
-/// Until it is done, as another one may become active meanwhile.
+/// Retries until it succeeds, as another controller may become active meanwhile.
 base::Status Reassignment::ask_controller(base::Function<base::Status(KafkaClient&)> ask) const {
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(clients_));
     return client.retry([&]() -> base::Status {

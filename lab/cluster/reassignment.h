@@ -13,19 +13,19 @@
 
 namespace cli::trial {
 
-/// How a partition leaves a broker, and comes back to be led there.
+/// A plan that moves a partition off a broker, and then back with that broker as its leader.
 struct Visit {
     size_t partition = 0;
-    std::vector<int32_t> away, back;  // its replicas then, the preferred leader first
+    std::vector<int32_t> away, back;  // the replicas after each move, the preferred leader first
 };
-/// Of a partition that the broker leads, or else has a replica of. kFailedPrecondition: there is
-/// none, or no other broker.
+/// Picks a partition that the broker leads, or else one that it has a replica of.
+/// kFailedPrecondition: there is no such partition, or no other broker.
 base::Result<Visit> visit_of(int32_t broker, const std::vector<int32_t>& all,
                              const std::vector<Told>& partitions);
-/// Whether these are its replicas, and in sync.
+/// Whether the partition has exactly these replicas, all in sync.
 bool lies_on(const Told&, std::vector<int32_t> replicas);
 
-/// Asks for partitions of one topic to be moved, and led by their preferred replica.
+/// Requests reassignments and preferred leader elections for the partitions of one topic.
 class Reassignment {
   public:
     Reassignment(const Common& clients, std::string topic)

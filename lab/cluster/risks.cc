@@ -8,7 +8,8 @@
 namespace cli::trial {
 namespace {
 
-/// Topics with a partition that is so, by its number of replicas; "..." for all but the first few.
+/// Lists the topics with a partition whose replica count matches; "..." replaces all but the first
+/// few.
 template <class Condition>
 std::string topics_where(const kafka::MetadataResponse& metadata, Condition is_so) {
     constexpr size_t most = 5;

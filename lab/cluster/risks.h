@@ -7,11 +7,12 @@
 
 namespace cli::trial {
 
-/// What the topics of others suffer while one broker is out, though all is well now: a line each,
-/// with the first few topics that are concerned.
+/// Describes how the cluster's healthy topics would suffer while one broker is down: one line per
+/// risk, with the first few topics affected.
 std::vector<std::string> risks_of(const kafka::MetadataResponse&, const MinIsr&);
 
-/// The same of all topics there, and what the lab can't see of the cluster.
+/// The same with min.insync.replicas read from the cluster, plus warnings about what the lab can't
+/// observe.
 std::vector<std::string> risks_of(KafkaClient&, const kafka::MetadataResponse&);
 
 }  // namespace cli::trial

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::chrono::milliseconds between_questions{100};
 constexpr std::chrono::seconds answer_patience{2};
-/// What was said longer ago counts no more.
+/// Older responses are ignored.
 constexpr int64_t fresh_ns = 3'000'000'000;
 
 Told told_of(const kafka::MetadataResponse::MetadataResponsePartition& p) {
@@ -82,7 +82,7 @@ void Watch::compare() {
         Told told = newest_of(by_broker);
         std::vector<Change>& before = changes_[i];
         if (!before.empty() && told.epoch < before.back().told.epoch) {
-            if (!by_broker.empty()) continue;  // they have only just begun, and know it from before
+            if (!by_broker.empty()) continue;  // brokers that have just started have stale metadata
             told = before.back().told;
             told.leader = -1;
         }

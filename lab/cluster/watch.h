@@ -13,53 +13,54 @@
 
 namespace cli::trial {
 
-/// Asks every broker for its Metadata several times a second, each in a thread of its own: one that
-/// hangs does not hide what the others say. Any cluster that speaks Kafka's protocol will do.
+/// Polls every broker for Metadata several times a second. Each has its own thread, so a broker
+/// that hangs does not hide the others' responses. It works with any cluster that speaks Kafka's
+/// protocol.
 class Watch {
   public:
     using Broker = kafka::MetadataResponse::MetadataResponseBroker;
 
-    /// `brokers`, and the topic with so many partitions.
+    /// Watches `topic`, which has `partitions` partitions, on all `brokers`.
     Watch(const Access&, const std::vector<Broker>& brokers, const std::string& topic,
           size_t partitions);
     ~Watch();
     Watch(const Watch&) = delete;
 
-    /// Of each partition, as of now.
+    /// The current state of each partition.
     std::vector<Told> now() const;
 
     struct Change {
-        int64_t at_ns = 0;  // of the monotonic clock
+        int64_t at_ns = 0;  // on the monotonic clock
         Told told;
     };
-    /// Of each partition, in order.
+    /// Each partition's changes, in order.
     std::vector<std::vector<Change>> changes() const;
-    /// What was told of each partition after that moment, in order.
+    /// Each partition's states after `at_ns`, in order.
     std::vector<std::vector<Told>> since(int64_t at_ns) const;
-    /// When the first partition was told to have lost one of these brokers after that moment, if
-    /// any was; `before`: how the partitions were then.
+    /// The first time after `after_ns` at which a partition had lost one of these brokers, if any.
+    /// `before` has the partitions' states at `after_ns`.
     std::optional<int64_t> missed_at(const std::vector<int32_t>& brokers,
                                      const std::vector<Told>& before, int64_t after_ns) const;
-    /// From when on a broker has answered each time; nothing: it does not now, or has not yet after
-    /// the moment `also_after_ns`.
+    /// The time since which a broker has responded to every request. Returns nullopt if it is not
+    /// responding, or its last response is not later than `also_after_ns`.
     std::optional<int64_t> answers_since(int32_t broker, int64_t also_after_ns = 0) const;
 
   private:
     struct Answer {
-        int64_t since_ns = 0, at_ns = 0;  // the first one without a failure, and the last
+        int64_t since_ns = 0, at_ns = 0;  // the first response since a failure, and the latest
         std::vector<Told> partitions;
     };
 
     void ask(const Broker&);
     void take(int32_t broker, const kafka::MetadataResponse&);
     void forget(int32_t broker);
-    void compare();  // with the mutex
+    void compare();  // requires the mutex
 
     const Access access_;
     const std::string topic_;
     std::atomic<bool> end_{false};
-    mutable std::mutex mutex_;           // the threads share what follows
-    std::map<int32_t, Answer> answers_;  // of those brokers that answer
+    mutable std::mutex mutex_;           // guards the members below
+    std::map<int32_t, Answer> answers_;  // only of brokers that are responding
     std::vector<std::vector<Change>> changes_;
     std::vector<std::thread> threads_;
 };

@@ -36,7 +36,7 @@ Json json_of(const lab::Run& run) {
             {"verdict", lab::verdict_text(run.verdict)}};
 }
 
-/// Null: it is not known.
+/// Null if the value is unknown.
 Json json_of(const lab::Compared& one, double value) {
     if (value < 0) return nullptr;
     if (one.is_time) return value;

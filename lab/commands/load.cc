@@ -10,7 +10,7 @@
 namespace cli {
 namespace {
 
-/// A line of JSON, for programs that follow it.
+/// Prints a line of JSON, for programs that follow the progress.
 void tell_load(const load::Shared& seen, const char* phase) {
     std::printf(
         "{\"phase\": \"%s\", \"sent\": %lu, \"acknowledged\": %lu, \"refused\": %lu, "
@@ -31,8 +31,8 @@ struct LabLoad {
         Signals signals;
         auto starting =
             std::async(std::launch::async, [this] { return load::Load::start(options); });
-        // Until then nothing is lost by an end, for which librdkafka would have us wait.
-        constexpr int of_signals = 128;  // exit codes, as shells have them
+        // Exiting now loses nothing, whereas a clean shutdown would wait for librdkafka.
+        constexpr int of_signals = 128;  // plus the signal's number, as in shells
         while (starting.wait_for(std::chrono::milliseconds{0}) != std::future_status::ready)
             if (const auto signal = signals.wait(std::chrono::milliseconds{50}))
                 std::_Exit(of_signals + *signal);

@@ -29,7 +29,7 @@ std::string ready_names() {
     return out;
 }
 
-/// A file, or the name of a ready one.
+/// `name` is a file, or a built-in scenario.
 base::Result<lab::Scenario> read_scenario(const std::string& name) {
     for (const lab::ReadyScenario& ready : lab::ready_scenarios())
         if (ready.name == name) return lab::parse_scenario(name, ready.text);
@@ -42,7 +42,7 @@ base::Result<lab::Scenario> read_scenario(const std::string& name) {
     return scenario;
 }
 
-/// For a shell.
+/// Quotes a word for a shell.
 std::string quoted(const std::string& word) {
     constexpr std::string_view plain =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:,=@%+";
@@ -66,7 +66,7 @@ struct LabRun {
     std::string client = "librdkafka";
     std::string report;
 
-    /// A run says nothing of the cluster's promises if it could not be made.
+    /// A run that could not be carried out is inconclusive, so it exits with Exit::usage.
     base::Status run() const {
         const auto settings = this->settings();
         if (!settings.ok()) return with_exit_code(Exit::usage, settings.status());
@@ -79,7 +79,7 @@ struct LabRun {
     }
 
     base::Result<trial::Settings> settings() const {
-        constexpr uint32_t most = 1'000'000;  // short enough to be typed again
+        constexpr uint32_t most = 1'000'000;  // short enough to type
         trial::Settings settings{.minutes = minutes,
                                  .ends_on_time = !faults.empty() && minutes > 0,
                                  .seed = seed.value_or(std::random_device{}() % most)};
@@ -102,7 +102,7 @@ struct LabRun {
         RETURN_IF_ERROR(lab::prepare_report(directory));
         auto finished = trial::run(settings);
         std::error_code error;
-        if (!finished.ok()) fs::remove(directory, error);  // unless something is in it
+        if (!finished.ok()) fs::remove(directory, error);  // only if it is empty
         return finished;
     }
 
@@ -124,7 +124,7 @@ struct LabRun {
         return lab::parse_scenario("drawn", text);
     }
 
-    /// That repeats it.
+    /// The command line that repeats the run.
     std::string command(uint64_t drawn) const {
         std::string out = "moldau lab run";
         const auto add = [&](const std::string& option, const std::string& value) {
@@ -139,7 +139,7 @@ struct LabRun {
         if (client == native_client || client == python_client) add("--client", client);
         add("--on", on);
         add("--against", against);
-        // `<(…)` is there no more.
+        // A file such as `<(…)` won't exist next time.
         std::error_code error;
         const bool stays = fs::is_regular_file(common.command_config, error);
         add("--command-config",
@@ -147,7 +147,7 @@ struct LabRun {
         return out;
     }
 
-    /// The verdict counts also where there is no space for the report.
+    /// The verdict determines the exit code even if the report can't be written.
     base::Status tell(const trial::Finished& finished, const std::string& directory) const {
         const lab::Run& run = finished.run;
         base::Status written = lab::write_report(run, directory);

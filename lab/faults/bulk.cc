@@ -9,7 +9,7 @@
 namespace cli::trial {
 namespace {
 
-/// Small enough for the journal to take it.
+/// Small enough to go through the journal.
 constexpr size_t bulk_value_bytes = 100'000;
 
 struct Burst {
@@ -108,7 +108,7 @@ base::Status send_bulk(const Common& clients, const std::string& topic, uint64_t
 
 base::Status send_imitations(const Common& clients, const std::string& topic,
                              base::Function<bool()>& interrupted) {
-    // 80 MB for a journal of 64 MiB. Larger syncs than of one record would bypass it.
+    // 80 MB for a journal of 64 MiB. A sync of more than one record would bypass it.
     return send_burst(clients,
                       {.topic = topic, .partitions = 16, .records = 800, .max_in_flight = 8},
                       interrupted);

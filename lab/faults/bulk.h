@@ -8,10 +8,12 @@
 
 namespace cli::trial {
 
-/// Both send with acks=all to a new topic, check that every record is stored once, and delete the
-/// topic. kOutOfRange: a record was not acknowledged, or was stored twice. kCancelled: interrupted.
+/// Both functions produce with acks=all to a new topic, check that every record is stored once, and
+/// delete the topic. kOutOfRange: a record was not acknowledged, or was stored twice. kCancelled:
+/// interrupted.
 
-/// Sends so many bytes at once to one partition, from a librdkafka producer with its defaults.
+/// Sends `bytes` to one partition in a single burst, from a librdkafka producer with default
+/// settings.
 base::Status send_bulk(const Common& clients, const std::string& topic, uint64_t bytes,
                        base::Function<bool()>& interrupted);
 

@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 using Paths = std::vector<fs::path>;
 
-/// The entries of a folder that are `wanted`, in order. It may change meanwhile.
+/// The entries of a folder that match, sorted. The folder may change concurrently.
 template <class Predicate>
 Paths entries_in(const fs::path& folder, Predicate wanted) {
     Paths out;
@@ -38,14 +38,14 @@ Paths partitions_in(const std::string& data_path, const std::string& topic_id) {
     });
 }
 
-/// 0 also for what is no file.
+/// Returns 0 if the path is not a file.
 uint64_t size_of_file(const fs::path& path) {
     std::error_code error;
     const uint64_t size = fs::file_size(path, error);
     return error ? 0 : size;
 }
 
-/// Of each partition that has any, the segments that are not empty.
+/// The non-empty segments of each partition that has any.
 std::vector<Paths> segments_by_partition(const std::string& data_path,
                                          const std::string& topic_id) {
     std::vector<Paths> out;
@@ -96,8 +96,8 @@ base::Result<std::string> damage_tails(const std::vector<Paths>& partitions, boo
            " the newest segment of each partition";
 }
 
-/// Most of a journal is padding or no longer needed, so this aims at the start of one of the newest
-/// frames: blocks that name the same file as the first one, by their number.
+/// Most of a journal is padding or obsolete, so this targets the start of one of the newest frames.
+/// Those are the blocks that name the same file as the first block, ordered by frame number.
 base::Result<std::string> damage_newest_frame(const std::string& path, std::mt19937_64& random) {
     constexpr size_t newest = 100, frame_start_bytes = 256;
     ASSIGN_OR_RETURN(const std::string text, base::read_file(path));
@@ -121,7 +121,7 @@ base::Result<std::string> zero_file(const std::string& path) {
     return "zeroed " + path;
 }
 
-/// Those that hold data: not its lock, its identity, its options or its text log.
+/// The files that hold data, which excludes the store's lock, identity, options and text log.
 Paths store_files(const std::string& data_path) {
     return entries_in(data_path + "/store", [](const fs::path& path) {
         const std::string name = path.filename().string();
@@ -137,7 +137,7 @@ base::Result<std::string> damage_store(const std::string& data_path, std::mt1993
     return "flipped " + where;
 }
 
-/// Of the store, meta.properties, or an index of that partition.
+/// Removes a file of the store, meta.properties, or an index of that partition.
 base::Result<std::string> remove_other_file(const std::string& data_path, const Paths& segments,
                                             std::mt19937_64& random) {
     Paths files = store_files(data_path);
@@ -181,7 +181,7 @@ base::Result<std::string> damage_directory(lab::Damage damage, const std::string
         case Damage::flip_store:
             return damage_store(data_path, random);
         case Damage::remove_segment:
-            // That the newest is missing is the hardest to notice.
+            // A missing newest segment is the hardest to detect.
             return remove_one(random() % 2 == 0 ? segments.back()
                                                 : segments[random() % segments.size()]);
         case Damage::remove_file:

@@ -20,14 +20,14 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::minutes restart_patience{10};  // of a broker that reads its log
+constexpr std::chrono::minutes restart_patience{10};  // a broker may need to read its log
 constexpr std::chrono::minutes command_patience{2};
 
 std::string address(const Watch::Broker& broker) {
     return broker.host + ":" + std::to_string(broker.port);
 }
 
-/// Whether a broker serves clients once it is done; nothing: that does not show.
+/// Whether a broker serves clients after the action; nullopt if the action does not change that.
 std::optional<bool> serves_after(Deed deed) {
     switch (deed) {
         case Deed::start:
@@ -44,7 +44,7 @@ std::optional<bool> serves_after(Deed deed) {
     }
 }
 
-/// Words that stand for nothing would leave a command that means something else.
+/// Rejects placeholders without a value, which would change the meaning of the command.
 base::Status can_fill_in(const std::string& command, Deed deed, bool has_names) {
     const bool of_link = deed == Deed::cut || deed == Deed::join;
     const auto has = [&](const char* word) { return command.find(word) != std::string::npos; };
@@ -101,8 +101,8 @@ base::Status ForeignCluster::find_names() {
     return base::ok();
 }
 
-/// All topics count: they are somebody's. kFailedPrecondition: the cluster can't spare a broker
-/// now, and why.
+/// Returns the number of voters. All topics count, as they belong to the cluster's users.
+/// kFailedPrecondition, with the reason: the cluster can't spare a broker now.
 base::Result<size_t> ForeignCluster::voters_if_whole() const {
     constexpr std::chrono::seconds longest_answer{5};
     ASSIGN_OR_RETURN(KafkaClient client,
@@ -139,7 +139,7 @@ std::string ForeignCluster::text() const {
            (way_.platform ? ", run by " + way_.platform->text() : "");
 }
 
-/// Empty: people are asked to do it.
+/// Returns an empty command if the operator must perform the action.
 base::Result<std::string> ForeignCluster::command_for(Deed deed) const {
     const auto found = way_.commands.find(name_of(deed));
     if (found != way_.commands.end()) {
@@ -178,14 +178,14 @@ base::Status ForeignCluster::carry_out(const Act& act) {
     ASSIGN_OR_RETURN(const std::string how, command_for(act.deed));
     if (how.empty()) return ask_people(act);
     std::vector<Watch::Broker> meant = meant_by(act);
-    base::Status status;  // the first failure; the other brokers are not left as they are
+    base::Status status;  // the first failure; the remaining brokers are still processed
     std::erase_if(meant, [&](const Watch::Broker& broker) {
         const base::Status done = command(how, act, broker);
         status.Update(done);
         return !done.ok();
     });
-    // It may be back sooner than anybody looks, as a supervisor starts it again; but not after a
-    // stop. And one of several that start may need the others before it answers.
+    // A supervisor may restart a broker before the lab sees it down, except after a stop. Waiting
+    // comes last, as one of several starting brokers may need the others before it responds.
     const bool starts = serves_after(act.deed) == true;
     const bool stops = act.deed == Deed::stop && !is_sure(act.deed);
     if (starts || stops)
@@ -194,7 +194,7 @@ base::Status ForeignCluster::carry_out(const Act& act) {
     return status;
 }
 
-/// For what is not done yet. kFailedPrecondition: it is left to them.
+/// Prompts for the brokers that still need the action. kFailedPrecondition: it remains undone.
 base::Status ForeignCluster::ask_people(const Act& act) {
     std::vector<Watch::Broker> left = meant_by(act);
     const std::optional<bool> serves = serves_after(act.deed);
@@ -204,7 +204,7 @@ base::Status ForeignCluster::ask_people(const Act& act) {
         return left.empty();
     };
     if (are_all_so()) return base::ok();
-    // Without an effect, the end of it would never show.
+    // Without an observable effect, the lab could never detect completion.
     if (in_a_hurry_ || (!serves && !act.is_seen)) return base::precondition("it is left to people");
     Act rest = act;
     rest.brokers.clear();
@@ -221,13 +221,13 @@ base::Status ForeignCluster::ask_people(const Act& act) {
     return done;
 }
 
-/// Until a broker serves, or does so no more.
+/// How long a broker may take to start or stop serving.
 std::chrono::seconds ForeignCluster::patience(bool stops) const {
     constexpr std::chrono::seconds of_somebody_who_leaves{60};
     return in_a_hurry_ ? of_somebody_who_leaves : stops ? command_patience : restart_patience;
 }
 
-/// One of a link is run for each other end of it.
+/// A command for a link runs once for each peer.
 base::Status ForeignCluster::command(const std::string& text, const Act& act,
                                      const Watch::Broker& broker) {
     const auto run = [&](const std::string& other, const std::string& other_name,
@@ -250,8 +250,8 @@ base::Status ForeignCluster::command(const std::string& text, const Act& act,
     return base::ok();
 }
 
-/// Its output goes to that file, if there is one. A signal to the lab does not end it halfway.
-/// kFailedPrecondition, with what it printed: it failed, or takes too long.
+/// Redirects standard output to the file `output`, if given. A signal to the lab does not interrupt
+/// the command. kFailedPrecondition, with its output: it failed or timed out.
 base::Status ForeignCluster::shell(const std::string& line, const std::string& output) {
     local::Launch how{.arguments = {"/bin/sh", "-c", line}, .log_path = way_.log_path};
     how.dies_with_parent = true;
@@ -263,7 +263,7 @@ base::Status ForeignCluster::shell(const std::string& line, const std::string& o
     const auto before = std::filesystem::file_size(way_.log_path, none_yet);
     ASSIGN_OR_RETURN(const local::Process process, local::launch(how));
     if (!local::wait_until_gone(process, Clock::now() + command_patience)) {
-        ::kill(-process.pid, SIGTERM);  // it leads a group, in which are the programs that it calls
+        ::kill(-process.pid, SIGTERM);  // its process group includes the programs that it started
         return base::precondition("`" + line + "` takes longer than " +
                                   std::to_string(command_patience.count()) +
                                   " min\nNobody can answer its questions: ssh asks none with -o "
@@ -291,7 +291,7 @@ base::Status ForeignCluster::wait_until(bool serves, const Watch::Broker& broker
     return base::ok();
 }
 
-/// Whether it serves, or is silent. Who refuses the lab does neither.
+/// Whether the broker serves, or is unreachable. A broker that rejects the lab is neither.
 bool ForeignCluster::is_so(bool serves, const Watch::Broker& broker) const {
     const base::Status reached = reach(broker);
     return serves ? reached.ok()

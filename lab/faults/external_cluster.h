@@ -13,20 +13,22 @@
 
 namespace cli::trial {
 
-/// A cluster that somebody else started. Commands of the scenario or of the platform do what is to
-/// be done to it; where there is none, people are asked to, and the lab goes on when it sees that
-/// they did, or hears it from them.
+/// A cluster that the lab did not start. Faults are injected by commands of the scenario or of the
+/// platform. If an action has no command, the lab prompts the operator, and continues once it
+/// observes the effect or the operator confirms it.
 class ForeignCluster : public Target {
   public:
     struct Way {
         Common clients;
-        std::optional<Platform> platform;                          // that runs it, if that is known
+        // that runs the cluster, if known
+        std::optional<Platform> platform;
         std::map<std::string, std::string, std::less<>> commands;  // by name_of(Deed)
-        std::string log_path;                                      // where commands print to
+        // receives the output of commands
+        std::string log_path;
         Talk talk;
     };
-    /// kUnavailable: nobody answers there. kFailedPrecondition: something is amiss there already,
-    /// and one fault more might take partitions of others out of service. kCancelled: interrupted.
+    /// kUnavailable: the cluster is unreachable. kFailedPrecondition: it is already degraded, so
+    /// another fault might take its users' partitions offline. kCancelled: interrupted.
     static base::Result<std::unique_ptr<ForeignCluster>> find(Way way);
 
     std::string text() const override;
@@ -62,10 +64,11 @@ class ForeignCluster : public Target {
     const std::vector<Watch::Broker> brokers_;
     Platform::Names names_;
     bool in_a_hurry_ = false;
-    std::string given_up_;  // what people did not do: they are not asked for it once more
-    size_t voters_ = 0;     // controllers, while all is well; 0: brokers don't tell
-    std::chrono::steady_clock::time_point next_look_;  // at all topics, which may be many
-    std::string unsettled_;                            // as of the last look
+    std::string given_up_;  // a step that the operator gave up; it is not prompted for again
+    size_t voters_ = 0;     // controllers in the healthy cluster; 0: unknown
+    // a check reads all topics, which may be many
+    std::chrono::steady_clock::time_point next_look_;
+    std::string unsettled_;                            // as of the last check
 };
 
 }  // namespace cli::trial

@@ -6,20 +6,20 @@
 
 namespace cli::trial {
 
-/// What a fault of a scenario does to brokers.
+/// The action that a scenario's fault performs, and its description.
 struct Meaning {
     Deed deed;
     const char* done;  // as in "killed broker 2"
 };
 Meaning meaning_of(lab::Verb);
 
-/// What takes it back; nothing: the cluster gets over it by itself.
+/// The request that undoes this one, or nullopt if the cluster recovers without help.
 std::optional<Act> opposite(Act);
 
-/// Whether the others must have all that was acknowledged before it is done.
+/// Whether the other replicas must have all acknowledged records before the fault is injected.
 bool needs_replicas(lab::Verb);
 
-/// Whether a broker may lack acknowledged records after it.
+/// Whether a broker may lack acknowledged records after the action.
 bool harms_data(Deed);
 
 }  // namespace cli::trial

@@ -17,7 +17,7 @@ namespace {
 
 constexpr size_t piece_bytes = size_t{256} << 10;
 
-/// A whole frame, for a topic that is there.
+/// A complete frame for an existing topic.
 base::Bytes large_request(const std::string& topic, size_t bytes) {
     const base::Bytes zeros(bytes);
     kafka::ProduceRequest request;
@@ -30,7 +30,7 @@ base::Bytes large_request(const std::string& topic, size_t bytes) {
     return kafka::encode_request(1, "moldau-lab", request, newest_by_name).bytes;
 }
 
-/// Slowly, so that all grow side by side.
+/// Sends slowly, so that all requests grow concurrently.
 base::Status send_rest(Socket& socket, base::View rest, Deadline deadline) {
     constexpr std::chrono::milliseconds between_pieces{10};
     while (!rest.empty()) {

@@ -8,12 +8,12 @@
 
 namespace cli::trial {
 
-/// queued.max.request.bytes of brokers that get large requests.
+/// queued.max.request.bytes of brokers that receive large requests.
 inline constexpr size_t request_memory_bytes = size_t{64} << 20;
 
-/// Sends large produce requests to one broker side by side, in sum twice of that memory: all have
-/// begun before any is whole. Each must be answered. What they bring is no batch, so that nothing
-/// is written. kInternal: not all were.
+/// Sends concurrent large produce requests to one broker, twice `request_memory_bytes` in total.
+/// All of them start before any is complete. They hold no valid batch, so nothing is written.
+/// kInternal: a request got no response.
 base::Status send_large_requests(const Endpoint& to, const Access& access,
                                  const std::string& topic);
 

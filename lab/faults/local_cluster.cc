@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
-// Nothing here takes as long, even on a busy machine.
+// Far longer than needed, even on a busy machine.
 constexpr std::chrono::seconds start_patience{120};
 constexpr std::chrono::seconds stop_patience{100};
 
@@ -31,7 +31,7 @@ std::string rack_of(int32_t broker) {
     return {static_cast<char>('a' + broker % zones)};
 }
 
-/// Whether a broker may end because of it, at once or later.
+/// Whether the action may make a broker exit, immediately or later.
 bool may_end(Deed deed) {
     switch (deed) {
         case Deed::stop:
@@ -112,9 +112,9 @@ load::GrpcAccess LocalCluster::grpc() const {
     return out;
 }
 
-/// Below those that the kernel gives to connections, also with 10,000 added for controllers, and
-/// apart from those of the tests, whose brokers may be down for the moment. Where to begin differs
-/// from run to run, so that two may start at once.
+/// The ports lie below the kernel's ephemeral range, even with 10,000 added for controllers. They
+/// also avoid the ports of the tests, whose brokers may be down temporarily. The first port is
+/// random, so that two runs can start concurrently.
 base::Status LocalCluster::choose_ports() {
     constexpr uint16_t first = 13'000, last = 20'900;
     std::mt19937 random(std::random_device{}());
@@ -232,7 +232,7 @@ base::Status LocalCluster::start(const std::vector<int32_t>& brokers) {
     return base::ok();
 }
 
-/// In order, or it is a failure.
+/// Fails unless all brokers shut down cleanly.
 base::Status LocalCluster::stop(const std::vector<int32_t>& brokers) const {
     std::vector<local::BrokerFolder> folders;
     for (const int32_t id : brokers) folders.push_back(member(id).folder);
@@ -255,15 +255,15 @@ base::Status LocalCluster::lose_disks(const std::vector<int32_t>& brokers) {
     return base::ok();
 }
 
-/// All of them at once, as far as that can be.
+/// Kills the brokers as simultaneously as possible.
 base::Status LocalCluster::kill(const std::vector<int32_t>& brokers) {
     std::vector<local::Process> ending;
     for (const int32_t id : brokers)
         if (const auto process = member(id).folder.process()) {
-            local::send_signal(*process, SIGKILL).IgnoreError();  // it may have ended just now
+            local::send_signal(*process, SIGKILL).IgnoreError();  // it may have just exited
             ending.push_back(*process);
         }
-    // Its threads of the lowest priority must run to exit, which takes long on a busy machine.
+    // Even its lowest-priority threads must run before it exits, which is slow on a busy machine.
     for (const local::Process& one : ending)
         if (!local::wait_until_gone(one, steady_clock::now() + stop_patience))
             return base::internal("process " + std::to_string(one.pid) + " can't be killed");
@@ -329,7 +329,7 @@ base::Status LocalCluster::spoil(const Act& act) {
     return base::ok();
 }
 
-/// A directory in which a sync failed is not used any further, until a new start.
+/// After a failed sync a broker does not use the directory again until it restarts.
 base::Status LocalCluster::free_disks(const std::vector<int32_t>& brokers) {
     for (const int32_t id : brokers) {
         const auto fault = base::read_file(fault_file(id));
@@ -342,7 +342,8 @@ base::Status LocalCluster::free_disks(const std::vector<int32_t>& brokers) {
     return base::ok();
 }
 
-/// `seconds`: how long before syncs take longer than that, so that much is lost.
+/// For the last `seconds` before the loss, syncs take twice that long, so that much data is
+/// unsynced.
 base::Status LocalCluster::lose_power(const Act& act) {
     if (act.seconds > 0) {
         RETURN_IF_ERROR(spoil({Deed::slow_disk, act.brokers, {}, act.seconds * 2}));
@@ -361,7 +362,7 @@ base::Status LocalCluster::carry_out(const Act& act) {
     if (setup_.damages_disks && topic_id_.empty() && !act.topic.empty())
         RETURN_IF_ERROR(find_topic_id(act.topic));
     for (const int32_t id : act.brokers) {
-        refusals_.erase(id);  // what is done now is to last
+        refusals_.erase(id);  // the supervisor must not undo this action
         if (may_end(act.deed)) may_end_.insert(id);
         if (act.deed == Deed::launch) may_end_.erase(id);
     }

@@ -19,21 +19,21 @@
 
 namespace cli::trial {
 
-/// Brokers that the lab starts for itself, as processes of this machine. They end with it, also if
-/// it is killed.
+/// Brokers that the lab starts as processes on this machine. They exit with the lab, even if it is
+/// killed.
 class LocalCluster : public Target {
   public:
     struct Setup {
         int brokers = 3;
-        /// Each runs with a library that can spoil its disk, or move its clock; otherwise nothing
-        /// can.
+        /// Whether to preload the shims that disk and clock faults require.
         bool disk_faults = false, clock_faults = false;
-        bool damages_disks = false;        // Deed::damage_disk will come
+        bool damages_disks = false;        // the scenario uses FaultAction::damage_disk
         bool secure = false;               // clients log in, over TLS
         std::vector<std::string> options;  // key=value
-        uint64_t seed = 0;                 // of what is left to chance
+        uint64_t seed = 0;                 // for random choices
     };
-    /// In an empty folder, on ports that are free. `interrupted` is asked during every wait.
+    /// Starts the brokers in an empty folder, on free ports. `interrupted` is polled during every
+    /// wait.
     static base::Result<std::unique_ptr<LocalCluster>> start(const std::string& path,
                                                              const Setup& setup,
                                                              base::Function<bool()> interrupted);
@@ -58,13 +58,13 @@ class LocalCluster : public Target {
     base::Status start_all();
     base::Status choose_ports();
     base::Result<std::vector<std::string>> environment(int32_t broker) const;
-    /// Those that don't run; does not wait until they serve.
+    /// Launches those that are not running, without waiting until they serve.
     base::Status launch(const std::vector<int32_t>& brokers);
     base::Status start(const std::vector<int32_t>& brokers);
     base::Status stop(const std::vector<int32_t>& brokers) const;
     base::Status kill(const std::vector<int32_t>& brokers);
     base::Status lose_disks(const std::vector<int32_t>& brokers);
-    /// Collects those that have ended.
+    /// Collects the exit statuses of child processes.
     void reap();
     base::Status spoil(const Act&);
     base::Status free_disks(const std::vector<int32_t>& brokers);
@@ -92,7 +92,7 @@ class LocalCluster : public Target {
     base::Result<std::string> restore(int32_t broker) const;
     base::Status find_topic_id(const std::string& topic);
     base::Status damage_disks(const Act&);
-    /// Whether it has ended, and said why, since its disk was damaged or restored.
+    /// Whether the broker has exited with an error message since its disk was damaged or restored.
     bool has_refused_damage(int32_t broker) const;
 
     local::Member& member(int32_t broker) { return members_[static_cast<size_t>(broker)]; }
@@ -108,23 +108,24 @@ class LocalCluster : public Target {
     Setup setup_;
     base::Function<bool()> interrupted_;
     std::vector<local::Member> members_;         // by id
-    std::map<int32_t, uint64_t> faults_before_;  // of disks that are spoiled now, as noted
-    std::map<int32_t, size_t> repairs_before_;   // of logs that were damaged, as brokers told
-    std::map<int32_t, int> refusals_;  // of probes in a row, by brokers that are supervised now
-    std::set<int32_t> may_end_;        // by what was done to them, until they have started again
-    std::map<int32_t, local::Started> launched_;  // as they were started last
+    std::map<int32_t, uint64_t> faults_before_;  // the shim's fault count when a disk fault began
+    // repairs that a broker had logged before the damage
+    std::map<int32_t, size_t> repairs_before_;
+    std::map<int32_t, int> refusals_;  // consecutive failed probes of supervised brokers
+    std::set<int32_t> may_end_;        // brokers that a fault may terminate, until they restart
+    std::map<int32_t, local::Started> launched_;  // the latest launch of each broker
     std::set<int32_t> unready_;                   // launched, and not yet seen to serve
-    std::set<int32_t> damaged_;                   // or restored, until all is well again
+    std::set<int32_t> damaged_;                   // or restored, until the cluster has recovered
     std::map<int32_t, Silence> silences_;
     std::string topic_id_;          // of the topic whose segments are damaged
-    int bursts_ = 0;                // each has a topic of its own
-    std::map<pid_t, int> endings_;  // as waitpid() has them
+    int bursts_ = 0;                // each uses a new topic
+    std::map<pid_t, int> endings_;  // from waitpid()
     std::mt19937_64 random_;
     Common clients_;
 };
 
-/// What is preloaded into a broker to spoil its "disk" or "clock": beside this program, as it was
-/// built, or where it is installed. kNotFound: it is not there.
+/// Finds the "disk" or "clock" shim: next to this program in a build tree, or else in the
+/// installation. Returns kNotFound if it is in neither place.
 base::Result<std::string> find_shim(const std::string& of);
 
 }  // namespace cli::trial

@@ -1,4 +1,4 @@
-// What else LocalCluster can do to its brokers: damage, and what they must make of it.
+// LocalCluster's faults of data, network and load, and the recovery from them.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -27,10 +27,10 @@ using std::chrono::steady_clock;
 constexpr std::chrono::seconds damage_patience{60};
 constexpr std::chrono::milliseconds between_tries{100};
 
-/// What brokers log once a damaged segment is whole again.
+/// Brokers log this once they have repaired a damaged segment.
 constexpr std::string_view repaired = "repaired offsets";
 
-/// What a supervisor asks: GET /livez.
+/// A supervisor's liveness probe: GET /livez.
 bool is_alive(const Endpoint& http) {
     constexpr std::chrono::seconds longest_answer{5};
     constexpr std::string_view question = "GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -86,8 +86,8 @@ base::Status LocalCluster::damage_log(int32_t broker, const std::string& topic) 
     return flip_bit(found[random_() % found.size()], random_).status();
 }
 
-/// It stops in order, and must not forget what it had promised: it refuses to start. Then it gets a
-/// blank disk.
+/// The broker shuts down cleanly. After the damage it must refuse to start rather than forget its
+/// promises. It then gets a blank disk.
 base::Status LocalCluster::damage_metadata(int32_t broker) {
     RETURN_IF_ERROR(stop({broker}));
     ASSIGN_OR_RETURN(const std::string log, newest_metadata_log(member(broker).folder.data_path()));
@@ -109,7 +109,7 @@ base::Status LocalCluster::fill_metadata(const Act& act) {
     return met;
 }
 
-/// Something must change before anybody finds no space for it.
+/// A broker notices the full disk only when the metadata changes.
 base::Status LocalCluster::change_metadata_until_met(const Act& act) {
     const auto until = steady_clock::now() + damage_patience;
     const auto met = [&](int32_t broker) { return has_met(act.deed, broker).value_or(true); };
@@ -119,7 +119,7 @@ base::Status LocalCluster::change_metadata_until_met(const Act& act) {
             return base::precondition("no write of metadata found the disk full");
         constexpr std::chrono::seconds longest_change{2};
         auto client = KafkaClient::connect(clients_, steady_clock::now() + longest_change);
-        // Whoever has no space may also be the one that is asked.
+        // The request may go to the broker whose disk is full.
         if (client.ok())
             alter_configs(*client,
                           {{.what = ConfigOf::topic,
@@ -176,8 +176,8 @@ base::Status LocalCluster::send_burst(const Act& act) {
                                  " times");
 }
 
-/// By what each broker says, and of all topics, internal ones too. A node that lost its disk may be
-/// in sync everywhere, and not vote yet: the others can spare none then.
+/// Checks every broker's view of all topics, including internal ones. A node that lost its disk may
+/// be in sync everywhere but not vote yet, and then the cluster can't spare another node.
 bool LocalCluster::is_whole() const {
     constexpr std::chrono::seconds longest_answer{2};
     const auto access = read_access(clients_.command_config);
@@ -191,8 +191,8 @@ bool LocalCluster::is_whole() const {
     return members_.size() == 1 || (best->quorum && best->quorum->voters.size() == members_.size());
 }
 
-/// As systemd or a kubelet does it: a process that has ended is started again, and one that says
-/// that it is not alive, three times in a row, is killed first.
+/// Acts like systemd or a kubelet: restarts a process that has exited, and kills one that fails
+/// three consecutive liveness probes.
 base::Status LocalCluster::supervise(int32_t broker) {
     constexpr int most_refusals = 3;
     constexpr std::chrono::seconds between_probes{1};

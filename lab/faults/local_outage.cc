@@ -1,4 +1,4 @@
-// What LocalCluster does to brokers while they are down, and how it brings them back.
+// LocalCluster's faults for brokers that are down, and how it brings those back.
 #include <algorithm>
 #include <chrono>
 #include <csignal>
@@ -64,7 +64,7 @@ base::Result<std::string> LocalCluster::restore(int32_t broker) const {
     return "its data directory is the old copy";
 }
 
-/// Nobody can be asked for it once all brokers are down.
+/// Must be called early, as there is no broker to query once all are down.
 base::Status LocalCluster::find_topic_id(const std::string& topic) {
     constexpr std::chrono::seconds timeout{60};
     ASSIGN_OR_RETURN(KafkaClient client,

@@ -10,7 +10,7 @@ namespace {
 
 constexpr char done_key = 'd', give_up_key = 'g';
 
-/// Single keys of a terminal, which does not show them meanwhile.
+/// Reads single keys from a terminal, with echo turned off.
 class Keyboard {
   public:
     explicit Keyboard(int terminal) : terminal_(terminal) {
@@ -18,7 +18,7 @@ class Keyboard {
         if (!is_open_) return;
         termios single = before_;
         single.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
-        single.c_cc[VMIN] = single.c_cc[VTIME] = 0;  // a read returns at once
+        single.c_cc[VMIN] = single.c_cc[VTIME] = 0;  // a read never blocks
         ::tcsetattr(terminal_, TCSAFLUSH, &single);
     }
     ~Keyboard() {
@@ -28,7 +28,7 @@ class Keyboard {
     Keyboard& operator=(const Keyboard&) = delete;
 
     bool is_open() const { return is_open_; }
-    /// Nothing: none was pressed.
+    /// Returns nullopt if no key was pressed.
     std::optional<char> next() const {
         char key = 0;
         if (!is_open_ || !is_ours() || ::read(terminal_, &key, 1) != 1) return std::nullopt;
@@ -36,7 +36,7 @@ class Keyboard {
     }
 
   private:
-    /// The shell stops a job in the background that reads. Where no shell controls the terminal,
+    /// The shell stops a background job that reads from the terminal. Without a controlling shell
     /// there is no background.
     bool is_ours() const {
         if (::isatty(terminal_) != 1) return false;

@@ -9,24 +9,24 @@
 
 namespace cli::trial {
 
-/// Something that people do to a cluster, because no command does it.
+/// An action that the operator must perform, because there is no command for it.
 struct Errand {
     std::string what;                // "kill broker 2 (kafka-2.example:9092)"
-    base::Function<bool()> is_done;  // as far as the lab can see
-    /// It may take long until that shows, so that people had better say it.
+    base::Function<bool()> is_done;  // as far as the lab can observe
+    /// The effect may take a long time to appear, so the operator can confirm it with a key.
     bool shows_late = false;
     std::chrono::minutes patience{60};
 };
 
-/// How the lab and people hear of each other.
+/// The lab's channel to the operator.
 struct Talk {
     base::Function<void(const std::string& line)> tell;
     base::Function<bool()> interrupted;
-    int keyboard = STDIN_FILENO;  // a terminal; otherwise nobody can answer
+    int keyboard = STDIN_FILENO;  // keys are read only if it is a terminal
 };
 
-/// Asks people for it, unless it is done already, and waits until it is. kFailedPrecondition: they
-/// gave up, or did not do it in time. kCancelled: interrupted.
+/// Prompts the operator for the step, unless it is already done, and waits for it.
+/// kFailedPrecondition: the operator gave up, or the step timed out. kCancelled: interrupted.
 base::Status ask_for(Errand, Talk&);
 
 }  // namespace cli::trial

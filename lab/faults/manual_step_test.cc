@@ -15,7 +15,7 @@ using testing::AllOf;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-/// A terminal with somebody at it.
+/// A terminal with an operator at it.
 class ErrandTest : public testing::Test {
   protected:
     ErrandTest() : person_(::posix_openpt(O_RDWR | O_NOCTTY)) {
@@ -29,7 +29,7 @@ class ErrandTest : public testing::Test {
         ::close(person_);
     }
 
-    /// Types that key again and again, until the lab has looked so many times.
+    /// Types the key repeatedly. The step is done once the lab has polled `polls` times.
     base::Status ask(char key, bool shows_late, int looks = 1'000'000) {
         Errand errand{.what = "cut it", .is_done = [this, key, looks] {
                           EXPECT_EQ(::write(person_, &key, 1), 1);

@@ -17,7 +17,7 @@
 namespace cli::trial {
 namespace {
 
-/// What it prints; kFailedPrecondition, with that: it failed.
+/// Returns the tool's output. If the tool fails, returns kFailedPrecondition with that output.
 base::Result<std::string> run_tool(const std::string& log_path, const std::string& tool,
                                    const std::vector<std::string>& arguments) {
     std::error_code ignored;  // there may be none yet
@@ -44,7 +44,7 @@ base::Result<std::string> tc(const std::string& log_path, const std::string& arg
     return run_tool(log_path, "tc", absl::StrSplit(arguments, ' '));
 }
 
-/// Whether nothing else is up in this network.
+/// Whether loopback is the only interface that is up.
 bool has_loopback_alone() {
     ifaddrs* all = nullptr;
     if (::getifaddrs(&all) != 0) return false;
@@ -80,7 +80,8 @@ base::Status Packets::drop(uint16_t port, Way way) const {
 bool Packets::were_dropped(uint16_t port) const {
     const auto listed = iptables(log_path_, {"-nvxL"});
     std::istringstream lines(listed.value_or(""));
-    const std::string of_port = "pt:" + std::to_string(port);  // dpt: or spt:, at the line's end
+    // dpt: or spt:, at the end of the line
+    const std::string of_port = "pt:" + std::to_string(port);
     for (std::string line; std::getline(lines, line);) {
         line.erase(line.find_last_not_of(' ') + 1);
         // The number of packets comes first.
@@ -92,7 +93,7 @@ bool Packets::were_dropped(uint16_t port) const {
 base::Status Packets::pass(uint16_t port) const {
     RETURN_IF_ERROR(can_drop());
     for (const Way way : {Way::to, Way::from})
-        while (iptables(log_path_, rule("-D", port, way)).ok()) continue;  // until there is none
+        while (iptables(log_path_, rule("-D", port, way)).ok()) continue;  // until no rule is left
     return base::ok();
 }
 

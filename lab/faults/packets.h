@@ -8,26 +8,26 @@
 
 namespace cli::trial {
 
-/// Drops packets to or from ports of this machine, so that a node is cut off in one direction, or
-/// slows them down. It does so only in a network of loopback alone, as `unshare --net` makes it.
+/// Drops packets to or from local ports, which cuts a node off in one direction, or throttles them.
+/// It works only in a network with nothing but loopback, such as `unshare --net` creates.
 class Packets {
   public:
-    /// `log_path`: where iptables and tc print to.
+    /// `log_path` receives the output of iptables and tc.
     explicit Packets(std::string log_path) : log_path_(std::move(log_path)) {}
 
-    /// kFailedPrecondition: the network leads elsewhere too, or this is not root's process.
+    /// kFailedPrecondition: another interface is up, or the process does not run as root.
     static base::Status can_drop();
 
     enum class Way : uint8_t { to, from };
     base::Status drop(uint16_t port, Way way) const;
-    /// Whether any was dropped since.
+    /// Whether any packet of that port was dropped since drop().
     bool were_dropped(uint16_t port) const;
-    /// Lets all of that port pass again.
+    /// Removes all drop rules of that port.
     base::Status pass(uint16_t port) const;
 
     /// Limits all traffic from and to these ports together.
     base::Status throttle(const std::vector<uint16_t>& ports, int megabytes_per_second) const;
-    /// Whether any packet has had to wait since.
+    /// Whether any packet was delayed since throttle().
     bool were_delayed() const;
     base::Status unthrottle() const;
 

@@ -24,13 +24,13 @@ using Json = nlohmann::json;
 /// A container or a pod.
 struct Place {
     std::string name;
-    std::vector<std::string> addresses{};  // of its own
-    std::vector<Endpoint> doors{};         // of the machine that it is on; they lead to it
-    bool comes_back = false;               // under this name, once it has ended
+    std::vector<std::string> addresses{};  // its own
+    std::vector<Endpoint> doors{};         // host ports that are forwarded to it
+    bool comes_back = false;               // keeps its name after it terminates
 };
 
-/// Packets between the two vanish, whoever sends them; clients come from other addresses. The rules
-/// are in a chain of their own, which goes without knowing whom it kept away.
+/// Packets between the two containers are dropped in both directions; clients have other addresses.
+/// The rules are in a dedicated chain, which can be removed without knowing the peers.
 constexpr const char* rules =
     "set -e; pid=$({program} inspect --format '{{.State.Pid}}' {name}); "
     "rules() { nsenter --net=/proc/$pid/ns/net iptables --wait \"$@\"; }; ";
@@ -41,7 +41,7 @@ constexpr const char* cut_link =
     "'{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}' {other_name}); do "
     "rules --append moldau-lab --source $address --jump DROP; "
     "rules --append moldau-lab --destination $address --jump DROP; done";
-/// Those of a container that was restarted are gone already, and one that is stopped has none.
+/// A restarted container has already lost its rules, and a stopped one has none.
 constexpr const char* join_links =
     "[ $pid = 0 ] || ! rules --list-rules moldau-lab >/dev/null 2>&1 || { "
     "rules --delete INPUT --jump moldau-lab; rules --delete OUTPUT --jump moldau-lab; "
@@ -68,10 +68,10 @@ std::string container_command(Deed deed) {
     }
 }
 
-/// Kubernetes starts a new pod by itself. That may take minutes, if its disk comes from another
-/// machine: the lab waits for longer than a command may take until the broker serves. A pod has a
-/// disk of its own by a claim that ends with its name; others are shared. None is deleted by force:
-/// it could go on for a moment beside the new pod, and two brokers would have one identity.
+/// Kubernetes starts a new pod automatically. That may take minutes if its disk moves from another
+/// machine, so the lab waits for the broker to serve beyond the command's timeout. A claim whose
+/// name ends with the pod's name is the pod's own disk; other claims are shared. Pods are never
+/// force-deleted: the old one could briefly run next to the new one with the same identity.
 std::string pod_command(Deed deed) {
     switch (deed) {
         case Deed::start:
@@ -92,7 +92,7 @@ std::string pod_command(Deed deed) {
     }
 }
 
-/// Of what neither of the two has a command for.
+/// Explains why the platform has no command for the action.
 std::string why_not(Deed deed) {
     switch (deed) {
         case Deed::pause:
@@ -110,7 +110,7 @@ std::string why_not(Deed deed) {
     }
 }
 
-/// By which this machine reaches itself.
+/// The names and addresses by which this machine reaches itself.
 std::vector<std::string> hosts_here() {
     std::array<char, NI_MAXHOST> text{};
     std::vector<std::string> out{"localhost", io::host_name()};
@@ -133,7 +133,8 @@ std::vector<Place> containers_in(const Json& all) {
     std::vector<Place> out;
     for (const Json& one : all) {
         Place place{.name = one.at("Name").get<std::string>()};
-        if (place.name.starts_with('/')) place.name.erase(0, 1);  // Docker's do
+        // Docker's names start with a slash
+        if (place.name.starts_with('/')) place.name.erase(0, 1);
         const Json& network = one.at("NetworkSettings");
         for (const Json& published : network.at("Ports"))
             for (const Json& port : published) {
@@ -147,7 +148,7 @@ std::vector<Place> containers_in(const Json& all) {
         for (const Json& end : network.value("Networks", Json::object()))
             if (const std::string address = end.value("IPAddress", ""); !address.empty())
                 place.addresses.push_back(address);
-        // After --rm it is removed when it ends.
+        // With --rm it is removed when it exits.
         place.comes_back = !one.value("HostConfig", Json::object()).value("AutoRemove", false);
         out.push_back(std::move(place));
     }
@@ -195,7 +196,7 @@ bool leads_to(const Endpoint& address, const Place& place) {
                                [&](const Endpoint& door) { return same_place(address, door); });
 }
 
-/// The one place in which that broker is; `otherwise`: what to do if it is in none.
+/// The one container or pod that runs the broker. `otherwise` is the advice if there is none.
 base::Result<Place> place_of(const std::string& broker, const Endpoint& address,
                              const std::vector<Place>& places, const std::string& otherwise) {
     std::vector<Place> found;

@@ -11,34 +11,34 @@
 
 namespace cli::trial {
 
-/// Whether it can stand in a command as it is: others say how hosts and containers are called.
+/// Whether the text is safe in a shell command without quoting. Host and container names are
+/// untrusted.
 bool is_plain(std::string_view text);
 
-/// What runs the brokers of a cluster that somebody else started, in containers or pods: it tells
-/// which of them is which broker, and by what command a deed is done to one.
+/// Runs the brokers of an external cluster in containers or pods. It maps each broker to its
+/// container or pod, and each action to a shell command.
 class Platform {
   public:
-    using Names = std::map<int32_t, std::string>;  // by the broker's id
+    using Names = std::map<int32_t, std::string>;  // by broker id
 
-    /// docker, podman, kubernetes or kubernetes:NAMESPACE. kInvalidArgument: it is none of these.
+    /// Accepts docker, podman, kubernetes or kubernetes:NAMESPACE; otherwise kInvalidArgument.
     static base::Result<Platform> parse(const std::string& text);
 
     const std::string& text() const { return text_; }
-    /// A command that prints what names() reads.
+    /// The command whose output names() parses.
     std::string question() const;
-    /// The container or pod of each broker: that to which the address leads by which the broker
-    /// tells clients to reach it. kFailedPrecondition: there is none, or several, and a fault might
-    /// hit somebody else; or it would not come back.
+    /// Finds each broker's container or pod by its advertised address. kFailedPrecondition: none or
+    /// several match, so a fault might hit the wrong one; or the match can't be restarted.
     base::Result<Names> names(const std::vector<Watch::Broker>&, const std::string& answer) const;
-    /// For a shell, with {name} and {other_name} for what names() has. kFailedPrecondition, with
-    /// the reason: it is not possible there.
+    /// A shell command, with {name} and {other_name} as placeholders for the results of names().
+    /// kFailedPrecondition, with the reason: the platform does not support the action.
     base::Result<std::string> command(Deed) const;
-    /// Whether it replaces by itself what has ended, so soon that it may never be seen to be gone.
+    /// Whether it replaces a terminated broker automatically, perhaps too quickly to be observed.
     bool replaces_ended() const { return pods_; }
 
   private:
     std::string text_;
-    std::string program_;  // with the options that each call of it has
+    std::string program_;  // including the options of every call
     bool pods_ = false;
 };
 

@@ -27,7 +27,7 @@ std::string refusal(const base::Status& status) {
     return base::message(status);
 }
 
-/// As Docker tells of deploy/docker/compose.yaml, and Podman of a container without a network.
+/// Docker's output for deploy/docker/compose.yaml, and Podman's for a container without a network.
 constexpr auto containers = R"([
     {"Name": "/moldau-moldau-0-1", "HostConfig": {"AutoRemove": false},
      "NetworkSettings": {
@@ -49,7 +49,7 @@ TEST(PlatformTest, AContainerIsFoundByThePortOfThisMachineThatLeadsToIt) {
 }
 
 TEST(PlatformTest, AContainerIsFoundByItsAddress) {
-    // All of them have the same port there, which leads to one of them from outside.
+    // All containers use the same port inside, and that host port is forwarded to one of them.
     const auto names = platform("podman").names(
         {broker_at(0, "192.0.2.2", 9092), broker_at(1, "192.0.2.3", 9092)}, containers);
     ASSERT_TRUE(names.ok()) << names.status();
@@ -61,7 +61,7 @@ TEST(PlatformTest, NobodyElseIsHit) {
     const auto why = [&](const std::vector<Watch::Broker>& brokers, const std::string& answer) {
         return refusal(docker.names(brokers, answer).status());
     };
-    // The same port of another machine.
+    // The same port on another machine.
     for (const char* host : {"localhost", "198.51.100.7"})
         EXPECT_THAT(why({broker_at(2, host, host[0] == 'l' ? 9094 : 9092)}, containers),
                     HasSubstr("has the address of broker 2 at " + std::string(host)));
@@ -77,7 +77,7 @@ TEST(PlatformTest, NobodyElseIsHit) {
     EXPECT_THAT(why({broker_at(0, "localhost", 9092)}, "no JSON"), HasSubstr("can't be read"));
 }
 
-/// Two pods of one machine, each with a port of it; and one that gets another name each time.
+/// Two pods on one machine, each with a node port, and a pod whose name changes on every restart.
 constexpr auto pods = R"({"items": [
     {"kind": "Pod", "metadata": {"name": "moldau-0", "labels": {"app": "moldau", "pod": "moldau-0"},
                                  "ownerReferences": [{"kind": "StatefulSet"}]},

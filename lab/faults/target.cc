@@ -9,7 +9,8 @@
 namespace cli::trial {
 namespace {
 
-/// {} stands for the brokers. Only what people do, or are left with, has to be well put.
+/// {} stands for the brokers. Only actions that the operator may have to perform need a fluent
+/// phrase.
 std::string phrase_of(Deed deed) {
     switch (deed) {
         case Deed::join:
@@ -35,7 +36,7 @@ std::string text_of(const Act& act, const Addresses& addresses) {
             if (address != addresses.end()) *out += " (" + address->second + ")";
         });
     };
-    std::vector<int32_t> others;  // "all" has both ends of a link in it
+    std::vector<int32_t> others;  // "all" includes both ends of a link
     std::ranges::copy_if(act.others, std::back_inserter(others), [&](int32_t one) {
         return std::ranges::find(act.brokers, one) == act.brokers.end();
     });

@@ -13,7 +13,7 @@ namespace cli::trial {
 base::Status WallClock::make() const { return write_file(path_, std::string(16, '\0')); }
 
 base::Status WallClock::move(double seconds) const {
-    // In its place: the broker has mapped the file.
+    // Write in place, as the broker has mapped the file.
     std::fstream file(path_, std::ios::binary | std::ios::in | std::ios::out);
     const auto ns = static_cast<int64_t>(seconds * 1e9);
     file.write(reinterpret_cast<const char*>(&ns), sizeof ns);

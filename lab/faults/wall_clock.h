@@ -6,17 +6,17 @@
 
 namespace cli::trial {
 
-/// The wall clock of one broker, as clock_shim.cc moves it: by the file that CLOCK_SHIM_FILE names.
+/// The wall clock of one broker, which clock_shim.cc shifts by the offset in CLOCK_SHIM_FILE.
 class WallClock {
   public:
     explicit WallClock(std::string path) : path_(std::move(path)) {}
 
     const std::string& path() const { return path_; }
-    /// Makes the file, with the machine's own time. Before the broker starts, which keeps it open.
+    /// Creates the file with an offset of 0. Call this before the broker starts and maps it.
     base::Status make() const;
-    /// So far from the machine's own time.
+    /// Sets the offset from the machine's clock.
     base::Status move(double seconds) const;
-    /// Whether the broker has read it since it was moved.
+    /// Whether the broker has read the clock since it was moved.
     bool was_read() const;
 
   private:

@@ -45,7 +45,7 @@ void LiveView::note(const std::string& line) {
     else put(line + "\n");
 }
 
-/// In one write, so that nothing flickers.
+/// Uses a single write to avoid flicker.
 void LiveView::draw(const std::string& above) {
     Screen screen = screen_of(STDERR_FILENO);
     screen.colour = colour_;

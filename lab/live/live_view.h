@@ -7,14 +7,14 @@
 
 namespace cli {
 
-/// Shows a run of the lab while it goes on, on standard error: on a terminal a picture that is
-/// drawn again in place, elsewhere a line whenever something has changed.
+/// Shows a run in progress on standard error. A terminal gets a picture that is redrawn in place;
+/// other outputs get a line for each change.
 class LiveView {
   public:
     LiveView();
 
     void show(const lab::View&);
-    /// A line that stays, above the picture.
+    /// Prints a permanent line above the picture.
     void note(const std::string& line);
 
   private:
@@ -23,7 +23,7 @@ class LiveView {
     bool terminal_ = false, colour_ = false;
     Strips strips_;
     lab::View last_;
-    std::vector<std::string> drawn_;  // above the cursor
+    std::vector<std::string> drawn_;  // the lines above the cursor
 };
 
 }  // namespace cli

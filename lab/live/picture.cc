@@ -22,7 +22,7 @@ struct Look {
     std::string_view sign, name;
     std::optional<Colour> colour;
 };
-/// By state. The signs differ, too: not everybody sees colours.
+/// Indexed by state. The signs differ too, for users who can't distinguish colours.
 constexpr std::array looks{Look{" ", "idle", std::nullopt}, Look{"━", "flowing", Colour::green},
                            Look{"┄", "under min ISR", Colour::yellow},
                            Look{"×", "standing still", Colour::red}};
@@ -33,7 +33,7 @@ size_t columns(std::string_view text) {
     return static_cast<size_t>(std::ranges::count_if(text, begins_character));
 }
 
-/// Ends at the screen's edge.
+/// A line that is truncated at the terminal's edge.
 class Line {
   public:
     explicit Line(const Screen& screen) : screen_(screen) {}
@@ -48,7 +48,7 @@ class Line {
         text_ += colour && screen_.colour && !shown.empty() ? painted(shown, *colour) : shown;
         return *this;
     }
-    /// Blanks up to that column.
+    /// Pads with spaces up to that column.
     Line& to(size_t column) {
         return add(std::string(column > column_ ? column - column_ : 0, ' '));
     }
@@ -63,7 +63,7 @@ class Line {
     std::string text_;
 };
 
-/// Where the columns of the table end.
+/// The widths of the table's columns.
 struct Widths {
     static constexpr size_t leader = 8, in_sync = 9, gap = 20;
 
@@ -102,7 +102,7 @@ std::string figures(const lab::View& view) {
     return out;
 }
 
-/// From the beginning to the end of the run.
+/// The strip spans the whole run.
 void add_strip(Line& line, const lab::View& view, const Strips& strips, size_t partition,
                size_t width) {
     const double whole = view.total > 0 ? std::max(view.total, view.at) : std::max(view.at, 1.0);
@@ -159,7 +159,7 @@ std::string legend(const Screen& screen) {
     return line.text();
 }
 
-/// The partitions to show, where not all have room: those that fare worst, in their order.
+/// The partitions to show, in order. If not all fit, it picks those with the worst stalls.
 std::vector<size_t> chosen(const std::vector<Partition>& partitions, size_t most) {
     std::vector<size_t> out(partitions.size());
     std::iota(out.begin(), out.end(), size_t{0});
@@ -198,7 +198,7 @@ std::string others(const std::vector<Partition>& partitions, const std::vector<s
     return line.text();
 }
 
-/// Long enough to be told in a line: on a busy machine partitions pause all the time.
+/// Whether a stall is long enough to print. On a busy machine partitions pause all the time.
 bool is_out(const Partition& p) {
     constexpr double least_seconds = 1;
     return p.state == State::still && p.still_seconds >= least_seconds;
@@ -223,7 +223,7 @@ void Strips::add(const lab::View& view) {
         const Partition& p = view.partitions[i];
         std::vector<Change>& all = partitions_[i];
         if (!all.empty() && all.back().state == p.state) continue;
-        // It stood still before anybody could tell.
+        // The stall began before it was detected.
         const double since = view.at - (p.state == State::still ? p.still_seconds : 0);
         all.push_back({all.empty() ? since : std::max(since, all.back().at), p.state});
     }
@@ -245,7 +245,7 @@ std::vector<std::string> picture(const lab::View& view, const Strips& strips,
     std::vector<std::string> out;
     out.push_back(Line(screen).add(view.doing, Colour::bold).text());
     out.push_back(Line(screen).add(figures(view)).text());
-    // Below: the head, what sums up the others, the legend, and the line with the cursor.
+    // The lines above the table, its header, the summary of the rest, the legend and the cursor.
     constexpr size_t around = 6;
     if (screen.height <= around) return out;
     const Widths widths(view.partitions, screen);
@@ -266,7 +266,7 @@ std::vector<std::string> changes(const lab::View& before, const lab::View& now) 
         const Partition was = i < before.partitions.size() ? before.partitions[i] : Partition{};
         if (is_out(p) == is_out(was)) continue;
         (is_out(p) ? stopped : flowing).push_back(p.name);
-        // What was told last is older than the end of the outage.
+        // The previous view is older than the end of the outage.
         if (!is_out(p))
             longest = std::max({longest, was.still_seconds,
                                 p.longest_still_seconds > was.longest_still_seconds

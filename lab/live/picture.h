@@ -7,7 +7,7 @@
 
 namespace cli {
 
-/// How each partition of a run fared so far.
+/// The history of each partition's state in a run.
 class Strips {
   public:
     void add(const lab::View&);
@@ -27,11 +27,11 @@ struct Screen {
     bool colour = false;
 };
 
-/// The lines that show a run on a terminal, none wider than it, and fewer than it is high.
+/// The lines that show a run on a terminal. They fit its width, and are fewer than its height.
 std::vector<std::string> picture(const lab::View&, const Strips&, const Screen&);
 
-/// What is new since the view before, for where nothing can be drawn again: "10.2 s: lab-1 and
-/// lab-3 stand still".
+/// Describes the changes since the previous view, for output that can't be redrawn: "10.2 s: lab-1
+/// and lab-3 stand still".
 std::vector<std::string> changes(const lab::View& before, const lab::View& now);
 
 }  // namespace cli

@@ -6,14 +6,14 @@
 
 namespace cli::trial {
 
-/// The live view, for threads that share it.
+/// A thread-safe LiveView.
 class Screen {
   public:
     void show(const lab::View& view) {
         const std::lock_guard lock(mutex_);
         live_.show(view);
     }
-    /// A line that stays.
+    /// Prints a permanent line.
     void note(const std::string& line) {
         const std::lock_guard lock(mutex_);
         live_.note(line);

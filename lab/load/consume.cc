@@ -34,7 +34,7 @@ using Ends = std::vector<std::pair<int64_t, int64_t>>;
 
 class RdReader final : public Reader {
   public:
-    /// What is at or past `limit` is not noted, if there is one.
+    /// Messages at or past `limit`, if given, are not recorded.
     RdReader(Shared& shared, uint32_t process, lab::Op op, const std::vector<int64_t>& from,
              const Ends* limit = nullptr)
         : shared_(shared),
@@ -58,7 +58,7 @@ class RdReader final : public Reader {
         const uint32_t number =
             shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
         if (number == positions_.size()) return;
-        // Behind the last message there may be offsets without one, as of markers.
+        // The last message may be followed by offsets without a message, such as markers.
         if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) positions_[number] = message->offset;
         if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return;
         if (limit_ != nullptr && message->offset >= (*limit_)[number].second) return;
@@ -95,9 +95,8 @@ bool has_read(const Reader& reader, const Ends& ends) {
     return true;
 }
 
-/// `end`: RD_KAFKA_OFFSET_BEGINNING, or _END, which is where the client reads up to by its
-/// isolation level. rd_kafka_query_watermark_offsets() tells both, but waits for ever for a broker
-/// that died.
+/// `end` is RD_KAFKA_OFFSET_BEGINNING, or _END for the end offset at the client's isolation level.
+/// rd_kafka_query_watermark_offsets() returns both, but waits forever for a dead broker.
 rd_kafka_resp_err_t ask_for(int64_t end, const RdKafka& client, const Partition& p, int patience_ms,
                             int64_t& offset) {
     const RdPartitions list(rd_kafka_topic_partition_list_new(1));
@@ -109,7 +108,7 @@ rd_kafka_resp_err_t ask_for(int64_t end, const RdKafka& client, const Partition&
     return error;
 }
 
-/// The ends of what can be read of a partition, once no transaction is open there.
+/// Finds the readable range of a partition. Fails while a transaction is open there.
 bool find_ends(const RdKafka& committed, const RdKafka& uncommitted, const Partition& p,
                int patience_ms, std::pair<int64_t, int64_t>& ends) {
     constexpr auto ok = RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -128,7 +127,7 @@ void consume(Shared& shared, uint32_t process) {
     const std::unique_ptr<Reader> reader = make_reader(shared, process, from);
     while (!shared.read_all) reader->step();
     const auto until = shared.deadline();
-    // Who gives up may have done so before there were `ends`.
+    // The load may have been given up before `ends` was set.
     while (shared.given_up || !has_read(*reader, shared.ends)) {
         reader->step();
         if (!shared.is_over(until)) continue;
@@ -177,7 +176,7 @@ Ends ends_of_all(Shared& shared) {
     for (const Partition& p : shared.partitions) {
         const int patience_ms = shared.given_up ? 0 : shared.is_over(until) ? 500 : 5000;
         std::pair<int64_t, int64_t> ends{-1, -1};
-        // What a client has left open ends by its timeout.
+        // A transaction that a client left open ends when it times out.
         while (!find_ends(committed, uncommitted, p, patience_ms, ends)) {
             if (shared.is_over(until)) break;
             std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));

@@ -14,7 +14,7 @@ class RdMember final : public Member {
   public:
     RdMember(Shared& shared, uint32_t process)
         : membership_(shared, process, "group", shared.options.topics) {
-        // Those that were lost are another's already, and the commit is refused.
+        // Lost partitions already belong to another member, so their commit is rejected.
         membership_.before_revocation = [this] { RdMember::commit(); };
     }
 
@@ -22,7 +22,7 @@ class RdMember final : public Member {
         constexpr int wait_ms = 50;
         membership_.poll(wait_ms);
     }
-    /// Itself and at once.
+    /// Commits synchronously.
     void commit() override {
         if (membership_.positions().empty()) return;
         membership_.commit([this](rd_kafka_topic_partition_list_t* offsets) {

@@ -8,8 +8,8 @@
 
 namespace cli::load {
 
-/// The keys that one process changes in the compacted topics; no other does. It changes a few at a
-/// time and then leaves them for good, so that there are last values of any age.
+/// The keys that one process, and no other, changes in the compacted topics. It changes a few at a
+/// time and then abandons them, so that there are last values of every age.
 class Keys {
   public:
     Keys(const Shared& shared, uint32_t process)

@@ -12,7 +12,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-/// What some of the processes of the history do.
+/// The job of a set of processes in the history.
 struct Role {
     enum class Part : uint8_t { sends, transforms, consumes, goes_on };
     const char* name;
@@ -32,7 +32,7 @@ std::vector<Role> roles_of(const Shared& shared) {
         return topics.empty() ? 0 : count;
     };
     return {
-        // The first numbers, so that there are keys that look like those of markers.
+        // These get the lowest numbers, so that some keys look like those of markers.
         {"writer", if_any(o.compacted_topics, 1), write_keys, Part::sends, plain},
         {"transactional", if_any(o.transactional_topics, o.transactional_producers), transact,
          Part::sends, transactional},
@@ -45,7 +45,7 @@ std::vector<Role> roles_of(const Shared& shared) {
     };
 }
 
-/// Numbers the processes by the order of their roles; the next number.
+/// Numbers the processes in the order of their roles, and returns the final reader's number.
 uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
     for (uint32_t i = 0; i < shared.partitions.size(); ++i) {
         const Partition& p = shared.partitions[i];
@@ -75,7 +75,7 @@ std::map<std::string, int32_t> numbers_in(const rd_kafka_metadata_t& metadata) {
     return out;
 }
 
-/// All partitions of the topics, by how many each has; empty if one is not there yet.
+/// All partitions of the topics, given their counts. Returns none if a topic does not exist yet.
 std::vector<Partition> partitions_in(const std::map<std::string, int32_t>& numbers,
                                      const Options& options) {
     std::vector<Partition> out;
@@ -88,9 +88,9 @@ std::vector<Partition> partitions_in(const std::map<std::string, int32_t>& numbe
     return out;
 }
 
-/// kDeadlineExceeded if nobody tells in time.
+/// Returns kDeadlineExceeded if no broker reports the topics in time.
 base::Result<std::vector<Partition>> find_partitions(const Options& options) {
-    // Also tells what librdkafka refuses, before the clients of the load need it.
+    // This also reports an invalid librdkafka configuration before the load's clients need it.
     ASSIGN_OR_RETURN(const RdKafka client, RdConfig(options.common).make(RD_KAFKA_PRODUCER));
     if (!options.partitions.empty()) return partitions_in(options.partitions, options);
     const auto until = Clock::now() + std::chrono::duration<double>(options.patience_seconds);
@@ -148,7 +148,7 @@ base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
 }
 
 Load::~Load() {
-    shared_->given_up = true;  // first: who is told to read up to `ends` sees that there are none
+    shared_->given_up = true;  // first, so that readers notice that there are no `ends`
     shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = true;
     for (const Part part : {Part::sends, Part::transforms, Part::consumes, Part::goes_on})
         processes_->join(part);
@@ -168,7 +168,7 @@ base::Result<bool> Load::end(base::Function<void(const char*)> done) {
     shared_->end = true;
     processes_->join(Part::goes_on);
     done("consumed");
-    // Where nobody waited for open transactions, `ends` may be too low, and the rest seem lost.
+    // Without waiting for open transactions, `ends` may be too low, and the rest would seem lost.
     const bool drained = !shared_->given_up && drain(*shared_, last_reader_);
     done(drained ? "drained" : "not drained");
     RETURN_IF_ERROR(history_->flush());

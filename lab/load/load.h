@@ -9,27 +9,27 @@
 
 namespace cli::load {
 
-/// Clients that send, read and commit, in threads of their own, and write down what they saw.
+/// Clients that produce, consume and commit, each in its own thread, and record what they observe.
 class Load {
   public:
-    /// Begins at once if the partitions of all topics are known, and else as soon as somebody tells
-    /// of them. kDeadlineExceeded: nobody does.
+    /// Starts immediately if the partition counts of all topics are known, and otherwise once a
+    /// broker reports them. kDeadlineExceeded: none does.
     static base::Result<std::unique_ptr<Load>> start(const Options&);
-    /// Without end(): the history stops where it is.
+    /// If end() was not called, the history just stops.
     ~Load();
     Load(const Load&) = delete;
 
-    /// So far.
+    /// The clients' state so far.
     const Shared& seen() const { return *shared_; }
-    /// Of what was acknowledged since the last call.
+    /// The latencies of the acknowledgements since the last call.
     Histogram take_latencies() { return shared_->latencies.take(); }
-    /// The same of how long partitions stood still, as the report has it.
+    /// The durations of partition stalls since the last call, measured as in the report.
     Histogram take_pauses() { return shared_->pauses.take(); }
 
-    /// Sends nothing more, lets all clients read to the end, and then reads everything once more.
-    /// `done` hears of each part of that. False: not all could be read in time.
+    /// Stops producing, lets all clients read to the end, and then reads everything once more.
+    /// `done` is called after each phase. Returns false if not everything could be read in time.
     base::Result<bool> end(base::Function<void(const char* part)> done);
-    /// Makes an end() that is at work in another thread return soon.
+    /// Makes an end() that is running in another thread return soon.
     void give_up() { shared_->given_up = true; }
 
   private:

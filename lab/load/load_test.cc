@@ -21,7 +21,7 @@ using testing::ElementsAre;
 using testing::Field;
 using testing::Not;
 
-/// Loads of a cluster that is gone, without clients but for those that a test adds.
+/// Loads against an unreachable cluster, with only the clients that a test adds.
 class LoadTest : public testing::Test {
   protected:
     LoadTest() {
@@ -41,7 +41,7 @@ class LoadTest : public testing::Test {
         EXPECT_TRUE(load.ok()) << load.status();
         return load.ok() ? *std::move(load) : nullptr;
     }
-    /// All that a load wrote down, once it is gone.
+    /// All operations that a load recorded. Call this after destroying it.
     std::vector<lab::Op> noted() const {
         std::vector<lab::Op> out;
         const base::Status read =
@@ -57,7 +57,7 @@ class LoadTest : public testing::Test {
     Options options_;
 };
 
-/// The lab knows what it has made. Signals would not be heard while it asked for it.
+/// The lab knows the topics that it created. A metadata query would delay the handling of signals.
 TEST_F(LoadTest, WaitsForNobodyWhereThePartitionsAreKnown) {
     const auto load = start();
     ASSERT_NE(load, nullptr);
@@ -65,8 +65,8 @@ TEST_F(LoadTest, WaitsForNobodyWhereThePartitionsAreKnown) {
                 ElementsAre(Field(&Partition::number, 0), Field(&Partition::number, 1)));
 }
 
-/// A signal ends a load before anybody has asked for the ends of partitions, up to which
-/// transformers go on otherwise.
+/// A signal ends a load before the end offsets are known, at which transformers would normally
+/// stop.
 TEST_F(LoadTest, TransformersEndThoughNobodyKnowsTheEnds) {
     options_.transactional_topics = {"in"};
     options_.transformed_topics = {"out"};

@@ -43,7 +43,7 @@ RdMessage Membership::poll(int wait_ms) {
     const uint32_t number =
         shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
     if (number == shared_.partitions.size()) return nullptr;
-    // At the end there may be offsets without a message, as of markers.
+    // The partition may end with offsets without a message, such as markers.
     positions_[number] = message->offset + (ends ? 0 : 1);
     if (ends) return nullptr;
     note_message(shared_, process_, lab::Op::poll, read_message(number, *message));
@@ -64,7 +64,7 @@ void Membership::rebalance(rd_kafka_resp_err_t what, rd_kafka_topic_partition_li
 }
 
 void Membership::assign(rd_kafka_topic_partition_list_t* list) {
-    // librdkafka never begins with a partition whose committed offset it was refused once.
+    // librdkafka never starts a partition once the fetch of its committed offset has failed.
     const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
     while (!fetch_committed(list) && !shared_.is_over(until))
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
@@ -83,7 +83,7 @@ void Membership::rewind() {
     if (list->cnt > 0) assign(list);
 }
 
-/// Sets the offsets of the list to where to begin. False if that is not known of all.
+/// Sets each offset of the list to the start position. Returns false if any of them is unknown.
 bool Membership::fetch_committed(rd_kafka_topic_partition_list_t* list) {
     each(list, [&](uint32_t number, const rd_kafka_topic_partition_t&) {
         note(lab::Op::fetch_committed, lab::Phase::invoke, number, -1, -1);
@@ -128,7 +128,7 @@ bool Membership::commit(CarryOut carry_out) {
         note(lab::Op::commit, lab::Phase::invoke, number, offset, before);
     }
     const auto error = carry_out(list.get());
-    // It may have gone out in a newer generation than that in which it was asked for.
+    // The commit may have been sent in a newer generation than the one in which it was requested.
     const int32_t after = generation();
     const int32_t generation = before < 0 || after < 0 ? -1 : std::max(before, after);
     each(list.get(), [&](uint32_t number, const rd_kafka_topic_partition_t& one) {
@@ -140,8 +140,8 @@ bool Membership::commit(CarryOut carry_out) {
     return error == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-/// The generation that this member is in; -1: none, or not known. librdkafka tells it only in what
-/// it writes of a group's metadata: "CGMDv2:", then a 32-bit number.
+/// This member's generation, or -1 if it has none or it is unknown. librdkafka exposes it only in
+/// the serialized group metadata: "CGMDv2:", then a 32-bit number.
 int32_t Membership::generation() {
     rd_kafka_consumer_group_metadata_t* const metadata =
         rd_kafka_consumer_group_metadata(client_.get());

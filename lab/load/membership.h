@@ -10,7 +10,7 @@
 
 namespace cli::load {
 
-/// A consumer in a group. It notes what it is assigned, what it gets and what it commits.
+/// A consumer in a group, which records its assignments, messages and commits.
 class Membership {
   public:
     Membership(Shared&, uint32_t process, const std::string& group,
@@ -18,20 +18,20 @@ class Membership {
     ~Membership();
     Membership(const Membership&) = delete;
 
-    /// Called before partitions are given up, within poll().
+    /// Called within poll() before partitions are revoked.
     base::Function<void()> before_revocation;
 
-    /// The next message; null: none within that time.
+    /// The next message, or null after `wait_ms`.
     RdMessage poll(int wait_ms);
-    /// By partition: where to go on after all that was polled since it was assigned.
+    /// The next offset to consume, for each partition that was polled since its assignment.
     const std::map<uint32_t, int64_t>& positions() const { return positions_; }
 
-    /// Commits the positions, in the way that `carry_out` does it.
+    /// Commits the positions by calling `send_commit`.
     using CarryOut = base::Function<rd_kafka_resp_err_t(rd_kafka_topic_partition_list_t*)>;
     bool commit(CarryOut carry_out);
-    /// Goes on from what is committed.
+    /// Resumes from the committed offsets.
     void rewind();
-    /// Whether the group has committed these offsets, or more.
+    /// Whether the group has committed at least these offsets.
     bool has_committed(const std::map<uint32_t, int64_t>& offsets);
     rd_kafka_t* client() { return client_.get(); }
 

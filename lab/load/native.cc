@@ -21,7 +21,7 @@ moldau::Cluster connect_to(const GrpcAccess& access) {
             {.ca = access.trusted, .certificate = access.identity, .key = access.identity}};
 }
 
-/// None if it is empty.
+/// Empty bytes become null.
 std::optional<std::string_view> text_of(const base::Bytes& bytes) {
     return bytes.empty() ? std::nullopt : std::optional(base::as_text(bytes));
 }
@@ -37,11 +37,11 @@ class NativeSender final : public Sender {
                                                          .max_block = patience,
                                                          .delivery_timeout = patience}) {}
 
-    /// Answers come by themselves.
+    /// Delivery callbacks run without polling.
     void poll(int wait_ms) override { std::this_thread::sleep_for(milliseconds(wait_ms)); }
 
   private:
-    /// Nobody can end a producer before, also where the run is given up.
+    /// A producer can't be stopped sooner than this, even if the run is given up.
     static constexpr std::chrono::seconds patience{30};
 
     void produce(Ticket* ticket, const Partition& to, base::Bytes key, base::Bytes value) override {
@@ -54,14 +54,14 @@ class NativeSender final : public Sender {
                            {.key = text_of(key), .value = text_of(value), .partition = to.number},
                            report);
         } catch (const moldau::Error& why) {
-            ended(ticket, lab::Phase::fail, -1, why.code());  // it was not taken
+            ended(ticket, lab::Phase::fail, -1, why.code());  // the producer did not accept it
         }
     }
 
     moldau::Producer producer_;
 };
 
-/// A consumer, and what it got of each partition.
+/// A consumer, and its progress in each partition.
 class NativeConsumer {
   public:
     NativeConsumer(Shared& shared, uint32_t process, const std::string& group)
@@ -87,7 +87,8 @@ class NativeConsumer {
         }
     }
 
-    /// Where it goes on; below 0: where the log begins. Nothing: another member reads that one.
+    /// The next offset to read; negative for the start of the log. Returns nullopt if another
+    /// member owns the partition.
     std::optional<int64_t> position(uint32_t partition) const {
         const Partition& p = shared_.partitions[partition];
         try {
@@ -102,8 +103,8 @@ class NativeConsumer {
 
     void take(uint32_t partition, const moldau::Record& record) {
         int64_t& next = next_[partition];
-        // A member is not told when partitions come and go. If it goes on elsewhere than it was, it
-        // was assigned this one anew.
+        // A member is not notified of assignments and revocations. If it continues at an unexpected
+        // offset, the partition has been reassigned to it.
         if (next == unknown || (is_member_ && next != record.offset))
             shared_.history.add({.op = lab::Op::assign,
                                  .process = process_,
@@ -117,7 +118,8 @@ class NativeConsumer {
         next = record.offset + 1;
     }
 
-    /// Retention was quicker. In which partition, only the text of the error tells.
+    /// Retention has overtaken the consumer. Only the error's text names the partition, so reset
+    /// all.
     void begin_again() {
         for (uint32_t i = 0; i < next_.size(); ++i) {
             if (!position(i)) continue;
@@ -131,7 +133,7 @@ class NativeConsumer {
     const uint32_t process_;
     const bool is_member_;
     moldau::Consumer consumer_;
-    std::vector<int64_t> next_;  // after the last message; unknown: it begins with the next one
+    std::vector<int64_t> next_;  // the offset after the last message; unknown: accept any
 };
 
 class NativeReader final : public Reader {
@@ -177,14 +179,15 @@ class NativeMember final : public Member {
         }
     }
 
-    /// The group has committed everything: also what another member had, which may be stuck.
+    /// Whether the group has committed everything, including the partitions of members that are
+    /// stuck.
     bool is_done() override {
         constexpr std::chrono::milliseconds between_looks{500};
         const auto now = std::chrono::steady_clock::now();
         if (now < next_look_) return false;
         next_look_ = now + between_looks;
         try {
-            // Who assigns itself a topic goes on where the group has committed.
+            // A consumer that assigns itself a topic starts at the group's committed offsets.
             moldau::Consumer look(connect_to(*shared_.options.native), {.group = group_});
             for (const std::string& topic : shared_.options.topics) look.assign(topic);
             return std::ranges::all_of(partitions_, [&](uint32_t partition) {

@@ -8,12 +8,12 @@
 
 namespace cli::load {
 
-/// What uses Moldau's own client, by Options::native. Its history is that of librdkafka's clients,
-/// but for what this client does not tell: whether a record that failed may have arrived (it is in
-/// doubt then), and in which generation a member is.
+/// The load with Moldau's C++ client (Options::native). Its history matches that of librdkafka's
+/// clients, except for two things that this client does not expose: whether a failed record may
+/// have arrived (so it is always in doubt), and a member's generation.
 
 std::unique_ptr<Sender> native_sender(Shared&, uint32_t process, Counts&, uint64_t& counter);
-/// From offset 0 on.
+/// Starts at offset 0.
 std::unique_ptr<Reader> native_reader(Shared&, uint32_t process);
 std::unique_ptr<Member> native_member(Shared&, uint32_t process);
 

@@ -16,7 +16,7 @@ void produce(Shared& shared, uint32_t process) {
                 sender->poll(wait_ms);
                 continue;
             }
-            // Runs of some values to one partition make batches of more than one.
+            // Consecutive values for one partition produce batches of more than one record.
             constexpr uint64_t run_length = 5;
             sender->send(partitions[(process + counter / run_length) % partitions.size()]);
             pace.count_one();

@@ -27,7 +27,7 @@ constexpr std::chrono::milliseconds python_read_interval{100};
 
 std::string python_log_path(const Options& options) { return options.history + ".python.log"; }
 
-/// Of a traceback, that is the exception.
+/// The last line of a traceback is the exception.
 std::string last_python_log_line(const Options& options) {
     std::ifstream log(python_log_path(options));
     std::string last;
@@ -60,7 +60,7 @@ class PythonClient {
   public:
     PythonClient(Shared& shared, const std::string& role)
         : shared_(shared), child_(command(shared, role), python_log_path(shared.options)) {
-        request("start");  // the start of the interpreter is no outage
+        request("start");  // so that the interpreter's startup does not count as an outage
     }
     ~PythonClient() { request("close"); }
     PythonClient(const PythonClient&) = delete;

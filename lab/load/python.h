@@ -17,7 +17,7 @@ namespace cli::load {
 base::Status check_python(const Options&);
 
 std::unique_ptr<Sender> python_sender(Shared&, uint32_t process, Counts&, uint64_t& counter);
-/// From offset 0 on.
+/// Starts at offset 0.
 std::unique_ptr<Reader> python_reader(Shared&, uint32_t process);
 std::unique_ptr<Member> python_member(Shared&, uint32_t process);
 

@@ -8,7 +8,7 @@
 namespace cli::load {
 namespace {
 
-/// So that what a client has left open does not hide what follows for long.
+/// Short, so that a transaction that a client left open does not block readers for long.
 constexpr auto transaction_timeout_ms = "20000";
 
 }  // namespace
@@ -19,13 +19,13 @@ RdSender::RdSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& c
     auto config = shared_.config();
     config.set("acks", shared_.options.acks);
     config.set("enable.idempotence", shared_.idempotent() ? "true" : "false");
-    // After a refusal librdkafka takes a new epoch and sends again, under new sequence numbers,
-    // also what may have been appended: values would be doubled, by the client.
+    // After a rejection librdkafka bumps its epoch and resends with new sequence numbers, including
+    // batches that may have been appended. The client itself would then duplicate values.
     config.set("batch.size", std::to_string(most_batch_bytes));
     if (transactional_) {
         config.set("transactional.id", transactional_id);
         config.set("transaction.timeout.ms", transaction_timeout_ms);
-        config.set("message.timeout.ms", transaction_timeout_ms);  // it may not be longer
+        config.set("message.timeout.ms", transaction_timeout_ms);  // must not be longer
     }
     rd_kafka_conf_set_opaque(config.raw(), this);
     rd_kafka_conf_set_dr_msg_cb(config.raw(),

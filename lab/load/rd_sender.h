@@ -13,11 +13,12 @@ class RdSender final : public Sender {
     /// With a `transactional_id` values may only be sent in transactions.
     RdSender(Shared&, uint32_t process, Counts&, uint64_t& counter,
              const std::string& transactional_id = {});
-    /// Does not wait with a transactional id: there the commit decides.
+    /// With a transactional id it does not wait for pending values, as the commit decides their
+    /// fate.
     ~RdSender() override;
 
     void poll(int wait_ms) override { rd_kafka_poll(client_.get(), wait_ms); }
-    /// After a fatal error of librdkafka's.
+    /// True after a fatal error in librdkafka.
     bool broken() const override;
     rd_kafka_t* client() { return client_.get(); }
 

@@ -3,24 +3,24 @@
 
 namespace cli::load {
 
-/// Reads every partition, whatever the client, and notes what it gets.
+/// Reads every partition with any client, and records the messages.
 class Reader {
   public:
     virtual ~Reader() = default;
-    /// Takes what comes within a moment.
+    /// Polls once, with a short timeout.
     virtual void step() = 0;
-    /// Up to where it has read a partition, also where the last offsets have no message.
+    /// How far it has read a partition, including trailing offsets without a message.
     virtual int64_t position(uint32_t partition) const = 0;
 };
 
-/// Takes part in the group, likewise. It notes what it is assigned and what it commits, too.
+/// A group member with any client. It records its messages, assignments and commits.
 class Member {
   public:
     virtual ~Member() = default;
     virtual void step() = 0;
-    /// Up to the last message that it was given.
+    /// Commits up to the last message that it has received.
     virtual void commit() = 0;
-    /// Whether it may leave, once nothing is written any more.
+    /// Whether it may leave the group, once producers have stopped.
     virtual bool is_done() { return true; }
 };
 

@@ -10,9 +10,9 @@
 namespace cli::load {
 namespace {
 
-/// Now and then an imitation spans blocks of the journal, at whose boundaries frames begin.
+/// Occasionally an imitation spans journal blocks, at whose boundaries frames begin.
 size_t value_bytes(const Options& options, uint64_t counter) {
-    constexpr uint64_t period = 251;  // odd, so that every kind of imitation gets its turn
+    constexpr uint64_t period = 251;  // odd, so that every kind of imitation occurs
     constexpr size_t long_bytes = 9000;
     return options.imitations && counter % period == 0 ? long_bytes : options.payload_bytes;
 }
@@ -33,7 +33,7 @@ void Sender::send(uint32_t partition, std::optional<KeyChange> change) {
     ++counts_.sent;
     ++pending_;
     const Partition& to = shared_.partitions[partition];
-    base::Bytes value;  // none deletes the key
+    base::Bytes value;  // an empty value deletes the key
     if (!change || !change->deletes)
         value = lab::encode_payload({.run = shared_.options.run,
                                      .value = {process_, ticket->counter},

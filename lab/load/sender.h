@@ -11,31 +11,31 @@
 
 namespace cli::load {
 
-/// What a value does in a compacted topic.
+/// The effect of a value on a compacted topic.
 struct KeyChange {
     uint32_t key = 0;
     bool deletes = false;
 };
 
-/// One producer, whatever the client. It notes each value that it sends, and what becomes of it.
+/// One producer with any client. It records each value that it sends, and the outcome.
 class Sender {
   public:
-    /// `counter`: of the process's next value; it outlives the client.
+    /// `counter` numbers the process's next value, and outlives the client.
     Sender(Shared& shared, uint32_t process, Counts& counts, uint64_t& counter)
         : shared_(shared), process_(process), counts_(counts), counter_(counter) {}
-    /// Waits for the answers that are due, as what has none is in doubt.
+    /// Waits for pending responses, as a value without one is in doubt.
     virtual ~Sender() = default;
     Sender(const Sender&) = delete;
 
     void send(uint32_t partition, std::optional<KeyChange> = {});
-    /// Takes answers.
+    /// Processes responses.
     virtual void poll(int wait_ms) = 0;
     uint64_t pending() const { return pending_; }
-    /// Then another one has to go on.
+    /// If true, the sender must be replaced.
     virtual bool broken() const { return false; }
 
   protected:
-    /// What the client hands back with the answer.
+    /// The context that the client returns with the response.
     struct Ticket {
         uint64_t counter = 0;
         uint32_t partition = 0;
@@ -43,7 +43,7 @@ class Sender {
         int64_t sent_ns = 0;
     };
 
-    /// Gives it to the client. An empty key or value is none.
+    /// Passes the value to the client. An empty key or value means null.
     virtual void produce(Ticket*, const Partition&, base::Bytes key, base::Bytes value) = 0;
     /// Called once for each ticket, from any thread.
     void ended(Ticket*, lab::Phase, int64_t offset, int code);
@@ -59,13 +59,13 @@ class Sender {
     std::atomic<uint64_t> pending_{0};
 };
 
-/// Without transactions, by the client that was asked for.
+/// Creates a non-transactional sender with the client that the options select.
 std::unique_ptr<Sender> make_sender(Shared&, uint32_t process, Counts&, uint64_t& counter);
 
-/// A broker refuses a batch that is larger than a segment, which are small in these runs.
+/// A broker rejects a batch that is larger than a segment, and segments are small in these runs.
 inline constexpr size_t most_batch_bytes = 16384;
 
-/// A share of a rate. What could not be sent while brokers were away is not made up for.
+/// Limits one sender's rate. It does not catch up on sends that were missed during an outage.
 class Pace {
   public:
     explicit Pace(double a_second)

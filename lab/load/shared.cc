@@ -40,7 +40,7 @@ std::vector<uint32_t> Shared::partitions_for(Use use) const {
 
 namespace {
 
-/// One call, so that lines of many threads stay whole.
+/// Uses a single call, so that lines from several threads don't interleave.
 void print_log(const rd_kafka_t* client, int /*level*/, const char* what, const char* message) {
     const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
     std::fprintf(stderr, "%.3f %s %s: %s\n", now.count(), rd_kafka_name(client), what, message);

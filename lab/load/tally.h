@@ -8,19 +8,19 @@
 
 namespace cli::load {
 
-/// How long answers took, in microseconds and exact to a sixteenth.
+/// Durations in microseconds, with a precision of one sixteenth.
 class Histogram : public base::Histogram {
   public:
     Histogram() : base::Histogram(4) {}
-    /// What a share of all took at most; -1: there were none.
+    /// The duration that `share` of the samples don't exceed, or -1 if there are none.
     double quantile_ms(double share) const;
 };
 
-/// Of acknowledgements, as they come.
+/// Collects latencies from several threads.
 class LatencyCounter {
   public:
     void add(int64_t latency_ns);
-    /// What came since the last call.
+    /// Returns the samples since the last call.
     Histogram take();
 
   private:
@@ -28,24 +28,24 @@ class LatencyCounter {
     Histogram lately_;
 };
 
-/// What producers see of a partition, as it happens. Other threads look at it meanwhile.
+/// The producers' live counters for a partition. Other threads read them concurrently.
 class Tally {
   public:
     void count_sent(int64_t now_ns);
-    /// For how long nothing had been acknowledged before; 0 if this is no acknowledgement.
+    /// Returns the length of the stall that this acknowledgement ends, or 0 for another outcome.
     int64_t count_answer(lab::Phase, int64_t now_ns);
 
     uint64_t sent() const { return sent_; }
     uint64_t acknowledged() const { return acknowledged_; }
     uint64_t refused() const { return refused_; }
     uint64_t in_doubt() const { return in_doubt_; }
-    /// For how long nothing was acknowledged, though something is unanswered; 0: nothing is.
+    /// How long values have been pending without any acknowledgement; 0 if none is pending.
     int64_t still_ns(int64_t now_ns) const;
 
   private:
     std::atomic<uint64_t> sent_{0}, acknowledged_{0}, refused_{0}, in_doubt_{0};
     std::atomic<int64_t> unanswered_{0};
-    /// When something was acknowledged last, or sent after all had been answered.
+    /// The time of the last acknowledgement, or of a later send while nothing was pending.
     std::atomic<int64_t> moved_ns_{0};
 };
 

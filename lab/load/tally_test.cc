@@ -37,7 +37,7 @@ TEST(TallyTest, StandsStillWhileNothingIsAcknowledged) {
     EXPECT_EQ(tally.still_ns(30 * ms), 20 * ms);
     EXPECT_EQ(tally.count_answer(lab::Phase::ok, 30 * ms), 20 * ms);
     EXPECT_EQ(tally.still_ns(35 * ms), 5 * ms);
-    // A refusal is no progress.
+    // A rejection is not progress.
     tally.count_sent(40 * ms);
     EXPECT_EQ(tally.count_answer(lab::Phase::fail, 50 * ms), 0);
     EXPECT_EQ(tally.still_ns(60 * ms), 30 * ms);

@@ -10,7 +10,7 @@
 namespace cli::load {
 namespace {
 
-/// Mostly a few values, now and then more than go into one batch.
+/// Usually a few values, and occasionally more than fit in one batch.
 uint32_t draw_size(std::mt19937_64& random) {
     constexpr uint32_t few = 12;
     constexpr uint32_t many = 400;

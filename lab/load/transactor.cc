@@ -12,7 +12,7 @@ using Clock = std::chrono::steady_clock;
 constexpr int a_call_ms = 5000;
 constexpr std::chrono::seconds all_calls{40};
 
-/// Calls until it works, fails for good, or takes too long; null: it worked.
+/// Retries the call until it succeeds, fails permanently or times out. Returns null on success.
 template <class Call>
 RdError repeat(const Shared& shared, Call call) {
     const auto until = Clock::now() + all_calls;

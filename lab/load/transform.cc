@@ -9,8 +9,8 @@
 namespace cli::load {
 namespace {
 
-/// A consume-transform-produce loop, as Kafka Streams has it. Of each message it makes one value,
-/// in one transaction with the offset, so that there is exactly one in the end.
+/// A consume-transform-produce loop, as in Kafka Streams. It produces one value for each message,
+/// in one transaction with the offset, so that each input ends up with exactly one output.
 class Transformer {
   public:
     Transformer(Shared& shared, uint32_t process)
@@ -26,7 +26,7 @@ class Transformer {
     void run() {
         while (!is_done()) {
             gather();
-            // Once nothing more comes, also the offsets of markers behind the last message.
+            // After the input has ended, also commit the offsets of markers after the last message.
             if (inputs_.empty() && (!shared_.no_more_input || member_.positions().empty()))
                 continue;
             if (!transact()) member_.rewind();
@@ -51,7 +51,7 @@ class Transformer {
         }
     }
 
-    /// False if it was not committed, or nobody knows.
+    /// Returns false if the transaction was not committed, or is in doubt.
     bool transact() {
         if (!transactor_.begin()) return false;
         for (const auto& [partition, offset] : inputs_) {
@@ -79,10 +79,10 @@ class Transformer {
         });
     }
 
-    /// Whether the group has committed all that there is to read.
+    /// Whether the group has committed all of its input.
     bool is_done() {
         if (!shared_.no_more_input) return false;
-        if (shared_.given_up) return true;  // perhaps before there were `ends`
+        if (shared_.given_up) return true;  // `ends` may not be set
         const auto now = Clock::now();
         constexpr std::chrono::milliseconds between_looks{500};
         if (now < next_look_) return false;

@@ -54,7 +54,7 @@ std::string Compared::text(double value) const {
 }
 
 bool Compared::better(double value, double other) const {
-    constexpr double clearly = 1.1;  // what differs less may be chance
+    constexpr double clearly = 1.1;  // a smaller difference may be noise
     if (value < 0 || other < 0) return false;
     return more_is_better ? value > other * clearly : value * clearly < other;
 }

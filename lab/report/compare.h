@@ -6,11 +6,11 @@
 
 namespace lab {
 
-/// A figure of two runs, side by side.
+/// One metric of two runs.
 struct Compared {
     std::string what;
-    bool is_time = false;   // in seconds; else a count
-    double a = -1, b = -1;  // -1: not known
+    bool is_time = false;   // in seconds; otherwise a count
+    double a = -1, b = -1;  // -1: unknown
     bool more_is_better = false;
 
     std::string text(double value) const;
@@ -18,10 +18,10 @@ struct Compared {
     bool better(double value, double other) const;
 };
 
-/// Losses, outages, latencies and recovery, of the whole runs and of each fault that both had.
+/// Losses, outages, latencies and recovery, for the whole runs and for each fault that both had.
 std::vector<Compared> compare(const Run& a, const Run& b);
 
-/// The same as a page like report.html, with both time lines.
+/// The same as a page like report.html, with both timelines.
 std::string compare_page(const Run& a, const Run& b);
 
 }  // namespace lab

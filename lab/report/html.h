@@ -6,7 +6,7 @@
 
 namespace lab {
 
-/// Markup. Text only gets into it escaped, so that nobody's topic name becomes a part of the page.
+/// Markup. Text enters it only escaped, so a topic name can't inject HTML.
 struct Html {
     std::string markup;
 
@@ -20,8 +20,8 @@ struct Html {
     }
 };
 
-/// Good in elements and quoted attributes of HTML and XML: what is not UTF-8, and control
-/// characters, which XML has no way to write, become U+FFFD.
+/// Escapes text for elements and quoted attributes of HTML and XML. Invalid UTF-8 and control
+/// characters, which XML can't represent, become U+FFFD.
 Html escaped(std::string_view text);
 
 inline const Html& as_html(const Html& markup) { return markup; }

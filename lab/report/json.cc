@@ -6,7 +6,7 @@
 
 namespace lab {
 
-// Fields that are not there keep their defaults: a report of an older release has fewer.
+// Missing fields keep their defaults, as reports of older releases have fewer.
 NLOHMANN_JSON_SERIALIZE_ENUM(Step::Kind, {{Step::Kind::load, "load"},
                                           {Step::Kind::fault, "fault"},
                                           {Step::Kind::heal, "heal"},

@@ -7,9 +7,10 @@
 
 namespace lab {
 
-/// report.json: all of a run, by the names of run.h.
+/// report.json: the whole run, with the field names of run.h as keys.
 std::string run_json(const Run&);
-/// What run_json() wrote, also by an older release. kInvalidArgument: it is no report.
+/// Parses the output of run_json(), including that of older releases. kInvalidArgument: it is not a
+/// report.
 base::Result<Run> read_run(std::string_view json);
 
 }  // namespace lab

@@ -19,7 +19,7 @@ std::string formatted(const char* format, double value) {
 std::string time_text(double seconds) {
     if (seconds < 0) return "–";
     if (seconds == 0) return "0 s";
-    // Each bound is where the text before it would have a digit more.
+    // Each bound is the value at which its format would need another digit.
     if (seconds < 0.00995) return formatted("%.1f ms", seconds * 1000);
     if (seconds < 0.0995) return formatted("%.0f ms", seconds * 1000);
     if (seconds < 9.995) return formatted("%.2f s", seconds);

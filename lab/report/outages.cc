@@ -112,7 +112,7 @@ class Attribution {
 }  // namespace
 
 double recovered_at(const Run& run, const Step& fault) {
-    // Until a broker is back, the metadata may be from before it went.
+    // Until a broker is back, the metadata may predate its failure.
     return in_sync_from(run, fault.healed < 0 ? run.seconds : std::max(fault.healed, fault.back));
 }
 

@@ -19,7 +19,7 @@ constexpr bool is_outage(Cause cause) { return cause == Cause::fault || cause ==
 /// "caused by a fault"
 std::string_view cause_text(Cause);
 
-/// In seconds, pauses aside; 0: there is none.
+/// In seconds, ignoring pauses; 0 if there is none.
 double longest_outage_within(const PartitionRun&, const Interval&);
 
 struct OutageTotals {

@@ -30,7 +30,7 @@ class OutagesTest : public testing::Test {
              .leaderships = {
                  {0, 0, 1, all}, {10.2, 1, 2, {1, 2}}, {25, 1, 2, all}, {28, 0, 3, all}}}};
     }
-    /// Of an outage that is added to those before.
+    /// Adds an outage, and returns its cause.
     Cause cause(double from, double seconds) {
         run_.partitions[0].outages.push_back({from, seconds});
         attribute_outages(run_);

@@ -12,7 +12,7 @@ extern const std::string_view look_css, page_html, report_css, report_js;
 
 namespace {
 
-/// By which the page's own policy lets this text in, and no other.
+/// The hash by which the page's Content-Security-Policy allows exactly this text.
 std::string source_of(std::string_view text) {
     return "sha256-" + absl::Base64Escape(identity::digest(identity::Hash::sha256, text));
 }

@@ -7,10 +7,10 @@
 
 namespace lab {
 
-/// report.html: a page that needs nothing else, and may load nothing.
+/// report.html: a self-contained page, whose policy forbids loading anything else.
 std::string run_page(const Run&);
 
-/// A whole page around that, with the look and the script of all reports.
+/// Wraps `body` in a page with the style and script of all reports.
 std::string page(std::string_view title, const Html& body);
 
 }  // namespace lab

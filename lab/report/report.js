@@ -1,5 +1,5 @@
 "use strict";
-// Makes the time lines of a report zoom, and tell what is under the pointer. Without it they are whole, and still.
+// Adds zooming and tooltips to a report's timelines. Without this script they are static, and show the whole run.
 
 const tip = document.body.appendChild(document.createElement("div"));
 tip.className = "tip";
@@ -24,7 +24,7 @@ function addTo(timeline) {
   chosen.className = "chosen";
   cursor.hidden = chosen.hidden = true;
 
-  // The browser's own tips would come late, and beside ours.
+  // The browser's native tooltips would appear late, and in addition to ours.
   for (const title of timeline.querySelectorAll("svg title")) {
     title.parentNode.dataset.tip = title.textContent;
     title.remove();
@@ -86,7 +86,7 @@ function addTo(timeline) {
     zoomTo(zoom * Math.exp(-event.deltaY / 200), event.clientX);
   }, { passive: false });
 
-  // With a mouse, a drag chooses what to show; a finger scrolls.
+  // Dragging with a mouse selects the range to show; dragging with a finger scrolls.
   const offset = (clientX) => clientX - track.getBoundingClientRect().left;
   view.addEventListener("pointerdown", (event) => {
     if (event.pointerType !== "mouse" || event.button !== 0 || event.offsetY > view.clientHeight) return;

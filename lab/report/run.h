@@ -8,39 +8,39 @@
 
 namespace lab {
 
-/// All that a run of the lab did and saw: what report.json has and report.html shows. Times are
-/// seconds since the load began, on a monotonic clock; -1: it has not come about.
+/// The record of a run, which report.json stores and report.html shows. The field names are the
+/// JSON keys. Times are seconds since the load began, on a monotonic clock; -1: it never happened.
 
-/// Something that was done to the cluster, or waited for.
+/// An action on the cluster, or a wait.
 struct Step {
     enum class Kind : uint8_t { load, fault, heal, wait };
     Kind kind = Kind::load;
-    std::string text;              // as the scenario has it: "kill leader of lab-0"
-    std::string detail;            // what that came to: "broker 2, which led 3 partitions"
-    std::vector<int32_t> brokers;  // that it was done to
+    std::string text;              // the scenario's line: "kill leader of lab-0"
+    std::string detail;            // what it resolved to: "broker 2, which led 3 partitions"
+    std::vector<int32_t> brokers;  // the affected brokers
     double from = 0, until = -1;
-    double healed = -1;  // of a fault: when its cause was gone, or its brokers were started
-    double back = -1;    // of a fault that ended brokers: when they served again
+    double healed = -1;  // for a fault: when it was undone, or its brokers were started
+    double back = -1;    // for a fault that terminated brokers: when they served again
 };
 
-/// Who leads a partition and who is in sync, from a moment on, as its brokers told clients.
+/// A partition's leader and ISR from a given time on, as brokers reported them to clients.
 struct Leadership {
     double at = 0;
-    int32_t leader = -1;  // -1: nobody
+    int32_t leader = -1;  // -1: none
     int32_t epoch = -1;
     std::vector<int32_t> isr;
 };
 
-/// Of an outage, as attribute_outages() infers it.
+/// The cause of an outage, as attribute_outages() infers it.
 enum class Cause : uint8_t {
     unknown,
-    fault,          // of the scenario
-    leader_change,  // without a fault, as to the preferred replica
-    machine,        // that of the lab was overloaded
+    fault,          // one of the scenario's faults
+    leader_change,  // without a fault, such as back to the preferred replica
+    machine,        // the lab's machine was overloaded
     jitter,         // no longer than is usual in this run
 };
 
-/// A time without any acknowledgement, though something was sent.
+/// A period without any acknowledgement, although records were pending.
 struct Outage {
     double from = 0, seconds = 0;
     Cause cause = Cause::unknown;
@@ -51,37 +51,38 @@ struct PartitionRun {
     uint64_t sent = 0, acknowledged = 0, refused = 0, in_doubt = 0, read = 0;
     int32_t min_isr = 1;
     std::vector<int32_t> replicas;
-    std::vector<Leadership> leaderships;  // in order; the first from 0 on
-    std::vector<Outage> outages;          // of 50 ms and more, in order
+    std::vector<Leadership> leaderships;  // in order; the first starts at 0
+    std::vector<Outage> outages;          // those of at least 50 ms, in order
 };
 
-/// How long acknowledgements took that came within some time. Without any, all latencies are -1.
+/// The latencies of the acknowledgements within an interval; all -1 if there were none.
 struct Latencies {
     double from = 0, until = 0;
     uint64_t acknowledged = 0, failed = 0;
     double p50_ms = -1, p99_ms = -1, max_ms = -1;
 };
 
-/// The same before, during and after a fault.
+/// The latencies before, during and after a fault, and the outage that it caused.
 struct Around {
     std::string fault;  // Step::text
     Latencies before, during, after;
-    double longest_outage_seconds = 0;  // of any partition, during it; pauses aside
+    double longest_outage_seconds = 0;  // of any partition during the fault, ignoring pauses
     double recovered_seconds = -1;      // from the heal until all replicas were in sync
-    double start_seconds = -1;          // of that, until its brokers served; 0: others started them
+    // the part of that until its brokers served; 0: not the lab's start
+    double start_seconds = -1;
 };
 
 /// A broken promise, with the record concerned.
 struct Broken {
-    std::string anomaly, meaning;  // "lost"; anomaly_names
+    std::string anomaly, meaning;  // "lost"; see anomaly_names
     std::string partition;
-    base::Offset offset = -1;  // -1: not known
+    base::Offset offset = -1;  // -1: unknown
     std::string record;        // "value 17 of producer-2"; empty: none
     double at = -1;
     std::string detail;
 };
 
-/// "expect gap p99 < 1s", and what came of it.
+/// An expectation such as "expect gap p99 < 1s", and its result.
 struct Expected {
     std::string text;
     std::string measured;  // "0.42 s"
@@ -100,15 +101,15 @@ struct Interval {
 /// The machine that the lab, its clients and any local brokers ran on.
 struct Machine {
     uint32_t cores = 0;
-    double cpu_busy = -1;               // the mean of the run, from 0 to 1
+    double cpu_busy = -1;               // the mean over the run, from 0 to 1
     std::vector<Interval> saturated{};  // all cores were busy
-    std::vector<Interval> frozen{};     // the lab itself did not get to run
+    std::vector<Interval> frozen{};     // the lab itself was not scheduled
 };
 
-/// Of the producers and their topic.
+/// The settings of the producers and their topic.
 struct Setup {
     std::string acks;   // "all" or "1"; empty in reports of older releases
-    uint64_t rate = 0;  // records a second
+    uint64_t rate = 0;  // records per second
     std::string client;
     std::map<std::string, std::string> topic_configs{};  // those that risky_settings() reads
 };
@@ -121,33 +122,33 @@ struct RiskySetting {
 
 enum class Verdict : uint8_t {
     kept,     // exit code 0
-    broken,   // 1: a promise of the cluster's
-    invalid,  // 2: the run says nothing, for `why`
-    missed,   // 3: an expectation
+    broken,   // 1: the cluster broke a promise
+    invalid,  // 2: the run is inconclusive; see `why`
+    missed,   // 3: an expectation was missed
 };
 
 struct Run {
     std::string scenario;  // its name
     std::string text;      // the whole scenario as it was read
     std::string
-        command;  // that repeats the run: "moldau lab run --scenario leader-killed --seed 7"
+        command;  // repeats the run: "moldau lab run --scenario leader-killed --seed 7"
     std::string cluster;  // "three local brokers, Moldau 0.1.0"
     std::string began;    // wall clock, "2026-12-21T05:50:00Z"
     uint64_t seed = 0;
-    double seconds = 0;  // of load
+    double seconds = 0;  // the duration of the load
     Verdict verdict = Verdict::invalid;
     std::string why;  // one sentence
     std::vector<BrokerRun> brokers;
     std::vector<Step> steps;
     std::vector<PartitionRun> partitions;
     std::vector<Latencies> latencies;  // a row every `slice_seconds`
-    Latencies whole;                   // the same of the whole load
+    Latencies whole;                   // over the whole load
     double slice_seconds = 0.25;
     std::vector<Around> faults;
     std::vector<Expected> expectations;
     std::vector<Broken> anomalies;  // the first of each kind
-    uint64_t anomaly_count = 0;     // all
-    int64_t lost = 0;  // of them: acknowledged, and not there in the end; -1: not all was read
+    uint64_t anomaly_count = 0;     // the total
+    int64_t lost = 0;  // acknowledged records that were missing in the end; -1: not all were read
     uint64_t committed = 0;  // transactions
     Setup setup;
     Machine machine;

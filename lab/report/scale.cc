@@ -8,7 +8,7 @@
 namespace lab {
 namespace {
 
-/// The first of these distances between two ticks that is no less.
+/// The smallest round tick interval that is at least `seconds`.
 double round_distance(double seconds) {
     constexpr std::array distances{0.001, 0.002, 0.005,  0.01,   0.02,   0.05,    0.1,    0.2,
                                    0.5,   1.0,   2.0,    5.0,    10.0,   30.0,    60.0,   120.0,
@@ -17,7 +17,7 @@ double round_distance(double seconds) {
     return found == distances.end() ? distances.back() : *found;
 }
 
-/// "12.5 s", and "2:05" in a run of some minutes.
+/// "12.5 s", or "2:05" in a run of several minutes.
 std::string tick_text(double at, double whole) {
     std::array<char, 32> out{};
     const auto seconds = std::llround(at);
@@ -40,7 +40,7 @@ Scale::Scale(const Run& run) : seconds_(std::max(run.seconds, 0.001)) {
     for (const PartitionRun& partition : run.partitions)
         for (const Outage& outage : partition.outages) reach(outage.from + outage.seconds);
     if (!run.latencies.empty()) reach(run.latencies.back().until);
-    constexpr double longest = 30.0 * 24 * 3600;  // whatever a damaged report says
+    constexpr double longest = 30.0 * 24 * 3600;  // a bound for damaged reports
     seconds_ = std::min(seconds_, longest);
 }
 

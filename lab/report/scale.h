@@ -6,7 +6,7 @@
 
 namespace lab {
 
-/// Where moments of a run lie on an axis of time, in percent of its width.
+/// Maps the times of a run to positions on the time axis, in percent of its width.
 class Scale {
   public:
     explicit Scale(const Run&);
@@ -18,7 +18,7 @@ class Scale {
 
     struct Tick {
         double at = 0;
-        int level = 0;  // 0: always shown; 1 and 2: where the axis is stretched enough
+        int level = 0;  // 0: always shown; 1 and 2: only when zoomed in far enough
         std::string text;
     };
     std::vector<Tick> ticks() const;
@@ -27,7 +27,7 @@ class Scale {
     double seconds_ = 1;
 };
 
-/// Heights on a logarithmic scale of whole decades, in percent from above.
+/// Heights on a logarithmic scale of whole decades, in percent from the top.
 class Decades {
   public:
     explicit Decades(const std::vector<Latencies>&);

@@ -58,7 +58,7 @@ Html loss_causes(const Run& run) {
     return out;
 }
 
-/// "2026-12-21 05:50 UTC", of "2026-12-21T05:50:00Z"
+/// Converts "2026-12-21T05:50:00Z" to "2026-12-21 05:50 UTC".
 std::string moment(std::string began) {
     constexpr size_t minutes = 16;
     if (began.size() <= minutes || !began.ends_with('Z')) return began;
@@ -141,7 +141,7 @@ Html broken_row(const Broken& one) {
         one.record, time_text(one.at), one.detail);
 }
 
-/// Many are behind a click.
+/// Collapses a long list.
 Html folded(size_t count, std::string_view what, const Html& all) {
     constexpr size_t many = 12;
     if (count <= many) return all;

@@ -10,7 +10,7 @@
 namespace lab {
 namespace {
 
-/// Beyond that, the faults' own section is the better place.
+/// Further faults appear only in the faults section.
 constexpr size_t max_summarized_faults = 6;
 
 std::string setup_text(const Run& run) {

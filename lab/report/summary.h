@@ -10,7 +10,7 @@ namespace lab {
 /// each fault did, and the outages of other causes.
 std::vector<std::string> summary(const Run&);
 
-/// A sentence on all outages of that cause; empty: there are none.
+/// A sentence about all outages with that cause, or empty if there are none.
 std::string outages_text(const Run&, Cause);
 
 /// "All replicas were in sync 7.40 s after the heal began; the start took 7.23 s of that."

@@ -14,7 +14,7 @@ namespace lab {
 namespace {
 
 constexpr size_t most_rows = 60;
-constexpr size_t most_slices = 3000;  // that tell their figures when pointed at
+constexpr size_t most_slices = 3000;  // with more, slices get no tooltips
 
 std::string between(double from, double until) {
     return time_text(from) + " to " + time_text(until);
@@ -24,7 +24,7 @@ double end_of_fault(const Step& fault, const Scale& scale) {
     return fault.healed < 0 ? scale.seconds() : fault.healed;
 }
 
-/// Behind all rows: lines at round times, and the time of each fault.
+/// The background of all rows: lines at round times, and the duration of each fault.
 Html backdrop(const Run& run, const Scale& scale) {
     Html out;
     for (const Scale::Tick& tick : scale.ticks())
@@ -68,8 +68,8 @@ std::string_view isr_class(const PartitionRun& partition, size_t in_sync) {
     return in_sync < partition.replicas.size() ? "fewer" : "full";
 }
 
-/// A piece of the row, from one change of the leader or the ISR to the next. It says who leads if
-/// that is news.
+/// A piece of the row, from one change of the leader or the ISR to the next. It is labeled with the
+/// leader if that has changed.
 Html led(const Run& run, const PartitionRun& partition, const Leadership& one, double until,
          bool news, const Scale& scale) {
     const std::string who = one.leader < 0
@@ -141,7 +141,7 @@ Html rate_row(const Run& run, const Scale& scale) {
         area(run, scale, most, answered), area(run, scale, most, acknowledged));
 }
 
-/// A line through the slices in which anything was acknowledged, broken where nothing was.
+/// A line through the slices with acknowledgements, interrupted at those without.
 template <class Value>
 std::string path(const Run& run, const Scale& scale, const Decades& decades, const Value& value) {
     std::string out;
@@ -151,7 +151,7 @@ std::string path(const Run& run, const Scale& scale, const Decades& decades, con
         if (ms >= 0) {
             const double at = (slice.from + slice.until) / 2 / scale.seconds() * 1000;
             out += (goes_on ? "L" : "M") + number_text(at) + "," + number_text(decades.height(ms));
-            if (!goes_on) out += "h0.01";  // a slice alone is a dot
+            if (!goes_on) out += "h0.01";  // an isolated slice is a dot
         }
         goes_on = ms >= 0;
     }
@@ -194,7 +194,8 @@ Html axis(const Scale& scale) {
     return html("<svg class=\"axis\" aria-hidden=\"true\">{}</svg>\n", out);
 }
 
-/// Those that stood still longest if there are too many, in their order.
+/// The partitions to draw, in order. If there are too many, it picks those with the longest
+/// outages.
 std::vector<const PartitionRun*> rows_of(const Run& run) {
     std::vector<const PartitionRun*> out;
     for (const PartitionRun& partition : run.partitions) out.push_back(&partition);
@@ -202,7 +203,7 @@ std::vector<const PartitionRun*> rows_of(const Run& run) {
     std::ranges::stable_sort(out, std::greater{},
                              [](auto* p) { return longest_outage_seconds(*p); });
     out.resize(most_rows);
-    std::ranges::sort(out);  // by their places in run.partitions
+    std::ranges::sort(out);  // by position in run.partitions
     return out;
 }
 
@@ -226,7 +227,7 @@ Html names_column(const std::vector<const PartitionRun*>& rows, const Decades& d
     return out + html("<svg class=\"latency\">{}</svg>\n", levels);
 }
 
-/// A partition's longest outage, which a click shows closely.
+/// Each partition's longest outage, as a button that zooms in on it.
 Html gaps_column(const Run& run, const std::vector<const PartitionRun*>& rows) {
     Html out{"<div class=\"events\">longest gap</div>\n"};
     for (const PartitionRun* partition : rows) {
@@ -253,7 +254,7 @@ Html left_out(const Run& run, size_t shown) {
 
 }  // namespace
 
-/// The colours come again after the sixth broker.
+/// The colours repeat after the sixth broker.
 std::string colour_class(const Run& run, int32_t broker) {
     const auto found = std::ranges::find(run.brokers, broker, &BrokerRun::id);
     const auto index = found == run.brokers.end() ? broker : found - run.brokers.begin();

@@ -6,10 +6,10 @@
 
 namespace lab {
 
-/// Faults, each partition's leaders, ISR and outages, rate and latencies above one axis of time. It
-/// is drawn in shares of its width, so that a browser can stretch it without a calculation.
+/// Faults, each partition's leaders, ISR and outages, the rate and the latencies over one time
+/// axis. Positions are relative to its width, so a browser can stretch it without a script.
 Html timeline(const Run&);
-/// "b2": the class that has a broker's colour there.
+/// The CSS class with a broker's colour in the timeline, such as "b2".
 std::string colour_class(const Run&, int32_t broker);
 
 }  // namespace lab

@@ -7,7 +7,7 @@
 
 namespace lab {
 
-/// What came of a run, in one sentence: "Nothing was lost: all 14,973 acknowledged records are
+/// The result of a run in one sentence: "Nothing was lost: all 14,973 acknowledged records are
 /// there, and no partition stood still for longer than 0.42 s."
 std::string headline(const Run&);
 /// "every promise kept"
@@ -16,7 +16,7 @@ std::string_view verdict_text(Verdict);
 std::string sentence(const Broken&);
 
 uint64_t acknowledged(const Run&);
-/// Of all partitions; null if none stood still.
+/// The longest outage of any partition. `partition` is null if none stalled.
 struct LongestOutage {
     const PartitionRun* partition = nullptr;
     Outage outage;

@@ -6,10 +6,10 @@
 
 namespace lab {
 
-/// Writes report.html, report.json and junit.xml into `directory`, which is made if need be.
+/// Writes report.html, report.json and junit.xml into `directory`, creating it if necessary.
 base::Status write_report(const Run&, const std::string& directory);
-/// To be called before a run: makes the folder, and fails if nothing can be written there. Takes
-/// the report of an earlier run away, so that it does not pass for that of one that fails.
+/// Call this before a run. It creates the folder, and fails if that is not writable. It removes any
+/// earlier report, which could otherwise be mistaken for that of a run that fails.
 base::Status prepare_report(const std::string& directory);
 
 }  // namespace lab

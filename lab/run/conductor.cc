@@ -46,8 +46,8 @@ base::Status Conductor::can_all(const lab::Scenario& scenario, const Target& tar
 
 base::Status Conductor::run(double least_seconds, bool ends_on_time) {
     const base::Status status = run_all(least_seconds, ends_on_time);
-    // Clients end soon where there are brokers, and a cluster of others is left as it was. A lost
-    // terminal sends several signals.
+    // Undo the faults: clients finish quickly only if brokers are up, and an external cluster must
+    // be left as it was. Ignore further signals, as a closed terminal sends several.
     if (absl::IsCancelled(status)) {
         signals_.ignore();
         target_.hurry();
@@ -57,7 +57,7 @@ base::Status Conductor::run(double least_seconds, bool ends_on_time) {
     return status;
 }
 
-/// What the lab has started ends with it.
+/// A local cluster needs no cleanup, as it ends with the lab.
 void Conductor::tell_what_is_left() {
     if (!target_.is_foreign()) return;
     for (const Open& open : open_)
@@ -74,8 +74,8 @@ base::Status Conductor::run_all(double least_seconds, bool ends_on_time) {
     return status;
 }
 
-/// Also where the scenario leaves off with a fault: everything is read in the end, and what it does
-/// once more must not meet a cluster that can't spare a broker.
+/// Heals even if the scenario ends with an active fault. Everything is read at the end, and a
+/// repetition must not hit a cluster that can't spare a broker.
 base::Status Conductor::recover(base::Status status) {
     if (absl::IsCancelled(status)) return status;
     if (!open_.empty() || !target_.ended().empty()) {
@@ -91,7 +91,7 @@ base::Status Conductor::recover(base::Status status) {
 base::Status Conductor::run_once(double most_seconds) {
     for (const lab::Instruction& one : scenario_.instructions) {
         if (open_.empty() && recorder_.now() >= most_seconds) break;
-        // Each fault that is done now would be for nothing.
+        // After a signal any further fault would be pointless.
         if (signals_.wait({})) return absl::CancelledError("interrupted");
         RETURN_IF_ERROR(carry_out(one));
     }
@@ -134,7 +134,7 @@ base::Status Conductor::carry_out(const lab::Instruction& line) {
             status = fault(line);
     }
     steps_[at].until = recorder_.now();
-    // What comes of a crash says less.
+    // A crash is more informative than the errors that it causes.
     const base::Status crashed = target_.look_for_crashes();
     if (!crashed.ok() && !absl::IsCancelled(status)) status = crashed;
     if (!status.ok() && failed_.empty()) failed_ = line.text;
@@ -164,7 +164,7 @@ base::Status Conductor::wait_until(base::Function<bool()> reached, double second
 }
 
 base::Status Conductor::wait_in_sync(double seconds) {
-    base::Status failed;  // of what brokers need for it
+    base::Status failed;  // an error from supervising the brokers
     const auto settled = [&] {
         const auto all_well = target_.is_settled(all_in_sync(watch_.now()));
         failed = all_well.status();
@@ -172,7 +172,7 @@ base::Status Conductor::wait_in_sync(double seconds) {
     };
     const base::Status waited = wait_until(settled, seconds, "not all replicas are in sync");
     if (!failed.ok()) return failed;
-    // It may be a topic of somebody else.
+    // The cause may be a topic that is not the lab's.
     const std::string reason = target_.unsettled();
     if (!absl::IsDeadlineExceeded(waited) || reason.empty()) return waited;
     return absl::DeadlineExceededError(base::message(waited) + ": " + reason);
@@ -194,7 +194,7 @@ base::Status Conductor::wait_for_progress(double seconds) {
     const auto counts = [&] {
         std::vector<uint64_t> out;
         for (const load::Tally& one : load_.tallies) out.push_back(one.acknowledged());
-        // What is acknowledged says nothing of commits.
+        // Acknowledgements don't prove that transactions commit.
         if (scenario_.transactions) out.push_back(load_.committed);
         return out;
     };
@@ -227,7 +227,8 @@ base::Status Conductor::fault(const lab::Instruction& line) {
     if (line.verb == Verb::cut) {
         ASSIGN_OR_RETURN(open.act.others, find(line.other));
     }
-    // Without waiting for syncs, what was acknowledged last is lost: as much as in a bad moment.
+    // With acks=1, slow syncs make the most recently acknowledged records unsynced, as in a worst
+    // case.
     if (line.verb == Verb::lose_power && !scenario_.acks_all) open.act.seconds = 1.5;
     step.detail = described(step.brokers);
     last_ = step.brokers;
@@ -241,7 +242,7 @@ base::Status Conductor::fault(const lab::Instruction& line) {
     }
     open.act.is_seen = [this, begun = open] { return shows(begun); };
     const base::Status done = target_.carry_out(open.act);
-    // What was interrupted, or failed halfway, is undone as well.
+    // An injection that was interrupted, or failed halfway, is undone as well.
     open.done = done.ok();
     if (line.verb == Verb::lose_power) mark_over(Deed::free_disk, step.brokers);
     open_.push_back(std::move(open));
@@ -249,12 +250,12 @@ base::Status Conductor::fault(const lab::Instruction& line) {
     return done;
 }
 
-/// One after the other, as an upgrade does it. Recovery counts from the last start.
+/// A rolling restart, as in an upgrade. Recovery counts from the last start.
 base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
     for (const int32_t one : brokers) {
         recorder_.doing("restart broker " + std::to_string(one));
         const std::string detail = described({one});
-        // Until it is back, so that a signal does not leave it stopped.
+        // The fault is active until the broker is back, so that a signal does not leave it stopped.
         open_.push_back({{Deed::stop, {one}}, steps_.size() - 1, {}});
         RETURN_IF_ERROR(target_.carry_out({Deed::stop, {one}}));
         const double began = recorder_.now();
@@ -267,9 +268,9 @@ base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
     return base::ok();
 }
 
-/// For less than a session; nobody may be told anything wrong because of it.
+/// A pause shorter than a session, which must not cause any incorrect response.
 base::Status Conductor::pause(const Act& act) {
-    // Until they go on, so that a signal does not leave any as it is.
+    // The fault is active until the brokers resume, so that a signal does not leave them paused.
     open_.push_back({act, steps_.size() - 1, {}});
     RETURN_IF_ERROR(target_.carry_out(act));
     screen_.note("paused broker " + joined(act.brokers));

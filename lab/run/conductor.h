@@ -13,45 +13,45 @@
 
 namespace cli::trial {
 
-/// Carries out what a scenario says, line by line, and sees to it that each fault has its effect.
+/// Executes a scenario line by line, and verifies that each fault takes effect.
 class Conductor {
   public:
     Conductor(const lab::Scenario&, Target&, const std::vector<Watch::Broker>&, const Watch&,
               const load::Shared& load, Recorder&, Screen&, Signals&);
 
-    /// All lines, and again until so many seconds are over; with `ends_on_time` no more lines then,
-    /// once no fault goes on. After the last line all faults are healed each time, as far as that
-    /// can be; what is left to be done is told. What it fails with:
-    ///   kFailedPrecondition  the run says nothing: a fault could not be done, or had no effect
-    ///   kDeadlineExceeded    what was waited for did not come about
+    /// Executes all lines, and repeats them until `min_seconds` have passed. With `ends_on_time` it
+    /// stops at that time even in mid-scenario, as soon as no fault is active. After each pass it
+    /// heals all faults that it can, and in the end it prints any that remain. Errors:
+    ///   kFailedPrecondition  the run is inconclusive: a fault could not be injected, or had no effect
+    ///   kDeadlineExceeded    a wait timed out
     ///   kInternal            a broker crashed, or did not come back
-    ///   kCancelled           a signal came; faults are healed all the same
+    ///   kCancelled           interrupted by a signal; faults are still healed
     base::Status run(double least_seconds, bool ends_on_time);
-    /// Whether all that the scenario does is possible there, as Target::can() has it.
+    /// Checks that the target supports every action of the scenario; see Target::check_supported().
     static base::Status can_all(const lab::Scenario&, const Target&);
-    /// Whether the brokers, zones and partitions are there that the scenario names.
-    /// kFailedPrecondition: one is not, and which there are.
+    /// Checks that the brokers, zones and partitions that the scenario names exist. Returns
+    /// kFailedPrecondition otherwise, with a list of those that do.
     static base::Status finds_all(const lab::Scenario&, const std::vector<Watch::Broker>&,
                                   KafkaClient&);
     const std::vector<lab::Step>& steps() const { return steps_; }
-    /// The line that failed first; empty: none did.
+    /// The first line that failed, or empty.
     const std::string& failed() const { return failed_; }
-    /// As LeaderlessTimer::finding() has it.
+    /// See LeaderlessTimer::finding().
     const std::string& leaderless() const { return leaderless_.finding(); }
 
   private:
-    /// Until then a fault, or its end, must show.
+    /// How long a fault, or its end, may take to become observable.
     static constexpr double effect_patience_seconds = 60;
 
-    /// A fault that goes on.
+    /// A fault that has not been healed yet.
     struct Open {
         Act act;
-        size_t step = 0;               // in steps()
-        std::vector<Told> before;      // the partitions
-        int64_t since_ns = 0;          // what was told of them later is not in `before`
-        bool done = false;             // as a whole
-        std::optional<double> back{};  // as returned() has it
-        bool proven = false;           // its effect was seen, and may be gone by now
+        size_t step = 0;               // index in steps()
+        std::vector<Told> before;      // the partitions before the fault
+        int64_t since_ns = 0;          // when `before` was sampled
+        bool done = false;             // the injection succeeded in full
+        std::optional<double> back{};  // see restarted_at()
+        bool proven = false;           // its effect was observed, and may have passed since
         std::vector<int32_t> over{};   // brokers that it no longer affects
     };
 
@@ -76,21 +76,23 @@ class Conductor {
     bool has_effect(const Open&) const;
     bool shows(const Open&) const;
     base::Status see_effects(double seconds = effect_patience_seconds);
-    /// Those that no open fault affects.
+    /// The brokers that no active fault affects.
     std::vector<int32_t> sound_brokers() const;
     bool are_down(const std::vector<int32_t>& brokers) const;
-    /// For these brokers, the open faults are over that `remedy` takes back; lost data stays lost.
+    /// Marks the active faults that `remedy` undoes as over for these brokers. Lost data stays
+    /// lost.
     void mark_over(Deed remedy, const std::vector<int32_t>& brokers);
-    /// The fault's brokers serve again, after a start that `began` then: recovery includes it.
+    /// Records that the fault's brokers serve again after a start at `began`, which counts toward
+    /// the recovery time.
     void record_start(lab::Step& fault, double began);
     base::Status start(const lab::Who&);
     std::optional<double> returned(const Open&);
-    /// Takes back what the faults did; heal() sees first that they had an effect. What fails stays
-    /// open, for the next time.
+    /// Undoes the active faults; heal() first waits for their effects. A fault that can't be undone
+    /// stays active until the next attempt.
     base::Status undo();
     base::Status heal();
 
-    // In whom.cc.
+    // In target_selection.cc.
     base::Result<std::vector<int32_t>> find(const lab::Who&);
     base::Result<int32_t> leader(const std::string& partition) const;
     base::Result<int32_t> controller() const;
@@ -110,8 +112,8 @@ class Conductor {
     std::vector<lab::Step> steps_;
     std::string failed_;
     std::vector<Open> open_;
-    std::vector<int32_t> last_;         // whom the last fault was done to
-    std::optional<size_t> last_start_;  // in steps(), if nothing was healed since
+    std::vector<int32_t> last_;         // the brokers that the last fault hit
+    std::optional<size_t> last_start_;  // index in steps(); unset by a heal
     LeaderlessTimer leaderless_;
 };
 

@@ -1,4 +1,4 @@
-// How Conductor sees that faults have their effect, and takes them back.
+// The part of Conductor that verifies the effects of faults, and undoes them.
 #include <algorithm>
 #include <cstdint>
 #include <optional>
@@ -28,7 +28,7 @@ bool Conductor::has_effect(const Open& open) const {
         });
     };
     switch (open.act.deed) {
-        // They fail unless they are done in full.
+        // These fail unless they complete.
         case Deed::back_up_disk:
         case Deed::send_bulk:
         case Deed::send_imitations:
@@ -36,7 +36,7 @@ bool Conductor::has_effect(const Open& open) const {
         case Deed::cut: {
             std::vector<int32_t> both = open.act.brokers;
             add_missing(both, open.act.others);
-            // After the fault before, it may not have been in sync again yet.
+            // The broker may still have been out of sync from the previous fault.
             return has_lost_any(both, open.before, now) ||
                    (!target_.is_foreign() && are_out(open.act.brokers, now));
         }
@@ -55,7 +55,7 @@ bool Conductor::has_effect(const Open& open) const {
             if (!all_have_met()) return false;
             [[fallthrough]];
         default:
-            // Without a quorum the metadata can't tell that a broker is gone.
+            // Without a quorum the metadata can't show that a broker is down.
             if (!target_.is_foreign() && !is_majority(sound_brokers(), all()) &&
                 std::ranges::none_of(open.act.brokers, [&](int32_t broker) {
                     return watch_.answers_since(broker).has_value();
@@ -67,7 +67,8 @@ bool Conductor::has_effect(const Open& open) const {
     }
 }
 
-/// Whether people have done it, who may take an hour: leaders change meanwhile without any fault.
+/// Whether the operator has injected the fault. That may take an hour, in which leaders also change
+/// without any fault.
 bool Conductor::shows(const Open& open) const {
     if (!has_effect(open)) return false;
     if (open.act.deed == Deed::cut) return !all_in_sync(watch_.now());
@@ -79,7 +80,7 @@ bool Conductor::shows(const Open& open) const {
 base::Status Conductor::see_effects(double seconds) {
     const Open* without = nullptr;
     const auto all_seen = [&] {
-        // Nobody knows what it would be of a fault that was not done as a whole.
+        // The effect of an incomplete injection is unknown.
         const auto found = std::ranges::find_if(
             open_, [&](const Open& one) { return one.done && !has_effect(one); });
         without = found == open_.end() ? nullptr : &*found;
@@ -121,7 +122,7 @@ void Conductor::record_start(lab::Step& fault, double began) {
     fault.healed = target_.is_manual(Deed::start) ? fault.back : began;
 }
 
-/// Does not wait until they serve: they may need others for that, which are still down.
+/// Does not wait until the brokers serve, as they may need others that are still down.
 base::Status Conductor::start(const lab::Who& who) {
     ASSIGN_OR_RETURN(const std::vector<int32_t> brokers, find(who));
     steps_.back().brokers = brokers;
@@ -145,18 +146,19 @@ base::Status Conductor::heal() {
     const base::Status seen = see_effects();
     if (absl::IsCancelled(seen)) return seen;
     const base::Status undone = undo();
-    // That a broker crashed says more than that a fault had no effect, and a signal is told once.
+    // A crash is more informative than a fault without effect, and a signal is reported only once.
     return seen.ok() || absl::IsInternal(undone) || absl::IsCancelled(undone) ? undone : seen;
 }
 
-/// From when on all of them served again whom a fault had ended, if somebody else saw to that.
+/// When all brokers that a fault terminated served again, if something other than the lab restarted
+/// them.
 std::optional<double> Conductor::returned(const Open& open) {
     if (!open.done || !target_.is_foreign()) return std::nullopt;
     const auto missed_ns = watch_.missed_at(open.act.brokers, open.before, open.since_ns);
     if (!missed_ns) return std::nullopt;
     int64_t back_ns = 0;
     for (const int32_t broker : open.act.brokers) {
-        // Who has just gone may have answered a moment ago.
+        // A broker that has just gone down may have responded a moment ago.
         const std::optional<int64_t> since_ns = watch_.answers_since(broker, *missed_ns);
         if (!since_ns) return std::nullopt;
         back_ns = std::max(back_ns, *since_ns);
@@ -168,20 +170,20 @@ std::optional<double> Conductor::returned(const Open& open) {
                                   "when others missed it";
     screen_.note(who + how);
     steps_[open.step].detail += "; it" + how;
-    // Others may have missed it a moment later than it was back.
+    // Other brokers may have noticed its absence shortly after it was back.
     return recorder_.at(std::max(back_ns, *missed_ns));
 }
 
 base::Status Conductor::undo() {
-    base::Status status = target_.look_for_crashes();  // or the first failure
+    base::Status status = target_.look_for_crashes();  // later, the first failure
     const auto carry_out = [&](const Act& act) {
-        // What is left after a signal, run() undoes without waiting for people.
+        // After a signal, run() undoes the rest without waiting for the operator.
         if (absl::IsCancelled(status)) return false;
         const base::Status done = target_.carry_out(act);
         if (status.ok() || absl::IsCancelled(done)) status = done;
         return done.ok();
     };
-    std::vector<Open> ended;  // those that a start takes back
+    std::vector<Open> ended;  // the faults that a start undoes
     std::vector<int32_t> starting, told;
     for (Open& open : std::exchange(open_, {})) {
         std::optional<Act> back = opposite(open.act);
@@ -192,13 +194,13 @@ base::Status Conductor::undo() {
             ended.push_back(std::move(open));
             continue;
         }
-        // Where the fault never showed, its end would not either.
+        // If the fault was never observable, its end won't be either.
         if (back && open.done && has_effect(open))
             back->is_seen = [this] { return all_in_sync(watch_.now()); };
         if (back && !carry_out(*back)) open_.push_back(open);
         steps_[open.step].healed = recorder_.now();
     }
-    // A broker whose disk fails ends by itself.
+    // A broker exits if its disk fails.
     add_missing(starting, target_.ended());
     add_missing(told, target_.ended());
     const double began = recorder_.now();
@@ -209,7 +211,7 @@ base::Status Conductor::undo() {
         if (open.back) step.healed = step.back = *open.back;
         else if (step.healed < 0) record_start(step, began);
     }
-    for (Open& open : open_) open.done = false;  // its effect may be gone
+    for (Open& open : open_) open.done = false;  // its effect may have passed
     if (!status.ok()) return status;
     const std::string done = told.empty() ? "" : "started broker " + joined(told) + " again";
     screen_.note(done.empty() ? "healed" : done);

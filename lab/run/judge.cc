@@ -8,9 +8,9 @@
 namespace cli::trial {
 namespace {
 
-/// Of the scenario: what a broker did not do is an anomaly, and what was waited for without success
-/// a missed expectation. Otherwise the run is not valid, and `why` says so. Nobody sees the
-/// processes of other people's brokers: there it was the lab that failed.
+/// Classifies the scenario's failure. A broker's failure is an anomaly, and a wait that timed out
+/// is a missed expectation. Anything else makes the run invalid, with the reason in `why`. The lab
+/// can't observe external brokers' processes, so there an internal error is its own.
 void tell_failure(const Ending& ending, lab::Run& run) {
     const std::string what = base::message(ending.status);
     if (absl::IsInternal(ending.status) && !ending.is_foreign) {
@@ -31,7 +31,7 @@ void tell_failure(const Ending& ending, lab::Run& run) {
     }
 }
 
-/// Where nothing was acknowledged, nothing can be lost.
+/// A run without acknowledgements proves nothing, as nothing could be lost.
 void tell_silence(lab::Run& run) {
     const auto silent = std::ranges::find_if(run.partitions, [](const lab::PartitionRun& p) {
         return p.sent > 0 && p.acknowledged == 0;
@@ -41,7 +41,7 @@ void tell_silence(lab::Run& run) {
     else if (lab::acknowledged(run) == 0) run.why = "no record was acknowledged";
 }
 
-/// That nobody has read to the end is an anomaly only where somebody was to.
+/// An incomplete final read is an anomaly only if the run got that far.
 void forget_undrained(const lab::Report& report, lab::Run& run) {
     run.anomaly_count -= report.findings.count(lab::Anomaly::undrained);
     std::erase_if(run.anomalies, [](const lab::Broken& one) {
@@ -70,8 +70,8 @@ void judge(const lab::Scenario& scenario, const lab::Report& report, const Endin
             {.text = "every client reads to the end",
              .measured = "not so for " + counted(static_cast<int64_t>(ending.stuck), "client")});
     const auto missed = std::ranges::find(run.expectations, false, &lab::Expected::met);
-    // Alone it says that losses would not be seen. The lab's own brokers have no excuse, nor has a
-    // cluster that did not recover.
+    // By itself an undrained partition means only that losses could go unnoticed. That excuses an
+    // external cluster, unless it failed to recover, but never the lab's own brokers.
     const uint64_t undrained =
         ending.cut_short ? 0 : report.findings.count(lab::Anomaly::undrained);
     const bool excused = undrained == run.anomaly_count && ending.is_foreign &&

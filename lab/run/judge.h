@@ -9,18 +9,17 @@
 
 namespace cli::trial {
 
-/// How a run ended, beside what clients saw.
+/// How a run ended, apart from what clients saw.
 struct Ending {
-    base::Status status;       // as Conductor::run() has it
-    std::string failed;        // the line that failed first; empty: none did
+    base::Status status;       // from Conductor::run()
+    std::string failed;        // the first line that failed, or empty
     bool is_foreign = false;   // the lab did not start the brokers
-    uint64_t stuck = 0;        // clients of Moldau's own that did not read to the end
-    bool cut_short = false;    // by a signal: nobody was to read to the end
-    std::string leaderless{};  // as LeaderlessTimer::finding() has it
+    uint64_t stuck = 0;        // native or Python clients that did not read to the end
+    bool cut_short = false;    // by a signal, so no client was expected to read to the end
+    std::string leaderless{};  // see LeaderlessTimer::finding()
 };
 
-/// Measures what was expected, and gives the verdict and why. `run` has all that account() fills
-/// in.
+/// Evaluates the expectations, and sets the verdict and its reason. Call fill_results() first.
 void judge(const lab::Scenario&, const lab::Report&, const Ending&, lab::Run& run);
 
 }  // namespace cli::trial

@@ -9,7 +9,7 @@ namespace {
 using lab::Verdict;
 using testing::HasSubstr;
 
-/// A run in which all went well.
+/// A run without problems.
 class JudgeTest : public testing::Test {
   protected:
     JudgeTest() { run_.partitions = {{.name = "lab-0", .sent = 9, .acknowledged = 9}}; }
@@ -19,7 +19,7 @@ class JudgeTest : public testing::Test {
         judge(*scenario, report_, ending, run_);
         return run_.verdict;
     }
-    /// Something was sent, and not read in the end.
+    /// Records were sent, but the final read missed them.
     void read_too_little() {
         report_.findings.add({.anomaly = lab::Anomaly::undrained});
         run_.anomaly_count = 1;

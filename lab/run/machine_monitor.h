@@ -7,12 +7,12 @@
 
 namespace cli::trial {
 
-/// Of all cores since boot, in clock ticks. Time that a hypervisor took counts as busy.
+/// The CPU time of all cores since boot, in clock ticks. Steal time counts as busy.
 struct CpuTimes {
     uint64_t busy = 0, total = 0;
     uint32_t cores = 0;
 };
-/// From the text of /proc/stat.
+/// Parses the text of /proc/stat.
 std::optional<CpuTimes> parse_cpu_times(std::string_view stat);
 std::optional<CpuTimes> read_cpu_times();
 

@@ -47,7 +47,7 @@ base::Status Recorder::history() {
     return history_;
 }
 
-/// Often, so that a full disk is noticed before more is broken for nothing.
+/// Called often, so that a full disk is noticed before further faults are wasted.
 void Recorder::write_history() {
     const base::Status written = load_.seen().history.flush();
     if (written.ok() || !history().ok()) return;
@@ -58,7 +58,7 @@ void Recorder::write_history() {
     screen_.note(base::message(written) +
                  "\n  What clients see is lost from now on, and with it the verdict and the report."
                  "\n  The lab takes its faults back, and ends.");
-    // Whatever the lab waits for, people too, it hears signals meanwhile.
+    // Every wait of the lab, including one for the operator, is interrupted by a signal.
     ::kill(::getpid(), SIGTERM);
 }
 

@@ -16,8 +16,8 @@
 
 namespace cli::trial {
 
-/// Looks at the load and at the leaders while the run goes on: shows them, and keeps how long
-/// acknowledgements took, slice by slice.
+/// Samples the load and the leaders during a run. It updates the live view, and records
+/// acknowledgement latencies in time slices.
 class Recorder {
   public:
     struct Slice {
@@ -26,24 +26,24 @@ class Recorder {
         uint64_t failed = 0;
     };
 
-    /// `total`: how many seconds it will take, if that is known.
+    /// `total` is the expected duration in seconds, or 0 if unknown.
     Recorder(load::Load&, const Watch&, Screen&, int32_t min_isr, double total);
     ~Recorder();
     Recorder(const Recorder&) = delete;
 
-    /// What is being done now.
+    /// Sets the activity that the live view shows.
     void doing(const std::string& what);
-    /// A fault comes: how partitions paused until then is what is usual here.
+    /// Call this before a fault. The pauses before the first call become the baseline for stalls.
     void expect_fault();
 
     int64_t began_ns() const { return began_ns_; }
-    /// Seconds since the load began: now, or at a moment of the monotonic clock.
+    /// Seconds since the load began: now, or at a time on the monotonic clock.
     double now() const;
     double at(int64_t ns) const;
-    /// kResourceExhausted: what clients see can't be written down any more. The screen has told it,
-    /// and what is lost by it; a signal to this process ends the run.
+    /// kResourceExhausted: the history can no longer be written. The recorder has then printed the
+    /// error and its consequences, and signaled this process to end the run.
     base::Status history();
-    /// Ends it, and gives all slices.
+    /// Stops recording, and returns all slices.
     const std::vector<Slice>& finish();
     /// Only after finish().
     const lab::Machine& machine() const { return monitor_.machine(); }
@@ -65,9 +65,9 @@ class Recorder {
     uint64_t failed_before_ = 0;
     std::vector<double> longest_still_;  // by partition
     bool knows_usual_ = false;
-    /// What waits for less does not stand still. Until a fault comes nobody knows what is usual.
+    /// A shorter wait is not a stall. The baseline is unknown until the first fault.
     std::atomic<double> least_still_seconds_{lab::always_notable_seconds};
-    std::mutex mutex_;  // others tell what is being done, and ask for the history
+    std::mutex mutex_;  // other threads set the activity and read the history's status
     lab::View view_;
     base::Status history_;
     std::atomic<bool> end_{false};

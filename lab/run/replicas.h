@@ -7,8 +7,8 @@
 
 namespace cli::trial {
 
-/// Writes a history with hashes of all partitions in one of a stopped node's log.dirs, for who
-/// compares replicas; how many partitions there were.
+/// Writes a history with the hashes of all partitions in one log directory of a stopped node, so
+/// that the checker can compare replicas. Returns the number of partitions.
 base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node,
                                      uint64_t run_number, const std::string& history,
                                      base::Offset block_offsets = 1000);

@@ -35,8 +35,8 @@ class Account {
     }
 
   private:
-    /// "lab/3" of a history, as scenarios have it, whatever the topic is called; "lab-keys-1" of
-    /// the load's other topics.
+    /// Converts the history's "TOPIC/3" to "lab-3", as scenarios name it, whatever the topic's real
+    /// name. The load's other topics become "lab-keys-1" and the like.
     std::string named(const std::string& name) const {
         const size_t slash = name.rfind('/');
         if (slash == std::string::npos || !name.starts_with(notes_.topic)) return name;
@@ -57,7 +57,7 @@ class Account {
         for (const Watch::Change& change : leaders) {
             if (!change.told.replicas.empty()) out.replicas = change.told.replicas;
             const double at = std::max(0.0, seconds(change.at_ns));
-            // Of those before the load began the last one holds.
+            // Of the changes before the load began, only the last one counts.
             if (at == 0) out.leaderships.clear();
             out.leaderships.push_back(
                 {at, change.told.leader, change.told.epoch, change.told.in_sync});
@@ -78,7 +78,7 @@ class Account {
                 .p99_ms = latencies.quantile_ms(0.99),
                 .max_ms = latencies.quantile_ms(1)};
     }
-    /// Of the slices that lie in there for the most part.
+    /// Merges the slices whose middle lies in the interval.
     lab::Latencies between(double from, double until) const {
         load::Histogram all;
         uint64_t failed = 0;
@@ -93,7 +93,7 @@ class Account {
 
     lab::Around around(const lab::Step& fault) const {
         const double healed = fault.healed < 0 ? run_.seconds : fault.healed;
-        double begin = 0, end = run_.seconds;  // of the time without another fault
+        double begin = 0, end = run_.seconds;  // the bounds of the period without other faults
         for (const lab::Step& other : run_.steps) {
             if (other.kind != lab::Step::Kind::fault) continue;
             if (other.from < fault.from) begin = std::max(begin, other.healed);

@@ -10,17 +10,17 @@
 
 namespace cli::trial {
 
-/// What was seen while the run went on.
+/// Observations collected during a run.
 struct Notes {
-    std::string topic;     // of the load
-    int64_t began_ns = 0;  // by the monotonic clock: from then on seconds count
+    std::string topic;     // the topic of the load
+    int64_t began_ns = 0;  // the origin of the run's times, on the monotonic clock
     int32_t min_isr = 1;
     std::vector<Recorder::Slice> slices;
     std::vector<std::vector<Watch::Change>> leaders;  // by partition
 };
 
-/// Fills in partitions, latencies, what each fault did and anomalies, from the notes and from what
-/// the check of the histories found. `run` has its steps, length, set-up and machine already.
+/// Fills in the partitions, latencies, fault impacts and anomalies of `run` from the observations
+/// and the checker's report. Its steps, duration, setup and machine must already be set.
 void account(const lab::Report& report, const Notes& notes, lab::Run& run);
 
 }  // namespace cli::trial

@@ -50,7 +50,7 @@ class Run {
           topic_(settings.against ? "moldau-lab-" + std::to_string(std::random_device{}()) : "lab"),
           topics_(topics_for(scenario_, topic_, settings_.against.has_value())) {}
     ~Run() {
-        // A signal would end the process after this, before the report is written.
+        // From here on a signal would terminate the process before the report is written.
         signals_.ignore();
         load_.reset();
         if (!settings_.against || !made_topic_) return;
@@ -67,14 +67,14 @@ class Run {
                                                    : TemporaryFolder::kept_at(settings_.keep));
         folder_.emplace(std::move(made));
         const base::Status started = start();
-        if (absl::IsCancelled(started)) signals_.ignore();  // a lost terminal sends several
+        if (absl::IsCancelled(started)) signals_.ignore();  // a closed terminal sends several
         RETURN_IF_ERROR(started);
         const base::Status judged = act_and_judge();
-        // Half a history says nothing, and has filled its disk.
+        // An incomplete history is useless, and has filled its disk.
         if (absl::IsResourceExhausted(judged))
             return base::exhausted("the run says nothing: " + base::message(judged) +
                                    "\nFor a disk with more space, set TMPDIR, or --keep.");
-        // Who interrupts a run knows why it says nothing.
+        // An interrupted run needs no logs to explain why it is invalid.
         if (!judged.ok() || run_.verdict == lab::Verdict::broken ||
             (run_.verdict == lab::Verdict::invalid && !cut_short_))
             folder_->keep();
@@ -119,7 +119,7 @@ class Run {
         for (const Watch::Broker& one : brokers_)
             run_.brokers.push_back(
                 {one.node_id, one.host + ":" + std::to_string(one.port), one.rack.value_or("")});
-        made_topic_ = true;  // perhaps also if no answer comes
+        made_topic_ = true;  // it may exist even if no response arrives
         for (const NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
         run_.setup = setup_of(client);
         ASSIGN_OR_RETURN(const Access access, read_access(target_->clients().command_config));
@@ -140,7 +140,7 @@ class Run {
     }
 
     base::Status find_cluster() {
-        // Their names are the same in each run, and may be somebody else's there.
+        // These use the same names in every run, which may collide with the users' own.
         if (scenario_.transactions || scenario_.churn)
             return base::invalid(
                 "`transactions` and `churn` are possible only with brokers that the lab starts");
@@ -157,7 +157,7 @@ class Run {
         return base::ok();
     }
 
-    /// To those whose cluster it is.
+    /// Announces the plan to the operator of an external cluster.
     void tell_what_comes() {
         screen_.note("the lab makes the topic " + topic_ + " on " + target_->text() +
                      ", sends it " + counted(scenario_.rate, "record") +
@@ -211,14 +211,14 @@ class Run {
         out.history = in_folder("clients.history");
         out.run = settings_.seed;
         for (const NewTopic& one : topics_) out.partitions[one.name] = one.partitions;
-        if (settings_.against) out.groups = topic_ + "-";  // no group of somebody else
+        if (settings_.against) out.groups = topic_ + "-";  // avoids the users' groups
         out.patience_seconds = patience_seconds;
         return out;
     }
 
-    /// The scenario under load, until everything has been read, or a signal comes.
+    /// Executes the scenario under load, until everything has been read or a signal arrives.
     base::Status act() {
-        made_group_ = true;  // perhaps
+        made_group_ = true;  // it may exist from now on
         ASSIGN_OR_RETURN(load_, load::Load::start(load_options()));
         run_.began = wall_clock_text();
         const double total = std::max(scenario_.seconds(), settings_.minutes * 60);
@@ -258,18 +258,18 @@ class Run {
         return reading.get();
     }
 
-    /// Of what clients saw, and of the replicas on disk where those can be had.
+    /// Checks the clients' history, and the replicas on disk if they are accessible.
     base::Result<lab::Report> check() {
         screen_.note(cut_short_ ? "interrupted: checking what clients saw until now"
                                 : "checking every record");
         const std::string clients = load_->seen().options.history;
         load_.reset();
         if (cut_short_) return lab::check_files({clients});
-        // Only those in sync must be equal.
+        // Replicas must be equal only if they are in sync.
         const bool whole =
             acted_.ok() || target_->is_settled(all_in_sync(watch_->now())).value_or(false);
         watch_.reset();
-        // A replica in sync gets what was written last with its next fetch.
+        // An in-sync replica receives the last writes with its next fetch.
         std::this_thread::sleep_for(std::chrono::milliseconds(500));
         std::vector<std::string> histories{clients};
         const auto data = target_->end();
@@ -281,9 +281,9 @@ class Run {
                 hash_replicas(one.directory, static_cast<uint32_t>(one.broker), settings_.seed,
                               histories.back())
                     .status();
-            // It is the lab's own disk that is full.
+            // The full disk is the lab's problem, not the cluster's.
             if (absl::IsResourceExhausted(hashed)) return hashed;
-            // What can't be read on disk is no less a broken promise.
+            // An unreadable log is a broken promise too.
             if (!hashed.ok())
                 acted_ = base::internal("the log of broker " + std::to_string(one.broker) + ": " +
                                         base::message(hashed));
@@ -293,10 +293,10 @@ class Run {
 
     const Settings& settings_;
     const lab::Scenario& scenario_;
-    const std::string topic_;  // that is looked at
+    const std::string topic_;  // the one that is watched
     const std::vector<NewTopic> topics_;
     bool made_topic_ = false, made_group_ = false;
-    Signals signals_;  // before any thread starts
+    Signals signals_;  // must exist before any thread starts
     Screen screen_;
     std::optional<TemporaryFolder> folder_;  // outlives the brokers in it
     std::unique_ptr<Target> target_;
@@ -305,9 +305,9 @@ class Run {
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
     base::Status acted_;
-    std::string failed_;  // the line
+    std::string failed_;  // the first line that failed
     std::string leaderless_;
-    uint64_t stuck_ = 0;      // clients of Moldau's own
+    uint64_t stuck_ = 0;      // native or Python clients
     bool cut_short_ = false;  // by a signal
     Notes notes_;
     lab::Run run_;

@@ -13,16 +13,16 @@ namespace cli::trial {
 
 struct Settings {
     lab::Scenario scenario;
-    double minutes = 0;  // the scenario is repeated until they are over
-    /// Then it ends even in the middle, as soon as no fault goes on.
+    double minutes = 0;  // the scenario repeats until this time has passed
+    /// Stop after `minutes` even in mid-scenario, as soon as no fault is active.
     bool ends_on_time = false;
     uint64_t seed = 0;
-    std::string command;  // that repeats the run
-    std::string keep;     // the folder for everything, which stays; empty: a temporary one
-    /// A cluster that runs already; nothing: the lab starts one.
+    std::string command;  // the command line that repeats the run
+    std::string keep;     // a folder for all files, which is kept; empty: a temporary one
+    /// An external cluster. If unset, the lab starts one.
     std::optional<Common> against;
-    std::optional<Platform> platform;  // that runs it, if that is known
-    bool native = false;  // clients without transactions are Moldau's own, not librdkafka
+    std::optional<Platform> platform;  // that runs the external cluster, if known
+    bool native = false;  // non-transactional clients are Moldau's, not librdkafka
     bool python = false;  // with `native`: the Python client instead of the C++ one
 };
 
@@ -32,11 +32,10 @@ struct Finished {
     std::string kept;  // the folder with logs, data and histories; empty: it was not kept
 };
 
-/// Starts a cluster, unless there is one, and a load, carries out the scenario, and checks what
-/// clients saw; shows it meanwhile. A signal ends it with what was seen until then. It fails where
-/// there is nothing to tell: the cluster does not start, or a signal comes before the load
-/// (kCancelled), and nothing is left behind; or something breaks later, and names the folder with
-/// what there is.
+/// Starts a cluster (unless one is given) and a load, executes the scenario under a live view, and
+/// checks what clients saw. A signal ends the run with the results so far. It fails only if there
+/// is nothing to report. If the cluster does not start, or a signal arrives before the load
+/// (kCancelled), nothing is left behind. A later failure names the folder with the logs and data.
 base::Result<Finished> run(const Settings& settings);
 
 }  // namespace cli::trial

@@ -22,7 +22,7 @@ bool moves_clocks(const lab::Scenario& scenario) {
     return has_any(scenario, {Verb::clock_ahead, Verb::clock_behind});
 }
 
-/// Segments are closed soon where something is to happen to closed ones.
+/// Small, so that segments close soon if the scenario needs closed ones.
 constexpr const char* segment_bytes = "65536";
 
 }  // namespace
@@ -34,7 +34,7 @@ LocalCluster::Setup brokers_for(const lab::Scenario& scenario, uint64_t seed) {
                                          Verb::lose_power, Verb::fill_metadata});
     out.clock_faults = moves_clocks(scenario);
     if (out.clock_faults) {
-        // Retention reads a wrong clock soon, and no record is refused because of it.
+        // Retention soon reads the wrong clock, and no record is rejected for its timestamp.
         out.options.emplace_back("log.retention.check.interval.ms=1000");
         out.options.push_back("log.message.timestamp.after.max.ms=" + std::to_string(INT64_MAX));
     }
@@ -45,7 +45,7 @@ LocalCluster::Setup brokers_for(const lab::Scenario& scenario, uint64_t seed) {
     }
     if (has_any(scenario, {Verb::large_requests}))
         out.options.push_back("queued.max.request.bytes=" + std::to_string(request_memory_bytes));
-    // Of topics that come and go, too.
+    // This also applies to the topics that churn creates.
     out.options.push_back("default.replication.factor=" + std::to_string(scenario.replicas));
     out.options.insert(out.options.end(), scenario.options.begin(), scenario.options.end());
     return out;
@@ -61,7 +61,7 @@ std::vector<NewTopic> topics_for(const lab::Scenario& scenario, const std::strin
     };
     std::vector<NewTopic> out{topic(first, scenario.partitions)};
     if (is_foreign) {
-        // Twice as long as the longest run; what a killed lab left behind is empty after that.
+        // Twice the longest run. A topic that a killed lab left behind is empty after that.
         out[0].configs.emplace_back("retention.ms", std::to_string(14LL * 24 * 3600 * 1000));
         out[0].configs.emplace_back("cleanup.policy", "delete");
     }
@@ -75,7 +75,7 @@ std::vector<NewTopic> topics_for(const lab::Scenario& scenario, const std::strin
     out.push_back(topic(first + "-transactions", 3));
     out.push_back(topic(first + "-transformed", 2));
     out.push_back(topic(first + "-keys", 2));
-    // Compacted every few seconds; a reader has a minute for all of it.
+    // Compacted every few seconds; a reader has a minute to see each deletion.
     const std::vector<std::pair<std::string, std::string>> compaction{
         {"cleanup.policy", "compact"},
         {"delete.retention.ms", "60000"},
@@ -99,7 +99,7 @@ load::Options load_for(const lab::Scenario& scenario, const std::string& first_t
     out.imitations = scenario.imitations;
     out.watch_ends = !scenario.no_ends;
     out.removal = scenario.retention > 0;
-    // Else clients stay away for up to ten seconds after all brokers were gone.
+    // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
     out.talks = false;
     return out;

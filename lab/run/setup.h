@@ -11,19 +11,19 @@
 
 namespace cli::trial {
 
-/// What a scenario needs before it begins.
+/// The setup that a scenario requires.
 
-/// The brokers, where the lab starts them.
+/// The brokers, if the lab starts them.
 LocalCluster::Setup brokers_for(const lab::Scenario&, uint64_t seed);
 
-/// Topics for the load. The first is the one that is looked at, and the names of the others begin
-/// with its own. `is_foreign`: the cluster has defaults of its own, by which records may go.
+/// The topics of the load. The lab watches the first one, whose name is the prefix of the others.
+/// `is_external` overrides cluster defaults that could delete records.
 std::vector<NewTopic> topics_for(const lab::Scenario&, const std::string& first, bool is_foreign);
 
-/// The clients, by what the scenario says of them.
+/// The client options that the scenario specifies.
 load::Options load_for(const lab::Scenario&, const std::string& first_topic);
 
-/// Whether Moldau's own client can be among them. kInvalidArgument: why not.
+/// Returns kInvalidArgument, with the reason, if the run can't use Moldau's own client.
 base::Status can_be_native(const lab::Scenario&, bool starts_brokers);
 
 }  // namespace cli::trial

@@ -29,7 +29,7 @@ TEST(SetupTest, NoDefaultOfAForeignClusterTakesRecordsAway) {
     EXPECT_THAT(foreign, Contains(Pair("cleanup.policy", "delete")));
     EXPECT_THAT(foreign, Contains(Pair("retention.bytes", "-1")));
     EXPECT_THAT(foreign, Contains(Pair("retention.ms", "1209600000")));
-    // There a wrong clock must take nothing away though retention looks at it.
+    // On local brokers a wrong clock must not make the default retention delete anything.
     EXPECT_THAT(first_configs("load 1s\n", false), Not(Contains(Key("retention.ms"))));
 }
 

@@ -1,4 +1,4 @@
-// Whom Conductor does a fault to.
+// The part of Conductor that selects the brokers that a fault hits.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -36,7 +36,7 @@ base::Result<std::vector<int32_t>> in_zone(const std::string& name,
                               (there.empty() ? "none has a rack" : "there are " + there));
 }
 
-/// Whom a scenario calls by a name that is the same all the time.
+/// Resolves a selector whose result never changes: a broker id or a zone.
 base::Result<std::vector<int32_t>> brokers_named(const lab::Who& who,
                                                  const std::vector<Watch::Broker>& brokers) {
     if (who.kind == lab::Who::Kind::zone) return in_zone(who.name, brokers);
@@ -46,7 +46,7 @@ base::Result<std::vector<int32_t>> brokers_named(const lab::Who& who,
                               joined(all));
 }
 
-/// What scenarios call the load's topic, whatever its name on the cluster.
+/// The name of the load's topic in scenarios, whatever its name in the cluster.
 constexpr const char* load_topic_alias = "lab";
 
 struct NamedPartition {
@@ -70,7 +70,7 @@ base::Status check_index(const NamedPartition& wanted, size_t count) {
                               wanted.topic + "-" + std::to_string(count - 1));
 }
 
-/// Of a topic that the lab does not watch; -1: it has none.
+/// The leader of a partition of a topic that the lab does not watch; -1 if it has none.
 base::Result<int32_t> fetch_leader(KafkaClient& client, const NamedPartition& wanted) {
     ASSIGN_OR_RETURN(const auto metadata,
                      client.retry([&] { return client.metadata(std::vector{wanted.topic}); }));

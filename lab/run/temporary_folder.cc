@@ -34,7 +34,7 @@ TemporaryFolder::TemporaryFolder(TemporaryFolder&& other) noexcept
     : path_(std::exchange(other.path_, {})), kept_(other.kept_) {}
 
 TemporaryFolder::~TemporaryFolder() {
-    std::error_code ignored;  // what can't be removed is in nobody's way
+    std::error_code ignored;  // leftover files are harmless
     if (!path_.empty() && !kept_) std::filesystem::remove_all(path_, ignored);
 }
 

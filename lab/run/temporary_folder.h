@@ -5,12 +5,12 @@
 
 namespace cli::trial {
 
-/// A new folder for what the lab needs meanwhile, below TMPDIR or /tmp. It goes with the object,
-/// unless it is to be kept.
+/// A working folder under TMPDIR or /tmp. The destructor removes it, unless keep() was called.
 class TemporaryFolder {
   public:
     static base::Result<TemporaryFolder> make();
-    /// A folder that somebody named, and that stays. kFailedPrecondition: it has a run already.
+    /// Uses a folder that the user named, and keeps it. kFailedPrecondition: it already holds a
+    /// run.
     static base::Result<TemporaryFolder> kept_at(const std::string& path);
     ~TemporaryFolder();
     TemporaryFolder(TemporaryFolder&& other) noexcept;
@@ -22,7 +22,7 @@ class TemporaryFolder {
 
   private:
     explicit TemporaryFolder(std::string path) : path_(std::move(path)) {}
-    std::string path_;  // empty: of another object now
+    std::string path_;  // empty after a move
     bool kept_ = false;
 };
 

@@ -63,7 +63,7 @@ std::string draw_power_loss(Fate fate, int brokers, std::mt19937_64& random) {
     const std::string& victim = stays_away ? order.back() : order[random() % order.size()];
     std::string out = "wait until in sync, at most 2m\n";
     if (fate == Fate::restored) out += "back up the disk of " + victim + "\nload 3s\n";
-    // Much is not synced yet where syncs take long.
+    // Slow syncs leave a lot of data unsynced.
     if (random() % 2 == 0) out += "slow the disk of all to 1500ms\nload 2s\n";
     out += "lose power of all\nsilence all\n" + done_to(harm_of(fate, random), victim);
     for (const std::string& next : order) {

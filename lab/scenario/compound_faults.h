@@ -5,17 +5,17 @@
 
 namespace cli::trial {
 
-/// Scenario lines for faults of several steps, up to the `heal` that ends them. They harm the data
-/// of one broker at most, so nothing may be lost.
+/// Scenario lines for faults of several steps, without the `heal` that ends them. They harm the
+/// data of at most one broker, so no record may be lost.
 
-/// What happens to one broker when all lose power.
+/// The fate of one broker when all of them lose power.
 enum class Fate : uint8_t { late, dark, blank, restored, damaged };
 
-/// All lose power and return in a drawn order. Leaders are awaited as soon as all brokers with
-/// intact data run, if the other one is still silent.
+/// All brokers lose power and restart in random order. If the victim is the last one still down,
+/// leaders must be elected without it.
 std::string draw_power_loss(Fate, int brokers, std::mt19937_64& random);
 
-/// `count` faults at the same time, on different brokers as far as there are enough.
+/// `count` simultaneous faults, each on a different broker; fewer if there are not enough brokers.
 std::string draw_overlapping(int count, int brokers, std::mt19937_64& random);
 
 }  // namespace cli::trial

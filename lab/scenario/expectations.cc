@@ -8,7 +8,7 @@ namespace lab {
 namespace {
 
 struct Measured {
-    double value = -1;  // seconds for times; -1: not known, for the reason in `text`
+    double value = -1;  // seconds for times; -1: unknown, for the reason in `text`
     std::string text;
 };
 
@@ -32,7 +32,7 @@ Measured sum(const Run& run, uint64_t PartitionRun::*what) {
                         [&](uint64_t so_far, const PartitionRun& p) { return so_far + p.*what; }));
 }
 
-/// Of each partition's longest outage.
+/// The statistic over each partition's longest outage.
 Measured gap(const Run& run, Statistic statistic) {
     std::vector<double> longest;
     for (const PartitionRun& partition : run.partitions)

@@ -5,42 +5,42 @@
 
 namespace lab {
 
-/// What can be done to brokers.
+/// An action on brokers that injects a fault or undoes one.
 enum class Deed : uint8_t {
     start,
-    stop,  // in order
+    stop,  // a clean shutdown
     kill,
     pause,
     resume,
-    cut,   // from others
-    join,  // again
+    cut,   // the links to other brokers
+    join,  // undoes `cut`
     slow_disk,
     fail_disk,
     fill_disk,
-    free_disk,   // of whatever was done to it
-    lose_power,  // killed, without what was not synced
-    lose_disk,   // killed, without any data
-    // Only what the lab has started can have these:
-    damage_log,       // a bit flips in a segment of a topic that is closed
-    damage_metadata,  // stopped, damaged, seen to refuse its start; without any data then
+    free_disk,   // undoes any disk fault
+    lose_power,  // killed, losing unsynced data
+    lose_disk,   // killed, losing all data
+    // The following require brokers that the lab has started:
+    damage_log,       // a bit flips in a closed segment of a topic
+    damage_metadata,  // stopped and damaged; must refuse to start, then loses all data
     fill_metadata,    // no space for the cluster's metadata
-    move_clock,       // by seconds, which may be negative; 0: back
+    move_clock,       // by seconds, which may be negative; 0 resets it
     drop_requests,    // packets to its controller listener
-    drop_answers,     // packets from there
-    free_network,     // of both
-    large_requests,   // of more than it has memory for
+    drop_answers,     // packets from that listener
+    free_network,     // undoes both
+    large_requests,   // more than the broker has memory for
     silence,          // killed; packets to its ports are dropped until it starts
     launch,           // started, without waiting until it serves
     back_up_disk,     // its data directory is copied
     restore_disk,     // killed, with that copy in place of its data
     damage_disk,      // killed, with a Damage
     slow_network,     // between it and other brokers
-    free_bandwidth,   // of that limit
+    free_bandwidth,   // undoes that limit
     send_bulk,
     send_imitations,
 };
 
-/// What can happen to the files of a broker that is down.
+/// Kinds of damage to the files of a broker that is down.
 enum class Damage : uint8_t {
     flip_tail,      // a bit in the newest records of each partition
     truncate_tail,  // of each partition
@@ -52,7 +52,7 @@ enum class Damage : uint8_t {
     remove_file,  // any but a segment or the journal
 };
 
-/// By Deed: as in "kill broker 2", and in a scenario's "with kill: COMMAND".
+/// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
 inline constexpr std::array<std::string_view, 30> deed_names{
     "start",          "stop",         "kill",
     "pause",          "resume",       "cut",

@@ -34,7 +34,7 @@ constexpr std::array switches{
 };
 constexpr std::array acks{Phrase<bool>{"all", true}, Phrase<bool>{"1", false}};
 
-/// What `with` names a command for.
+/// The actions that `with` can define a command for.
 constexpr auto deeds = [] {
     std::array<Phrase<Deed>, deed_names.size()> out{};
     for (size_t i = 0; i < out.size(); ++i) out[i] = {deed_names[i], static_cast<Deed>(i)};
@@ -175,7 +175,7 @@ base::Result<int> megabytes(Words& words, std::string_view unit) {
     return static_cast<int>(value);
 }
 
-/// The line is over.
+/// Fails unless the line has ended.
 base::Status end(Words& words) {
     if (words.empty()) return base::ok();
     const std::string before = words.taken();
@@ -223,10 +223,10 @@ class Parser {
     void failed(int line, const base::Status& why);
 
     Scenario out_;
-    std::string text_;  // of the line
+    std::string text_;  // the current line
     int line_ = 0;
-    bool is_about_ = true;        // what a comment says here
-    std::set<std::string> said_;  // settings
+    bool is_about_ = true;        // a comment here belongs to the scenario's description
+    std::set<std::string> said_;  // the settings seen so far
     std::string failures_;
 };
 
@@ -236,7 +236,7 @@ std::string_view trimmed(std::string_view text) {
     return text.substr(first, text.find_last_not_of(" \t\v\f") + 1 - first);
 }
 
-/// Where it begins. An option's value may have a # in it, but for one after a space.
+/// Returns where the comment starts. In an option's value, # starts one only after whitespace.
 size_t comment_in(std::string_view text) {
     size_t hash = text.find('#');
     if (!Words(text).take("option")) return hash;
@@ -267,7 +267,7 @@ void Parser::line(std::string_view text) {
     const std::string_view before = trimmed(text.substr(0, hash));
     const bool comments = before.empty() && hash != std::string_view::npos;
     if (comments && is_about_) comment(text.substr(hash));
-    // It ends with a blank line or a statement; blank lines may come first.
+    // The description ends at a blank line or a statement; blank lines may precede it.
     else if (!before.empty() || !out_.about.empty()) is_about_ = false;
     if (before.empty()) return;
     Words words(before);
@@ -292,7 +292,7 @@ base::Status Parser::statement(Words& words) {
     return base::invalid(words.unknown("step", beginnings(out_.instructions.empty())));
 }
 
-/// The rest of the line is for a shell, as it stands.
+/// The rest of the line is a verbatim shell command.
 base::Status Parser::command(std::string_view text) {
     const size_t colon = text.find(':');
     Words words(text.substr(0, colon));
@@ -309,7 +309,7 @@ base::Status Parser::command(std::string_view text) {
     return base::ok();
 }
 
-/// A setting is for the whole run, wherever it stands.
+/// A setting applies to the whole run, so it must appear once, before the first step.
 base::Status Parser::said_once(std::string_view setting) {
     const std::string name(setting);
     if (!out_.instructions.empty())
@@ -431,7 +431,7 @@ base::Status Parser::expectation(Words& words) {
     return base::ok();
 }
 
-/// Replicas that nobody asked for are as many as there can be.
+/// Caps the default replicas and min ISR at what is possible, and checks the settings' consistency.
 base::Status Parser::fit_together() {
     if (!said_.contains("replicas")) out_.replicas = std::min(out_.replicas, out_.brokers);
     if (!said_.contains("min isr")) out_.min_isr = std::min(out_.min_isr, out_.replicas);

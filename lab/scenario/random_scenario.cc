@@ -13,26 +13,28 @@
 namespace cli::trial {
 namespace {
 
-/// What a fault needs to be drawn at random; whoever names it has to know.
+/// The requirements for picking a fault at random. They are not checked for a fault that the user
+/// names.
 enum Need : uint8_t {
     nothing = 0,
-    own_brokers = 1,     // that the lab starts
-    own_network = 2,     // where packets can be dropped
-    other_replicas = 4,  // of each partition
+    own_brokers = 1,     // the lab starts the brokers
+    own_network = 2,     // packets can be dropped
+    other_replicas = 4,  // each partition has more than one replica
     all_records = 8,     // retention removes none
-    pauses = 16,         // by what runs the brokers
-    controllers = 32,    // that are brokers
+    pauses = 16,         // the platform can pause brokers
+    controllers = 32,    // controllers are also brokers
     majority = 64,       // without any one broker, the others have a quorum and all records
 };
 
 struct Fault {
     std::string_view name;
-    const char* lines;  // WHO stands for a broker, which chance picks
+    const char* lines;  // WHO is the placeholder for a randomly chosen broker
     unsigned needs = nothing;
     bool lasts = true;       // until it is healed
-    bool may_hurry = false;  // the next one may come before the cluster has recovered
+    bool may_hurry = false;  // the next fault may start before the cluster has recovered
     bool may_hit_all = false;
-    /// Instead of `lines`: all lose power, and this happens to one; or so many faults overlap.
+    /// Instead of `lines`: all brokers lose power and one has this fate; or this many faults
+    /// overlap.
     std::optional<Fate> fate{};
     int overlapping = 0;
 };
@@ -53,13 +55,13 @@ constexpr std::array faults_known{
     Fault{"short-pause", "pause WHO for 1s", own_brokers, false, true},
     Fault{"cut", "cut WHO from all", own_brokers, true, true},
     Fault{"reassign", "reassign a partition of WHO", nothing, false, true},
-    // These show before the cluster has anything to get over.
+    // These become observable before they affect the cluster, so a load step follows.
     Fault{"drop-requests", "drop requests to WHO\nload 3s", own_brokers | own_network, true, true},
     Fault{"drop-answers", "drop answers of WHO\nload 3s", own_brokers | own_network, true, true},
     Fault{"fill-disk", "fill the disk of WHO\nload 3s", own_brokers, true, true},
     Fault{"slow-disk", "slow the disk of WHO to 500ms\nload 3s", own_brokers, true, true},
     Fault{"fail-disk", "fail the disk of WHO", own_brokers, true, true},
-    // Much is not synced yet where syncs take long.
+    // Slow syncs leave a lot of data unsynced.
     Fault{"lose-power", "slow the disk of WHO to 1500ms\nload 2s\nlose power of it", own_brokers,
           true, true},
     Fault{"lose-power-of-all", "slow the disk of all to 1500ms\nload 2s\nlose power of all",
@@ -81,11 +83,11 @@ constexpr std::array faults_known{
     power_loss_with("power-loss-one-damaged", Fate::damaged),
     several_at_once("two-at-once", 2),
     several_at_once("three-at-once", 3),
-    // Longer than a producer's request timeout, after which it sends again.
+    // This lasts longer than a producer's request timeout, after which it resends.
     Fault{"slow-network",
           "wait until in sync, at most 2m\nslow the network of all to 4 MB/s\nsend a bulk of 80 MB",
           own_brokers | own_network | other_replicas, false},
-    // What a start finds behind the journal's end differs from crash to crash.
+    // The bytes that recovery finds past the journal's end differ from crash to crash.
     Fault{"imitations",
           "send imitations\nsend imitations\n"
           "lose power of all\nheal\nwait until flowing, at most 2m\n"
@@ -104,7 +106,7 @@ base::Result<Fault> find(const std::string& name) {
     return base::invalid("there is no fault '" + name + "'\nThere are: " + names + ".");
 }
 
-/// What cannot be had there, by the settings.
+/// The requirements that the cluster and the settings don't meet.
 unsigned missing(const Draw& draw, const lab::Scenario& settings) {
     unsigned out = nothing;
     if (draw.is_foreign) out |= own_brokers;
@@ -119,8 +121,8 @@ unsigned missing(const Draw& draw, const lab::Scenario& settings) {
     return out;
 }
 
-/// One that was not named, and is not possible there, takes its turn and does nothing: so a seed
-/// has the same faults otherwise.
+/// An unsupported fault that the user did not name keeps its slot and does nothing, so that a seed
+/// yields the same other faults.
 struct Turn {
     Fault fault;
     bool is_possible = true;
@@ -139,8 +141,8 @@ base::Result<std::vector<Turn>> turns_of(const Draw& draw, const lab::Scenario& 
     return out;
 }
 
-/// With load around it, until all is well again. Among the lab's own brokers it may be enough that
-/// somebody leads; elsewhere others need those that are left.
+/// The fault with load around it, up to the recovery. With local brokers the next fault may start
+/// as soon as every partition has a leader; an external cluster's users need a full recovery.
 std::string lines_of(const Fault& fault, const Draw& draw, int brokers, std::mt19937_64& random) {
     const char* who = whom_to_hit[random() % whom_to_hit.size()];
     if (who == whom_to_hit.back() && !draw.controller_is_broker) who = whom_to_hit.front();
@@ -160,7 +162,7 @@ std::string lines_of(const Fault& fault, const Draw& draw, int brokers, std::mt1
 }  // namespace
 
 base::Result<std::string> draw_scenario(const Draw& draw) {
-    constexpr double seconds_of_each = 5;  // at least, so that there are enough
+    constexpr double seconds_of_each = 5;  // a lower bound, so that there are enough faults
     std::string out = "# Faults that were drawn, one after the other.\n";
     for (const std::string& one : draw.settings) out += one + "\n";
     ASSIGN_OR_RETURN(const lab::Scenario settings, lab::parse_scenario("drawn", out + "load 1s\n"));

@@ -7,24 +7,24 @@
 
 namespace cli::trial {
 
-/// A scenario that is left to chance.
+/// The parameters of a randomly generated scenario.
 struct Draw {
-    /// By name: kill, slow-disk. "random": all that are possible there.
+    /// Fault names, such as kill or slow-disk. "random" means all that the cluster supports.
     std::vector<std::string> faults;
-    /// Lines that it begins with: "acks 1", "transactions".
+    /// The scenario's first lines, such as "acks 1" or "transactions".
     std::vector<std::string> settings;
-    double minutes = 0;  // that it has faults for; 0: each once
+    double minutes = 0;  // how long to inject faults; 0: each one once
     uint64_t seed = 0;
     bool is_foreign = false;     // the lab does not start the brokers
-    bool drops_packets = false;  // as Packets::can_drop() has it
-    bool pauses = true;          // what runs the brokers can pause them
-    /// Not so where controllers are nodes of their own, as in many a cluster of Apache Kafka.
+    bool drops_packets = false;  // see Packets::can_drop()
+    bool pauses = true;          // the platform can pause brokers
+    /// False if controllers are dedicated nodes, as in many Apache Kafka clusters.
     bool controller_is_broker = true;
 };
 
-/// Its text: first each fault once, in an order that the seed decides, and then any of them. What
-/// is not possible there is left out, and the others stay as they are.
-/// kInvalidArgument: there is no such fault.
+/// Returns the text of a scenario: first each fault once, in an order that the seed determines,
+/// then faults chosen at random. Unsupported faults are omitted without changing the others.
+/// kInvalidArgument: unknown fault name.
 base::Result<std::string> draw_scenario(const Draw&);
 
 }  // namespace cli::trial

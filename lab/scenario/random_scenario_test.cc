@@ -15,7 +15,7 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-/// Its text, which must be a scenario.
+/// Generates a scenario's text, and checks that it parses.
 std::string drawn(const Draw& draw) {
     const auto text = draw_scenario(draw);
     EXPECT_TRUE(text.ok()) << text.status();

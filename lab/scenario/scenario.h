@@ -12,16 +12,16 @@
 
 namespace lab {
 
-/// Whom a fault is done to: told by id, or found when it is time.
+/// Selects the brokers that a fault hits: by id, or by their role at the time of the fault.
 struct Who {
     enum class Kind : uint8_t {
         broker,      // `id`
-        leader,      // of most partitions, or of `partition`
-        follower,    // one that leads least
+        leader,      // of the most partitions, or of the partition `name`
+        follower,    // the broker that leads the fewest partitions
         controller,  // the active one
-        zone,        // all with the rack `name`: a, b, c in turn where the lab starts the brokers
+        zone,        // all with the rack `name`; local brokers get a, b, c in turn
         all,
-        same,  // whom the last fault was done to
+        same,  // the brokers that the last fault hit
     };
     Kind kind = Kind::same;
     int32_t id = -1;
@@ -29,39 +29,39 @@ struct Who {
 };
 
 enum class Verb : uint8_t {
-    load,     // goes on for `seconds`
+    load,     // continues for `seconds`
     kill,     // -9
-    stop,     // in order
-    restart,  // in order; all, one after the other, if `who` is all
-    pause,    // SIGSTOP; for `seconds` alone if there are any
-    cut,      // from `other`; of kind all: from all others
+    stop,     // a clean shutdown
+    restart,  // a clean restart; rolling, if several brokers are selected
+    pause,    // SIGSTOP; resumed after `seconds` if that is set
+    cut,      // from `other`, or from all others if its kind is all
     fill_disk,
     slow_disk,  // each sync takes `seconds`
     fail_disk,
     lose_power,
     lose_disk,
-    damage_log,       // a bit flips in a segment that is closed: the broker must repair it
-    damage_metadata,  // the same while it is stopped: it must not start, and gets a blank disk
-    fill_metadata,    // no space for the cluster's metadata alone
+    damage_log,       // a bit flips in a closed segment, which the broker must repair
+    damage_metadata,  // a bit flips while it is stopped: it must not start, and gets a blank disk
+    fill_metadata,    // no space for the cluster's metadata only
     clock_ahead,      // the wall clock, by `seconds`
     clock_behind,
     drop_requests,   // packets to its controller listener
-    drop_answers,    // packets from there
+    drop_answers,    // packets from that listener
     large_requests,  // more at once than it has memory for
     silence,         // dies like a machine: no connection is closed or refused
     back_up_disk,
     restore_disk,     // from that backup
     damage_disk,      // by `damage`
-    slow_network,     // to `megabytes` a second between brokers
+    slow_network,     // to `megabytes` per second between brokers
     send_bulk,        // `megabytes` at once
     send_imitations,  // of journal frames, until they fill the journal
-    start,            // one that is down; other faults go on
-    reassign,         // a partition gives up its replica there, and gets it back as its leader
-    heal,             // whatever the faults so far did: starts, resumes, joins, frees
-    wait_in_sync,     // until all replicas are, for `seconds` at most
+    start,            // starts a broker that is down; other faults stay active
+    reassign,         // moves a partition off the broker, and back with the broker as leader
+    heal,             // undoes all faults so far: starts, resumes, joins, frees
+    wait_in_sync,     // until all replicas are in sync, for at most `seconds`
     wait_leaders,     // until every partition has a leader
-    wait_progress,    // until every partition acknowledges
-    wait_effects,     // until every fault so far has had its effect
+    wait_progress,    // until every partition acknowledges records
+    wait_effects,     // until every fault so far has taken effect
 };
 
 struct Instruction {
@@ -74,7 +74,7 @@ struct Instruction {
     int line = 0;
 };
 
-/// What an expectation is about.
+/// The quantity that an expectation constrains.
 enum class Measure : uint8_t {
     lost,
     anomalies,
@@ -90,7 +90,7 @@ enum class Compare : uint8_t { less, at_most, equal, at_least, more };
 
 struct Expectation {
     Measure measure = Measure::lost;
-    Statistic statistic = Statistic::longest;  // of gap, latency and recovery
+    Statistic statistic = Statistic::longest;  // for gap, latency and recovery
     Compare compare = Compare::equal;
     double value = 0;  // seconds for times
     std::string text;
@@ -99,41 +99,40 @@ struct Expectation {
 
 struct Scenario {
     std::string name, about;  // `about`: the first comment
-    std::string text;         // all of it
-    int brokers = 3;          // of a cluster that the lab starts
+    std::string text;         // the whole file
+    int brokers = 3;          // if the lab starts the cluster
     int partitions = 6, replicas = 3, min_isr = 2;
     bool acks_all = true;
-    int rate = 600;  // records a second
-    /// Of the load: also transactions and compacted topics; topics that come and go; nobody asks
-    /// for the ends of partitions.
+    int rate = 600;  // records per second
+    /// Load options: add transactions and compacted topics; create and delete topics; don't poll
+    /// the partitions' end offsets.
     bool transactions = false, churn = false, no_ends = false;
     bool imitations = false;  // values look like journal frames, record batches and index heads
     int retention = 0;        // bytes that a partition keeps; 0: all
-    /// Of a cluster that the lab starts: clients log in, over TLS; key=value for every broker.
+    /// If the lab starts the cluster: clients log in over TLS; key=value options for every broker.
     bool secure = false;
     std::vector<std::string> options;
-    /// How a deed is done to a broker that the lab did not start, for a shell: of "with kill: ssh
-    /// {host} sudo pkill -KILL moldau" all after the colon, by "kill".
+    /// Shell commands that perform actions on external brokers, by action name. For "with kill: ssh
+    /// {host} sudo pkill -KILL moldau", "kill" maps to the text after the colon.
     std::map<std::string, std::string, std::less<>> commands;
     std::vector<Instruction> instructions;
     std::vector<Expectation> expectations;
 
-    /// How long it takes at least.
+    /// The minimum duration: the sum of the load steps.
     double seconds() const;
 };
 
-/// Reads a scenario; what is wrong is told with its line and what is possible there. See
-/// docs/lab.md.
+/// Parses a scenario. Each error names its line and what is valid there. See docs/lab.md.
 base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text);
 
-/// The ready ones, by name.
+/// A built-in scenario.
 struct ReadyScenario {
     std::string_view name, text;
 };
 const std::vector<ReadyScenario>& ready_scenarios();
 
-/// Measures what was expected, by what the run has; a promise that must always hold (nothing lost,
-/// no other anomaly) is none of these, and needs no line.
+/// Evaluates the scenario's expectations against the run. The promises that always hold (no loss,
+/// no other anomaly) are checked separately, and need no line.
 std::vector<Expected> judge_expectations(const Scenario&, const Run&);
 
 }  // namespace lab

@@ -119,10 +119,10 @@ std::string Words::unknown(std::string_view what,
     for (const std::string_view phrase : possible) {
         const size_t words = 1 + static_cast<size_t>(std::ranges::count(phrase, ' '));
         const std::string here = absl::AsciiStrToLower(joined(first, first + words));
-        // "fill leader" is rather "fill disk of" than "kill".
+        // "fill leader" is closer to "fill disk of" than to "kill".
         const size_t slips =
             phrase.starts_with(lower_[first] + " ") ? 0 : base::edit_distance(here, phrase);
-        // With a third of the letters wrong it is a guess.
+        // With more than a third of the letters wrong, a suggestion would be a guess.
         if (slips >= fewest || slips > std::max<size_t>(1, phrase.size() / 3)) continue;
         fewest = slips;
         nearest = phrase;

@@ -7,29 +7,30 @@
 
 namespace lab {
 
-/// A file as editors save it, in UTF-8 with '\n' after each line: without a byte-order mark, from
-/// UTF-16 where the mark says so, and with plain blanks.
+/// Normalizes a file as editors save it to UTF-8 with LF line ends and plain spaces. It drops a
+/// byte-order mark, and converts from UTF-16 if the mark indicates it.
 std::string plain_text(std::string_view file);
 
-/// What words mean.
+/// A phrase and its meaning.
 template <class T>
 struct Phrase {
     std::string_view text;  // one word or several, in lower case
     T value;
 };
 
-/// The words of a line, taken from the front. Upper case, articles and commas between words make
-/// no difference; a comparison such as `<=` is a word of its own.
+/// The words of a line, consumed from the front. Case, articles and commas between words are
+/// ignored; a comparison such as `<=` is a separate word.
 class Words {
   public:
     explicit Words(std::string_view line);
 
     bool empty() const { return next_ == all_.size(); }
-    /// The next word as it stands there; there must be one.
+    /// Consumes the next word, which must exist, and returns it as written.
     std::string take() { return all_[next_++]; }
-    /// The next words, if they are these.
+    /// Consumes the next words if they match `phrase`.
     bool take(std::string_view phrase);
-    /// The next words, if they are a phrase of the table, and the longest of several. Null: none.
+    /// Consumes the longest phrase of the table that matches the next words. Returns null if none
+    /// does.
     template <class Table>
     const typename Table::value_type* take_one(const Table& table) {
         const typename Table::value_type* found = nullptr;
@@ -42,21 +43,21 @@ class Words {
         next_ = end;
         return found;
     }
-    /// Seconds, written as 500ms, 10s, 1.5 m or 2 hours. Takes nothing if there is no such time.
+    /// Consumes a duration such as 500ms, 10s, 1.5 m or 2 hours, if there is one.
     std::optional<double> take_seconds();
 
-    /// What was taken, with a blank between two words.
+    /// The consumed words, separated by spaces.
     std::string taken() const;
-    /// "there is no fault `kil`; did you mean `kill`?", or which there are; at the end of the line,
-    /// what is missing there.
+    /// An error message: "there is no fault `kil`; did you mean `kill`?", or the valid choices. At
+    /// the end of the line it names the missing word.
     std::string unknown(std::string_view what, const std::vector<std::string_view>& possible) const;
 
   private:
-    /// Behind the phrase, or 0 if the next words are others.
+    /// The index after the phrase, or 0 if the next words don't match.
     size_t end_of(std::string_view phrase) const;
     std::string joined(size_t from, size_t until) const;
 
-    std::vector<std::string> all_, lower_;  // as they stand there, and in lower case
+    std::vector<std::string> all_, lower_;  // as written, and in lower case
     size_t next_ = 0;
 };
 

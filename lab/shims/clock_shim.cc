@@ -1,11 +1,10 @@
-// Preloaded into a broker's process (LD_PRELOAD), this moves its wall clock; the monotonic one is
-// as it was.
+// Preloaded into a broker's process (LD_PRELOAD), this library shifts its wall clock. The monotonic
+// clock is unchanged.
 //
-// CLOCK_SHIM_FILE names a file of two 64-bit numbers in the machine's byte order: the nanoseconds
-// to add, which may change at any time, and those that were added when the time was last read.
+// CLOCK_SHIM_FILE names a file with two 64-bit numbers in native byte order: the offset in
+// nanoseconds, which may change at any time, and the offset that was applied at the last read.
 //
-// The kernel's clock has not moved: what sleeps until a moment of the wall clock has the moment put
-// back.
+// The kernel's clock does not move, so the offset is subtracted from wall-clock deadlines.
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>
@@ -65,7 +64,7 @@ int read_clock(clockid_t clock, timespec* time) {
     return result;
 }
 
-/// The same moment by the kernel's clock.
+/// Converts a deadline to the kernel's clock.
 timespec put_back(const timespec& until) {
     timespec out = until;
     if (offset() != nullptr) add(out, -offset()->wanted.load(std::memory_order_relaxed));
@@ -96,13 +95,13 @@ time_t time(time_t* out) noexcept {
 int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                            const timespec* until) {
     using Wait = int (*)(pthread_cond_t*, pthread_mutex_t*, const timespec*);
-    // dlsym() finds the oldest version of it, which has another pthread_cond_t.
+    // dlsym() finds the oldest version of the function, which has a different pthread_cond_t.
     static const auto wait = [] {
         void* const newest = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2");
         return newest != nullptr ? reinterpret_cast<Wait>(newest)
                                  : next<Wait>("pthread_cond_timedwait");
     }();
-    // The condition knows its clock, and does not tell: no machine has been up for 30 years.
+    // The condition variable hides its clock, so infer it: no machine has been up for 30 years.
     constexpr time_t longest_uptime = 1'000'000'000;
     const timespec moment = until->tv_sec < longest_uptime ? *until : put_back(*until);
     return wait(condition, mutex, &moment);
@@ -116,7 +115,7 @@ int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, cl
     return wait(condition, mutex, clock, &moment);
 }
 
-/// For futexes: Abseil's and the standard library's locks wait by them.
+/// Intercepts futexes, on which the locks of Abseil and the standard library wait.
 long syscall(long number, ...) noexcept {
     long a[6];
     va_list arguments;

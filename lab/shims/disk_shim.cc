@@ -1,20 +1,20 @@
-// Preloaded into a broker's process (LD_PRELOAD), this notes what of its files a power loss could
-// not take: power_loss.cc cuts back the rest. On demand it also makes syncs slow, or fail, and the
-// disk full, or that of the metadata alone. At the level of system calls it sees all that RocksDB
-// does too.
+// Preloaded into a broker's process (LD_PRELOAD), this library records which parts of its files are
+// durable; power_loss.cc discards the rest. On demand it also slows or fails syncs, and simulates a
+// full disk for all files or for the metadata only. It intercepts system calls, so it covers
+// RocksDB too.
 //
-// DISK_SHIM_NOTES names the file of notes, of one file system, to which lines are appended:
+// DISK_SHIM_NOTES names the notes of one file system, to which lines are appended:
 //   S INODE SIZE    the file survives up to SIZE
-//   T INODE SIZE    it was cut to SIZE, which is taken to survive
+//   T INODE SIZE    it was truncated to SIZE, which is assumed to survive
 //   D INODE         the entries of the directory survive
 //   C INODE PATH    a new file, of which nothing survives yet
-//   R FROM TO       renamed; if TO was there, "K LINK TO" came before: it can be had back
-//   U PATH          removed; the same
-//   F INODE         a sync was slow, or failed, or a write found no space, on purpose
-// DISK_SHIM_KEPT names a folder on that file system for what is removed or replaced.
-// DISK_SHIM_FAULT names a file that may be there or not: "slow MILLISECONDS" or "fail", of syncs,
-// "full": no file in a folder called "store" grows,
-// or "no-space": no file beside DISK_SHIM_KEPT does, none is made there, and no space is told of.
+//   R FROM TO       renamed; if TO existed, an earlier "K LINK TO" allows restoring it
+//   U PATH          removed; restorable in the same way
+//   F INODE         an injected fault: a slow or failed sync, or a write without space
+// DISK_SHIM_KEPT names a folder on that file system for removed and replaced files.
+// DISK_SHIM_FAULT names an optional file with the current fault: "slow MILLISECONDS" or "fail" for
+// syncs; "full": no file in a folder called "store" can grow; or "no-space": no file next to
+// DISK_SHIM_KEPT can grow or be created, and no free space is reported.
 #include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -60,14 +60,14 @@ int notes() {
     va_start(arguments, format);
     const int size = std::vsnprintf(line, sizeof line, format, arguments);
     va_end(arguments);
-    // One write of a line: it can't be torn between those of other threads and processes.
+    // A single write, so that the line can't interleave with those of other threads and processes.
     using Write = ssize_t (*)(int, const void*, size_t);
     static const auto append = next<Write>("write");
     if (append(notes(), line, static_cast<size_t>(size)) != size) std::abort();
     errno = before;
 }
 
-/// Keeps what is at `path` by another link, so that it can come back.
+/// Hard-links the file at `path`, so that it can be restored.
 void keep(const char* path) {
     const char* const folder = std::getenv("DISK_SHIM_KEPT");
     if (notes() < 0 || folder == nullptr) return;
@@ -81,7 +81,7 @@ void keep(const char* path) {
     errno = before;
 }
 
-/// What is asked for just now; empty: nothing.
+/// The currently requested fault; empty if there is none.
 struct Fault {
     char text[64] = {};
     bool is(const char* kind) const { return std::strncmp(text, kind, std::strlen(kind)) == 0; }
@@ -102,7 +102,7 @@ Fault fault() {
     return out;
 }
 
-/// Waits, or says that the sync is to fail.
+/// Sleeps if syncs are slow. Returns true if the sync must fail.
 bool fault_of_sync(unsigned long inode) {
     const Fault now = fault();
     if (now.is("fail")) {
@@ -120,7 +120,7 @@ bool fault_of_sync(unsigned long inode) {
     return false;
 }
 
-/// Whether the file lies where the disk is to be full.
+/// Whether the file is on the part of the disk that is simulated as full.
 bool is_on_full_disk(const char* path, const Fault& now) {
     if (now.is("full")) return std::strstr(path, "/store/") != nullptr;
     const char* const kept = std::getenv("DISK_SHIM_KEPT");
@@ -128,7 +128,7 @@ bool is_on_full_disk(const char* path, const Fault& now) {
     return end != nullptr && std::strncmp(path, kept, static_cast<size_t>(end - kept) + 1) == 0;
 }
 
-/// Whether the file can't grow, as its disk is to be full.
+/// Whether the file can't grow because of a simulated full disk. Sets errno if so.
 bool finds_no_space(int file) {
     const Fault now = fault();
     if (!now.is("full") && !now.is("no-space")) return false;
@@ -147,7 +147,7 @@ bool finds_no_space(int file) {
     return true;
 }
 
-/// Whether nothing can be made at `path`, as its disk is to be full.
+/// Whether nothing can be created at `path` because of a simulated full disk. Sets errno if so.
 bool finds_no_room(const char* path) {
     const Fault now = fault();
     if (!now.is("no-space") || !is_on_full_disk(path, now)) return false;
@@ -156,7 +156,7 @@ bool finds_no_room(const char* path) {
     return true;
 }
 
-/// What is free on the disk of a directory, which may be full on purpose.
+/// Calls statvfs() or statvfs64(), and reports no free space on a simulated full disk.
 template <class Space>
 int told_space(const char* path, Space* space, const char* name) {
     const int result = next<int (*)(const char*, Space*)>(name)(path, space);
@@ -188,7 +188,7 @@ struct Known {
     long size;  // -1: a directory
 };
 
-/// All that is there below a folder.
+/// Lists all files and directories under a folder.
 void look_through(const std::string& folder, std::vector<Known>& found) {
     DIR* const here = opendir(folder.c_str());
     if (here == nullptr) return;
@@ -204,7 +204,7 @@ void look_through(const std::string& folder, std::vector<Known>& found) {
     closedir(here);
 }
 
-/// Of the file system: what was there before survives.
+/// syncfs(): everything that existed before the call becomes durable.
 int synced_all(int file) {
     using Sync = int (*)(int);
     const char* const kept = std::getenv("DISK_SHIM_KEPT");

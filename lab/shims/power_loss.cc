@@ -27,11 +27,11 @@ struct Change {
     uint64_t number = 0;  // in the order of the notes
     Kind kind = Kind::made;
     fs::path path;
-    fs::path from;  // of a rename
-    fs::path kept;  // what was there before; empty: nothing
+    fs::path from;  // the source of a rename
+    fs::path kept;  // the link to the previous file at `path`; empty if there was none
 };
 
-/// The notes so far: what is safe, and what can be undone.
+/// The parsed notes: which data is durable, and which changes can be undone.
 class Notes {
   public:
     explicit Notes(const std::string& path) {
@@ -62,7 +62,7 @@ class Notes {
         if (kind == 'S' || kind == 'T' || kind == 'D') {
             uint64_t inode = 0, size = 0;
             words >> inode >> size;
-            // A sync may end after one that began later, and took more.
+            // A sync may finish after one that started later and covered more.
             if (kind == 'S') synced_[inode] = std::max(synced_[inode], size);
             else if (kind == 'T') synced_[inode] = std::min(synced_[inode], size);
             else entries_.erase(directories_[inode]);
@@ -109,7 +109,7 @@ class Notes {
 };
 
 void undo(const Change& change) {
-    std::error_code gone;  // later changes may have taken it away
+    std::error_code gone;  // later changes may have removed the file
     const auto restore = [&] {
         if (!change.kept.empty() && !fs::exists(change.path, gone))
             fs::create_hard_link(change.kept, change.path, gone);
@@ -129,7 +129,7 @@ base::Status check_is_there(const std::string& path) {
     return fs::exists(path, error) ? base::ok() : base::not_found("there is no " + path);
 }
 
-/// Cuts a file to what a power loss leaves; how many bytes that takes.
+/// Truncates and tears a file as a power loss would. Returns the number of bytes cut off.
 base::Result<uint64_t> tear(const fs::path& path, uint64_t synced, std::mt19937_64& random) {
     constexpr uint64_t block = 4096;
     const uint64_t size = fs::file_size(path);
@@ -164,7 +164,7 @@ std::vector<fs::path> files_below(const fs::path& directory) {
 
 base::Result<PowerLoss> lose_power(const std::string& notes_path, const std::string& directory,
                                    uint64_t seed) {
-    // Without them nothing would count as synced, and all would be lost.
+    // Without the notes nothing would count as synced, and everything would be lost.
     RETURN_IF_ERROR(check_is_there(notes_path));
     RETURN_IF_ERROR(check_is_there(directory));
     std::mt19937_64 random(seed);

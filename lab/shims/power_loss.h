@@ -6,27 +6,27 @@
 
 namespace lab {
 
-/// The folder in a data directory where disk_shim.cc keeps what was removed.
+/// The folder in a data directory where disk_shim.cc keeps removed files.
 inline constexpr const char* kept_folder = ".kept";
 
-/// What a power loss took of a broker's files.
+/// How much of a broker's files a power loss destroyed.
 struct PowerLoss {
     uint64_t bytes = 0;
-    uint64_t entries = 0;  // of directories
+    uint64_t entries = 0;  // directory entries
 };
 
-/// Cuts the files below a directory, whose process was killed, back to what a power loss may leave,
-/// by the notes of disk_shim.cc. A file keeps what was synced; of the bytes after that some part,
-/// torn by blocks. Of the entries that were made, renamed or removed since their directory was
-/// synced those up to some moment stay. What is left counts as safe from then on. kNotFound: there
-/// are no notes, or no directory.
+/// Simulates a power loss for the files under a directory whose process was killed, using the notes
+/// of disk_shim.cc. A file keeps its synced bytes and a random part of the rest, torn at block
+/// boundaries. Directory entries that were created, renamed or removed since their directory's last
+/// sync survive up to a random point. The result is then marked as durable. kNotFound: the notes or
+/// the directory are missing.
 base::Result<PowerLoss> lose_power(const std::string& notes_path, const std::string& directory,
                                    uint64_t seed);
 
-/// What is there counts as safe.
+/// Marks all current files as durable.
 base::Status note_all_safe(const std::string& notes_path, const std::string& directory);
 
-/// How often a sync was slow or failed, or a write found no space, on purpose.
+/// The number of injected faults so far: slow or failed syncs, and writes that found no space.
 uint64_t count_disk_faults(const std::string& notes_path);
 
 }  // namespace lab

@@ -7,7 +7,7 @@
 
 namespace lab::sim {
 
-// What corruptions do to a history.
+// Edits of a history, from which corruptions are built.
 
 using Events = std::vector<Event>;
 using Random = std::mt19937_64;
@@ -18,10 +18,10 @@ inline bool is(const Event& e, Op op, Phase phase = Phase::ok) {
 }
 inline bool is_read(const Event& e) { return e.op == Op::poll || e.op == Op::drain; }
 
-/// One of those that fit, drawn; null if there is none.
+/// A random event that matches, or null if none does.
 Event* one_of(Events& events, Random& random, const Which& fits);
 void drop(Events& events, const Which& which);
-/// What the last reader gets at `at.offset` of `at.partition`.
+/// Makes the final reader receive `at` at `at.offset` of `at.partition`.
 void drain_there(Events& events, Event at);
 
 }  // namespace lab::sim

@@ -100,7 +100,7 @@ class Run {
         }
     }
 
-    /// Written at once, and acknowledged; its offset.
+    /// Writes and acknowledges the record immediately. Returns its offset.
     size_t send(uint32_t process, uint32_t p, Record record) {
         record.value = {process, counters_[process]++};
         logs_[p].push_back(record);
@@ -119,7 +119,7 @@ class Run {
         const uint32_t p = first_output + below(2);
         open.records.emplace_back(p, send(process, p, {.state = State::open}));
     }
-    /// Whether it was committed.
+    /// Ends the transaction, and returns whether it was committed.
     bool end(uint32_t process) {
         const Open open = std::exchange(open_[process], {});
         if (open.records.empty()) return false;
@@ -143,7 +143,7 @@ class Run {
         e.until = static_cast<int64_t>(open.first + open.records.size());
     }
 
-    /// One output of each of the next inputs, all in one transaction with their offsets.
+    /// Produces one output for each of the next inputs, all in one transaction with their offsets.
     void transform() {
         const base::Offset from = transformed_;
         const base::Offset until = std::min<base::Offset>(end_of(input), from + 1 + below(3));
@@ -205,7 +205,7 @@ class Run {
             list_stable_end(p);
         }
     }
-    /// Up to some offset only the last of each key stays, and of deletions not even that.
+    /// Up to a random offset, keeps only the last record of each key, unless that is a deletion.
     void compact() {
         std::map<uint64_t, size_t> last;
         auto& log = logs_[keys];

@@ -6,11 +6,11 @@
 
 namespace lab::sim {
 
-/// Who takes part, by process and by partition.
+/// The numbers of the processes and partitions.
 namespace transactional {
 inline constexpr uint32_t input_producer = 0;
 inline constexpr uint32_t first_producer = 1;  // and the next; both have a transactional id
-inline constexpr uint32_t transformer = 3;     // of group 1; also has one
+inline constexpr uint32_t transformer = 3;     // in group 1; also transactional
 inline constexpr uint32_t key_writer = 4;
 inline constexpr uint32_t consumer = 5;
 inline constexpr uint32_t last_reader = 6;
@@ -21,9 +21,9 @@ inline constexpr uint32_t keys = 3;          // compacted
 inline constexpr uint32_t partitions = 4;
 }  // namespace transactional
 
-/// The history of a run without any anomaly: transactions are committed, aborted or in doubt, one
-/// process makes an output of each input, and one writes and deletes keys, of which compaction
-/// leaves the last values.
+/// Generates the history of a run without anomalies. Transactions are committed, aborted or in
+/// doubt. One process produces an output for each input, and one writes and deletes keys, whose
+/// last values survive compaction.
 std::vector<Event> fake_transactions(uint64_t seed);
 
 }  // namespace lab::sim

@@ -21,7 +21,7 @@ void hide(Events& events, const Event& commit) {
     drop(events, [commit](const Event& e) { return is_read(e) && is_of(commit, e.value); });
 }
 
-/// One that was committed for certain, of a process that fits.
+/// A random transaction that is known to be committed, by a process that matches.
 Event* committed(Events& events, Random& random, bool (*fits)(uint32_t), int64_t least_size = 1) {
     return one_of(events, random, [&](const Event& e) {
         return is(e, Op::commit_values) && fits(e.process) &&
@@ -77,7 +77,7 @@ bool commit_though_fenced(Events& events, Random& random) {
     return true;
 }
 
-/// No committed reader gets past a record that was acknowledged.
+/// No read_committed consumer gets past one acknowledged record.
 bool leave_a_transaction_open(Events& events, Random& random) {
     const Event* const sent = one_of(
         events, random, [](const Event& e) { return is(e, Op::send) && is_producer(e.process); });
@@ -115,7 +115,7 @@ bool commit_offsets_without_records(Events& events, Random& random) {
     return true;
 }
 
-/// The same input gets an output of each of two transactions.
+/// The same input gets an output in each of two transactions.
 bool commit_records_without_offsets(Events& events, Random& random) {
     std::set<uint64_t> visible;
     for (const Event& e : events)
@@ -130,7 +130,7 @@ bool commit_records_without_offsets(Events& events, Random& random) {
     return true;
 }
 
-/// What was sent for a key, in order, but for keys of which something is in doubt.
+/// The records sent for each key, in order, except for keys with a record in doubt.
 std::map<uint64_t, std::vector<Event>> certain_keys(const Events& events) {
     std::map<uint64_t, std::vector<Event>> out;
     std::set<uint64_t> in_doubt;
