@@ -38,7 +38,7 @@ void add_commands(CLI::App& app, cli::Chosen& chosen) {
     cli::add_certificate(app, chosen);
     cli::add_config(app, chosen);
     cli::add_metrics(app, chosen);
-    cli::add_lab(app, chosen);
+    lab::add_lab(app, chosen);
     cli::add_profile(app, chosen);
     cli::add_completion(app, chosen);
 }

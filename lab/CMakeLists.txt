@@ -58,7 +58,7 @@ moldau_test(lab_test
 
 moldau_test(lab_report_test
     SOURCES
-        report/outages_test.cc report/report_test.cc scenario/random_scenario_test.cc scenario/scenario_test.cc
+        report/outages_test.cc report/report_test.cc scenario/scenario_test.cc
     DEPS lab_report)
 
 moldau_test(lab_run_test
@@ -66,6 +66,7 @@ moldau_test(lab_run_test
         cluster/leaders_test.cc cluster/reassignment_test.cc cluster/risks_test.cc faults/damage_test.cc
         faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
         load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
+        scenario/random_scenario_test.cc
     DEPS lab_run)
 
 # Tests with a fake broker in the process. The thread sanitizer skips them: it would have to compile all of the CLI,

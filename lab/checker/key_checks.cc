@@ -49,11 +49,11 @@ KeyChecks::Model KeyChecks::model_of(Trace& trace, const History& history) {
 
 void KeyChecks::judge(Trace& trace, uint32_t partition, uint64_t key, const History& history) {
     const Model model = model_of(trace, history);
-    const bool nothing = history.read == 0 || history.read == deletion;
-    if (nothing && model.may_be_deleted) return;
+    const bool has_no_value = history.read == 0 || history.read == deletion;
+    if (has_no_value && model.may_be_deleted) return;
     const Key last = model.last == nullptr ? 0 : key_of(model.last->value);
-    if (!nothing && history.read == last && !model.last->deletes) return;
-    if (!nothing) {
+    if (!has_no_value && history.read == last && !model.last->deletes) return;
+    if (!has_no_value) {
         const Value value = value_of(history.read);
         const Sent* const sent = trace.find(value);
         const Outcome outcome = sent == nullptr ? Outcome::fail : outcome_of(trace, value, *sent);
@@ -66,7 +66,7 @@ void KeyChecks::judge(Trace& trace, uint32_t partition, uint64_t key, const Hist
     trace.found(is_back ? Anomaly::deleted_key_back : Anomaly::last_value_lost, partition,
                 is_back ? history.read_at : model.last_at, is_back ? history.read : last,
                 "key " + std::to_string(key) + " has " +
-                    (nothing ? "no value" : trace.text_of(history.read)));
+                    (has_no_value ? "no value" : trace.text_of(history.read)));
 }
 
 void KeyChecks::judge(Trace& trace) const {

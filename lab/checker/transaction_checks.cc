@@ -55,21 +55,21 @@ void TransactionChecks::judge(Trace& trace, const Transaction& one) const {
     const auto& values = trace.values[one.process];
     const Sent* missing = nullptr;
     Key key_of_missing = 0;
-    uint64_t there = 0;
-    uint64_t of = 0;
+    uint64_t present = 0;
+    uint64_t total = 0;
     for (uint64_t counter = one.first; counter < one.end; ++counter) {
         const Sent& sent = values[counter];
         if (!can_be_seen(trace, sent)) continue;
-        ++of;
-        there += sent.drained ? 1 : 0;
+        ++total;
+        present += sent.drained ? 1 : 0;
         if (sent.drained || missing != nullptr) continue;
         missing = &sent;
         key_of_missing = key_of({one.process, counter});
     }
-    if (missing == nullptr || (there == 0 && missing->commit != Outcome::ok)) return;
-    trace.found(there == 0 ? Anomaly::lost_commit : Anomaly::torn_transaction, missing->partition,
+    if (missing == nullptr || (present == 0 && missing->commit != Outcome::ok)) return;
+    trace.found(present == 0 ? Anomaly::lost_commit : Anomaly::torn_transaction, missing->partition,
                 missing->offset, key_of_missing,
-                std::to_string(there) + " of the " + std::to_string(of) +
+                std::to_string(present) + " of the " + std::to_string(total) +
                     " values of the transaction are there");
 }
 

@@ -65,7 +65,7 @@ class TransactionChecksTest : public testing::Test {
     Checker checker_;
 };
 
-TEST_F(TransactionChecksTest, ACommitInDoubtMayBeThereOrNot) {
+TEST_F(TransactionChecksTest, ACommitInDoubtMayBeAbsent) {
     commit_two(Phase::info);
     drain(0, {}, 3);
     const Report report = checker_.finish();
@@ -74,7 +74,7 @@ TEST_F(TransactionChecksTest, ACommitInDoubtMayBeThereOrNot) {
     EXPECT_EQ(report.commits_in_doubt, 1U);
 }
 
-TEST_F(TransactionChecksTest, ACommitInDoubtIsWhole) {
+TEST_F(TransactionChecksTest, ACommitInDoubtMustBeAtomic) {
     commit_two(Phase::info);
     drain(0, {{.offset = 1, .value = {0, 1}}}, 3);
     const Report report = checker_.finish();
@@ -91,7 +91,7 @@ TEST_F(TransactionChecksTest, OffsetsHaveGapsWhereMarkersAre) {
     EXPECT_EQ(report.commits, 1U);
 }
 
-TEST_F(TransactionChecksTest, AnOutputIsNotMissedWhereNobodyReadToTheEnd) {
+TEST_F(TransactionChecksTest, AnOutputIsNotMissingIfItsPartitionWasNotDrained) {
     constexpr uint8_t transactional = flag::idempotent | flag::transactional;
     add({.op = Op::name_partition, .partition = 2, .name = "out/0"});
     add({.op = Op::name_group, .group = 1, .name = "g"});
@@ -133,14 +133,14 @@ TEST_F(TransactionChecksTest, AKeyHasItsLastAcknowledgedValue) {
     EXPECT_EQ(report.findings.kept().at(0).offset, 1);
 }
 
-TEST_F(TransactionChecksTest, AKeyMayHaveWhatIsInDoubtIfItCameLater) {
+TEST_F(TransactionChecksTest, AKeyMayHaveALaterValueInDoubt) {
     write(Phase::info, -1);
     write(Phase::ok, 1);
     drain(1, {key_at(1, 1), key_at(2, 0)}, 3);
     EXPECT_TRUE(checker_.finish().good());
 }
 
-TEST_F(TransactionChecksTest, AKeyMayNotHaveWhatIsInDoubtAndCameBefore) {
+TEST_F(TransactionChecksTest, AKeyMustNotHaveAnEarlierValueInDoubt) {
     write(Phase::info, -1);
     write(Phase::ok, 1);
     drain(1, {key_at(0, 0)}, 2);
@@ -154,14 +154,14 @@ TEST_F(TransactionChecksTest, AKeyMayBeGoneIfADeletionIsInDoubt) {
     EXPECT_TRUE(checker_.finish().good());
 }
 
-TEST_F(TransactionChecksTest, ADeletedKeyStaysAway) {
+TEST_F(TransactionChecksTest, ADeletedKeyStaysDeleted) {
     write(Phase::ok, 0);
     write(Phase::ok, 1, flag::deletes);
     drain(1, {key_at(0, 0), deletion_at(1)}, 2);
     EXPECT_TRUE(checker_.finish().good());
 }
 
-TEST_F(TransactionChecksTest, ADeletedKeyThatIsBackIsFound) {
+TEST_F(TransactionChecksTest, AResurrectedKeyIsDetected) {
     write(Phase::ok, 0);
     write(Phase::ok, 1, flag::deletes);
     drain(1, {key_at(0, 0)}, 2);

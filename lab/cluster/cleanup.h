@@ -4,17 +4,17 @@
 #include "base/function.h"
 #include "cli/client/kafka_client.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// The resources that the lab creates in an external cluster.
-struct Traces {
+struct CreatedResources {
     std::string topic;
     std::string group;  // empty: none yet
 };
 
 /// Deletes the topic, and the group once it has no members. `warn` receives a line for each one
 /// that remains.
-void remove_traces(const Traces&, const Common& clients,
-                   base::Function<void(const std::string& line)> tell);
+void clean_up(const CreatedResources&, const cli::Common& clients,
+              base::Function<void(const std::string& line)> warn);
 
-}  // namespace cli::trial
+}  // namespace lab

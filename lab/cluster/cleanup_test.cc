@@ -13,7 +13,7 @@
 #include "kafka/messages/find_coordinator.h"
 #include "kafka/messages/metadata.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using kafka::ApiKey;
@@ -22,58 +22,58 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 /// A broker whose group has a member in the first two DescribeGroups responses.
-class TracesTest : public testing::Test {
+class CleanupTest : public testing::Test {
   protected:
-    kafka::Encoded answer(const kafka::Request& request) {
+    kafka::Encoded handle(const kafka::Request& request) {
         switch (request.api->key) {
             case ApiKey::delete_topics:
-                return FakeBroker::respond(request, kafka::DeleteTopicsResponse{});
+                return cli::FakeBroker::respond(request, kafka::DeleteTopicsResponse{});
             case ApiKey::find_coordinator: {
                 kafka::FindCoordinatorResponse out;
                 out.host = broker_.endpoint().host;
                 out.port = broker_.endpoint().port;
-                return FakeBroker::respond(request, out);
+                return cli::FakeBroker::respond(request, out);
             }
             case ApiKey::describe_groups: {
                 kafka::DescribeGroupsResponse out;
                 auto& group = out.groups.emplace_back();
-                if (++looks_ < 3) group.members.emplace_back();
-                return FakeBroker::respond(request, out);
+                if (++describes_ < 3) group.members.emplace_back();
+                return cli::FakeBroker::respond(request, out);
             }
             case ApiKey::delete_groups: {
-                looks_at_deletion_ = looks_;
+                describes_at_deletion_ = describes_;
                 kafka::DeleteGroupsResponse out;
-                out.results.push_back({.group_id = "g", .error_code = refusal_});
-                return FakeBroker::respond(request, out);
+                out.results.push_back({.group_id = "g", .error_code = delete_error_});
+                return cli::FakeBroker::respond(request, out);
             }
             default:
-                return FakeBroker::respond(request, kafka::MetadataResponse{});
+                return cli::FakeBroker::respond(request, kafka::MetadataResponse{});
         }
     }
     void remove() {
-        remove_traces({.topic = "t", .group = "g"}, {.bootstrap = broker_.endpoint().text()},
-                      [this](const std::string& line) { told_.push_back(line); });
+        clean_up({.topic = "t", .group = "g"}, {.bootstrap = broker_.endpoint().text()},
+                 [this](const std::string& line) { warnings_.push_back(line); });
     }
 
-    int looks_ = 0, looks_at_deletion_ = 0;
-    kafka::ErrorCode refusal_ = kafka::ErrorCode::none;
-    std::vector<std::string> told_;
-    FakeBroker broker_{{ApiKey::metadata, ApiKey::find_coordinator, ApiKey::describe_groups,
-                        ApiKey::delete_groups, ApiKey::delete_topics},
-                       [this](const kafka::Request& request) { return answer(request); }};
+    int describes_ = 0, describes_at_deletion_ = 0;
+    kafka::ErrorCode delete_error_ = kafka::ErrorCode::none;
+    std::vector<std::string> warnings_;
+    cli::FakeBroker broker_{{ApiKey::metadata, ApiKey::find_coordinator, ApiKey::describe_groups,
+                             ApiKey::delete_groups, ApiKey::delete_topics},
+                            [this](const kafka::Request& request) { return handle(request); }};
 };
 
-TEST_F(TracesTest, AGroupIsDeletedOnceItsLastMemberIsGone) {
+TEST_F(CleanupTest, AGroupIsDeletedOnceItsLastMemberIsGone) {
     remove();
-    EXPECT_EQ(looks_at_deletion_, 3);
-    EXPECT_THAT(told_, IsEmpty());
+    EXPECT_EQ(describes_at_deletion_, 3);
+    EXPECT_THAT(warnings_, IsEmpty());
 }
 
-TEST_F(TracesTest, WhatStaysThereIsTold) {
-    refusal_ = kafka::ErrorCode::group_authorization_failed;
+TEST_F(CleanupTest, WarnsOfAGroupThatRemains) {
+    delete_error_ = kafka::ErrorCode::group_authorization_failed;
     remove();
-    EXPECT_THAT(told_, ElementsAre(HasSubstr("the group g stays there: ")));
+    EXPECT_THAT(warnings_, ElementsAre(HasSubstr("the group g stays there: ")));
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

@@ -10,7 +10,7 @@
 #include "kafka/messages/metadata.h"
 #include "lab/cluster/reassignment.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using kafka::ApiKey;
@@ -23,40 +23,40 @@ class ZooKeeperTest : public testing::Test {
   protected:
     static constexpr int32_t controller = 2;
 
-    kafka::Encoded answer(const kafka::Request& request, int32_t broker) {
+    kafka::Encoded handle(const kafka::Request& request, int32_t broker) {
         if (request.api->key == ApiKey::elect_leaders) {
             elected_by_.push_back(broker);
-            return FakeBroker::respond(request, kafka::ElectLeadersResponse{});
+            return cli::FakeBroker::respond(request, kafka::ElectLeadersResponse{});
         }
         kafka::MetadataResponse out;
         out.controller_id = controller;
         for (const auto& [id, one] : {std::pair{1, &first_}, std::pair{controller, &second_}})
             out.brokers.push_back(
                 {.node_id = id, .host = one->endpoint().host, .port = one->endpoint().port});
-        return FakeBroker::respond(request, out);
+        return cli::FakeBroker::respond(request, out);
     }
 
     const std::vector<ApiKey> apis_{ApiKey::metadata, ApiKey::elect_leaders,
                                     static_cast<ApiKey>(6)};
     std::vector<int32_t> elected_by_;
-    FakeBroker first_{apis_, [this](const kafka::Request& one) { return answer(one, 1); }};
-    FakeBroker second_{apis_, [this](const kafka::Request& one) { return answer(one, 2); }};
-    const Common clients_{.bootstrap = first_.endpoint().text()};
+    cli::FakeBroker first_{apis_, [this](const kafka::Request& one) { return handle(one, 1); }};
+    cli::FakeBroker second_{apis_, [this](const kafka::Request& one) { return handle(one, 2); }};
+    const cli::Common clients_{.bootstrap = first_.endpoint().text()};
 };
 
 TEST_F(ZooKeeperTest, TheControllerIsTheBrokerThatMetadataNames) {
-    auto client = KafkaClient::connect(clients_);
+    auto client = cli::KafkaClient::connect(clients_);
     ASSERT_TRUE(client.ok()) << client.status();
     EXPECT_EQ(active_controller(*client).value_or(-1), controller);
-    EXPECT_TRUE(is_controlled_by_broker(clients_).value_or(false));
-    EXPECT_THAT(unseen_of_controllers(*client), HasSubstr("ZooKeeper"));
+    EXPECT_TRUE(is_controller_a_broker(clients_).value_or(false));
+    EXPECT_THAT(controller_visibility_warning(*client), HasSubstr("ZooKeeper"));
 }
 
-TEST_F(ZooKeeperTest, ChangesAreAskedOfTheController) {
+TEST_F(ZooKeeperTest, ChangesAreSentToTheController) {
     const Reassignment reassignment(clients_, "t");
     EXPECT_EQ(reassignment.elect_preferred(0), base::ok());
     EXPECT_THAT(elected_by_, ElementsAre(controller));
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

@@ -11,34 +11,34 @@
 #include "cli/terminal/common.h"
 #include "lab/cluster/leaders.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// A plan that moves a partition off a broker, and then back with that broker as its leader.
-struct Visit {
+struct RoundTrip {
     size_t partition = 0;
     std::vector<int32_t> away, back;  // the replicas after each move, the preferred leader first
 };
 /// Picks a partition that the broker leads, or else one that it has a replica of.
 /// kFailedPrecondition: there is no such partition, or no other broker.
-base::Result<Visit> visit_of(int32_t broker, const std::vector<int32_t>& all,
-                             const std::vector<Told>& partitions);
+base::Result<RoundTrip> plan_round_trip(int32_t broker, const std::vector<int32_t>& all,
+                                        const std::vector<PartitionState>& partitions);
 /// Whether the partition has exactly these replicas, all in sync.
-bool lies_on(const Told&, std::vector<int32_t> replicas);
+bool has_settled_on(const PartitionState&, std::vector<int32_t> replicas);
 
 /// Requests reassignments and preferred leader elections for the partitions of one topic.
 class Reassignment {
   public:
-    Reassignment(const Common& clients, std::string topic)
+    Reassignment(const cli::Common& clients, std::string topic)
         : clients_(clients), topic_(std::move(topic)) {}
 
     base::Status move(size_t partition, const std::vector<int32_t>& replicas) const;
     base::Status elect_preferred(size_t partition) const;
 
   private:
-    base::Status ask_controller(base::Function<base::Status(KafkaClient&)> ask) const;
+    base::Status with_controller(base::Function<base::Status(cli::KafkaClient&)> send) const;
 
-    const Common& clients_;
+    const cli::Common& clients_;
     std::string topic_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -5,22 +5,23 @@
 #include "absl/strings/str_join.h"
 #include "lab/cluster/controllers.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 /// Lists the topics with a partition whose replica count matches; "..." replaces all but the first
 /// few.
 template <class Condition>
-std::string topics_where(const kafka::MetadataResponse& metadata, Condition is_so) {
-    constexpr size_t most = 5;
+std::string topics_where(const kafka::MetadataResponse& metadata, Condition matches) {
+    constexpr size_t max_listed = 5;
     std::vector<std::string> out;
     for (const auto& topic : metadata.topics)
         if (std::ranges::any_of(topic.partitions, [&](const auto& p) {
-                return is_so(topic.name.value_or(""), static_cast<int64_t>(p.replica_nodes.size()));
+                return matches(topic.name.value_or(""),
+                               static_cast<int64_t>(p.replica_nodes.size()));
             }))
             out.push_back(topic.name.value_or(""));
-    if (out.size() > most) {
-        out.resize(most);
+    if (out.size() > max_listed) {
+        out.resize(max_listed);
         out.emplace_back("...");
     }
     return absl::StrJoin(out, ", ");
@@ -28,13 +29,14 @@ std::string topics_where(const kafka::MetadataResponse& metadata, Condition is_s
 
 }  // namespace
 
-std::vector<std::string> risks_of(const kafka::MetadataResponse& metadata, const MinIsr& min_isr) {
+std::vector<std::string> risks_of(const kafka::MetadataResponse& metadata,
+                                  const cli::MinIsr& min_isr) {
     const std::string alone =
         topics_where(metadata, [](const std::string&, int64_t replicas) { return replicas == 1; });
     const std::string tight =
         topics_where(metadata, [&](const std::string& topic, int64_t replicas) {
-            const auto least = min_isr.find(topic);
-            return replicas > 1 && least != min_isr.end() && least->second >= replicas;
+            const auto required = min_isr.find(topic);
+            return replicas > 1 && required != min_isr.end() && required->second >= replicas;
         });
     std::vector<std::string> out;
     if (!alone.empty())
@@ -49,19 +51,20 @@ std::vector<std::string> risks_of(const kafka::MetadataResponse& metadata, const
     return out;
 }
 
-std::vector<std::string> risks_of(KafkaClient& client, const kafka::MetadataResponse& metadata) {
+std::vector<std::string> risks_of(cli::KafkaClient& client,
+                                  const kafka::MetadataResponse& metadata) {
     std::vector<std::string> topics;
     for (const auto& topic : metadata.topics) topics.push_back(topic.name.value_or(""));
-    const auto min_isr = client.retry([&] { return min_isr_of(client, topics); });
-    std::vector<std::string> out = risks_of(metadata, min_isr.value_or(MinIsr{}));
+    const auto min_isr = client.retry([&] { return cli::min_isr_of(client, topics); });
+    std::vector<std::string> out = risks_of(metadata, min_isr.value_or(cli::MinIsr{}));
     if (!min_isr.ok() && !absl::IsCancelled(min_isr.status())) {
-        const std::string why = base::message(min_isr.status());
+        const std::string reason = base::message(min_isr.status());
         out.push_back("the lab can't see which topics need all their replicas: " +
-                      why.substr(0, why.find('\n')));
+                      reason.substr(0, reason.find('\n')));
     }
-    if (std::string unseen = unseen_of_controllers(client); !unseen.empty())
-        out.push_back(std::move(unseen));
+    if (std::string warning = controller_visibility_warning(client); !warning.empty())
+        out.push_back(std::move(warning));
     return out;
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using testing::ElementsAre;
@@ -24,21 +24,21 @@ kafka::MetadataResponse topics_with(const std::vector<std::pair<std::string, int
 
 TEST(RisksTest, TopicsThatCanNotSpareABrokerAreNamed) {
     const auto metadata = topics_with({{"alone", 1}, {"orders", 3}, {"strict", 3}, {"pair", 2}});
-    const MinIsr min_isr{{"alone", 1}, {"orders", 2}, {"strict", 3}, {"pair", 2}};
+    const cli::MinIsr min_isr{{"alone", 1}, {"orders", 2}, {"strict", 3}, {"pair", 2}};
     EXPECT_THAT(risks_of(metadata, min_isr),
                 ElementsAre(EndsWith("while their broker is: alone"),
                             EndsWith("the number of their replicas: strict, pair")));
 }
 
-TEST(RisksTest, NotAllOfManyAreNamed) {
+TEST(RisksTest, ALongListOfTopicsIsTruncated) {
     const auto metadata =
         topics_with({{"a", 1}, {"b", 1}, {"c", 1}, {"d", 1}, {"e", 1}, {"f", 1}, {"g", 1}});
-    EXPECT_THAT(risks_of(metadata, MinIsr{}), ElementsAre(EndsWith(": a, b, c, d, e, ...")));
+    EXPECT_THAT(risks_of(metadata, cli::MinIsr{}), ElementsAre(EndsWith(": a, b, c, d, e, ...")));
 }
 
-TEST(RisksTest, WhatCanSpareABrokerIsNoRisk) {
-    EXPECT_THAT(risks_of(topics_with({{"orders", 3}}), MinIsr{{"orders", 2}}), IsEmpty());
+TEST(RisksTest, ATopicThatCanSpareABrokerIsNoRisk) {
+    EXPECT_THAT(risks_of(topics_with({{"orders", 3}}), cli::MinIsr{{"orders", 2}}), IsEmpty());
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

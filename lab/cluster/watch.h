@@ -11,7 +11,7 @@
 #include "cli/client/kafka_client.h"
 #include "lab/cluster/leaders.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Polls every broker for Metadata several times a second. Each has its own thread, so a broker
 /// that hangs does not hide the others' responses. It works with any cluster that speaks Kafka's
@@ -21,48 +21,49 @@ class Watch {
     using Broker = kafka::MetadataResponse::MetadataResponseBroker;
 
     /// Watches `topic`, which has `partitions` partitions, on all `brokers`.
-    Watch(const Access&, const std::vector<Broker>& brokers, const std::string& topic,
+    Watch(const cli::Access&, const std::vector<Broker>& brokers, const std::string& topic,
           size_t partitions);
     ~Watch();
     Watch(const Watch&) = delete;
 
     /// The current state of each partition.
-    std::vector<Told> now() const;
+    std::vector<PartitionState> now() const;
 
     struct Change {
         int64_t at_ns = 0;  // on the monotonic clock
-        Told told;
+        PartitionState state;
     };
     /// Each partition's changes, in order.
     std::vector<std::vector<Change>> changes() const;
     /// Each partition's states after `at_ns`, in order.
-    std::vector<std::vector<Told>> since(int64_t at_ns) const;
+    std::vector<std::vector<PartitionState>> since(int64_t at_ns) const;
     /// The first time after `after_ns` at which a partition had lost one of these brokers, if any.
     /// `before` has the partitions' states at `after_ns`.
     std::optional<int64_t> missed_at(const std::vector<int32_t>& brokers,
-                                     const std::vector<Told>& before, int64_t after_ns) const;
+                                     const std::vector<PartitionState>& before,
+                                     int64_t after_ns) const;
     /// The time since which a broker has responded to every request. Returns nullopt if it is not
     /// responding, or its last response is not later than `also_after_ns`.
-    std::optional<int64_t> answers_since(int32_t broker, int64_t also_after_ns = 0) const;
+    std::optional<int64_t> responding_since(int32_t broker, int64_t also_after_ns = 0) const;
 
   private:
-    struct Answer {
+    struct Response {
         int64_t since_ns = 0, at_ns = 0;  // the first response since a failure, and the latest
-        std::vector<Told> partitions;
+        std::vector<PartitionState> partitions;
     };
 
-    void ask(const Broker&);
-    void take(int32_t broker, const kafka::MetadataResponse&);
+    void poll(const Broker&);
+    void on_response(int32_t broker, const kafka::MetadataResponse&);
     void forget(int32_t broker);
-    void compare();  // requires the mutex
+    void record_changes();  // requires the mutex
 
-    const Access access_;
+    const cli::Access access_;
     const std::string topic_;
     std::atomic<bool> end_{false};
-    mutable std::mutex mutex_;           // guards the members below
-    std::map<int32_t, Answer> answers_;  // only of brokers that are responding
+    mutable std::mutex mutex_;               // guards the members below
+    std::map<int32_t, Response> responses_;  // only of brokers that are responding
     std::vector<std::vector<Change>> changes_;
     std::vector<std::thread> threads_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -8,7 +8,7 @@
 #include "lab/run/replicas.h"
 #include "lab/shims/power_loss.h"
 
-namespace cli {
+namespace lab {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -22,14 +22,14 @@ std::string seconds_text(int64_t ns) {
     return out.data();
 }
 
-Json json_of(const lab::Gap& gap, const lab::Report& report) {
+Json json_of(const Gap& gap, const Report& report) {
     return {{"at_seconds", seconds(gap.from_ns - report.begin_ns)},
             {"seconds", seconds(gap.length_ns)}};
 }
 
-Json json_of(const lab::PartitionReport& p, const lab::Report& report) {
+Json json_of(const PartitionReport& p, const Report& report) {
     Json gaps = Json::array();
-    for (const lab::Gap& gap : p.gaps) gaps.push_back(json_of(gap, report));
+    for (const Gap& gap : p.gaps) gaps.push_back(json_of(gap, report));
     return {{"partition", p.name},
             {"sent", p.sent},
             {"acknowledged", p.acknowledged},
@@ -44,7 +44,7 @@ Json json_of(const lab::PartitionReport& p, const lab::Report& report) {
             {"gaps", gaps}};
 }
 
-Json json_of(const lab::Finding& f, const lab::Report& report) {
+Json json_of(const Finding& f, const Report& report) {
     Json out{{"anomaly", name_of(f.anomaly).name}, {"partition", report.partition(f.partition)}};
     if (f.offset >= 0) out["offset"] = f.offset;
     if (f.has_value) {
@@ -56,14 +56,14 @@ Json json_of(const lab::Finding& f, const lab::Report& report) {
     return out;
 }
 
-Json json_of(const lab::Report& report) {
+Json json_of(const Report& report) {
     Json counts = Json::object();
     Json findings = Json::array();
     Json partitions = Json::array();
-    for (size_t i = 0; i < lab::anomaly_names.size(); ++i)
-        if (const uint64_t n = report.findings.count(static_cast<lab::Anomaly>(i)); n > 0)
-            counts[std::string(lab::anomaly_names[i].name)] = n;
-    for (const lab::Finding& f : report.findings.kept()) findings.push_back(json_of(f, report));
+    for (size_t i = 0; i < anomaly_names.size(); ++i)
+        if (const uint64_t n = report.findings.count(static_cast<Anomaly>(i)); n > 0)
+            counts[std::string(anomaly_names[i].name)] = n;
+    for (const Finding& f : report.findings.kept()) findings.push_back(json_of(f, report));
     for (const auto& p : report.partitions)
         if (p.sent > 0) partitions.push_back(json_of(p, report));
     return {
@@ -78,7 +78,7 @@ Json json_of(const lab::Report& report) {
 }
 
 /// "lost: t/3 offset 17, value 4 of producer-1, at 3.100 s: nothing is there"
-std::string text_of(const lab::Finding& f, const lab::Report& report) {
+std::string text_of(const Finding& f, const Report& report) {
     std::string out(name_of(f.anomaly).name);
     out += ": " + report.partition(f.partition);
     if (f.offset >= 0) out += " offset " + std::to_string(f.offset);
@@ -90,9 +90,9 @@ std::string text_of(const lab::Finding& f, const lab::Report& report) {
     return out;
 }
 
-void print_tables(const lab::Report& report) {
-    Table table({"PARTITION", "SENT", "ACKED", "REFUSED", "IN DOUBT", "POLLED", "READ AT THE END",
-                 "LONGEST GAP", "AT"});
+void print_tables(const Report& report) {
+    cli::Table table({"PARTITION", "SENT", "ACKED", "REFUSED", "IN DOUBT", "POLLED",
+                      "READ AT THE END", "LONGEST GAP", "AT"});
     for (const auto& p : report.partitions)
         if (p.sent > 0)
             table.add({p.name, std::to_string(p.sent), std::to_string(p.acknowledged),
@@ -110,22 +110,21 @@ void print_tables(const lab::Report& report) {
         if (p.exempt > 0)
             std::printf("%s: %" PRIu64 " removed by retention or DeleteRecords\n", p.name.c_str(),
                         p.exempt);
-    for (const lab::Finding& f : report.findings.kept())
-        std::printf("%s\n", text_of(f, report).c_str());
-    for (size_t i = 0; i < lab::anomaly_names.size(); ++i)
-        if (const uint64_t n = report.findings.count(static_cast<lab::Anomaly>(i)); n > 0)
-            std::printf("%" PRIu64 " %s (%s)\n", n, std::string(lab::anomaly_names[i].name).c_str(),
-                        std::string(lab::anomaly_names[i].meaning).c_str());
+    for (const Finding& f : report.findings.kept()) std::printf("%s\n", text_of(f, report).c_str());
+    for (size_t i = 0; i < anomaly_names.size(); ++i)
+        if (const uint64_t n = report.findings.count(static_cast<Anomaly>(i)); n > 0)
+            std::printf("%" PRIu64 " %s (%s)\n", n, std::string(anomaly_names[i].name).c_str(),
+                        std::string(anomaly_names[i].meaning).c_str());
     if (report.good()) std::printf("no anomaly\n");
 }
 
 struct Check {
-    Common common;
+    cli::Common common;
     std::vector<std::string> paths;
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(const lab::Report report, lab::check_files(paths));
-        if (common.format == Format::json) print_json(json_of(report));
+        ASSIGN_OR_RETURN(const Report report, check_files(paths));
+        if (common.format == cli::Format::json) cli::print_json(json_of(report));
         else print_tables(report);
         if (!report.good()) return base::data_loss("the history has anomalies");
         return base::ok();
@@ -141,29 +140,29 @@ struct Hash {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(const uint32_t partitions,
-                         trial::hash_replicas(directory, node, run_number, history, block_offsets));
-        std::printf("hashed %s\n", counted(partitions, "partition").c_str());
+                         hash_replicas(directory, node, run_number, history, block_offsets));
+        std::printf("hashed %s\n", cli::counted(partitions, "partition").c_str());
         return base::ok();
     }
 };
 
 /// For tests that kill a broker themselves.
-struct PowerLoss {
-    Common common;
+struct LosePower {
+    cli::Common common;
     std::string directory;
     std::string notes;
     uint64_t seed = 0;
     bool nothing = false;
 
     base::Status run() const {
-        lab::PowerLoss lost;
+        PowerLoss lost;
         if (nothing) {
-            RETURN_IF_ERROR(lab::note_all_safe(notes, directory));
+            RETURN_IF_ERROR(note_all_safe(notes, directory));
         } else {
             ASSIGN_OR_RETURN(lost, lab::lose_power(notes, directory, seed));
         }
-        if (common.format == Format::json)
-            print_json({{"bytes", lost.bytes}, {"entries", lost.entries}});
+        if (common.format == cli::Format::json)
+            cli::print_json({{"bytes", lost.bytes}, {"entries", lost.entries}});
         else
             std::printf("lost %" PRIu64 " bytes and %" PRIu64 " entries of directories\n",
                         lost.bytes, lost.entries);
@@ -171,10 +170,10 @@ struct PowerLoss {
     }
 };
 
-void add_power_loss(CLI::App& lab, Chosen& chosen) {
-    auto [command, loss] = add_command<PowerLoss>(lab, chosen, "power-loss",
-                                                  "Take away what a killed node had not synced");
-    add_format_option(*command, loss->common);
+void add_power_loss(CLI::App& lab, cli::Chosen& chosen) {
+    auto [command, loss] = cli::add_command<LosePower>(
+        lab, chosen, "power-loss", "Take away what a killed node had not synced");
+    cli::add_format_option(*command, loss->common);
     command->add_option("DIRECTORY", loss->directory, "One of its log.dirs")->required();
     command
         ->add_option("--notes", loss->notes,
@@ -186,25 +185,25 @@ void add_power_loss(CLI::App& lab, Chosen& chosen) {
 
 }  // namespace
 
-void add_lab(CLI::App& app, Chosen& chosen) {
+void add_lab(CLI::App& app, cli::Chosen& chosen) {
     CLI::App* lab = app.add_subcommand(
         "lab", "See what happens when brokers fail, and check that nothing is lost");
     lab->require_subcommand(1);
     add_lab_run(*lab, chosen);
 
-    auto [check, check_options] = add_command<Check>(
+    auto [check, check_options] = cli::add_command<Check>(
         *lab, chosen, "check", "Check for lost, duplicated, reordered and other wrong messages");
-    add_format_option(*check, check_options->common);
+    cli::add_format_option(*check, check_options->common);
     check->add_option("HISTORY", check_options->paths, "Files of one run")->required();
 
-    auto [hash, hash_options] = add_command<Hash>(
+    auto [hash, hash_options] = cli::add_command<Hash>(
         *lab, chosen, "hash", "Hash the logs of a stopped node, for check to compare");
     hash->add_option("DIRECTORY", hash_options->directory, "One of its log.dirs")->required();
     hash->add_option("HISTORY", hash_options->history, "The file to write")->required();
     hash->add_option("--node", hash_options->node, "Its id")->required();
     hash->add_option("--run", hash_options->run_number, "The run's number")->capture_default_str();
     hash->add_option("--block", hash_options->block_offsets, "Offsets in a block")
-        ->check(at_least(1))
+        ->check(cli::at_least(1))
         ->capture_default_str();
 
     add_power_loss(*lab, chosen);
@@ -213,4 +212,4 @@ void add_lab(CLI::App& app, Chosen& chosen) {
     add_lab_compare(*lab, chosen);
 }
 
-}  // namespace cli
+}  // namespace lab

@@ -7,11 +7,11 @@
 #include "lab/commands/lab.h"
 #include "lab/load/load.h"
 
-namespace cli {
+namespace lab {
 namespace {
 
 /// Prints a line of JSON, for programs that follow the progress.
-void tell_load(const load::Shared& seen, const char* phase) {
+void print_progress(const load::Shared& seen, const char* phase) {
     std::printf(
         "{\"phase\": \"%s\", \"sent\": %lu, \"acknowledged\": %lu, \"refused\": %lu, "
         "\"in_doubt\": %lu, \"polled\": %lu, \"fatal\": %lu, \"committed\": %lu, "
@@ -23,26 +23,27 @@ void tell_load(const load::Shared& seen, const char* phase) {
     std::fflush(stdout);
 }
 
-struct LabLoad {
+struct LoadCommand {
     load::Options options;
     double seconds = 10;
 
     base::Status run() const {
-        Signals signals;
+        cli::Signals signals;
         auto starting =
             std::async(std::launch::async, [this] { return load::Load::start(options); });
         // Exiting now loses nothing, whereas a clean shutdown would wait for librdkafka.
-        constexpr int of_signals = 128;  // plus the signal's number, as in shells
+        constexpr int signal_exit_base = 128;  // plus the signal's number, as in shells
         while (starting.wait_for(std::chrono::milliseconds{0}) != std::future_status::ready)
             if (const auto signal = signals.wait(std::chrono::milliseconds{50}))
-                std::_Exit(of_signals + *signal);
+                std::_Exit(signal_exit_base + *signal);
         ASSIGN_OR_RETURN(const auto load, starting.get());
         using Clock = std::chrono::steady_clock;
         const auto until = Clock::now() + std::chrono::duration<double>(seconds);
         while (Clock::now() < until && !signals.wait(std::chrono::milliseconds(500)))
-            tell_load(load->seen(), "load");
-        ASSIGN_OR_RETURN(const bool read_all,
-                         load->end([&](const char* phase) { tell_load(load->seen(), phase); }));
+            print_progress(load->seen(), "load");
+        ASSIGN_OR_RETURN(const bool read_all, load->end([&](const char* phase) {
+            print_progress(load->seen(), phase);
+        }));
         if (read_all) return base::ok();
         return base::internal("not everything could be read in the end");
     }
@@ -63,11 +64,11 @@ void add_clients(CLI::App& command, load::Options& to) {
 
 }  // namespace
 
-void add_lab_load(CLI::App& lab, Chosen& chosen) {
-    auto [command, load] = add_command<LabLoad>(
+void add_lab_load(CLI::App& lab, cli::Chosen& chosen) {
+    auto [command, load] = cli::add_command<LoadCommand>(
         lab, chosen, "load", "Send, read and commit, and write down what clients see, for check");
     load::Options& to = load->options;
-    add_bootstrap_option(*command, to.common);
+    cli::add_bootstrap_option(*command, to.common);
     command->add_option("--topics", to.topics, "Topics that are there")->delimiter(',')->required();
     auto* transactional = command
                               ->add_option("--transactional-topics", to.transactional_topics,
@@ -91,7 +92,7 @@ void add_lab_load(CLI::App& lab, Chosen& chosen) {
     command->add_option("--seconds", load->seconds, "How long is sent; SIGTERM ends it earlier")
         ->capture_default_str();
     command
-        ->add_option("--patience-seconds", to.patience_seconds,
+        ->add_option("--patience-seconds", to.timeout_seconds,
                      "For the last answers, and again for reading everything")
         ->capture_default_str();
     command->add_flag("--removal", to.removal,
@@ -100,4 +101,4 @@ void add_lab_load(CLI::App& lab, Chosen& chosen) {
     add_clients(*command, to);
 }
 
-}  // namespace cli
+}  // namespace lab

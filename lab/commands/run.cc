@@ -17,33 +17,33 @@
 #include "lab/run/runner.h"
 #include "lab/scenario/random_scenario.h"
 
-namespace cli {
+namespace lab {
 namespace {
 
 namespace fs = std::filesystem;
 
 std::string ready_names() {
     std::string out;
-    for (const lab::ReadyScenario& ready : lab::ready_scenarios())
+    for (const ReadyScenario& ready : ready_scenarios())
         out += (out.empty() ? "" : ", ") + std::string(ready.name);
     return out;
 }
 
 /// `name` is a file, or a built-in scenario.
-base::Result<lab::Scenario> read_scenario(const std::string& name) {
-    for (const lab::ReadyScenario& ready : lab::ready_scenarios())
-        if (ready.name == name) return lab::parse_scenario(name, ready.text);
+base::Result<Scenario> read_scenario(const std::string& name) {
+    for (const ReadyScenario& ready : ready_scenarios())
+        if (ready.name == name) return parse_scenario(name, ready.text);
     const auto text = base::read_text_file(name);
     if (!text.ok())
         return base::invalid(base::message(text.status()) + "\nReady scenarios: " + ready_names() +
                              ".");
-    auto scenario = lab::parse_scenario(fs::path(name).stem().string(), *text);
+    auto scenario = parse_scenario(fs::path(name).stem().string(), *text);
     if (!scenario.ok()) return base::invalid(name + ", " + base::message(scenario.status()));
     return scenario;
 }
 
 /// Quotes a word for a shell.
-std::string quoted(const std::string& word) {
+std::string shell_quoted(const std::string& word) {
     constexpr std::string_view plain =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:,=@%+";
     if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
@@ -53,8 +53,8 @@ std::string quoted(const std::string& word) {
 constexpr const char* native_client = "native";
 constexpr const char* python_client = "python";
 
-struct LabRun {
-    Common common;
+struct RunCommand {
+    cli::Common common;
     std::string scenario = "leader-killed";
     double minutes = 0;
     std::optional<uint64_t> seed;
@@ -69,68 +69,68 @@ struct LabRun {
     /// A run that could not be carried out is inconclusive, so it exits with Exit::usage.
     base::Status run() const {
         const auto settings = this->settings();
-        if (!settings.ok()) return with_exit_code(Exit::usage, settings.status());
+        if (!settings.ok()) return cli::with_exit_code(cli::Exit::usage, settings.status());
         const std::string directory = report.empty() ? "lab-report/" + settings->scenario.name +
                                                            "-" + std::to_string(settings->seed)
                                                      : report;
         const auto finished = finish(*settings, directory);
-        if (!finished.ok()) return with_exit_code(Exit::usage, finished.status());
-        return tell(*finished, directory);
+        if (!finished.ok()) return cli::with_exit_code(cli::Exit::usage, finished.status());
+        return report_result(*finished, directory);
     }
 
-    base::Result<trial::Settings> settings() const {
-        constexpr uint32_t most = 1'000'000;  // short enough to type
-        trial::Settings settings{.minutes = minutes,
-                                 .ends_on_time = !faults.empty() && minutes > 0,
-                                 .seed = seed.value_or(std::random_device{}() % most)};
+    base::Result<Settings> settings() const {
+        constexpr uint32_t max_seed = 1'000'000;  // short enough to type
+        Settings settings{.minutes = minutes,
+                          .ends_on_time = !faults.empty() && minutes > 0,
+                          .seed = seed.value_or(std::random_device{}() % max_seed)};
         if (!on.empty()) {
-            ASSIGN_OR_RETURN(settings.platform, trial::Platform::parse(on));
+            ASSIGN_OR_RETURN(settings.platform, Platform::parse(on));
         }
         if (!against.empty() || !on.empty()) settings.against = common;
         if (!against.empty()) settings.against->bootstrap = against;
         settings.python = client == python_client;
         settings.native = client == native_client || settings.python;
-        ASSIGN_OR_RETURN(settings.scenario, chosen(settings));
+        ASSIGN_OR_RETURN(settings.scenario, select_scenario(settings));
         if (rate) settings.scenario.rate = *rate;
         settings.command = command(settings.seed);
         settings.keep = keep;
         return settings;
     }
 
-    static base::Result<trial::Finished> finish(const trial::Settings& settings,
-                                                const std::string& directory) {
-        RETURN_IF_ERROR(lab::prepare_report(directory));
-        auto finished = trial::run(settings);
+    static base::Result<Finished> finish(const Settings& settings, const std::string& directory) {
+        RETURN_IF_ERROR(prepare_report(directory));
+        auto finished = run_scenario(settings);
         std::error_code error;
         if (!finished.ok()) fs::remove(directory, error);  // only if it is empty
         return finished;
     }
 
-    base::Result<lab::Scenario> chosen(const trial::Settings& settings) const {
+    base::Result<Scenario> select_scenario(const Settings& settings) const {
         const auto& platform = settings.platform;
         if (faults.empty()) return read_scenario(scenario);
-        trial::Draw draw{.faults = faults,
-                         .settings = with,
-                         .minutes = minutes,
-                         .seed = settings.seed,
-                         .is_foreign = settings.against.has_value(),
-                         .drops_packets = trial::Packets::can_drop().ok(),
-                         .pauses = !platform || platform->command(lab::Deed::pause).ok()};
+        RandomScenarioOptions options{
+            .faults = faults,
+            .settings = with,
+            .minutes = minutes,
+            .seed = settings.seed,
+            .is_external = settings.against.has_value(),
+            .drops_packets = Packets::can_drop().ok(),
+            .pauses = !platform || platform->command(FaultAction::pause).ok()};
         if (settings.against) {
-            ASSIGN_OR_RETURN(draw.controller_is_broker,
-                             trial::is_controlled_by_broker(*settings.against));
+            ASSIGN_OR_RETURN(options.controller_is_broker,
+                             is_controller_a_broker(*settings.against));
         }
-        ASSIGN_OR_RETURN(const std::string text, trial::draw_scenario(draw));
-        return lab::parse_scenario("drawn", text);
+        ASSIGN_OR_RETURN(const std::string text, random_scenario(options));
+        return parse_scenario("drawn", text);
     }
 
     /// The command line that repeats the run.
-    std::string command(uint64_t drawn) const {
+    std::string command(uint64_t run_seed) const {
         std::string out = "moldau lab run";
         const auto add = [&](const std::string& option, const std::string& value) {
-            if (!value.empty()) out += " " + option + " " + quoted(value);
+            if (!value.empty()) out += " " + option + " " + shell_quoted(value);
         };
-        add("--seed", std::to_string(drawn));
+        add("--seed", std::to_string(run_seed));
         if (faults.empty()) add("--scenario", scenario);
         add("--faults", absl::StrJoin(faults, ","));
         for (const std::string& one : with) add("--with", one);
@@ -141,24 +141,24 @@ struct LabRun {
         add("--against", against);
         // A file such as `<(…)` won't exist next time.
         std::error_code error;
-        const bool stays = fs::is_regular_file(common.command_config, error);
+        const bool is_file = fs::is_regular_file(common.command_config, error);
         add("--command-config",
-            stays || common.command_config.empty() ? common.command_config : "FILE");
+            is_file || common.command_config.empty() ? common.command_config : "FILE");
         return out;
     }
 
     /// The verdict determines the exit code even if the report can't be written.
-    base::Status tell(const trial::Finished& finished, const std::string& directory) const {
-        const lab::Run& run = finished.run;
-        base::Status written = lab::write_report(run, directory);
-        if (common.format == Format::json) {
-            std::fputs(lab::run_json(run).c_str(), stdout);
+    base::Status report_result(const Finished& finished, const std::string& directory) const {
+        const Run& run = finished.run;
+        base::Status written = write_report(run, directory);
+        if (common.format == cli::Format::json) {
+            std::fputs(run_json(run).c_str(), stdout);
         } else {
-            std::printf("%s\n", lab::headline(run).c_str());
-            for (const lab::RiskySetting& one : run.risky_settings)
+            std::printf("%s\n", headline(run).c_str());
+            for (const RiskySetting& one : run.risky_settings)
                 std::printf("  cause   %s: %s\n", one.setting.c_str(), one.explanation.c_str());
-            for (const lab::Cause cause : {lab::Cause::unknown, lab::Cause::machine})
-                if (const std::string note = lab::outages_text(run, cause); !note.empty())
+            for (const Cause cause : {Cause::unknown, Cause::machine})
+                if (const std::string note = outages_text(run, cause); !note.empty())
                     std::printf("  note    %s\n", note.c_str());
             std::error_code error;
             if (written.ok())
@@ -170,28 +170,28 @@ struct LabRun {
         }
         if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
             written.Update(base::internal("the output could not be written"));
-        const auto ending = [&](Exit code, const std::string& why) {
-            const std::string lacks = written.ok() ? "" : "\n" + base::message(written);
-            return with_exit_code(code, base::precondition(why + lacks));
+        const auto ending = [&](cli::Exit code, const std::string& reason) {
+            const std::string write_error = written.ok() ? "" : "\n" + base::message(written);
+            return cli::with_exit_code(code, base::precondition(reason + write_error));
         };
         switch (run.verdict) {
-            case lab::Verdict::kept:
-                return written.ok() ? written : with_exit_code(Exit::usage, written);
-            case lab::Verdict::broken:
-                return ending(Exit::error, run.why);
-            case lab::Verdict::missed:
-                return ending(Exit::unmet, run.why);
-            case lab::Verdict::invalid:
+            case Verdict::kept:
+                return written.ok() ? written : cli::with_exit_code(cli::Exit::usage, written);
+            case Verdict::broken:
+                return ending(cli::Exit::error, run.why);
+            case Verdict::missed:
+                return ending(cli::Exit::unmet, run.why);
+            case Verdict::invalid:
                 break;
         }
-        return ending(Exit::usage, "the run says nothing: " + run.why);
+        return ending(cli::Exit::usage, "the run says nothing: " + run.why);
     }
 };
 
 }  // namespace
 
-void add_lab_run(CLI::App& lab, Chosen& chosen) {
-    auto [command, run] = add_command<LabRun>(
+void add_lab_run(CLI::App& lab, cli::Chosen& chosen) {
+    auto [command, run] = cli::add_command<RunCommand>(
         lab, chosen, "run", "Start brokers, load them, break them, and report what clients saw");
     auto* scenario = command
                          ->add_option("scenario,--scenario", run->scenario,
@@ -203,8 +203,9 @@ void add_lab_run(CLI::App& lab, Chosen& chosen) {
                                     "others, as drawn; random for all")
                        ->delimiter(',')
                        ->excludes(scenario);
-    each_once(command->add_option("--with", run->with,
-                                  "A line that drawn faults begin with: 'acks 1', transactions"))
+    cli::each_once(
+        command->add_option("--with", run->with,
+                            "A line that drawn faults begin with: 'acks 1', transactions"))
         ->needs(faults);
     command->add_option("--against", run->against,
                         "HOST:PORT of a cluster that runs; its faults are up to you, or --on");
@@ -223,13 +224,13 @@ void add_lab_run(CLI::App& lab, Chosen& chosen) {
         ->check(CLI::Range(0.0, 7.0 * 24 * 60));
     command->add_option("--seed", run->seed, "Of what is left to chance (default: drawn)");
     command->add_option("--rate", run->rate, "Records a second (default: the scenario's)")
-        ->check(at_least(1));
+        ->check(cli::at_least(1));
     command->add_option("--report", run->report,
                         "The folder for report.html and report.json (default: "
                         "lab-report/SCENARIO-SEED)");
     command->add_option("--keep", run->keep,
                         "A new folder for logs, data and histories, which stays in any case");
-    add_format_option(*command, run->common);
+    cli::add_format_option(*command, run->common);
 }
 
-}  // namespace cli
+}  // namespace lab

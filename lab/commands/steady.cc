@@ -14,14 +14,14 @@
 #include "cli/terminal/signals.h"
 #include "lab/commands/lab.h"
 
-namespace cli {
+namespace lab {
 namespace {
 
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 struct Steady {
-    Common common;
+    cli::Common common;
     std::string topic;
     int32_t rate = 100;  // messages a second
     std::optional<double> seconds;
@@ -43,7 +43,7 @@ struct Tally {
 /// Sends numbered messages and reads them back, on one thread.
 class Flow {
   public:
-    Flow(const Steady& options, Signals& signals) : options_(options), signals_(signals) {}
+    Flow(const Steady& options, cli::Signals& signals) : options_(options), signals_(signals) {}
 
     /// The first message, with which the topic is there, and the place to read from.
     base::Status begin();
@@ -68,11 +68,11 @@ class Flow {
     void print_totals() const;
 
     const Steady& options_;
-    Signals& signals_;
+    cli::Signals& signals_;
     // Its time tells this run's messages from those of others.
     const std::string run_ =
         std::to_string(std::chrono::system_clock::now().time_since_epoch().count());
-    RdKafka producer_, consumer_;
+    cli::RdKafka producer_, consumer_;
     int32_t partitions_ = 1;
     int64_t sent_ = 0, refused_ = 0, doubled_ = 0;
     Tally acknowledged_, read_;                // of all time
@@ -81,7 +81,7 @@ class Flow {
 };
 
 base::Status Flow::make_producer() {
-    RdConfig config(options_.common);
+    cli::RdConfig config(options_.common);
     const std::string timeout_ms = std::to_string(options_.common.timeout().count());
     config.set("enable.idempotence", "true")
         .set("message.timeout.ms", timeout_ms)
@@ -111,24 +111,25 @@ base::Status Flow::begin() {
     acknowledged_ = lately_acknowledged_ = {};
     sent_ = 0;
 
-    const Common& common = options_.common;
-    ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-    ASSIGN_OR_RETURN(const Topic topic, client.topic(options_.topic));
+    const cli::Common& common = options_.common;
+    ASSIGN_OR_RETURN(cli::KafkaClient client, cli::KafkaClient::connect(common));
+    ASSIGN_OR_RETURN(const cli::Topic topic, client.topic(options_.topic));
     partitions_ = static_cast<int32_t>(topic.partitions.size());
-    ASSIGN_OR_RETURN(const PartitionOffsets ends,
-                     find_offsets(client, options_.topic, all_partitions(topic), Position{}));
-    RdConfig config(common);
+    ASSIGN_OR_RETURN(
+        const cli::PartitionOffsets ends,
+        cli::find_offsets(client, options_.topic, cli::all_partitions(topic), cli::Position{}));
+    cli::RdConfig config(common);
     config.set("group.id", "moldau-lab").set("enable.auto.commit", "false");
     ASSIGN_OR_RETURN(consumer_, std::move(config).make(RD_KAFKA_CONSUMER));
     rd_kafka_poll_set_consumer(consumer_.get());
-    const RdPartitions list(rd_kafka_topic_partition_list_new(partitions_));
+    const cli::RdPartitions list(rd_kafka_topic_partition_list_new(partitions_));
     for (const auto& [partition, offset] : ends)
         rd_kafka_topic_partition_list_add(list.get(), options_.topic.c_str(), partition)->offset =
             offset;
     const rd_kafka_resp_err_t error = rd_kafka_assign(consumer_.get(), list.get());
     return error == RD_KAFKA_RESP_ERR_NO_ERROR
                ? base::ok()
-               : rd_failure(error, "can't read '" + options_.topic + "'");
+               : cli::rd_failure(error, "can't read '" + options_.topic + "'");
 }
 
 base::Status Flow::send(int32_t partition) {
@@ -144,7 +145,7 @@ base::Status Flow::send(int32_t partition) {
     // NOLINTEND
     return error == RD_KAFKA_RESP_ERR_NO_ERROR
                ? base::ok()
-               : rd_failure(error, "can't send to '" + options_.topic + "'");
+               : cli::rd_failure(error, "can't send to '" + options_.topic + "'");
 }
 
 void Flow::answered(const rd_kafka_message_t& message) {
@@ -152,8 +153,8 @@ void Flow::answered(const rd_kafka_message_t& message) {
     if (found == open_.end()) return;
     if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
         if (refused_++ == 0)
-            print_error("message " + std::to_string(found->first) +
-                        " was not acknowledged: " + rd_kafka_err2str(message.err));
+            cli::print_error("message " + std::to_string(found->first) +
+                             " was not acknowledged: " + rd_kafka_err2str(message.err));
         found->second.refused = true;
         return;
     }
@@ -186,7 +187,7 @@ void Flow::forget_if_done(std::map<int64_t, Message>::iterator message) {
 void Flow::turn() {
     rd_kafka_poll(producer_.get(), 0);
     constexpr int wait_ms = 1;
-    const RdMessage message(rd_kafka_consumer_poll(consumer_.get(), wait_ms));
+    const cli::RdMessage message(rd_kafka_consumer_poll(consumer_.get(), wait_ms));
     // Brokers that are away come back, or others take over: librdkafka goes on by itself.
     if (message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR) received(*message);
 }
@@ -211,7 +212,7 @@ base::Status Flow::go_on() {
 }
 
 void Flow::tell(double since_seconds) {
-    if (options_.common.format == Format::table) {
+    if (options_.common.format == cli::Format::table) {
         std::printf("%5.0f s  %5" PRId64 " acknowledged within %5" PRId64 " ms  %5" PRId64
                     " read within %5" PRId64 " ms\n",
                     since_seconds, lately_acknowledged_.count,
@@ -233,31 +234,31 @@ base::Status Flow::end() {
     const int64_t lost = std::ssize(open_) - std::ranges::count_if(open_, refused);
     print_totals();
     if (refused_ + lost + doubled_ == 0) return base::ok();
-    return base::data_loss(counted(refused_, "message") + " not acknowledged, " +
+    return base::data_loss(cli::counted(refused_, "message") + " not acknowledged, " +
                            std::to_string(lost) + " acknowledged but not read, " +
                            std::to_string(doubled_) + " read twice");
 }
 
 void Flow::print_totals() const {
-    if (options_.common.format == Format::json) {
-        print_json({{"sent", sent_},
-                    {"acknowledged", acknowledged_.count},
-                    {"refused", refused_},
-                    {"read", read_.count},
-                    {"doubled", doubled_},
-                    {"slowest_acknowledged_ms", acknowledged_.slowest.count()},
-                    {"slowest_read_ms", read_.slowest.count()}});
+    if (options_.common.format == cli::Format::json) {
+        cli::print_json({{"sent", sent_},
+                         {"acknowledged", acknowledged_.count},
+                         {"refused", refused_},
+                         {"read", read_.count},
+                         {"doubled", doubled_},
+                         {"slowest_acknowledged_ms", acknowledged_.slowest.count()},
+                         {"slowest_read_ms", read_.slowest.count()}});
         return;
     }
     std::printf("%s sent; %" PRId64 " acknowledged within %" PRId64 " ms, %" PRId64
                 " read within %" PRId64 " ms\n",
-                counted(sent_, "message").c_str(), acknowledged_.count,
+                cli::counted(sent_, "message").c_str(), acknowledged_.count,
                 int64_t{acknowledged_.slowest.count()}, read_.count,
                 int64_t{read_.slowest.count()});
 }
 
 base::Status Steady::run() const {
-    Signals signals;  // before librdkafka starts its threads
+    cli::Signals signals;  // before librdkafka starts its threads
     Flow flow(*this, signals);
     RETURN_IF_ERROR(flow.begin());
     RETURN_IF_ERROR(flow.go_on());
@@ -266,13 +267,13 @@ base::Status Steady::run() const {
 
 }  // namespace
 
-void add_steady(CLI::App& lab, Chosen& chosen) {
-    auto [command, steady] = add_command<Steady>(
+void add_steady(CLI::App& lab, cli::Chosen& chosen) {
+    auto [command, steady] = cli::add_command<Steady>(
         lab, chosen, "steady",
         "Produce and consume at a steady rate, and show latencies, until Ctrl-C");
-    add_bootstrap_option(*command, steady->common);
-    add_format_option(*command, steady->common);
-    add_timeout_option(*command, steady->common, "Seconds that a message may take");
+    cli::add_bootstrap_option(*command, steady->common);
+    cli::add_format_option(*command, steady->common);
+    cli::add_timeout_option(*command, steady->common, "Seconds that a message may take");
     command->add_option("TOPIC", steady->topic, "Name; created if it does not exist")->required();
     command->add_option("--rate", steady->rate, "Messages a second")
         ->check(CLI::Range(1, 10'000))
@@ -282,4 +283,4 @@ void add_steady(CLI::App& lab, Chosen& chosen) {
         ->check(CLI::Range(0.1, a_day_seconds));
 }
 
-}  // namespace cli
+}  // namespace lab

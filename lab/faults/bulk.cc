@@ -6,7 +6,7 @@
 #include "cli/cluster/topics.h"
 #include "lab/checker/imitation.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 /// Small enough to go through the journal.
@@ -24,8 +24,8 @@ struct Deliveries {
     rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;
 };
 
-base::Result<RdKafka> make_bulk_producer(const Common& clients, Deliveries& deliveries) {
-    RdConfig config(clients);
+base::Result<cli::RdKafka> make_bulk_producer(const cli::Common& clients, Deliveries& deliveries) {
+    cli::RdConfig config(clients);
     rd_kafka_conf_set_opaque(config.raw(), &deliveries);
     rd_kafka_conf_set_dr_msg_cb(config.raw(),
                                 [](rd_kafka_t*, const rd_kafka_message_t* message, void* opaque) {
@@ -45,25 +45,25 @@ base::Result<uint64_t> count_stored(rd_kafka_t* client, const Burst& burst) {
         const auto error = rd_kafka_query_watermark_offsets(client, burst.topic.c_str(), partition,
                                                             &start, &end, timeout_ms);
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR)
-            return rd_failure(error, "can't get the end offsets of " + burst.topic);
+            return cli::rd_failure(error, "can't get the end offsets of " + burst.topic);
         out += static_cast<uint64_t>(end);
     }
     return out;
 }
 
-base::Status produce_burst(const Common& clients, const Burst& burst,
+base::Status produce_burst(const cli::Common& clients, const Burst& burst,
                            base::Function<bool()>& interrupted) {
     base::Bytes value(bulk_value_bytes);
-    lab::imitate_formats(value, lab::dense_frames);
+    imitate_formats(value, dense_frames);
     Deliveries deliveries;
-    ASSIGN_OR_RETURN(const RdKafka client, make_bulk_producer(clients, deliveries));
+    ASSIGN_OR_RETURN(const cli::RdKafka client, make_bulk_producer(clients, deliveries));
     const auto partitions = static_cast<uint64_t>(burst.partitions);
     // librdkafka fails a record after five minutes.
     for (uint64_t sent = 0; deliveries.acknowledged < burst.records;) {
         if (interrupted()) return absl::CancelledError("interrupted");
         if (deliveries.error != RD_KAFKA_RESP_ERR_NO_ERROR)
             return absl::OutOfRangeError(base::message(
-                rd_failure(deliveries.error, "a record for " + burst.topic + " failed")));
+                cli::rd_failure(deliveries.error, "a record for " + burst.topic + " failed")));
         if (sent == burst.records || sent - deliveries.acknowledged == burst.max_in_flight) {
             constexpr int poll_ms = 50;
             rd_kafka_poll(client.get(), poll_ms);
@@ -82,31 +82,31 @@ base::Status produce_burst(const Common& clients, const Burst& burst,
                                  burst.topic + ", and " + std::to_string(stored) + " are stored");
 }
 
-base::Status send_burst(const Common& clients, const Burst& burst,
+base::Status send_burst(const cli::Common& clients, const Burst& burst,
                         base::Function<bool()>& interrupted) {
     const auto connect = [&] {
         constexpr std::chrono::seconds timeout{60};
-        return KafkaClient::connect(clients, std::chrono::steady_clock::now() + timeout);
+        return cli::KafkaClient::connect(clients, std::chrono::steady_clock::now() + timeout);
     };
-    ASSIGN_OR_RETURN(KafkaClient before, connect());
-    const NewTopic topic{.name = burst.topic, .partitions = burst.partitions};
-    RETURN_IF_ERROR(before.retry([&] { return create_topic(before, topic, true); }));
-    RETURN_IF_ERROR(before.retry([&] { return check_topic_ready(before, topic.name); }));
+    ASSIGN_OR_RETURN(cli::KafkaClient before, connect());
+    const cli::NewTopic topic{.name = burst.topic, .partitions = burst.partitions};
+    RETURN_IF_ERROR(before.retry([&] { return cli::create_topic(before, topic, true); }));
+    RETURN_IF_ERROR(before.retry([&] { return cli::check_topic_ready(before, topic.name); }));
     RETURN_IF_ERROR(produce_burst(clients, burst, interrupted));
-    ASSIGN_OR_RETURN(KafkaClient after, connect());
-    return find_and_delete_topic(after, topic.name);
+    ASSIGN_OR_RETURN(cli::KafkaClient after, connect());
+    return cli::find_and_delete_topic(after, topic.name);
 }
 
 }  // namespace
 
-base::Status send_bulk(const Common& clients, const std::string& topic, uint64_t bytes,
+base::Status send_bulk(const cli::Common& clients, const std::string& topic, uint64_t bytes,
                        base::Function<bool()>& interrupted) {
     const uint64_t records = (bytes + bulk_value_bytes - 1) / bulk_value_bytes;
     return send_burst(clients, {.topic = topic, .records = records, .max_in_flight = records},
                       interrupted);
 }
 
-base::Status send_imitations(const Common& clients, const std::string& topic,
+base::Status send_imitations(const cli::Common& clients, const std::string& topic,
                              base::Function<bool()>& interrupted) {
     // 80 MB for a journal of 64 MiB. A sync of more than one record would bypass it.
     return send_burst(clients,
@@ -114,4 +114,4 @@ base::Status send_imitations(const Common& clients, const std::string& topic,
                       interrupted);
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -10,7 +10,7 @@
 #include "base/file.h"
 #include "storage/journal/frame.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 namespace fs = std::filesystem;
@@ -18,12 +18,12 @@ using Paths = std::vector<fs::path>;
 
 /// The entries of a folder that match, sorted. The folder may change concurrently.
 template <class Predicate>
-Paths entries_in(const fs::path& folder, Predicate wanted) {
+Paths entries_in(const fs::path& folder, Predicate matches) {
     Paths out;
     std::error_code error;
     for (fs::directory_iterator next(folder, error), end; !error && next != end;
          next.increment(error))
-        if (wanted(next->path())) out.push_back(next->path());
+        if (matches(next->path())) out.push_back(next->path());
     std::ranges::sort(out);
     return out;
 }
@@ -167,9 +167,8 @@ std::vector<std::string> closed_segments(const std::string& data_path,
     return out;
 }
 
-base::Result<std::string> damage_directory(lab::Damage damage, const std::string& data_path,
+base::Result<std::string> damage_directory(Damage damage, const std::string& data_path,
                                            const std::string& topic_id, std::mt19937_64& random) {
-    using lab::Damage;
     const std::vector<Paths> partitions = segments_by_partition(data_path, topic_id);
     if (partitions.empty()) return base::precondition("there are no records in " + data_path);
     const Paths& segments = partitions[random() % partitions.size()];
@@ -203,19 +202,20 @@ base::Result<std::string> damage_directory(lab::Damage damage, const std::string
 }
 
 base::Result<std::string> newest_metadata_log(const std::string& data_path) {
-    constexpr uint64_t least_bytes = 4096;
+    constexpr uint64_t min_bytes = 4096;
     std::map<uint64_t, std::string> by_number;
     for (const std::filesystem::path& path : logs_in(data_path + "/store")) {
         const std::string digits = path.stem().string();
         uint64_t number = 0;
-        const auto [stop, wrong] =
+        const auto [stop, parse_error] =
             std::from_chars(digits.data(), digits.data() + digits.size(), number);
-        std::error_code gone;
-        const uint64_t size = std::filesystem::file_size(path, gone);
-        if (wrong == std::errc{} && !gone && size >= least_bytes) by_number[number] = path.string();
+        std::error_code size_error;
+        const uint64_t size = std::filesystem::file_size(path, size_error);
+        if (parse_error == std::errc{} && !size_error && size >= min_bytes)
+            by_number[number] = path.string();
     }
     if (by_number.empty()) return base::not_found("no log of metadata is in " + data_path);
     return by_number.rbegin()->second;
 }
 
-}  // namespace cli::trial
+}  // namespace lab

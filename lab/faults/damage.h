@@ -6,7 +6,7 @@
 #include "base/status.h"
 #include "lab/scenario/fault_action.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Flips a bit in the first three quarters of a file, as a store may have preallocated the end.
 /// Returns "bit 4 of byte 17 of FILE".
@@ -21,7 +21,7 @@ base::Result<std::string> newest_metadata_log(const std::string& data_path);
 /// Damages the data directory of a broker that is down, and describes the damage. Tails and
 /// segments are those of the given topic. If there is no journal, journal damage hits the tails,
 /// which then hold the newest records. kFailedPrecondition: there is nothing to damage.
-base::Result<std::string> damage_directory(lab::Damage, const std::string& data_path,
+base::Result<std::string> damage_directory(Damage, const std::string& data_path,
                                            const std::string& topic_id, std::mt19937_64& random);
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -9,7 +9,7 @@
 #include "base/file.h"
 #include "cli/terminal/files.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 namespace fs = std::filesystem;
@@ -24,7 +24,7 @@ class DamageTest : public testing::Test {
 
     void write(const std::string& name, const std::string& text) const {
         fs::create_directories(fs::path(path_ + "/" + name).parent_path());
-        ASSERT_TRUE(write_file(path_ + "/" + name, text).ok());
+        ASSERT_TRUE(cli::write_file(path_ + "/" + name, text).ok());
     }
 
     std::string path_;
@@ -57,7 +57,7 @@ TEST_F(DamageTest, TheLastSegmentIsNotClosed) {
     EXPECT_TRUE(closed_segments(path_ + "/nowhere", "A").empty());
 }
 
-TEST_F(DamageTest, OfMetadataTheNewestLogThatHasSomething) {
+TEST_F(DamageTest, PicksTheNewestMetadataLogWithData) {
     EXPECT_FALSE(newest_metadata_log(path_).ok());
     write("store/000009.log", std::string(5000, 'x'));
     write("store/000010.log", std::string(5000, 'x'));
@@ -66,13 +66,13 @@ TEST_F(DamageTest, OfMetadataTheNewestLogThatHasSomething) {
 }
 
 TEST_F(DamageTest, EachKindChangesTheFilesThatItNames) {
-    using enum lab::Damage;
+    using enum Damage;
     const std::string intact(5000, 'x');
     const std::vector<std::string> tails{"A.0/2.log", "A.1/1.log"};
     const std::vector<std::string> files{"A.0/1.log",   "A.0/2.log", "A.1/1.log",
                                          "B.0/1.log",   "journal",   "meta.properties",
                                          "store/7.log", "store/LOG"};
-    const auto changed_by = [&](lab::Damage damage, bool has_journal = true) {
+    const auto changed_by = [&](Damage damage, bool has_journal = true) {
         for (const std::string& name : files) write(name, intact);
         if (!has_journal) fs::remove(path_ + "/journal");
         EXPECT_TRUE(damage_directory(damage, path_, "A", random_).ok());
@@ -86,7 +86,7 @@ TEST_F(DamageTest, EachKindChangesTheFilesThatItNames) {
     using testing::AnyOf, testing::ElementsAre, testing::StartsWith;
     EXPECT_EQ(changed_by(flip_tail), tails);
     EXPECT_EQ(changed_by(truncate_tail), tails);
-    for (const lab::Damage damage : {flip_journal, zero_journal, remove_journal}) {
+    for (const Damage damage : {flip_journal, zero_journal, remove_journal}) {
         EXPECT_THAT(changed_by(damage), ElementsAre("journal"));
         EXPECT_EQ(changed_by(damage, false), tails);
     }
@@ -97,4 +97,4 @@ TEST_F(DamageTest, EachKindChangesTheFilesThatItNames) {
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

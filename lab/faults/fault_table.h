@@ -4,22 +4,22 @@
 #include "lab/faults/target.h"
 #include "lab/scenario/scenario.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// The action that a scenario's fault performs, and its description.
-struct Meaning {
-    Deed deed;
-    const char* done;  // as in "killed broker 2"
+struct FaultInfo {
+    FaultAction action;
+    const char* past_tense;  // as in "killed broker 2"
 };
-Meaning meaning_of(lab::Verb);
+FaultInfo fault_info(Verb);
 
 /// The request that undoes this one, or nullopt if the cluster recovers without help.
-std::optional<Act> opposite(Act);
+std::optional<ActionRequest> inverse_of(ActionRequest);
 
 /// Whether the other replicas must have all acknowledged records before the fault is injected.
-bool needs_replicas(lab::Verb);
+bool needs_replicas(Verb);
 
 /// Whether a broker may lack acknowledged records after the action.
-bool harms_data(Deed);
+bool harms_data(FaultAction);
 
-}  // namespace cli::trial
+}  // namespace lab

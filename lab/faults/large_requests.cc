@@ -12,10 +12,10 @@
 #include "kafka/header.h"
 #include "kafka/messages/produce.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
-constexpr size_t piece_bytes = size_t{256} << 10;
+constexpr size_t chunk_bytes = size_t{256} << 10;
 
 /// A complete frame for an existing topic.
 base::Bytes large_request(const std::string& topic, size_t bytes) {
@@ -31,48 +31,50 @@ base::Bytes large_request(const std::string& topic, size_t bytes) {
 }
 
 /// Sends slowly, so that all requests grow concurrently.
-base::Status send_rest(Socket& socket, base::View rest, Deadline deadline) {
-    constexpr std::chrono::milliseconds between_pieces{10};
+base::Status send_rest(cli::Socket& socket, base::View rest, cli::Deadline deadline) {
+    constexpr std::chrono::milliseconds chunk_interval{10};
     while (!rest.empty()) {
-        const base::View piece = rest.first(std::min(rest.size(), piece_bytes));
-        RETURN_IF_ERROR(socket.write(piece, deadline));
-        rest = rest.subspan(piece.size());
-        std::this_thread::sleep_for(between_pieces);
+        const base::View chunk = rest.first(std::min(rest.size(), chunk_bytes));
+        RETURN_IF_ERROR(socket.write(chunk, deadline));
+        rest = rest.subspan(chunk.size());
+        std::this_thread::sleep_for(chunk_interval);
     }
-    std::array<std::byte, 4> size_of_answer{};
-    return socket.read(size_of_answer, deadline);
+    std::array<std::byte, 4> response_size{};
+    return socket.read(response_size, deadline);
 }
 
 }  // namespace
 
-base::Status send_large_requests(const Endpoint& to, const Access& access,
+base::Status send_large_requests(const cli::Endpoint& to, const cli::Access& access,
                                  const std::string& topic) {
     constexpr size_t request_bytes = size_t{8} << 20;
     constexpr size_t clients = 2 * request_memory_bytes / request_bytes;
-    constexpr std::chrono::seconds longest_answer{120};
-    const Deadline deadline = std::chrono::steady_clock::now() + longest_answer;
+    constexpr std::chrono::seconds timeout{120};
+    const cli::Deadline deadline = std::chrono::steady_clock::now() + timeout;
     const base::Bytes frame = large_request(topic, request_bytes);
-    const base::View whole = frame;
+    const base::View bytes_to_send = frame;
 
-    std::latch begun(clients);
-    std::vector<base::Status> answered(clients);
+    std::latch started(clients);
+    std::vector<base::Status> results(clients);
     const auto send = [&](size_t client) {
-        auto connection = Connection::open(to, access, deadline);
-        base::Status& status = answered[client];
+        auto connection = cli::Connection::open(to, access, deadline);
+        base::Status& status = results[client];
         status = connection.status();
-        if (status.ok()) status = (*connection)->socket().write(whole.first(piece_bytes), deadline);
-        begun.arrive_and_wait();
         if (status.ok())
-            status = send_rest((*connection)->socket(), whole.subspan(piece_bytes), deadline);
+            status = (*connection)->socket().write(bytes_to_send.first(chunk_bytes), deadline);
+        started.arrive_and_wait();
+        if (status.ok())
+            status =
+                send_rest((*connection)->socket(), bytes_to_send.subspan(chunk_bytes), deadline);
     };
     std::vector<std::thread> threads;
     for (size_t i = 0; i < clients; ++i) threads.emplace_back(send, i);
     for (std::thread& thread : threads) thread.join();
-    for (const base::Status& one : answered)
+    for (const base::Status& one : results)
         if (!one.ok())
             return base::internal("a large request to " + to.text() +
                                   " was not answered: " + base::message(one));
     return base::ok();
 }
 
-}  // namespace cli::trial
+}  // namespace lab

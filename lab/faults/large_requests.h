@@ -6,7 +6,7 @@
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// queued.max.request.bytes of brokers that receive large requests.
 inline constexpr size_t request_memory_bytes = size_t{64} << 20;
@@ -14,7 +14,7 @@ inline constexpr size_t request_memory_bytes = size_t{64} << 20;
 /// Sends concurrent large produce requests to one broker, twice `request_memory_bytes` in total.
 /// All of them start before any is complete. They hold no valid batch, so nothing is written.
 /// kInternal: a request got no response.
-base::Status send_large_requests(const Endpoint& to, const Access& access,
+base::Status send_large_requests(const cli::Endpoint& to, const cli::Access& access,
                                  const std::string& topic);
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -17,7 +17,7 @@
 #include "lab/faults/wall_clock.h"
 #include "lab/load/shared.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Brokers that the lab starts as processes on this machine. They exit with the lab, even if it is
 /// killed.
@@ -40,13 +40,13 @@ class LocalCluster : public Target {
     ~LocalCluster() override;
 
     std::string text() const override;
-    const Common& clients() const override { return clients_; }
+    const cli::Common& clients() const override { return clients_; }
     load::GrpcAccess grpc() const;
-    base::Status can(Deed) const override;
-    base::Status carry_out(const Act&) override;
+    base::Status check_supported(FaultAction) const override;
+    base::Status execute(const ActionRequest&) override;
     std::vector<int32_t> ended() const override;
-    base::Status look_for_crashes() override;
-    std::optional<bool> has_met(Deed, int32_t broker) const override;
+    base::Status check_for_crashes() override;
+    std::optional<bool> has_hit_fault(FaultAction, int32_t broker) const override;
     bool is_led() const override;
     base::Result<bool> is_settled(bool in_sync) override;
     base::Result<std::vector<Data>> end() override;
@@ -54,7 +54,7 @@ class LocalCluster : public Target {
   private:
     LocalCluster(const std::string& path, const Setup& setup, base::Function<bool()> interrupted);
 
-    base::Status dispatch(const Act&);
+    base::Status dispatch(const ActionRequest&);
     base::Status start_all();
     base::Status choose_ports();
     base::Result<std::vector<std::string>> environment(int32_t broker) const;
@@ -66,24 +66,24 @@ class LocalCluster : public Target {
     base::Status lose_disks(const std::vector<int32_t>& brokers);
     /// Collects the exit statuses of child processes.
     void reap();
-    base::Status spoil(const Act&);
+    base::Status inject_disk_fault(const ActionRequest&);
     base::Status free_disks(const std::vector<int32_t>& brokers);
-    base::Status lose_power(const Act&);
+    base::Status lose_power(const ActionRequest&);
     base::Status signal(int32_t broker, int number) const;
-    base::Status link(const Act&) const;
+    base::Status link(const ActionRequest&) const;
 
     // In local_damage.cc.
     base::Status damage_log(int32_t broker, const std::string& topic);
     base::Status damage_metadata(int32_t broker);
-    base::Status fill_metadata(const Act&);
-    base::Status change_metadata_until_met(const Act&);
+    base::Status fill_metadata(const ActionRequest&);
+    base::Status change_metadata_until_hit(const ActionRequest&);
     base::Status supervise(int32_t broker);
-    base::Status drop_packets(const Act&) const;
-    base::Status send_requests(const Act&) const;
-    base::Status throttle(const Act&) const;
-    base::Status send_burst(const Act&);
+    base::Status drop_packets(const ActionRequest&) const;
+    base::Status send_requests(const ActionRequest&) const;
+    base::Status throttle(const ActionRequest&) const;
+    base::Status send_burst(const ActionRequest&);
     size_t count_in_log(int32_t broker, std::string_view what) const;
-    bool is_whole() const;
+    bool is_healthy() const;
 
     // In local_outage.cc.
     base::Status silence(const std::vector<int32_t>& brokers);
@@ -91,12 +91,12 @@ class LocalCluster : public Target {
     base::Status back_up(int32_t broker) const;
     base::Result<std::string> restore(int32_t broker) const;
     base::Status find_topic_id(const std::string& topic);
-    base::Status damage_disks(const Act&);
+    base::Status damage_disks(const ActionRequest&);
     /// Whether the broker has exited with an error message since its disk was damaged or restored.
     bool has_refused_damage(int32_t broker) const;
 
-    local::Member& member(int32_t broker) { return members_[static_cast<size_t>(broker)]; }
-    const local::Member& member(int32_t broker) const {
+    cli::local::Member& member(int32_t broker) { return members_[static_cast<size_t>(broker)]; }
+    const cli::local::Member& member(int32_t broker) const {
         return members_[static_cast<size_t>(broker)];
     }
     std::string notes(int32_t broker) const;
@@ -107,25 +107,25 @@ class LocalCluster : public Target {
     std::string path_;
     Setup setup_;
     base::Function<bool()> interrupted_;
-    std::vector<local::Member> members_;         // by id
+    std::vector<cli::local::Member> members_;    // by id
     std::map<int32_t, uint64_t> faults_before_;  // the shim's fault count when a disk fault began
-    // repairs that a broker had logged before the damage
+    // The repairs that each broker had logged before its log was damaged.
     std::map<int32_t, size_t> repairs_before_;
-    std::map<int32_t, int> refusals_;  // consecutive failed probes of supervised brokers
-    std::set<int32_t> may_end_;        // brokers that a fault may terminate, until they restart
-    std::map<int32_t, local::Started> launched_;  // the latest launch of each broker
-    std::set<int32_t> unready_;                   // launched, and not yet seen to serve
-    std::set<int32_t> damaged_;                   // or restored, until the cluster has recovered
+    std::map<int32_t, int> probe_failures_;  // consecutive failed probes of supervised brokers
+    std::set<int32_t> may_end_;  // brokers that a fault may terminate, until they restart
+    std::map<int32_t, cli::local::Started> launched_;  // the latest launch of each broker
+    std::set<int32_t> unready_;                        // launched, and not yet seen to serve
+    std::set<int32_t> damaged_;  // or restored, until the cluster has recovered
     std::map<int32_t, Silence> silences_;
-    std::string topic_id_;          // of the topic whose segments are damaged
-    int bursts_ = 0;                // each uses a new topic
-    std::map<pid_t, int> endings_;  // from waitpid()
+    std::string topic_id_;                // of the topic whose segments are damaged
+    int bursts_ = 0;                      // each uses a new topic
+    std::map<pid_t, int> exit_statuses_;  // from waitpid()
     std::mt19937_64 random_;
-    Common clients_;
+    cli::Common clients_;
 };
 
 /// Finds the "disk" or "clock" shim: next to this program in a build tree, or else in the
 /// installation. Returns kNotFound if it is in neither place.
-base::Result<std::string> find_shim(const std::string& of);
+base::Result<std::string> find_shim(const std::string& kind);
 
-}  // namespace cli::trial
+}  // namespace lab

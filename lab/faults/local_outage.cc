@@ -11,7 +11,7 @@
 #include "lab/faults/local_cluster.h"
 #include "lab/shims/power_loss.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 base::Status copy_directory(const std::string& from, const std::string& to) {
@@ -19,7 +19,7 @@ base::Status copy_directory(const std::string& from, const std::string& to) {
     std::error_code error;
     fs::remove_all(to, error);
     if (!error) fs::copy(from, to, fs::copy_options::recursive, error);
-    if (!error) fs::remove_all(fs::path(to) / lab::kept_folder, error);
+    if (!error) fs::remove_all(fs::path(to) / kept_folder, error);
     if (!error) return base::ok();
     return base::precondition("can't copy " + from + " to " + to + ": " + error.message());
 }
@@ -67,24 +67,25 @@ base::Result<std::string> LocalCluster::restore(int32_t broker) const {
 /// Must be called early, as there is no broker to query once all are down.
 base::Status LocalCluster::find_topic_id(const std::string& topic) {
     constexpr std::chrono::seconds timeout{60};
-    ASSIGN_OR_RETURN(KafkaClient client,
-                     KafkaClient::connect(clients_, std::chrono::steady_clock::now() + timeout));
+    ASSIGN_OR_RETURN(
+        cli::KafkaClient client,
+        cli::KafkaClient::connect(clients_, std::chrono::steady_clock::now() + timeout));
     ASSIGN_OR_RETURN(const auto described, client.topic(topic));
     topic_id_ = described.topic_id.to_string();
     return base::ok();
 }
 
-base::Status LocalCluster::damage_disks(const Act& act) {
-    RETURN_IF_ERROR(kill(act.brokers));
-    for (const int32_t id : act.brokers) {
+base::Status LocalCluster::damage_disks(const ActionRequest& request) {
+    RETURN_IF_ERROR(kill(request.brokers));
+    for (const int32_t id : request.brokers) {
         const std::string data_path = member(id).folder.data_path();
         ASSIGN_OR_RETURN(const std::string done,
-                         act.deed == Deed::restore_disk
+                         request.action == FaultAction::restore_disk
                              ? restore(id)
-                             : damage_directory(act.damage, data_path, topic_id_, random_));
-        if (setup_.disk_faults) RETURN_IF_ERROR(lab::note_all_safe(notes(id), data_path));
+                             : damage_directory(request.damage, data_path, topic_id_, random_));
+        if (setup_.disk_faults) RETURN_IF_ERROR(note_all_safe(notes(id), data_path));
         damaged_.insert(id);
-        if (act.tell) act.tell(done);
+        if (request.on_detail) request.on_detail(done);
     }
     return base::ok();
 }
@@ -99,17 +100,17 @@ bool LocalCluster::has_refused_damage(int32_t broker) const {
 bool LocalCluster::is_led() const {
     constexpr std::chrono::seconds timeout{2};
     std::vector<int32_t> running;
-    Common common = clients_;
-    for (const local::Member& one : members_) {
+    cli::Common common = clients_;
+    for (const cli::local::Member& one : members_) {
         const auto process = one.folder.process();
-        const auto state = process ? local::look(*process) : std::nullopt;
+        const auto state = process ? cli::local::look(*process) : std::nullopt;
         if (!state || state->paused) continue;
         if (running.empty()) common.bootstrap.clear();
         else common.bootstrap += ",";
         common.bootstrap += "127.0.0.1:" + std::to_string(one.settings.port);
         running.push_back(one.folder.id());
     }
-    auto client = KafkaClient::connect(common, std::chrono::steady_clock::now() + timeout);
+    auto client = cli::KafkaClient::connect(common, std::chrono::steady_clock::now() + timeout);
     if (!client.ok()) return false;
     const auto metadata = client->metadata(std::nullopt);
     if (!metadata.ok()) return false;
@@ -121,4 +122,4 @@ bool LocalCluster::is_led() const {
     return true;
 }
 
-}  // namespace cli::trial
+}  // namespace lab

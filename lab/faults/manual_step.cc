@@ -5,7 +5,7 @@
 #include <optional>
 #include <thread>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 constexpr char done_key = 'd', give_up_key = 'g';
@@ -14,7 +14,7 @@ constexpr char done_key = 'd', give_up_key = 'g';
 class Keyboard {
   public:
     explicit Keyboard(int terminal) : terminal_(terminal) {
-        is_open_ = is_ours() && ::tcgetattr(terminal_, &before_) == 0;
+        is_open_ = is_foreground() && ::tcgetattr(terminal_, &before_) == 0;
         if (!is_open_) return;
         termios single = before_;
         single.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
@@ -22,7 +22,7 @@ class Keyboard {
         ::tcsetattr(terminal_, TCSAFLUSH, &single);
     }
     ~Keyboard() {
-        if (is_open_ && is_ours()) ::tcsetattr(terminal_, TCSAFLUSH, &before_);
+        if (is_open_ && is_foreground()) ::tcsetattr(terminal_, TCSAFLUSH, &before_);
     }
     Keyboard(const Keyboard&) = delete;
     Keyboard& operator=(const Keyboard&) = delete;
@@ -31,17 +31,17 @@ class Keyboard {
     /// Returns nullopt if no key was pressed.
     std::optional<char> next() const {
         char key = 0;
-        if (!is_open_ || !is_ours() || ::read(terminal_, &key, 1) != 1) return std::nullopt;
+        if (!is_open_ || !is_foreground() || ::read(terminal_, &key, 1) != 1) return std::nullopt;
         return key;
     }
 
   private:
     /// The shell stops a background job that reads from the terminal. Without a controlling shell
     /// there is no background.
-    bool is_ours() const {
+    bool is_foreground() const {
         if (::isatty(terminal_) != 1) return false;
-        const pid_t in_front = ::tcgetpgrp(terminal_);
-        return in_front < 0 || in_front == ::getpgrp();
+        const pid_t foreground = ::tcgetpgrp(terminal_);
+        return foreground < 0 || foreground == ::getpgrp();
     }
 
     const int terminal_;
@@ -50,9 +50,9 @@ class Keyboard {
 };
 
 /// "Press d when it is done, or g to give up; the lab waits for 60 min."
-std::string how_to_answer(const Errand& errand, bool has_keys) {
-    const std::string limit = std::to_string(errand.patience.count()) + " min.";
-    if (errand.shows_late && has_keys)
+std::string instructions_for(const ManualStep& step, bool has_keys) {
+    const std::string limit = std::to_string(step.timeout.count()) + " min.";
+    if (step.needs_confirmation && has_keys)
         return "Press d when it is done, or g to give up; the lab waits for " + limit;
     return "The lab goes on once it sees that, and waits for " + limit +
            (has_keys ? " Press g to give up." : "");
@@ -60,23 +60,24 @@ std::string how_to_answer(const Errand& errand, bool has_keys) {
 
 }  // namespace
 
-base::Status ask_for(Errand errand, Talk& talk) {
-    if (errand.is_done()) return base::ok();
-    const Keyboard keyboard(talk.keyboard);
-    talk.tell("please " + errand.what + "\n  " + how_to_answer(errand, keyboard.is_open()));
-    const auto until = std::chrono::steady_clock::now() + errand.patience;
-    while (!errand.is_done()) {
+base::Status request_manual_step(ManualStep step, Console& console) {
+    if (step.is_done()) return base::ok();
+    const Keyboard keyboard(console.keyboard);
+    console.print("please " + step.description + "\n  " +
+                  instructions_for(step, keyboard.is_open()));
+    const auto until = std::chrono::steady_clock::now() + step.timeout;
+    while (!step.is_done()) {
         const std::optional<char> key = keyboard.next();
-        if (key == done_key && errand.shows_late) return base::ok();
-        if (key == give_up_key) return base::precondition("you gave up: " + errand.what);
-        if (talk.interrupted()) return absl::CancelledError("interrupted");
+        if (key == done_key && step.needs_confirmation) return base::ok();
+        if (key == give_up_key) return base::precondition("you gave up: " + step.description);
+        if (console.interrupted()) return absl::CancelledError("interrupted");
         if (std::chrono::steady_clock::now() >= until)
             return base::precondition("nobody did it within " +
-                                      std::to_string(errand.patience.count()) +
-                                      " min: " + errand.what);
+                                      std::to_string(step.timeout.count()) +
+                                      " min: " + step.description);
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
     return base::ok();
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <utility>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using testing::AllOf;
@@ -16,82 +16,82 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 /// A terminal with an operator at it.
-class ErrandTest : public testing::Test {
+class ManualStepTest : public testing::Test {
   protected:
-    ErrandTest() : person_(::posix_openpt(O_RDWR | O_NOCTTY)) {
-        EXPECT_EQ(::grantpt(person_), 0);
-        EXPECT_EQ(::unlockpt(person_), 0);
-        terminal_ = ::open(::ptsname(person_), O_RDWR | O_NOCTTY);
+    ManualStepTest() : operator_(::posix_openpt(O_RDWR | O_NOCTTY)) {
+        EXPECT_EQ(::grantpt(operator_), 0);
+        EXPECT_EQ(::unlockpt(operator_), 0);
+        terminal_ = ::open(::ptsname(operator_), O_RDWR | O_NOCTTY);
         EXPECT_GE(terminal_, 0);
     }
-    ~ErrandTest() override {
+    ~ManualStepTest() override {
         ::close(terminal_);
-        ::close(person_);
+        ::close(operator_);
     }
 
     /// Types the key repeatedly. The step is done once the lab has polled `polls` times.
-    base::Status ask(char key, bool shows_late, int looks = 1'000'000) {
-        Errand errand{.what = "cut it", .is_done = [this, key, looks] {
-                          EXPECT_EQ(::write(person_, &key, 1), 1);
-                          return ++looked_ == looks;
-                      }};
-        errand.shows_late = shows_late;
-        return ask_for(std::move(errand), talk_);
+    base::Status prompt(char key, bool needs_confirmation, int polls = 1'000'000) {
+        ManualStep step{.description = "cut it", .is_done = [this, key, polls] {
+                            EXPECT_EQ(::write(operator_, &key, 1), 1);
+                            return ++polls_ == polls;
+                        }};
+        step.needs_confirmation = needs_confirmation;
+        return request_manual_step(std::move(step), console_);
     }
 
-    int person_, terminal_ = -1;
-    int looked_ = 0;
-    std::string told_;
-    Talk talk_{.tell = [this](const std::string& line) { told_ += line; },
-               .interrupted = [] { return false; }};
+    int operator_, terminal_ = -1;
+    int polls_ = 0;
+    std::string output_;
+    Console console_{.print = [this](const std::string& line) { output_ += line; },
+                     .interrupted = [] { return false; }};
 };
 
-TEST_F(ErrandTest, PeopleSayThatItIsDone) {
-    talk_.keyboard = terminal_;
-    EXPECT_EQ(ask('d', true), base::ok());
-    EXPECT_THAT(told_, AllOf(HasSubstr("please cut it"), HasSubstr("Press d when it is done"),
-                             HasSubstr("60 min")));
+TEST_F(ManualStepTest, TheOperatorConfirms) {
+    console_.keyboard = terminal_;
+    EXPECT_EQ(prompt('d', true), base::ok());
+    EXPECT_THAT(output_, AllOf(HasSubstr("please cut it"), HasSubstr("Press d when it is done"),
+                               HasSubstr("60 min")));
     termios after{};
     ASSERT_EQ(::tcgetattr(terminal_, &after), 0);
     EXPECT_NE(after.c_lflag & ICANON, 0U) << "the terminal is as it was";
     EXPECT_NE(after.c_lflag & ECHO, 0U);
 }
 
-TEST_F(ErrandTest, PeopleGiveUp) {
-    talk_.keyboard = terminal_;
-    const base::Status given_up = ask('g', false);
+TEST_F(ManualStepTest, TheOperatorGivesUp) {
+    console_.keyboard = terminal_;
+    const base::Status given_up = prompt('g', false);
     EXPECT_TRUE(absl::IsFailedPrecondition(given_up));
     EXPECT_EQ(base::message(given_up), "you gave up: cut it");
 }
 
-TEST_F(ErrandTest, WhatTheLabSeesItselfNeedsNoWord) {
-    talk_.keyboard = terminal_;
-    constexpr int looks = 4;
-    EXPECT_EQ(ask('d', false, looks), base::ok());
-    EXPECT_EQ(looked_, looks) << "the key says nothing";
+TEST_F(ManualStepTest, AnObservableStepIgnoresConfirmation) {
+    console_.keyboard = terminal_;
+    constexpr int polls = 4;
+    EXPECT_EQ(prompt('d', false, polls), base::ok());
+    EXPECT_EQ(polls_, polls) << "the key says nothing";
 }
 
-TEST_F(ErrandTest, NobodyIsAskedForWhatIsDone) {
-    EXPECT_EQ(ask('x', true, 1), base::ok());
-    EXPECT_THAT(told_, IsEmpty());
+TEST_F(ManualStepTest, ACompletedStepIsNotPromptedFor) {
+    EXPECT_EQ(prompt('x', true, 1), base::ok());
+    EXPECT_THAT(output_, IsEmpty());
 }
 
-TEST_F(ErrandTest, WithoutATerminalTheLabWaitsUntilItSeesIt) {
-    talk_.keyboard = -1;
-    Errand errand{.what = "cut it", .is_done = [] { return false; }};
-    errand.shows_late = true;
-    errand.patience = std::chrono::minutes(0);
-    const base::Status late = ask_for(std::move(errand), talk_);
+TEST_F(ManualStepTest, WithoutATerminalTheLabWaitsUntilItSeesIt) {
+    console_.keyboard = -1;
+    ManualStep step{.description = "cut it", .is_done = [] { return false; }};
+    step.needs_confirmation = true;
+    step.timeout = std::chrono::minutes(0);
+    const base::Status late = request_manual_step(std::move(step), console_);
     EXPECT_TRUE(absl::IsFailedPrecondition(late));
     EXPECT_THAT(base::message(late), HasSubstr("nobody did it within 0 min"));
-    EXPECT_THAT(told_, HasSubstr("once it sees that"));
+    EXPECT_THAT(output_, HasSubstr("once it sees that"));
 }
 
-TEST_F(ErrandTest, ASignalEndsTheWait) {
-    talk_.keyboard = terminal_;
-    talk_.interrupted = [] { return true; };
-    EXPECT_TRUE(absl::IsCancelled(ask('x', true)));
+TEST_F(ManualStepTest, ASignalEndsTheWait) {
+    console_.keyboard = terminal_;
+    console_.interrupted = [] { return true; };
+    EXPECT_TRUE(absl::IsCancelled(prompt('x', true)));
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

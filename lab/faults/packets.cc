@@ -14,7 +14,7 @@
 #include "base/file.h"
 #include "cli/local/process.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 /// Returns the tool's output. If the tool fails, returns kFailedPrecondition with that output.
@@ -22,15 +22,15 @@ base::Result<std::string> run_tool(const std::string& log_path, const std::strin
                                    const std::vector<std::string>& arguments) {
     std::error_code ignored;  // there may be none yet
     std::filesystem::remove(log_path, ignored);
-    local::Launch how{.arguments = {"/usr/bin/env", tool}, .log_path = log_path};
-    how.dies_with_parent = true;
-    how.arguments.insert(how.arguments.end(), arguments.begin(), arguments.end());
-    ASSIGN_OR_RETURN(const local::Process process, local::launch(how));
-    constexpr std::chrono::seconds longest_call{30};
+    cli::local::Launch command_line{.arguments = {"/usr/bin/env", tool}, .log_path = log_path};
+    command_line.dies_with_parent = true;
+    command_line.arguments.insert(command_line.arguments.end(), arguments.begin(), arguments.end());
+    ASSIGN_OR_RETURN(const cli::local::Process process, cli::local::launch(command_line));
+    constexpr std::chrono::seconds timeout{30};
     const bool ended =
-        local::wait_until_gone(process, std::chrono::steady_clock::now() + longest_call);
+        cli::local::wait_until_gone(process, std::chrono::steady_clock::now() + timeout);
     const std::string printed = base::read_file(log_path).value_or("");
-    if (ended && local::exit_code_of_child(process) == 0) return printed;
+    if (ended && cli::local::exit_code_of_child(process) == 0) return printed;
     return base::precondition(tool + " failed: " + printed);
 }
 
@@ -45,7 +45,7 @@ base::Result<std::string> tc(const std::string& log_path, const std::string& arg
 }
 
 /// Whether loopback is the only interface that is up.
-bool has_loopback_alone() {
+bool has_only_loopback() {
     ifaddrs* all = nullptr;
     if (::getifaddrs(&all) != 0) return false;
     bool alone = true;
@@ -55,8 +55,8 @@ bool has_loopback_alone() {
     return alone;
 }
 
-std::vector<std::string> rule(const char* change, uint16_t port, Packets::Way way) {
-    const bool to = way == Packets::Way::to;
+std::vector<std::string> rule(const char* change, uint16_t port, Packets::Direction direction) {
+    const bool to = direction == Packets::Direction::to;
     const char* const chain = to ? "INPUT" : "OUTPUT";
     const char* const match = to ? "--dport" : "--sport";
     return {change, chain, "-p", "tcp", match, std::to_string(port), "-j", "DROP"};
@@ -65,22 +65,22 @@ std::vector<std::string> rule(const char* change, uint16_t port, Packets::Way wa
 }  // namespace
 
 base::Status Packets::can_drop() {
-    if (::geteuid() == 0 && has_loopback_alone()) return base::ok();
+    if (::geteuid() == 0 && has_only_loopback()) return base::ok();
     return base::precondition(
         "packets are dropped or delayed only by root, and in a network of loopback alone\nAs root: "
         "unshare "
         "--net sh -c 'ip link set lo up && moldau lab run ...'");
 }
 
-base::Status Packets::drop(uint16_t port, Way way) const {
+base::Status Packets::drop(uint16_t port, Direction direction) const {
     RETURN_IF_ERROR(can_drop());
-    return iptables(log_path_, rule("-A", port, way)).status();
+    return iptables(log_path_, rule("-A", port, direction)).status();
 }
 
 bool Packets::were_dropped(uint16_t port) const {
     const auto listed = iptables(log_path_, {"-nvxL"});
     std::istringstream lines(listed.value_or(""));
-    // dpt: or spt:, at the end of the line
+    // A rule's line ends with dpt:PORT or spt:PORT.
     const std::string of_port = "pt:" + std::to_string(port);
     for (std::string line; std::getline(lines, line);) {
         line.erase(line.find_last_not_of(' ') + 1);
@@ -92,8 +92,9 @@ bool Packets::were_dropped(uint16_t port) const {
 
 base::Status Packets::pass(uint16_t port) const {
     RETURN_IF_ERROR(can_drop());
-    for (const Way way : {Way::to, Way::from})
-        while (iptables(log_path_, rule("-D", port, way)).ok()) continue;  // until no rule is left
+    for (const Direction direction : {Direction::to, Direction::from})
+        while (iptables(log_path_, rule("-D", port, direction)).ok())
+            continue;  // until no rule is left
     return base::ok();
 }
 
@@ -126,4 +127,4 @@ base::Status Packets::unthrottle() const {
     return tc(log_path_, "qdisc del dev lo root").status();
 }
 
-}  // namespace cli::trial
+}  // namespace lab

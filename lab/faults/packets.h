@@ -6,7 +6,7 @@
 
 #include "base/status.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Drops packets to or from local ports, which cuts a node off in one direction, or throttles them.
 /// It works only in a network with nothing but loopback, such as `unshare --net` creates.
@@ -18,8 +18,8 @@ class Packets {
     /// kFailedPrecondition: another interface is up, or the process does not run as root.
     static base::Status can_drop();
 
-    enum class Way : uint8_t { to, from };
-    base::Status drop(uint16_t port, Way way) const;
+    enum class Direction : uint8_t { to, from };
+    base::Status drop(uint16_t port, Direction direction) const;
     /// Whether any packet of that port was dropped since drop().
     bool were_dropped(uint16_t port) const;
     /// Removes all drop rules of that port.
@@ -35,4 +35,4 @@ class Packets {
     std::string log_path_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -16,17 +16,17 @@
 #include "cli/client/socket.h"
 #include "io/host.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using Json = nlohmann::json;
 
 /// A container or a pod.
-struct Place {
+struct Workload {
     std::string name;
-    std::vector<std::string> addresses{};  // its own
-    std::vector<Endpoint> doors{};         // host ports that are forwarded to it
-    bool comes_back = false;               // keeps its name after it terminates
+    std::vector<std::string> addresses{};     // its own
+    std::vector<cli::Endpoint> host_ports{};  // host ports that are forwarded to it
+    bool is_restartable = false;              // keeps its name after it terminates
 };
 
 /// Packets between the two containers are dropped in both directions; clients have other addresses.
@@ -47,21 +47,21 @@ constexpr const char* join_links =
     "rules --delete INPUT --jump moldau-lab; rules --delete OUTPUT --jump moldau-lab; "
     "rules --flush moldau-lab; rules --delete-chain moldau-lab; }";
 
-std::string container_command(Deed deed) {
-    switch (deed) {
-        case Deed::start:
+std::string container_command(FaultAction action) {
+    switch (action) {
+        case FaultAction::start:
             return "{program} start {name}";
-        case Deed::stop:
+        case FaultAction::stop:
             return "{program} stop -t 60 {name}";
-        case Deed::kill:
+        case FaultAction::kill:
             return "{program} kill --signal KILL {name}";
-        case Deed::pause:
+        case FaultAction::pause:
             return "{program} pause {name}";
-        case Deed::resume:
+        case FaultAction::resume:
             return "{program} unpause {name}";
-        case Deed::cut:
+        case FaultAction::cut:
             return std::string(rules) + cut_link;
-        case Deed::join:
+        case FaultAction::join:
             return std::string(rules) + join_links;
         default:
             return "";
@@ -72,16 +72,16 @@ std::string container_command(Deed deed) {
 /// machine, so the lab waits for the broker to serve beyond the command's timeout. A claim whose
 /// name ends with the pod's name is the pod's own disk; other claims are shared. Pods are never
 /// force-deleted: the old one could briefly run next to the new one with the same identity.
-std::string pod_command(Deed deed) {
-    switch (deed) {
-        case Deed::start:
+std::string pod_command(FaultAction action) {
+    switch (action) {
+        case FaultAction::start:
             return "for second in $(seq 60); do [ \"$({program} get pod {name} "
                    "--output jsonpath='{.status.phase}')\" = Running ] && break; sleep 1; done";
-        case Deed::stop:
+        case FaultAction::stop:
             return "{program} delete pod {name}";
-        case Deed::kill:
+        case FaultAction::kill:
             return "{program} delete pod {name} --now";
-        case Deed::lose_disk:
+        case FaultAction::lose_disk:
             return "claims=$({program} get pod {name} --output "
                    "jsonpath='{.spec.volumes[*].persistentVolumeClaim.claimName}' | "
                    "tr ' ' '\\n' | grep -e '-{name}$') && "
@@ -93,17 +93,17 @@ std::string pod_command(Deed deed) {
 }
 
 /// Explains why the platform has no command for the action.
-std::string why_not(Deed deed) {
-    switch (deed) {
-        case Deed::pause:
-        case Deed::resume:
+std::string unsupported_reason(FaultAction action) {
+    switch (action) {
+        case FaultAction::pause:
+        case FaultAction::resume:
             return "Kubernetes can't pause a pod";
-        case Deed::cut:
-        case Deed::join:
+        case FaultAction::cut:
+        case FaultAction::join:
             return "a network policy of Kubernetes can't take away what another one allows";
-        case Deed::lose_power:
+        case FaultAction::lose_power:
             return "the machine goes on, and has what the broker did not sync";
-        case Deed::lose_disk:
+        case FaultAction::lose_disk:
             return "a volume can't be removed while its container is there";
         default:
             return "it takes brokers that the lab starts itself";
@@ -111,7 +111,7 @@ std::string why_not(Deed deed) {
 }
 
 /// The names and addresses by which this machine reaches itself.
-std::vector<std::string> hosts_here() {
+std::vector<std::string> local_hosts() {
     std::array<char, NI_MAXHOST> text{};
     std::vector<std::string> out{"localhost", io::host_name()};
     ifaddrs* all = nullptr;
@@ -128,13 +128,13 @@ std::vector<std::string> hosts_here() {
     return out;
 }
 
-std::vector<Place> containers_in(const Json& all) {
-    const std::vector<std::string> here = hosts_here();
-    std::vector<Place> out;
+std::vector<Workload> containers_in(const Json& all) {
+    const std::vector<std::string> here = local_hosts();
+    std::vector<Workload> out;
     for (const Json& one : all) {
-        Place place{.name = one.at("Name").get<std::string>()};
+        Workload workload{.name = one.at("Name").get<std::string>()};
         // Docker's names start with a slash
-        if (place.name.starts_with('/')) place.name.erase(0, 1);
+        if (workload.name.starts_with('/')) workload.name.erase(0, 1);
         const Json& network = one.at("NetworkSettings");
         for (const Json& published : network.at("Ports"))
             for (const Json& port : published) {
@@ -143,14 +143,15 @@ std::vector<Place> containers_in(const Json& all) {
                 const std::string host = port.value("HostIp", "");
                 const bool any = host.empty() || host == "0.0.0.0" || host == "::";
                 for (const std::string& at : any ? here : std::vector{host})
-                    place.doors.push_back({at, static_cast<uint16_t>(number)});
+                    workload.host_ports.push_back({at, static_cast<uint16_t>(number)});
             }
         for (const Json& end : network.value("Networks", Json::object()))
             if (const std::string address = end.value("IPAddress", ""); !address.empty())
-                place.addresses.push_back(address);
+                workload.addresses.push_back(address);
         // With --rm it is removed when it exits.
-        place.comes_back = !one.value("HostConfig", Json::object()).value("AutoRemove", false);
-        out.push_back(std::move(place));
+        workload.is_restartable =
+            !one.value("HostConfig", Json::object()).value("AutoRemove", false);
+        out.push_back(std::move(workload));
     }
     return out;
 }
@@ -162,57 +163,60 @@ bool selects(const Json& service, const Json& labels) {
     return !selector.empty();
 }
 
-std::vector<Place> pods_in(const Json& all) {
-    std::vector<Place> out;
+std::vector<Workload> pods_in(const Json& all) {
+    std::vector<Workload> out;
     for (const Json& one : all.at("items")) {
         if (one.at("kind") != "Pod") continue;
         const Json& about = one.at("metadata");
         const Json& status = one.at("status");
-        Place place{.name = about.at("name").get<std::string>()};
+        Workload workload{.name = about.at("name").get<std::string>()};
         if (const std::string address = status.value("podIP", ""); !address.empty())
-            place.addresses.push_back(address);
+            workload.addresses.push_back(address);
         const std::string machine = status.value("hostIP", "");
         for (const Json& service : all.at("items"))
             if (service.at("kind") == "Service" &&
                 selects(service, about.value("labels", Json::object())))
                 for (const Json& port : service.at("spec").value("ports", Json::array()))
                     if (port.contains("nodePort"))
-                        place.doors.push_back({machine, port.at("nodePort").get<uint16_t>()});
+                        workload.host_ports.push_back(
+                            {machine, port.at("nodePort").get<uint16_t>()});
         for (const Json& owner : about.value("ownerReferences", Json::array())) {
             const std::string kind = owner.at("kind");
-            place.comes_back |= kind == "StatefulSet" || kind == "StrimziPodSet";
+            workload.is_restartable |= kind == "StatefulSet" || kind == "StrimziPodSet";
         }
-        out.push_back(std::move(place));
+        out.push_back(std::move(workload));
     }
     return out;
 }
 
-bool leads_to(const Endpoint& address, const Place& place) {
-    return std::ranges::any_of(place.addresses,
+bool leads_to(const cli::Endpoint& address, const Workload& workload) {
+    return std::ranges::any_of(workload.addresses,
                                [&](const std::string& own) {
-                                   return same_place(address, {own, address.port});
+                                   return cli::same_place(address, {own, address.port});
                                }) ||
-           std::ranges::any_of(place.doors,
-                               [&](const Endpoint& door) { return same_place(address, door); });
+           std::ranges::any_of(workload.host_ports, [&](const cli::Endpoint& host_port) {
+               return cli::same_place(address, host_port);
+           });
 }
 
-/// The one container or pod that runs the broker. `otherwise` is the advice if there is none.
-base::Result<Place> place_of(const std::string& broker, const Endpoint& address,
-                             const std::vector<Place>& places, const std::string& otherwise) {
-    std::vector<Place> found;
-    std::ranges::copy_if(places, std::back_inserter(found),
-                         [&](const Place& one) { return leads_to(address, one); });
+/// The one container or pod that runs the broker. `advice` is the advice if there is none.
+base::Result<Workload> find_workload(const std::string& broker, const cli::Endpoint& address,
+                                     const std::vector<Workload>& workloads,
+                                     const std::string& advice) {
+    std::vector<Workload> found;
+    std::ranges::copy_if(workloads, std::back_inserter(found),
+                         [&](const Workload& one) { return leads_to(address, one); });
     if (found.empty())
         return base::precondition("no container or pod that is shown has the address of " + broker +
-                                  "\n" + otherwise);
+                                  "\n" + advice);
     if (found.size() > 1) {
-        const auto name = [](std::string* out, const Place& one) { *out += one.name; };
+        const auto name = [](std::string* out, const Workload& one) { *out += one.name; };
         return base::precondition(broker + " may be any of " + absl::StrJoin(found, ", ", name));
     }
     const std::string& name = found.front().name;
-    if (!is_plain(name))
+    if (!is_shell_safe(name))
         return base::precondition(broker + " is in '" + name + "', which is no name for a command");
-    if (!found.front().comes_back)
+    if (!found.front().is_restartable)
         return base::precondition(broker + " is in " + name +
                                   ", which does not come back once it has ended");
     return found.front();
@@ -220,7 +224,7 @@ base::Result<Place> place_of(const std::string& broker, const Endpoint& address,
 
 }  // namespace
 
-bool is_plain(std::string_view text) {
+bool is_shell_safe(std::string_view text) {
     return !text.empty() && text.front() != '-' && std::ranges::all_of(text, [](char c) {
         return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '.' || c == ':' ||
                c == '-' || c == '_';
@@ -238,7 +242,7 @@ base::Result<Platform> Platform::parse(const std::string& text) {
     const std::string name_space = text == kind                      ? "moldau"
                                    : text.starts_with("kubernetes:") ? text.substr(kind.size() + 1)
                                                                      : "";
-    if (!is_plain(name_space))
+    if (!is_shell_safe(name_space))
         return base::invalid("brokers can't be run by '" + text +
                              "'\nSay docker, podman or kubernetes:NAMESPACE.");
     out.pods_ = true;
@@ -246,46 +250,47 @@ base::Result<Platform> Platform::parse(const std::string& text) {
     return out;
 }
 
-std::string Platform::question() const {
+std::string Platform::list_command() const {
     if (pods_) return program_ + " get pods,services --output=json";
     return program_ + " inspect $(" + program_ + " ps --quiet)";
 }
 
 base::Result<Platform::Names> Platform::names(const std::vector<Watch::Broker>& brokers,
-                                              const std::string& answer) const {
-    std::vector<Place> places;
+                                              const std::string& output) const {
+    std::vector<Workload> workloads;
     try {
-        const Json told = Json::parse(std::string_view(answer));
-        places = pods_ ? pods_in(told) : containers_in(told);
+        const Json parsed = Json::parse(std::string_view(output));
+        workloads = pods_ ? pods_in(parsed) : containers_in(parsed);
     } catch (const Json::exception& error) {
-        return base::precondition("`" + question() + "` says what can't be read: " + error.what());
+        return base::precondition("`" + list_command() +
+                                  "` says what can't be read: " + error.what());
     }
-    const std::string otherwise =
+    const std::string advice =
         pods_ ? "From outside of Kubernetes the lab finds pods by ports of their machines, as the "
                 "component external-nodeport has them, and not through a tunnel."
               : "Leave out --on, and name commands in the scenario: with kill: ssh {host} ...";
     Names out;
     std::set<std::string> taken;
     for (const Watch::Broker& broker : brokers) {
-        const Endpoint address{broker.host, static_cast<uint16_t>(broker.port)};
-        const std::string who =
+        const cli::Endpoint address{broker.host, static_cast<uint16_t>(broker.port)};
+        const std::string label =
             "broker " + std::to_string(broker.node_id) + " at " + address.text();
-        ASSIGN_OR_RETURN(const Place place, place_of(who, address, places, otherwise));
-        if (!taken.insert(place.name).second)
-            return base::precondition(who + " has the address of another broker, which is " +
-                                      place.name);
-        out[broker.node_id] = place.name;
+        ASSIGN_OR_RETURN(const Workload workload, find_workload(label, address, workloads, advice));
+        if (!taken.insert(workload.name).second)
+            return base::precondition(label + " has the address of another broker, which is " +
+                                      workload.name);
+        out[broker.node_id] = workload.name;
     }
     return out;
 }
 
-base::Result<std::string> Platform::command(Deed deed) const {
-    const std::string text = pods_ ? pod_command(deed) : container_command(deed);
-    if (text.empty()) return not_possible(deed, why_not(deed));
-    const bool of_network = deed == Deed::cut || deed == Deed::join;
+base::Result<std::string> Platform::command(FaultAction action) const {
+    const std::string text = pods_ ? pod_command(action) : container_command(action);
+    if (text.empty()) return not_possible(action, unsupported_reason(action));
+    const bool of_network = action == FaultAction::cut || action == FaultAction::join;
     if (of_network && geteuid() != 0)
-        return not_possible(deed, "only root may change the network of containers");
+        return not_possible(action, "only root may change the network of containers");
     return absl::StrReplaceAll(text, {{"{program}", program_}});
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -9,11 +9,11 @@
 #include "lab/cluster/watch.h"
 #include "lab/faults/target.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Whether the text is safe in a shell command without quoting. Host and container names are
 /// untrusted.
-bool is_plain(std::string_view text);
+bool is_shell_safe(std::string_view text);
 
 /// Runs the brokers of an external cluster in containers or pods. It maps each broker to its
 /// container or pod, and each action to a shell command.
@@ -26,13 +26,13 @@ class Platform {
 
     const std::string& text() const { return text_; }
     /// The command whose output names() parses.
-    std::string question() const;
+    std::string list_command() const;
     /// Finds each broker's container or pod by its advertised address. kFailedPrecondition: none or
     /// several match, so a fault might hit the wrong one; or the match can't be restarted.
-    base::Result<Names> names(const std::vector<Watch::Broker>&, const std::string& answer) const;
+    base::Result<Names> names(const std::vector<Watch::Broker>&, const std::string& output) const;
     /// A shell command, with {name} and {other_name} as placeholders for the results of names().
     /// kFailedPrecondition, with the reason: the platform does not support the action.
-    base::Result<std::string> command(Deed) const;
+    base::Result<std::string> command(FaultAction) const;
     /// Whether it replaces a terminated broker automatically, perhaps too quickly to be observed.
     bool replaces_ended() const { return pods_; }
 
@@ -42,4 +42,4 @@ class Platform {
     bool pods_ = false;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

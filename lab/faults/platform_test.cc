@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using testing::HasSubstr;
@@ -41,7 +41,7 @@ constexpr auto containers = R"([
      "NetworkSettings": {"Ports": {"80/tcp": [{"HostIp": "", "HostPort": "8080"}]}}}
 ])";
 
-TEST(PlatformTest, AContainerIsFoundByThePortOfThisMachineThatLeadsToIt) {
+TEST(PlatformTest, AContainerIsFoundByItsHostPort) {
     const auto names = platform("docker").names(
         {broker_at(7, "localhost", 9093), broker_at(8, "127.0.0.1", 9092)}, containers);
     ASSERT_TRUE(names.ok()) << names.status();
@@ -56,25 +56,28 @@ TEST(PlatformTest, AContainerIsFoundByItsAddress) {
     EXPECT_EQ(*names, (Platform::Names{{0, "moldau-moldau-0-1"}, {1, "moldau-moldau-1-1"}}));
 }
 
-TEST(PlatformTest, NobodyElseIsHit) {
+TEST(PlatformTest, RejectsAnUncertainMatch) {
     const Platform docker = platform("docker");
-    const auto why = [&](const std::vector<Watch::Broker>& brokers, const std::string& answer) {
-        return refusal(docker.names(brokers, answer).status());
+    const auto error_for = [&](const std::vector<Watch::Broker>& brokers,
+                               const std::string& output) {
+        return refusal(docker.names(brokers, output).status());
     };
     // The same port on another machine.
     for (const char* host : {"localhost", "198.51.100.7"})
-        EXPECT_THAT(why({broker_at(2, host, host[0] == 'l' ? 9094 : 9092)}, containers),
+        EXPECT_THAT(error_for({broker_at(2, host, host[0] == 'l' ? 9094 : 9092)}, containers),
                     HasSubstr("has the address of broker 2 at " + std::string(host)));
-    EXPECT_THAT(why({broker_at(0, "localhost", 9092), broker_at(1, "localhost", 9092)}, containers),
-                HasSubstr("broker 1 at localhost:9092 has the address of another broker"));
-    EXPECT_THAT(why({broker_at(0, "localhost", 8080)}, containers),
+    EXPECT_THAT(
+        error_for({broker_at(0, "localhost", 9092), broker_at(1, "localhost", 9092)}, containers),
+        HasSubstr("broker 1 at localhost:9092 has the address of another broker"));
+    EXPECT_THAT(error_for({broker_at(0, "localhost", 8080)}, containers),
                 HasSubstr("is in other, which does not come back"));
     const std::string strange = R"([{"Name": "a;b", "NetworkSettings": {
         "Ports": {}, "Networks": {"n": {"IPAddress": "192.0.2.9"}}}}])";
-    EXPECT_THAT(why({broker_at(0, "192.0.2.9", 9092)}, strange),
+    EXPECT_THAT(error_for({broker_at(0, "192.0.2.9", 9092)}, strange),
                 HasSubstr("'a;b', which is no name for a command"));
-    EXPECT_THAT(why({broker_at(0, "localhost", 9092)}, "[{}]"), HasSubstr("can't be read"));
-    EXPECT_THAT(why({broker_at(0, "localhost", 9092)}, "no JSON"), HasSubstr("can't be read"));
+    EXPECT_THAT(error_for({broker_at(0, "localhost", 9092)}, "[{}]"), HasSubstr("can't be read"));
+    EXPECT_THAT(error_for({broker_at(0, "localhost", 9092)}, "no JSON"),
+                HasSubstr("can't be read"));
 }
 
 /// Two pods on one machine, each with a node port, and a pod whose name changes on every restart.
@@ -100,32 +103,33 @@ TEST(PlatformTest, APodIsFoundByItsAddressOrAPortOfItsMachine) {
     ASSERT_TRUE(names.ok()) << names.status();
     EXPECT_EQ(*names, (Platform::Names{{0, "moldau-0"}, {1, "moldau-1"}}));
 
-    const auto why = [&](const Watch::Broker& broker) {
+    const auto error_for = [&](const Watch::Broker& broker) {
         return refusal(kubernetes.names({broker}, pods).status());
     };
-    EXPECT_EQ(why(broker_at(0, "198.51.100.1", 31092)),
+    EXPECT_EQ(error_for(broker_at(0, "198.51.100.1", 31092)),
               "broker 0 at 198.51.100.1:31092 may be any of moldau-0, moldau-1");
-    EXPECT_THAT(why(broker_at(0, "198.51.100.2", 31090)), HasSubstr("has the address of broker 0"));
-    EXPECT_THAT(why(broker_at(0, "localhost", 9092)), HasSubstr("not through a tunnel"));
-    EXPECT_THAT(why(broker_at(0, "192.0.2.6", 9092)),
+    EXPECT_THAT(error_for(broker_at(0, "198.51.100.2", 31090)),
+                HasSubstr("has the address of broker 0"));
+    EXPECT_THAT(error_for(broker_at(0, "localhost", 9092)), HasSubstr("not through a tunnel"));
+    EXPECT_THAT(error_for(broker_at(0, "192.0.2.6", 9092)),
                 HasSubstr("is in web-x7f, which does not come back"));
 }
 
-TEST(PlatformTest, HasACommandForWhatIsPossible) {
-    EXPECT_EQ(*platform("podman").command(Deed::pause), "podman pause {name}");
-    EXPECT_EQ(*platform("kubernetes:streams").command(Deed::stop),
+TEST(PlatformTest, HasACommandForEachSupportedAction) {
+    EXPECT_EQ(*platform("podman").command(FaultAction::pause), "podman pause {name}");
+    EXPECT_EQ(*platform("kubernetes:streams").command(FaultAction::stop),
               "kubectl --namespace=streams delete pod {name}");
-    EXPECT_THAT(refusal(platform("kubernetes").command(Deed::pause).status()),
+    EXPECT_THAT(refusal(platform("kubernetes").command(FaultAction::pause).status()),
                 HasSubstr("pause is not possible here, because Kubernetes can't pause a pod"));
-    EXPECT_THAT(refusal(platform("docker").command(Deed::slow_disk).status()),
+    EXPECT_THAT(refusal(platform("docker").command(FaultAction::slow_disk).status()),
                 HasSubstr("slow-disk is not possible here"));
 }
 
-TEST(PlatformTest, WhatIsNoPlatformIsRefused) {
+TEST(PlatformTest, RejectsAnInvalidPlatform) {
     for (const char* text : {"", "compose", "docker:x", "kubernetes:", "kubernetes:a b",
                              "kubernetes:$(b)", "kubernetes:-a", "kubernetes:a/b"})
         EXPECT_TRUE(absl::IsInvalidArgument(Platform::parse(text).status())) << text;
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

@@ -14,7 +14,7 @@
 #include <filesystem>
 #include <string>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 template <class T>
@@ -84,4 +84,4 @@ bool Silence::has_dropped_packets() const {
     });
 }
 
-}  // namespace cli::trial
+}  // namespace lab

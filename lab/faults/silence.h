@@ -6,7 +6,7 @@
 
 #include "base/status.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Makes a dead process look like a dead machine: packets to its ports are dropped, and no
 /// connection is closed or refused. This process holds the sockets, each with a filter that drops
@@ -29,4 +29,4 @@ class Silence {
     std::vector<int> sockets_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -8,9 +8,9 @@
 #include "base/file.h"
 #include "cli/terminal/files.h"
 
-namespace cli::trial {
+namespace lab {
 
-base::Status WallClock::make() const { return write_file(path_, std::string(16, '\0')); }
+base::Status WallClock::make() const { return cli::write_file(path_, std::string(16, '\0')); }
 
 base::Status WallClock::move(double seconds) const {
     // Write in place, as the broker has mapped the file.
@@ -23,10 +23,10 @@ base::Status WallClock::move(double seconds) const {
 
 bool WallClock::was_read() const {
     const std::string text = base::read_file(path_).value_or("");
-    std::array<int64_t, 2> wanted_and_added{0, 1};
-    if (text.size() == sizeof wanted_and_added)
-        std::memcpy(wanted_and_added.data(), text.data(), text.size());
-    return wanted_and_added[0] == wanted_and_added[1];
+    std::array<int64_t, 2> requested_and_applied{0, 1};
+    if (text.size() == sizeof requested_and_applied)
+        std::memcpy(requested_and_applied.data(), text.data(), text.size());
+    return requested_and_applied[0] == requested_and_applied[1];
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -4,7 +4,7 @@
 
 #include "base/status.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// The wall clock of one broker, which clock_shim.cc shifts by the offset in CLOCK_SHIM_FILE.
 class WallClock {
@@ -23,4 +23,4 @@ class WallClock {
     std::string path_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

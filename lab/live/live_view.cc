@@ -7,11 +7,11 @@
 
 #include "cli/terminal/output.h"
 
-namespace cli {
+namespace lab {
 namespace {
 
-Screen screen_of(int descriptor) {
-    Screen out;
+Viewport viewport_of(int descriptor) {
+    Viewport out;
     winsize size{};
     if (ioctl(descriptor, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 && size.ws_row > 0) {
         out.width = size.ws_col;
@@ -27,9 +27,10 @@ void put(const std::string& text) {
 
 }  // namespace
 
-LiveView::LiveView() : terminal_(isatty(STDERR_FILENO) == 1), colour_(has_colour(STDERR_FILENO)) {}
+LiveView::LiveView()
+    : terminal_(isatty(STDERR_FILENO) == 1), colour_(cli::has_colour(STDERR_FILENO)) {}
 
-void LiveView::show(const lab::View& view) {
+void LiveView::show(const View& view) {
     if (!terminal_) {
         for (const std::string& line : changes(last_, view)) put(line + "\n");
         last_ = view;
@@ -47,10 +48,11 @@ void LiveView::note(const std::string& line) {
 
 /// Uses a single write to avoid flicker.
 void LiveView::draw(const std::string& above) {
-    Screen screen = screen_of(STDERR_FILENO);
-    screen.colour = colour_;
-    auto lines = last_.doing.empty() && last_.partitions.empty() ? std::vector<std::string>{}
-                                                                 : picture(last_, strips_, screen);
+    Viewport viewport = viewport_of(STDERR_FILENO);
+    viewport.colour = colour_;
+    auto lines = last_.doing.empty() && last_.partitions.empty()
+                     ? std::vector<std::string>{}
+                     : picture(last_, strips_, viewport);
     if (above.empty() && lines == drawn_) return;
     std::string out;
     if (!drawn_.empty()) out = "\033[" + std::to_string(drawn_.size()) + "A";
@@ -60,4 +62,4 @@ void LiveView::draw(const std::string& above) {
     drawn_ = std::move(lines);
 }
 
-}  // namespace cli
+}  // namespace lab

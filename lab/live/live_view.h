@@ -5,7 +5,7 @@
 #include "lab/live/picture.h"
 #include "lab/live/view.h"
 
-namespace cli {
+namespace lab {
 
 /// Shows a run in progress on standard error. A terminal gets a picture that is redrawn in place;
 /// other outputs get a line for each change.
@@ -13,7 +13,7 @@ class LiveView {
   public:
     LiveView();
 
-    void show(const lab::View&);
+    void show(const View&);
     /// Prints a permanent line above the picture.
     void note(const std::string& line);
 
@@ -22,8 +22,8 @@ class LiveView {
 
     bool terminal_ = false, colour_ = false;
     Strips strips_;
-    lab::View last_;
+    View last_;
     std::vector<std::string> drawn_;  // the lines above the cursor
 };
 
-}  // namespace cli
+}  // namespace lab

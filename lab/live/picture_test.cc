@@ -5,24 +5,24 @@
 
 #include <algorithm>
 
-namespace cli {
+namespace lab {
 namespace {
 
-using State = lab::View::State;
+using State = View::State;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
-lab::View view_at(double at, std::vector<State> states) {
-    lab::View view{.doing = "load 10s", .at = at, .total = 20, .acknowledged = 12'345};
+View view_at(double at, std::vector<State> states) {
+    View view{.doing = "load 10s", .at = at, .total = 20, .acknowledged = 12'345};
     view.rate = 600;
     view.p99_ms = 12;
     for (size_t i = 0; i < states.size(); ++i) {
-        lab::View::Partition p{.name = "lab-" + std::to_string(i), .state = states[i]};
+        View::Partition p{.name = "lab-" + std::to_string(i), .state = states[i]};
         p.leader = 1;
         p.in_sync = p.replicas = 3;
-        if (p.state == State::still) p.still_seconds = p.longest_still_seconds = 2;
+        if (p.state == State::stalled) p.stall_seconds = p.longest_stall_seconds = 2;
         view.partitions.push_back(p);
     }
     return view;
@@ -31,7 +31,7 @@ lab::View view_at(double at, std::vector<State> states) {
 TEST(LivePicture, APartitionHasAStripOfTheWholeRun) {
     Strips strips;
     strips.add(view_at(0, {State::flowing, State::flowing}));
-    const lab::View view = view_at(10, {State::flowing, State::still});
+    const View view = view_at(10, {State::flowing, State::stalled});
     strips.add(view);
     EXPECT_THAT(picture(view, strips, {.width = 68}),
                 ElementsAre("load 10s",
@@ -43,10 +43,10 @@ TEST(LivePicture, APartitionHasAStripOfTheWholeRun) {
 }
 
 TEST(LivePicture, ManyPartitionsAreSummedUp) {
-    lab::View view = view_at(10, std::vector<State>(100, State::flowing));
-    view.partitions[70].state = State::still;
-    view.partitions[20].longest_still_seconds = 3;
-    view.partitions[30].longest_still_seconds = 0.4;
+    View view = view_at(10, std::vector<State>(100, State::flowing));
+    view.partitions[70].state = State::stalled;
+    view.partitions[20].longest_stall_seconds = 3;
+    view.partitions[30].longest_stall_seconds = 0.4;
     const auto lines = picture(view, {}, {.width = 80, .height = 8});
     ASSERT_EQ(lines.size(), 7U) << "and one for the cursor";
     EXPECT_THAT(lines[3], HasSubstr("lab-20 "));
@@ -55,7 +55,7 @@ TEST(LivePicture, ManyPartitionsAreSummedUp) {
 }
 
 TEST(LivePicture, FitsAnyTerminal) {
-    lab::View view = view_at(10, {State::still});
+    View view = view_at(10, {State::stalled});
     view.doing = "a\033[31m\nb";
     view.partitions[0].name = std::string(300, 'x');
     for (const size_t width : {1, 10, 39, 40, 70, 300})
@@ -71,32 +71,32 @@ TEST(LivePicture, FitsAnyTerminal) {
         }
 }
 
-TEST(LivePicture, HasColoursWhereTheyAreWanted) {
-    const lab::View view = view_at(10, {State::still});
+TEST(LivePicture, HasColoursOnlyIfEnabled) {
+    const View view = view_at(10, {State::stalled});
     EXPECT_THAT(picture(view, {}, {.colour = true}).at(3), HasSubstr("\033[31mstill for 2.00 s"));
     EXPECT_THAT(picture(view, {}, {.colour = false}).at(3), Not(HasSubstr("\033")));
 }
 
-TEST(LiveChanges, AreToldOnce) {
-    const lab::View before = view_at(9, {State::flowing, State::flowing, State::flowing});
-    lab::View stopped = view_at(10, {State::flowing, State::still, State::still});
+TEST(LiveChanges, AreReportedOnce) {
+    const View before = view_at(9, {State::flowing, State::flowing, State::flowing});
+    View stopped = view_at(10, {State::flowing, State::stalled, State::stalled});
     EXPECT_THAT(changes(before, before), IsEmpty());
     EXPECT_THAT(changes({}, before), ElementsAre("9.00 s: load 10s"));
     EXPECT_THAT(changes(before, stopped), ElementsAre("10.0 s: lab-1 and lab-2 stand still"));
-    lab::View paused = before;
-    paused.partitions[0].state = State::still;
-    paused.partitions[0].still_seconds = 0.5;
+    View paused = before;
+    paused.partitions[0].state = State::stalled;
+    paused.partitions[0].stall_seconds = 0.5;
     EXPECT_THAT(changes(before, paused), IsEmpty()) << "that is too short to tell";
-    lab::View after = view_at(12.5, {State::flowing, State::flowing, State::still});
-    after.partitions[1].longest_still_seconds = 2.25;
+    View after = view_at(12.5, {State::flowing, State::flowing, State::stalled});
+    after.partitions[1].longest_stall_seconds = 2.25;
     EXPECT_THAT(changes(stopped, after), ElementsAre("12.5 s: lab-1 flows again after 2.25 s"));
 }
 
 TEST(LiveChanges, ManyPartitionsAreOneLine) {
     EXPECT_THAT(changes(view_at(1, std::vector<State>(12, State::flowing)),
-                        view_at(2, std::vector<State>(12, State::still))),
+                        view_at(2, std::vector<State>(12, State::stalled))),
                 ElementsAre("2.00 s: lab-0, lab-1, lab-2 and 9 more stand still"));
 }
 
 }  // namespace
-}  // namespace cli
+}  // namespace lab

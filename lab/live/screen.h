@@ -4,12 +4,12 @@
 
 #include "lab/live/live_view.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// A thread-safe LiveView.
 class Screen {
   public:
-    void show(const lab::View& view) {
+    void show(const View& view) {
         const std::lock_guard lock(mutex_);
         live_.show(view);
     }
@@ -24,4 +24,4 @@ class Screen {
     LiveView live_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -11,18 +11,18 @@ struct View {
         idle,           // nothing is sent to it
         flowing,        // records are acknowledged
         under_min_isr,  // the same, but too few replicas are in sync for the next ones
-        still,          // records are sent, and none is acknowledged
+        stalled,        // records are sent, and none is acknowledged
     };
     struct Partition {
         std::string name;
         State state = State::idle;
         int32_t leader = -1;
         int32_t in_sync = 0, replicas = 0;
-        double still_seconds = 0;          // the length of the current stall
-        double longest_still_seconds = 0;  // in the whole run
+        double stall_seconds = 0;          // the length of the current stall
+        double longest_stall_seconds = 0;  // in the whole run
     };
-    std::string doing;         // "killed broker 2; waiting until all replicas are in sync"
-    double at = 0, total = 0;  // elapsed and expected seconds; total 0: unknown
+    std::string doing;                  // "killed broker 2; waiting until all replicas are in sync"
+    double at = 0, total = 0;           // elapsed and expected seconds; total 0: unknown
     std::vector<Partition> partitions;  // always the same ones in the same order
     uint64_t acknowledged = 0, in_doubt = 0;
     double rate = 0, p99_ms = -1;  // over the last second

@@ -8,19 +8,18 @@
 #include "base/check.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 constexpr int patience_ms = 10'000;
 
-template <auto destroy>
-using Destroy = Destroy<destroy>;
-using Queue = std::unique_ptr<rd_kafka_queue_t, Destroy<rd_kafka_queue_destroy>>;
-using NewTopic = std::unique_ptr<rd_kafka_NewTopic_t, Destroy<rd_kafka_NewTopic_destroy>>;
+using Queue = std::unique_ptr<rd_kafka_queue_t, cli::Destroy<rd_kafka_queue_destroy>>;
+using NewTopic = std::unique_ptr<rd_kafka_NewTopic_t, cli::Destroy<rd_kafka_NewTopic_destroy>>;
 using NewPartitions =
-    std::unique_ptr<rd_kafka_NewPartitions_t, Destroy<rd_kafka_NewPartitions_destroy>>;
-using DeleteTopic = std::unique_ptr<rd_kafka_DeleteTopic_t, Destroy<rd_kafka_DeleteTopic_destroy>>;
-using AdminEvent = std::unique_ptr<rd_kafka_event_t, Destroy<rd_kafka_event_destroy>>;
+    std::unique_ptr<rd_kafka_NewPartitions_t, cli::Destroy<rd_kafka_NewPartitions_destroy>>;
+using DeleteTopic =
+    std::unique_ptr<rd_kafka_DeleteTopic_t, cli::Destroy<rd_kafka_DeleteTopic_destroy>>;
+using AdminEvent = std::unique_ptr<rd_kafka_event_t, cli::Destroy<rd_kafka_event_destroy>>;
 
 /// Asks for one change after the other; what becomes of each does not matter.
 class Admin {
@@ -60,7 +59,7 @@ class Admin {
   private:
     void wait() { const AdminEvent event(rd_kafka_queue_poll(queue_.get(), patience_ms)); }
 
-    RdKafka client_;
+    cli::RdKafka client_;
     Queue queue_;
 };
 
@@ -79,4 +78,4 @@ void churn(Shared& shared) {
     }
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

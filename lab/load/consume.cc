@@ -9,14 +9,14 @@
 #include "lab/load/reader.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 constexpr int wait_ms = 100;
 
 enum class Isolation : uint8_t { committed, uncommitted };
 
-RdKafka made(Shared& shared, Isolation isolation = Isolation::committed) {
+cli::RdKafka make_consumer(Shared& shared, Isolation isolation = Isolation::committed) {
     auto config = shared.config();
     config.set("isolation.level",
                isolation == Isolation::committed ? "read_committed" : "read_uncommitted");
@@ -24,7 +24,7 @@ RdKafka made(Shared& shared, Isolation isolation = Isolation::committed) {
     config.set("group.id", "none").set("enable.auto.commit", "false");
     config.set("enable.auto.offset.store", "false").set("auto.offset.reset", "earliest");
     auto out = std::move(config).make(RD_KAFKA_CONSUMER);
-    if (!out.ok()) shared.tell(base::message(out.status()));
+    if (!out.ok()) shared.log(base::message(out.status()));
     CHECK(out.ok());
     rd_kafka_poll_set_consumer(out->get());
     return *std::move(out);
@@ -35,15 +35,16 @@ using Ends = std::vector<std::pair<int64_t, int64_t>>;
 class RdReader final : public Reader {
   public:
     /// Messages at or past `limit`, if given, are not recorded.
-    RdReader(Shared& shared, uint32_t process, lab::Op op, const std::vector<int64_t>& from,
+    RdReader(Shared& shared, uint32_t process, Op op, const std::vector<int64_t>& from,
              const Ends* limit = nullptr)
         : shared_(shared),
           process_(process),
           op_(op),
           limit_(limit),
-          client_(made(shared)),
+          client_(make_consumer(shared)),
           positions_(from) {
-        const RdPartitions list(rd_kafka_topic_partition_list_new(static_cast<int>(from.size())));
+        const cli::RdPartitions list(
+            rd_kafka_topic_partition_list_new(static_cast<int>(from.size())));
         for (uint32_t i = 0; i < from.size(); ++i) {
             const Partition& p = shared_.partitions[i];
             rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number)->offset =
@@ -53,7 +54,7 @@ class RdReader final : public Reader {
     }
 
     void step() override {
-        const RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
+        const cli::RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
         if (!message || message->rkt == nullptr) return;
         const uint32_t number =
             shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
@@ -62,7 +63,7 @@ class RdReader final : public Reader {
         if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) positions_[number] = message->offset;
         if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return;
         if (limit_ != nullptr && message->offset >= (*limit_)[number].second) return;
-        note_message(shared_, process_, op_, read_message(number, *message));
+        record_message(shared_, process_, op_, read_message(number, *message));
         positions_[number] = message->offset + 1;
     }
     int64_t position(uint32_t partition) const override { return positions_[partition]; }
@@ -70,9 +71,9 @@ class RdReader final : public Reader {
   private:
     Shared& shared_;
     uint32_t process_;
-    lab::Op op_;
+    Op op_;
     const Ends* limit_;
-    RdKafka client_;
+    cli::RdKafka client_;
     std::vector<int64_t> positions_;
 };
 
@@ -80,13 +81,13 @@ std::unique_ptr<Reader> make_reader(Shared& shared, uint32_t process,
                                     const std::vector<int64_t>& from) {
     if (shared.options.python) return python_reader(shared, process);
     if (shared.options.native) return native_reader(shared, process);
-    return std::make_unique<RdReader>(shared, process, lab::Op::poll, from);
+    return std::make_unique<RdReader>(shared, process, Op::poll, from);
 }
 
-void note_assigned(Shared& shared, uint32_t process, const std::vector<int64_t>& from) {
+void record_assignments(Shared& shared, uint32_t process, const std::vector<int64_t>& from) {
     for (uint32_t i = 0; i < from.size(); ++i)
         shared.history.add(
-            {.op = lab::Op::assign, .process = process, .partition = i, .offset = from[i]});
+            {.op = Op::assign, .process = process, .partition = i, .offset = from[i]});
 }
 
 bool has_read(const Reader& reader, const Ends& ends) {
@@ -97,25 +98,25 @@ bool has_read(const Reader& reader, const Ends& ends) {
 
 /// `end` is RD_KAFKA_OFFSET_BEGINNING, or _END for the end offset at the client's isolation level.
 /// rd_kafka_query_watermark_offsets() returns both, but waits forever for a dead broker.
-rd_kafka_resp_err_t ask_for(int64_t end, const RdKafka& client, const Partition& p, int patience_ms,
-                            int64_t& offset) {
-    const RdPartitions list(rd_kafka_topic_partition_list_new(1));
+rd_kafka_resp_err_t query_offset(int64_t end, const cli::RdKafka& client, const Partition& p,
+                                 int timeout_ms, int64_t& offset) {
+    const cli::RdPartitions list(rd_kafka_topic_partition_list_new(1));
     auto* const one = rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number);
     one->offset = end;
-    auto error = rd_kafka_offsets_for_times(client.get(), list.get(), patience_ms);
+    auto error = rd_kafka_offsets_for_times(client.get(), list.get(), timeout_ms);
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) error = one->err;
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) offset = one->offset;
     return error;
 }
 
 /// Finds the readable range of a partition. Fails while a transaction is open there.
-bool find_ends(const RdKafka& committed, const RdKafka& uncommitted, const Partition& p,
-               int patience_ms, std::pair<int64_t, int64_t>& ends) {
+bool find_ends(const cli::RdKafka& committed, const cli::RdKafka& uncommitted, const Partition& p,
+               int timeout_ms, std::pair<int64_t, int64_t>& ends) {
     constexpr auto ok = RD_KAFKA_RESP_ERR_NO_ERROR;
     int64_t all = -1;
-    return ask_for(RD_KAFKA_OFFSET_END, uncommitted, p, patience_ms, all) == ok &&
-           ask_for(RD_KAFKA_OFFSET_BEGINNING, committed, p, patience_ms, ends.first) == ok &&
-           ask_for(RD_KAFKA_OFFSET_END, committed, p, patience_ms, ends.second) == ok &&
+    return query_offset(RD_KAFKA_OFFSET_END, uncommitted, p, timeout_ms, all) == ok &&
+           query_offset(RD_KAFKA_OFFSET_BEGINNING, committed, p, timeout_ms, ends.first) == ok &&
+           query_offset(RD_KAFKA_OFFSET_END, committed, p, timeout_ms, ends.second) == ok &&
            ends.second >= all;
 }
 
@@ -123,7 +124,7 @@ bool find_ends(const RdKafka& committed, const RdKafka& uncommitted, const Parti
 
 void consume(Shared& shared, uint32_t process) {
     const std::vector<int64_t> from(shared.partitions.size(), 0);
-    note_assigned(shared, process, from);
+    record_assignments(shared, process, from);
     const std::unique_ptr<Reader> reader = make_reader(shared, process, from);
     while (!shared.read_all) reader->step();
     const auto until = shared.deadline();
@@ -135,7 +136,7 @@ void consume(Shared& shared, uint32_t process) {
         return;
     }
     for (uint32_t i = 0; i < shared.partitions.size(); ++i)
-        shared.history.add({.op = lab::Op::finished,
+        shared.history.add({.op = Op::finished,
                             .process = process,
                             .partition = i,
                             .offset = reader->position(i)});
@@ -144,8 +145,8 @@ void consume(Shared& shared, uint32_t process) {
 bool drain(Shared& shared, uint32_t process) {
     std::vector<int64_t> from;
     for (const auto& [start, end] : shared.ends) from.push_back(std::max<int64_t>(start, 0));
-    note_assigned(shared, process, from);
-    RdReader reader(shared, process, lab::Op::drain, from, &shared.ends);
+    record_assignments(shared, process, from);
+    RdReader reader(shared, process, Op::drain, from, &shared.ends);
     const auto until = shared.deadline();
     while (!has_read(reader, shared.ends) && !shared.is_over(until)) reader.step();
     bool all = true;
@@ -155,11 +156,11 @@ bool drain(Shared& shared, uint32_t process) {
             continue;
         }
         if (shared.options.removal)
-            shared.history.add({.op = lab::Op::removed,
+            shared.history.add({.op = Op::removed,
                                 .process = process,
                                 .partition = i,
                                 .offset = shared.ends[i].first});
-        shared.history.add({.op = lab::Op::drained,
+        shared.history.add({.op = Op::drained,
                             .process = process,
                             .partition = i,
                             .offset = shared.ends[i].first,
@@ -169,15 +170,15 @@ bool drain(Shared& shared, uint32_t process) {
 }
 
 Ends ends_of_all(Shared& shared) {
-    const RdKafka committed = made(shared);
-    const RdKafka uncommitted = made(shared, Isolation::uncommitted);
+    const cli::RdKafka committed = make_consumer(shared);
+    const cli::RdKafka uncommitted = make_consumer(shared, Isolation::uncommitted);
     Ends out;
     const auto until = shared.deadline();
     for (const Partition& p : shared.partitions) {
-        const int patience_ms = shared.given_up ? 0 : shared.is_over(until) ? 500 : 5000;
+        const int timeout_ms = shared.given_up ? 0 : shared.is_over(until) ? 500 : 5000;
         std::pair<int64_t, int64_t> ends{-1, -1};
         // A transaction that a client left open ends when it times out.
-        while (!find_ends(committed, uncommitted, p, patience_ms, ends)) {
+        while (!find_ends(committed, uncommitted, p, timeout_ms, ends)) {
             if (shared.is_over(until)) break;
             std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
         }
@@ -187,25 +188,25 @@ Ends ends_of_all(Shared& shared) {
 }
 
 void watch_ends(Shared& shared, uint32_t process) {
-    const RdKafka committed = made(shared);
-    const RdKafka uncommitted = made(shared, Isolation::uncommitted);
-    for (uint32_t turn = 0; !shared.end; ++turn) {
-        const auto number = static_cast<uint32_t>(turn / 2 % shared.partitions.size());
+    const cli::RdKafka committed = make_consumer(shared);
+    const cli::RdKafka uncommitted = make_consumer(shared, Isolation::uncommitted);
+    for (uint32_t round = 0; !shared.end; ++round) {
+        const auto number = static_cast<uint32_t>(round / 2 % shared.partitions.size());
         const Partition& p = shared.partitions[number];
-        const bool stable = turn % 2 == 0;
-        lab::Event event{.op = stable ? lab::Op::list_stable_end : lab::Op::list_end,
-                         .phase = lab::Phase::invoke,
-                         .process = process,
-                         .partition = number};
+        const bool stable = round % 2 == 0;
+        Event event{.op = stable ? Op::list_stable_end : Op::list_end,
+                    .phase = Phase::invoke,
+                    .process = process,
+                    .partition = number};
         shared.history.add(event);
-        constexpr int patience_ms = 2000;
-        const auto error = ask_for(RD_KAFKA_OFFSET_END, stable ? committed : uncommitted, p,
-                                   patience_ms, event.offset);
-        event.phase = error == RD_KAFKA_RESP_ERR_NO_ERROR ? lab::Phase::ok : lab::Phase::info;
+        constexpr int timeout_ms = 2000;
+        const auto error = query_offset(RD_KAFKA_OFFSET_END, stable ? committed : uncommitted, p,
+                                        timeout_ms, event.offset);
+        event.phase = error == RD_KAFKA_RESP_ERR_NO_ERROR ? Phase::ok : Phase::info;
         event.code = static_cast<int16_t>(error);
         shared.history.add(event);
         std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
     }
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -7,7 +7,7 @@
 #include "lab/load/reader.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 class RdMember final : public Member {
@@ -42,26 +42,26 @@ std::unique_ptr<Member> make_member(Shared& shared, uint32_t process) {
 
 }  // namespace
 
-void take_part(Shared& shared, uint32_t process) {
+void consume_in_group(Shared& shared, uint32_t process) {
     using Clock = std::chrono::steady_clock;
-    constexpr std::chrono::milliseconds between_commits{300};
+    constexpr std::chrono::milliseconds commit_interval{300};
     const std::unique_ptr<Member> member = make_member(shared, process);
     auto next_commit = Clock::now();
-    const auto go_on = [&] {
+    const auto step_and_commit = [&] {
         member->step();
         if (Clock::now() < next_commit) return;
         member->commit();
-        next_commit = Clock::now() + between_commits;
+        next_commit = Clock::now() + commit_interval;
     };
-    while (!shared.end) go_on();
+    while (!shared.end) step_and_commit();
     const auto until = shared.deadline();
     bool done = false;
     while (!done && !shared.is_over(until)) {
-        go_on();
+        step_and_commit();
         done = member->is_done();
     }
     if (!done) ++shared.stuck;
     member->commit();
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

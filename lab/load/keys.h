@@ -6,7 +6,7 @@
 #include "lab/load/sender.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// The keys that one process, and no other, changes in the compacted topics. It changes a few at a
 /// time and then abandons them, so that there are last values of every age.
@@ -20,17 +20,17 @@ class Keys {
         constexpr uint64_t in_use = 16;
         constexpr uint64_t changes_of_each = 6;
         const uint64_t number = changes_++ / changes_of_each + random() % in_use;
-        const auto key = static_cast<uint32_t>(number * most_processes + process_);
+        const auto key = static_cast<uint32_t>(number * max_processes + process_);
         sender.send(partitions_[number % partitions_.size()],
                     KeyChange{.key = key, .deletes = random() % 4 == 0});
     }
 
   private:
-    static constexpr uint64_t most_processes = 64;
+    static constexpr uint64_t max_processes = 64;
 
     std::vector<uint32_t> partitions_;
     uint32_t process_;
     uint64_t changes_ = 0;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

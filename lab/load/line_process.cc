@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace cli::load {
+namespace lab::load {
 
 LineProcess::LineProcess(std::vector<std::string> arguments, const std::string& log_path) {
     std::array<int, 2> ends{};
@@ -21,10 +21,10 @@ LineProcess::LineProcess(std::vector<std::string> arguments, const std::string& 
     }
     io::Descriptor ours(ends[0]);
     const io::Descriptor theirs(ends[1]);
-    auto child = local::launch({.arguments = std::move(arguments),
-                                .log_path = log_path,
-                                .dies_with_parent = true,
-                                .input = theirs.get()});
+    auto child = cli::local::launch({.arguments = std::move(arguments),
+                                     .log_path = log_path,
+                                     .dies_with_parent = true,
+                                     .input = theirs.get()});
     error_ = child.status();
     if (!child.ok()) return;
     child_ = *std::move(child);
@@ -33,7 +33,8 @@ LineProcess::LineProcess(std::vector<std::string> arguments, const std::string& 
 
 LineProcess::~LineProcess() {
     // If it has exited already, reap_children() may have collected it, and its pid may be reused.
-    if (child_ && local::send_signal(*child_, SIGKILL).ok()) ::waitpid(child_->pid, nullptr, 0);
+    if (child_ && cli::local::send_signal(*child_, SIGKILL).ok())
+        ::waitpid(child_->pid, nullptr, 0);
 }
 
 void LineProcess::write(std::string line) {
@@ -61,4 +62,4 @@ std::optional<std::string> LineProcess::read(std::chrono::milliseconds timeout) 
     return line;
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -8,7 +8,7 @@
 #include "cli/local/process.h"
 #include "io/descriptor.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// A child process that exchanges lines of text with this one over a socket, which is its standard
 /// input. It is killed when this is destroyed, or when the thread that started it ends.
@@ -31,9 +31,9 @@ class LineProcess {
 
   private:
     std::optional<io::Descriptor> socket_;
-    std::optional<local::Process> child_;
+    std::optional<cli::local::Process> child_;
     base::Status error_;
     std::string received_;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

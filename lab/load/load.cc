@@ -7,41 +7,41 @@
 
 #include "lab/load/python.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 using Clock = std::chrono::steady_clock;
 
 /// The job of a set of processes in the history.
 struct Role {
-    enum class Part : uint8_t { sends, transforms, consumes, goes_on };
+    enum class Stage : uint8_t { sends, transforms, consumes, runs_to_end };
     const char* name;
     uint32_t count;
     void (*run)(Shared&, uint32_t process);
-    Part part;
+    Stage stage;
     uint8_t flags = 0;
     uint32_t group = 0;
 };
-using Part = Role::Part;
+using Stage = Role::Stage;
 
 std::vector<Role> roles_of(const Shared& shared) {
     const Options& o = shared.options;
-    constexpr uint8_t transactional = lab::flag::idempotent | lab::flag::transactional;
-    const uint8_t plain = shared.idempotent() ? lab::flag::idempotent : 0;
+    constexpr uint8_t transactional = flag::idempotent | flag::transactional;
+    const uint8_t plain = shared.idempotent() ? flag::idempotent : 0;
     const auto if_any = [](const std::vector<std::string>& topics, uint32_t count) {
         return topics.empty() ? 0 : count;
     };
     return {
         // These get the lowest numbers, so that some keys look like those of markers.
-        {"writer", if_any(o.compacted_topics, 1), write_keys, Part::sends, plain},
+        {"writer", if_any(o.compacted_topics, 1), write_keys, Stage::sends, plain},
         {"transactional", if_any(o.transactional_topics, o.transactional_producers), transact,
-         Part::sends, transactional},
-        {"producer", o.producers, produce, Part::sends, plain},
-        {"transformer", if_any(o.transformed_topics, o.transformers), transform, Part::transforms,
+         Stage::sends, transactional},
+        {"producer", o.producers, produce, Stage::sends, plain},
+        {"transformer", if_any(o.transformed_topics, o.transformers), transform, Stage::transforms,
          transactional, 2},
-        {"consumer", o.consumers, consume, Part::consumes},
-        {"member", o.members, take_part, Part::goes_on, 0, 1},
-        {"watcher", o.watch_ends ? 1U : 0U, watch_ends, Part::goes_on},
+        {"consumer", o.consumers, consume, Stage::consumes},
+        {"member", o.members, consume_in_group, Stage::runs_to_end, 0, 1},
+        {"watcher", o.watch_ends ? 1U : 0U, watch_ends, Stage::runs_to_end},
     };
 }
 
@@ -49,26 +49,26 @@ std::vector<Role> roles_of(const Shared& shared) {
 uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
     for (uint32_t i = 0; i < shared.partitions.size(); ++i) {
         const Partition& p = shared.partitions[i];
-        shared.history.add({.op = lab::Op::name_partition,
-                            .flags = p.use == Use::compacted ? lab::flag::compacted : uint8_t{0},
+        shared.history.add({.op = Op::name_partition,
+                            .flags = p.use == Use::compacted ? flag::compacted : uint8_t{0},
                             .partition = i,
                             .name = p.topic + "/" + std::to_string(p.number)});
     }
     for (const auto& [number, name] : {std::pair{1U, "group"}, std::pair{2U, "transformers"}})
-        shared.history.add({.op = lab::Op::name_group, .group = number, .name = name});
+        shared.history.add({.op = Op::name_group, .group = number, .name = name});
     uint32_t next = 0;
     for (const Role& role : roles)
         for (uint32_t i = 0; i < role.count; ++i)
-            shared.history.add({.op = lab::Op::name_process,
+            shared.history.add({.op = Op::name_process,
                                 .flags = role.flags,
                                 .process = next++,
                                 .group = role.group,
                                 .name = std::string(role.name) + "-" + std::to_string(i)});
-    shared.history.add({.op = lab::Op::name_process, .process = next, .name = "last reader"});
+    shared.history.add({.op = Op::name_process, .process = next, .name = "last reader"});
     return next;
 }
 
-std::map<std::string, int32_t> numbers_in(const rd_kafka_metadata_t& metadata) {
+std::map<std::string, int32_t> partition_counts(const rd_kafka_metadata_t& metadata) {
     std::map<std::string, int32_t> out;
     for (const auto& topic : std::span(metadata.topics, static_cast<size_t>(metadata.topic_cnt)))
         out[topic.topic] = topic.partition_cnt;
@@ -76,13 +76,13 @@ std::map<std::string, int32_t> numbers_in(const rd_kafka_metadata_t& metadata) {
 }
 
 /// All partitions of the topics, given their counts. Returns none if a topic does not exist yet.
-std::vector<Partition> partitions_in(const std::map<std::string, int32_t>& numbers,
+std::vector<Partition> partitions_in(const std::map<std::string, int32_t>& counts,
                                      const Options& options) {
     std::vector<Partition> out;
     for (const Use use : {Use::plain, Use::transactional, Use::transformed, Use::compacted})
         for (const std::string& topic : options.topics_for(use)) {
-            const auto found = numbers.find(topic);
-            if (found == numbers.end() || found->second == 0) return {};
+            const auto found = counts.find(topic);
+            if (found == counts.end() || found->second == 0) return {};
             for (int32_t p = 0; p < found->second; ++p) out.push_back({topic, p, use});
         }
     return out;
@@ -91,16 +91,17 @@ std::vector<Partition> partitions_in(const std::map<std::string, int32_t>& numbe
 /// Returns kDeadlineExceeded if no broker reports the topics in time.
 base::Result<std::vector<Partition>> find_partitions(const Options& options) {
     // This also reports an invalid librdkafka configuration before the load's clients need it.
-    ASSIGN_OR_RETURN(const RdKafka client, RdConfig(options.common).make(RD_KAFKA_PRODUCER));
+    ASSIGN_OR_RETURN(const cli::RdKafka client,
+                     cli::RdConfig(options.common).make(RD_KAFKA_PRODUCER));
     if (!options.partitions.empty()) return partitions_in(options.partitions, options);
-    const auto until = Clock::now() + std::chrono::duration<double>(options.patience_seconds);
+    const auto until = Clock::now() + std::chrono::duration<double>(options.timeout_seconds);
     while (Clock::now() < until) {
         const rd_kafka_metadata_t* metadata = nullptr;
-        constexpr int patience_ms = 5000;
+        constexpr int timeout_ms = 5000;
         std::vector<Partition> out;
-        if (rd_kafka_metadata(client.get(), 1, nullptr, &metadata, patience_ms) ==
+        if (rd_kafka_metadata(client.get(), 1, nullptr, &metadata, timeout_ms) ==
             RD_KAFKA_RESP_ERR_NO_ERROR) {
-            out = partitions_in(numbers_in(*metadata), options);
+            out = partitions_in(partition_counts(*metadata), options);
             rd_kafka_metadata_destroy(metadata);
         }
         if (!out.empty()) return out;
@@ -118,19 +119,20 @@ class Load::Processes {
         uint32_t next = 0;
         for (const Role& role : roles)
             for (uint32_t i = 0; i < role.count; ++i)
-                threads_[role.part].emplace_back(role.run, std::ref(shared), next++);
-        if (shared.options.churn) threads_[Part::goes_on].emplace_back(churn, std::ref(shared));
+                threads_[role.stage].emplace_back(role.run, std::ref(shared), next++);
+        if (shared.options.churn)
+            threads_[Stage::runs_to_end].emplace_back(churn, std::ref(shared));
     }
-    void join(Part part) {
-        for (std::thread& thread : threads_[part]) thread.join();
-        threads_[part].clear();
+    void join(Stage stage) {
+        for (std::thread& thread : threads_[stage]) thread.join();
+        threads_[stage].clear();
     }
 
   private:
-    std::map<Part, std::vector<std::thread>> threads_;
+    std::map<Stage, std::vector<std::thread>> threads_;
 };
 
-Load::Load(std::unique_ptr<lab::HistoryFile> history, const Options& options,
+Load::Load(std::unique_ptr<HistoryFile> history, const Options& options,
            std::vector<Partition> partitions)
     : history_(std::move(history)), shared_(new Shared{.options = options, .history = *history_}) {
     shared_->tallies = std::vector<Tally>(partitions.size());
@@ -142,7 +144,7 @@ Load::Load(std::unique_ptr<lab::HistoryFile> history, const Options& options,
 
 base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
     if (options.python) RETURN_IF_ERROR(check_python(options));
-    ASSIGN_OR_RETURN(auto history, lab::HistoryFile::create(options.history, options.run));
+    ASSIGN_OR_RETURN(auto history, HistoryFile::create(options.history, options.run));
     ASSIGN_OR_RETURN(auto partitions, find_partitions(options));
     return std::unique_ptr<Load>(new Load(std::move(history), options, std::move(partitions)));
 }
@@ -150,23 +152,23 @@ base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
 Load::~Load() {
     shared_->given_up = true;  // first, so that readers notice that there are no `ends`
     shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = true;
-    for (const Part part : {Part::sends, Part::transforms, Part::consumes, Part::goes_on})
-        processes_->join(part);
+    for (const Stage stage : {Stage::sends, Stage::transforms, Stage::consumes, Stage::runs_to_end})
+        processes_->join(stage);
 }
 
 base::Result<bool> Load::end(base::Function<void(const char*)> done) {
     shared_->no_more_sends = true;
-    processes_->join(Part::sends);
+    processes_->join(Stage::sends);
     done("answered");
     if (!shared_->options.transformed_topics.empty()) shared_->ends = ends_of_all(*shared_);
     shared_->no_more_input = true;
-    processes_->join(Part::transforms);
+    processes_->join(Stage::transforms);
     done("transformed");
     shared_->ends = ends_of_all(*shared_);
     shared_->read_all = true;
-    processes_->join(Part::consumes);
+    processes_->join(Stage::consumes);
     shared_->end = true;
-    processes_->join(Part::goes_on);
+    processes_->join(Stage::runs_to_end);
     done("consumed");
     // Without waiting for open transactions, `ends` may be too low, and the rest would seem lost.
     const bool drained = !shared_->given_up && drain(*shared_, last_reader_);
@@ -175,4 +177,4 @@ base::Result<bool> Load::end(base::Function<void(const char*)> done) {
     return drained;
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

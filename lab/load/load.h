@@ -7,7 +7,7 @@
 #include "lab/checker/history_files.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// Clients that produce, consume and commit, each in its own thread, and record what they observe.
 class Load {
@@ -28,19 +28,19 @@ class Load {
 
     /// Stops producing, lets all clients read to the end, and then reads everything once more.
     /// `done` is called after each phase. Returns false if not everything could be read in time.
-    base::Result<bool> end(base::Function<void(const char* part)> done);
+    base::Result<bool> end(base::Function<void(const char* phase)> done);
     /// Makes an end() that is running in another thread return soon.
     void give_up() { shared_->given_up = true; }
 
   private:
     class Processes;
 
-    Load(std::unique_ptr<lab::HistoryFile>, const Options&, std::vector<Partition>);
+    Load(std::unique_ptr<HistoryFile>, const Options&, std::vector<Partition>);
 
-    std::unique_ptr<lab::HistoryFile> history_;
+    std::unique_ptr<HistoryFile> history_;
     std::unique_ptr<Shared> shared_;
     uint32_t last_reader_ = 0;
     std::unique_ptr<Processes> processes_;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -12,7 +12,7 @@
 
 #include "io/silent_port.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 using testing::AllOf;
@@ -25,14 +25,14 @@ using testing::Not;
 class LoadTest : public testing::Test {
   protected:
     LoadTest() {
-        options_.common.bootstrap = gone_.text();
+        options_.common.bootstrap = unreachable_.text();
         options_.topics = {"lab"};
         options_.partitions = {{"lab", 2}};
         options_.history = testing::TempDir() + "moldau-load-" + std::to_string(::getpid());
-        options_.patience_seconds = 0;
+        options_.timeout_seconds = 0;
         options_.producers = options_.consumers = options_.members = 0;
         options_.transactional_producers = options_.transformers = 0;
-        options_.watch_ends = options_.talks = false;
+        options_.watch_ends = options_.verbose = false;
     }
     ~LoadTest() override { std::remove(options_.history.c_str()); }
 
@@ -42,23 +42,22 @@ class LoadTest : public testing::Test {
         return load.ok() ? *std::move(load) : nullptr;
     }
     /// All operations that a load recorded. Call this after destroying it.
-    std::vector<lab::Op> noted() const {
-        std::vector<lab::Op> out;
-        const base::Status read =
-            lab::read_histories({options_.history}, [&](const lab::Event& event) {
-                out.push_back(event.op);
-                return base::ok();
-            });
+    std::vector<Op> recorded_ops() const {
+        std::vector<Op> out;
+        const base::Status read = read_histories({options_.history}, [&](const Event& event) {
+            out.push_back(event.op);
+            return base::ok();
+        });
         EXPECT_TRUE(read.ok()) << read;
         return out;
     }
 
-    const io::SilentPort gone_;
+    const io::SilentPort unreachable_;
     Options options_;
 };
 
 /// The lab knows the topics that it created. A metadata query would delay the handling of signals.
-TEST_F(LoadTest, WaitsForNobodyWhereThePartitionsAreKnown) {
+TEST_F(LoadTest, StartsWithoutABrokerIfThePartitionsAreKnown) {
     const auto load = start();
     ASSERT_NE(load, nullptr);
     EXPECT_THAT(load->seen().partitions,
@@ -67,22 +66,22 @@ TEST_F(LoadTest, WaitsForNobodyWhereThePartitionsAreKnown) {
 
 /// A signal ends a load before the end offsets are known, at which transformers would normally
 /// stop.
-TEST_F(LoadTest, TransformersEndThoughNobodyKnowsTheEnds) {
+TEST_F(LoadTest, TransformersStopWithoutEndOffsets) {
     options_.transactional_topics = {"in"};
     options_.transformed_topics = {"out"};
     options_.partitions = {{"lab", 2}, {"in", 1}, {"out", 1}};
     options_.transformers = 1;
     start().reset();
-    EXPECT_THAT(noted(), Contains(lab::Op::name_partition).Times(4));
+    EXPECT_THAT(recorded_ops(), Contains(Op::name_partition).Times(4));
 }
 
-TEST_F(LoadTest, NobodyHasReadEverythingWhereNobodyKnowsTheEnds) {
+TEST_F(LoadTest, ConsumersDoNotFinishWithoutEndOffsets) {
     options_.consumers = 1;
     start().reset();
-    EXPECT_THAT(noted(), AllOf(Contains(lab::Op::assign), Not(Contains(lab::Op::finished))));
+    EXPECT_THAT(recorded_ops(), AllOf(Contains(Op::assign), Not(Contains(Op::finished))));
 }
 
-TEST_F(LoadTest, NobodyReadsEverythingOnceMoreAfterItIsGivenUp) {
+TEST_F(LoadTest, SkipsTheFinalReadAfterGivingUp) {
     auto load = start();
     ASSERT_NE(load, nullptr);
     load->give_up();
@@ -90,8 +89,8 @@ TEST_F(LoadTest, NobodyReadsEverythingOnceMoreAfterItIsGivenUp) {
     ASSERT_TRUE(read.ok()) << read.status();
     EXPECT_FALSE(*read);
     load.reset();
-    EXPECT_THAT(noted(), Not(Contains(lab::Op::assign)));
+    EXPECT_THAT(recorded_ops(), Not(Contains(Op::assign)));
 }
 
 }  // namespace
-}  // namespace cli::load
+}  // namespace lab::load

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 
-namespace cli::load {
+namespace lab::load {
 
 Membership::Membership(Shared& shared, uint32_t process, const std::string& group,
                        const std::vector<std::string>& topics)
@@ -20,23 +20,23 @@ Membership::Membership(Shared& shared, uint32_t process, const std::string& grou
     rd_kafka_conf_set_opaque(config.raw(), this);
     rd_kafka_conf_set_rebalance_cb(
         config.raw(),
-        [](rd_kafka_t*, rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* partitions,
-           void* self) { static_cast<Membership*>(self)->rebalance(what, partitions); });
+        [](rd_kafka_t*, rd_kafka_resp_err_t event, rd_kafka_topic_partition_list_t* partitions,
+           void* self) { static_cast<Membership*>(self)->rebalance(event, partitions); });
     auto made = std::move(config).make(RD_KAFKA_CONSUMER);
-    if (!made.ok()) shared_.tell(base::message(made.status()));
+    if (!made.ok()) shared_.log(base::message(made.status()));
     CHECK(made.ok());
     client_ = *std::move(made);
     rd_kafka_poll_set_consumer(client_.get());
-    const RdPartitions wanted(rd_kafka_topic_partition_list_new(1));
+    const cli::RdPartitions subscription(rd_kafka_topic_partition_list_new(1));
     for (const std::string& topic : topics)
-        rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
-    CHECK(rd_kafka_subscribe(client_.get(), wanted.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
+        rd_kafka_topic_partition_list_add(subscription.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    CHECK(rd_kafka_subscribe(client_.get(), subscription.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
 }
 
 Membership::~Membership() { rd_kafka_consumer_close(client_.get()); }
 
-RdMessage Membership::poll(int wait_ms) {
-    RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
+cli::RdMessage Membership::poll(int wait_ms) {
+    cli::RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
     if (!message || message->rkt == nullptr) return nullptr;
     const bool ends = message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
     if (!ends && message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return nullptr;
@@ -46,18 +46,18 @@ RdMessage Membership::poll(int wait_ms) {
     // The partition may end with offsets without a message, such as markers.
     positions_[number] = message->offset + (ends ? 0 : 1);
     if (ends) return nullptr;
-    note_message(shared_, process_, lab::Op::poll, read_message(number, *message));
+    record_message(shared_, process_, Op::poll, read_message(number, *message));
     return message;
 }
 
-void Membership::rebalance(rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* list) {
-    if (what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
+void Membership::rebalance(rd_kafka_resp_err_t event, rd_kafka_topic_partition_list_t* list) {
+    if (event == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
         assign(list);
         return;
     }
     if (before_revocation) before_revocation();
     each(list, [&](uint32_t number, const rd_kafka_topic_partition_t&) {
-        note(lab::Op::revoke, lab::Phase::ok, number, -1, -1);
+        record_event(Op::revoke, Phase::ok, number, -1, -1);
     });
     positions_.clear();
     rd_kafka_assign(client_.get(), nullptr);
@@ -70,7 +70,7 @@ void Membership::assign(rd_kafka_topic_partition_list_t* list) {
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     const int32_t generation = this->generation();
     each(list, [&](uint32_t number, const rd_kafka_topic_partition_t& one) {
-        note(lab::Op::assign, lab::Phase::ok, number, one.offset, generation);
+        record_event(Op::assign, Phase::ok, number, one.offset, generation);
     });
     rd_kafka_assign(client_.get(), list);
 }
@@ -79,34 +79,35 @@ void Membership::rewind() {
     positions_.clear();
     rd_kafka_topic_partition_list_t* list = nullptr;
     if (rd_kafka_assignment(client_.get(), &list) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
-    const RdPartitions assigned(list);
+    const cli::RdPartitions assigned(list);
     if (list->cnt > 0) assign(list);
 }
 
 /// Sets each offset of the list to the start position. Returns false if any of them is unknown.
 bool Membership::fetch_committed(rd_kafka_topic_partition_list_t* list) {
     each(list, [&](uint32_t number, const rd_kafka_topic_partition_t&) {
-        note(lab::Op::fetch_committed, lab::Phase::invoke, number, -1, -1);
+        record_event(Op::fetch_committed, Phase::invoke, number, -1, -1);
     });
-    constexpr int patience_ms = 10'000;
-    const auto error = rd_kafka_committed(client_.get(), list, patience_ms);
-    bool knows_all = true;
+    constexpr int timeout_ms = 10'000;
+    const auto error = rd_kafka_committed(client_.get(), list, timeout_ms);
+    bool fetched_all = true;
     for (int i = 0; i < list->cnt; ++i) {
         rd_kafka_topic_partition_t& one = list->elems[i];
         const uint32_t number = shared_.number_of(one.topic, one.partition);
-        const bool told =
+        const bool fetched =
             error == RD_KAFKA_RESP_ERR_NO_ERROR && one.err == RD_KAFKA_RESP_ERR_NO_ERROR;
-        const bool known = told && one.offset >= 0;
-        knows_all &= told;
-        note(lab::Op::fetch_committed, told ? lab::Phase::ok : lab::Phase::info, number,
-             known ? one.offset : -1, -1);
-        one.offset = known ? one.offset : told ? 0 : RD_KAFKA_OFFSET_STORED;
+        const bool known = fetched && one.offset >= 0;
+        fetched_all &= fetched;
+        record_event(Op::fetch_committed, fetched ? Phase::ok : Phase::info, number,
+                     known ? one.offset : -1, -1);
+        one.offset = known ? one.offset : fetched ? 0 : RD_KAFKA_OFFSET_STORED;
     }
-    return knows_all;
+    return fetched_all;
 }
 
 bool Membership::has_committed(const std::map<uint32_t, int64_t>& offsets) {
-    const RdPartitions list(rd_kafka_topic_partition_list_new(static_cast<int>(offsets.size())));
+    const cli::RdPartitions list(
+        rd_kafka_topic_partition_list_new(static_cast<int>(offsets.size())));
     for (const auto& [number, offset] : offsets) {
         const Partition& p = shared_.partitions[number];
         rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number);
@@ -119,23 +120,24 @@ bool Membership::has_committed(const std::map<uint32_t, int64_t>& offsets) {
     return out;
 }
 
-bool Membership::commit(CarryOut carry_out) {
-    const RdPartitions list(rd_kafka_topic_partition_list_new(static_cast<int>(positions_.size())));
+bool Membership::commit(SendCommit send_commit) {
+    const cli::RdPartitions list(
+        rd_kafka_topic_partition_list_new(static_cast<int>(positions_.size())));
     const int32_t before = generation();
     for (const auto& [number, offset] : positions_) {
         const Partition& p = shared_.partitions[number];
         rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number)->offset = offset;
-        note(lab::Op::commit, lab::Phase::invoke, number, offset, before);
+        record_event(Op::commit, Phase::invoke, number, offset, before);
     }
-    const auto error = carry_out(list.get());
+    const auto error = send_commit(list.get());
     // The commit may have been sent in a newer generation than the one in which it was requested.
     const int32_t after = generation();
     const int32_t generation = before < 0 || after < 0 ? -1 : std::max(before, after);
     each(list.get(), [&](uint32_t number, const rd_kafka_topic_partition_t& one) {
-        const bool taken =
+        const bool accepted =
             error == RD_KAFKA_RESP_ERR_NO_ERROR && one.err == RD_KAFKA_RESP_ERR_NO_ERROR;
-        note(lab::Op::commit, taken ? lab::Phase::ok : lab::Phase::info, number, one.offset,
-             generation, taken ? 0 : error);
+        record_event(Op::commit, accepted ? Phase::ok : Phase::info, number, one.offset, generation,
+                     accepted ? 0 : error);
     });
     return error == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
@@ -164,16 +166,16 @@ int32_t Membership::generation() {
 }
 
 template <class Each>
-void Membership::each(const rd_kafka_topic_partition_list_t* list, Each what) {
+void Membership::each(const rd_kafka_topic_partition_list_t* list, Each visit) {
     for (int i = 0; i < list->cnt; ++i) {
         const rd_kafka_topic_partition_t& one = list->elems[i];
         const uint32_t number = shared_.number_of(one.topic, one.partition);
-        if (number < shared_.partitions.size()) what(number, one);
+        if (number < shared_.partitions.size()) visit(number, one);
     }
 }
 
-void Membership::note(lab::Op op, lab::Phase phase, uint32_t number, int64_t offset,
-                      int32_t generation, int code) {
+void Membership::record_event(Op op, Phase phase, uint32_t number, int64_t offset,
+                              int32_t generation, int code) {
     shared_.history.add({.op = op,
                          .phase = phase,
                          .code = static_cast<int16_t>(code),
@@ -183,4 +185,4 @@ void Membership::note(lab::Op op, lab::Phase phase, uint32_t number, int64_t off
                          .offset = offset});
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

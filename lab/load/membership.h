@@ -8,7 +8,7 @@
 #include "cli/client/rdkafka.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// A consumer in a group, which records its assignments, messages and commits.
 class Membership {
@@ -22,13 +22,13 @@ class Membership {
     base::Function<void()> before_revocation;
 
     /// The next message, or null after `wait_ms`.
-    RdMessage poll(int wait_ms);
+    cli::RdMessage poll(int wait_ms);
     /// The next offset to consume, for each partition that was polled since its assignment.
     const std::map<uint32_t, int64_t>& positions() const { return positions_; }
 
     /// Commits the positions by calling `send_commit`.
-    using CarryOut = base::Function<rd_kafka_resp_err_t(rd_kafka_topic_partition_list_t*)>;
-    bool commit(CarryOut carry_out);
+    using SendCommit = base::Function<rd_kafka_resp_err_t(rd_kafka_topic_partition_list_t*)>;
+    bool commit(SendCommit send_commit);
     /// Resumes from the committed offsets.
     void rewind();
     /// Whether the group has committed at least these offsets.
@@ -36,19 +36,19 @@ class Membership {
     rd_kafka_t* client() { return client_.get(); }
 
   private:
-    void rebalance(rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* list);
+    void rebalance(rd_kafka_resp_err_t event, rd_kafka_topic_partition_list_t* list);
     void assign(rd_kafka_topic_partition_list_t* list);
     bool fetch_committed(rd_kafka_topic_partition_list_t* list);
     int32_t generation();
     template <class Each>
-    void each(const rd_kafka_topic_partition_list_t* list, Each what);
-    void note(lab::Op op, lab::Phase phase, uint32_t number, int64_t offset, int32_t generation,
-              int code = 0);
+    void each(const rd_kafka_topic_partition_list_t* list, Each visit);
+    void record_event(Op op, Phase phase, uint32_t number, int64_t offset, int32_t generation,
+                      int code = 0);
 
     Shared& shared_;
     uint32_t process_;
-    RdKafka client_;
+    cli::RdKafka client_;
     std::map<uint32_t, int64_t> positions_;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -10,7 +10,7 @@
 
 #include "moldau/client.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 using std::chrono::milliseconds;
@@ -33,28 +33,29 @@ class NativeSender final : public Sender {
   public:
     NativeSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& counter)
         : Sender(shared, process, counts, counter),
-          producer_(connect_to(*shared.options.native), {.batch_bytes = most_batch_bytes,
-                                                         .max_block = patience,
-                                                         .delivery_timeout = patience}) {}
+          producer_(
+              connect_to(*shared.options.native),
+              {.batch_bytes = max_batch_bytes, .max_block = timeout, .delivery_timeout = timeout}) {
+    }
 
     /// Delivery callbacks run without polling.
     void poll(int wait_ms) override { std::this_thread::sleep_for(milliseconds(wait_ms)); }
 
   private:
     /// A producer can't be stopped sooner than this, even if the run is given up.
-    static constexpr std::chrono::seconds patience{30};
+    static constexpr std::chrono::seconds timeout{30};
 
     void produce(Ticket* ticket, const Partition& to, base::Bytes key, base::Bytes value) override {
         const auto report = [this, ticket](const moldau::Delivery& delivery) {
-            if (delivery.error == nullptr) ended(ticket, lab::Phase::ok, delivery.offset, 0);
-            else ended(ticket, lab::Phase::info, -1, delivery.error->code());
+            if (delivery.error == nullptr) finish_send(ticket, Phase::ok, delivery.offset, 0);
+            else finish_send(ticket, Phase::info, -1, delivery.error->code());
         };
         try {
             producer_.send(to.topic,
                            {.key = text_of(key), .value = text_of(value), .partition = to.number},
                            report);
-        } catch (const moldau::Error& why) {
-            ended(ticket, lab::Phase::fail, -1, why.code());  // the producer did not accept it
+        } catch (const moldau::Error& error) {
+            finish_send(ticket, Phase::fail, -1, error.code());  // the producer did not accept it
         }
     }
 
@@ -79,11 +80,11 @@ class NativeConsumer {
             moldau::Records records = consumer_.poll(wait);
             if (records.empty()) return;
             const uint32_t partition = shared_.number_of(records.topic(), records.partition());
-            for (const moldau::Record& record : records) take(partition, record);
-        } catch (const moldau::Error& why) {
-            shared_.tell("process " + std::to_string(process_) + ": " + why.what());
-            if (why.code() == moldau::Error::offset_out_of_range && shared_.options.removal)
-                begin_again();
+            for (const moldau::Record& record : records) on_record(partition, record);
+        } catch (const moldau::Error& error) {
+            shared_.log("process " + std::to_string(process_) + ": " + error.what());
+            if (error.code() == moldau::Error::offset_out_of_range && shared_.options.removal)
+                seek_to_beginning();
         }
     }
 
@@ -101,26 +102,26 @@ class NativeConsumer {
   private:
     static constexpr int64_t unknown = -1;
 
-    void take(uint32_t partition, const moldau::Record& record) {
+    void on_record(uint32_t partition, const moldau::Record& record) {
         int64_t& next = next_[partition];
         // A member is not notified of assignments and revocations. If it continues at an unexpected
         // offset, the partition has been reassigned to it.
         if (next == unknown || (is_member_ && next != record.offset))
-            shared_.history.add({.op = lab::Op::assign,
+            shared_.history.add({.op = Op::assign,
                                  .process = process_,
                                  .partition = partition,
                                  .offset = record.offset});
-        note_message(shared_, process_, lab::Op::poll,
-                     {.partition = partition,
-                      .offset = record.offset,
-                      .key = bytes_of(record.key),
-                      .value = bytes_of(record.value)});
+        record_message(shared_, process_, Op::poll,
+                       {.partition = partition,
+                        .offset = record.offset,
+                        .key = bytes_of(record.key),
+                        .value = bytes_of(record.value)});
         next = record.offset + 1;
     }
 
     /// Retention has overtaken the consumer. Only the error's text names the partition, so reset
     /// all.
-    void begin_again() {
+    void seek_to_beginning() {
         for (uint32_t i = 0; i < next_.size(); ++i) {
             if (!position(i)) continue;
             const Partition& p = shared_.partitions[i];
@@ -170,42 +171,42 @@ class NativeMember final : public Member {
             if (const int64_t offset = consumer_.position(partition).value_or(-1); offset >= 0)
                 offsets.emplace_back(partition, offset);
         if (offsets.empty()) return;
-        note(offsets, lab::Phase::invoke, 0);
+        record_event(offsets, Phase::invoke, 0);
         try {
             const bool done = consumer_.consumer().commit();
-            note(offsets, done ? lab::Phase::ok : lab::Phase::info, 0);
-        } catch (const moldau::Error& why) {
-            note(offsets, lab::Phase::info, why.code());
+            record_event(offsets, done ? Phase::ok : Phase::info, 0);
+        } catch (const moldau::Error& error) {
+            record_event(offsets, Phase::info, error.code());
         }
     }
 
     /// Whether the group has committed everything, including the partitions of members that are
     /// stuck.
     bool is_done() override {
-        constexpr std::chrono::milliseconds between_looks{500};
+        constexpr std::chrono::milliseconds poll_interval{500};
         const auto now = std::chrono::steady_clock::now();
-        if (now < next_look_) return false;
-        next_look_ = now + between_looks;
+        if (now < next_poll_) return false;
+        next_poll_ = now + poll_interval;
         try {
             // A consumer that assigns itself a topic starts at the group's committed offsets.
-            moldau::Consumer look(connect_to(*shared_.options.native), {.group = group_});
-            for (const std::string& topic : shared_.options.topics) look.assign(topic);
+            moldau::Consumer probe(connect_to(*shared_.options.native), {.group = group_});
+            for (const std::string& topic : shared_.options.topics) probe.assign(topic);
             return std::ranges::all_of(partitions_, [&](uint32_t partition) {
                 const Partition& p = shared_.partitions[partition];
-                return std::max<int64_t>(0, look.position(p.topic, p.number)) >=
+                return std::max<int64_t>(0, probe.position(p.topic, p.number)) >=
                        shared_.ends[partition].second;
             });
-        } catch (const moldau::Error& why) {
-            shared_.tell("process " + std::to_string(process_) + ": " + why.what());
+        } catch (const moldau::Error& error) {
+            shared_.log("process " + std::to_string(process_) + ": " + error.what());
             return false;
         }
     }
 
   private:
-    void note(const std::vector<std::pair<uint32_t, int64_t>>& offsets, lab::Phase phase,
-              int code) {
+    void record_event(const std::vector<std::pair<uint32_t, int64_t>>& offsets, Phase phase,
+                      int code) {
         for (const auto& [partition, offset] : offsets)
-            shared_.history.add({.op = lab::Op::commit,
+            shared_.history.add({.op = Op::commit,
                                  .phase = phase,
                                  .code = static_cast<int16_t>(code),
                                  .process = process_,
@@ -218,7 +219,7 @@ class NativeMember final : public Member {
     const std::vector<uint32_t> partitions_;
     const std::string group_;
     NativeConsumer consumer_;
-    std::chrono::steady_clock::time_point next_look_;
+    std::chrono::steady_clock::time_point next_poll_;
 };
 
 }  // namespace
@@ -236,4 +237,4 @@ std::unique_ptr<Member> native_member(Shared& shared, uint32_t process) {
     return std::make_unique<NativeMember>(shared, process);
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

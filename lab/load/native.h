@@ -6,7 +6,7 @@
 #include "lab/load/sender.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// The load with Moldau's C++ client (Options::native). Its history matches that of librdkafka's
 /// clients, except for two things that this client does not expose: whether a failed record may
@@ -17,4 +17,4 @@ std::unique_ptr<Sender> native_sender(Shared&, uint32_t process, Counts&, uint64
 std::unique_ptr<Reader> native_reader(Shared&, uint32_t process);
 std::unique_ptr<Member> native_member(Shared&, uint32_t process);
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -1,10 +1,10 @@
 #include "lab/load/sender.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 void produce(Shared& shared, uint32_t process) {
-    constexpr uint64_t most_pending = 2000;
+    constexpr uint64_t max_pending = 2000;
     constexpr int wait_ms = 2;
     const std::vector<uint32_t> partitions = shared.partitions_for(Use::plain);
     Pace pace(static_cast<double>(shared.options.rate) / shared.options.producers);
@@ -12,7 +12,7 @@ void produce(Shared& shared, uint32_t process) {
     while (!shared.no_more_sends) {
         const auto sender = make_sender(shared, process, shared.plain, counter);
         while (!shared.no_more_sends && !sender->broken()) {
-            if (sender->pending() >= most_pending || pace.is_ahead()) {
+            if (sender->pending() >= max_pending || pace.is_ahead()) {
                 sender->poll(wait_ms);
                 continue;
             }
@@ -25,4 +25,4 @@ void produce(Shared& shared, uint32_t process) {
     }
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -18,7 +18,7 @@
 #include "base/check.h"
 #include "lab/load/line_process.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -105,10 +105,10 @@ class PythonClient {
         return out;
     }
 
-    void fail(const std::string& why) {
+    void fail(const std::string& reason) {
         if (std::exchange(failed_, true) || shared_.given_up) return;
         ++shared_.stuck;
-        std::fprintf(stderr, "a Python client %s\n", why.c_str());
+        std::fprintf(stderr, "a Python client %s\n", reason.c_str());
     }
 
     Shared& shared_;
@@ -122,7 +122,7 @@ class PythonSender final : public Sender {
         : Sender(shared, process, counts, counter), client_(shared, "producer") {}
     ~PythonSender() override {
         for (const Words& words : client_.request("flush")) complete(words);
-        for (const auto& [id, ticket] : tickets_) ended(ticket, lab::Phase::info, -1, 0);
+        for (const auto& [id, ticket] : tickets_) finish_send(ticket, Phase::info, -1, 0);
     }
 
     void poll(int wait_ms) override {
@@ -142,9 +142,9 @@ class PythonSender final : public Sender {
         const auto entry = tickets_.extract(static_cast<uint64_t>(number_at(words, 1)));
         CHECK(!entry.empty()) << "a record is reported once";
         if (words.front() == "acknowledged")
-            return ended(entry.mapped(), lab::Phase::ok, number_at(words, 2), 0);
-        ended(entry.mapped(), words.front() == "refused" ? lab::Phase::fail : lab::Phase::info, -1,
-              static_cast<int>(number_at(words, 2)));
+            return finish_send(entry.mapped(), Phase::ok, number_at(words, 2), 0);
+        finish_send(entry.mapped(), words.front() == "refused" ? Phase::fail : Phase::info, -1,
+                    static_cast<int>(number_at(words, 2)));
     }
 
     PythonClient client_;
@@ -163,8 +163,8 @@ class PythonConsumer final : public Reader, public Member {
             const auto partition = static_cast<uint32_t>(number_at(words, 1));
             const int64_t offset = number_at(words, 2);
             if (words.front() == "position") positions_[partition] = offset;
-            else if (words.front() == "record") note_record(partition, offset, words);
-            else note(lab::Op::assign, lab::Phase::ok, 0, partition, offset);
+            else if (words.front() == "record") record_polled(partition, offset, words);
+            else record_event(Op::assign, Phase::ok, 0, partition, offset);
         }
     }
 
@@ -176,12 +176,11 @@ class PythonConsumer final : public Reader, public Member {
     void commit() override {
         if (positions_.empty()) return;
         for (const auto& [partition, offset] : positions_)
-            note(lab::Op::commit, lab::Phase::invoke, 0, partition, offset);
+            record_event(Op::commit, Phase::invoke, 0, partition, offset);
         const std::vector<Words> response = client_.request("commit");
         const int64_t code = response.empty() ? -1 : number_at(response.front(), 1);
         for (const auto& [partition, offset] : positions_)
-            note(lab::Op::commit, code == 0 ? lab::Phase::ok : lab::Phase::info, code, partition,
-                 offset);
+            record_event(Op::commit, code == 0 ? Phase::ok : Phase::info, code, partition, offset);
     }
 
     /// The group has committed everything, including the partitions of other members.
@@ -193,7 +192,7 @@ class PythonConsumer final : public Reader, public Member {
     }
 
   private:
-    void note(lab::Op op, lab::Phase phase, int64_t code, uint32_t partition, int64_t offset) {
+    void record_event(Op op, Phase phase, int64_t code, uint32_t partition, int64_t offset) {
         shared_.history.add({.op = op,
                              .phase = phase,
                              .code = static_cast<int16_t>(code),
@@ -202,12 +201,12 @@ class PythonConsumer final : public Reader, public Member {
                              .offset = offset});
     }
 
-    void note_record(uint32_t partition, int64_t offset, const Words& words) {
-        note_message(shared_, process_, lab::Op::poll,
-                     {.partition = partition,
-                      .offset = offset,
-                      .key = from_hex_word(words.at(3)),
-                      .value = from_hex_word(words.at(4))});
+    void record_polled(uint32_t partition, int64_t offset, const Words& words) {
+        record_message(shared_, process_, Op::poll,
+                       {.partition = partition,
+                        .offset = offset,
+                        .key = from_hex_word(words.at(3)),
+                        .value = from_hex_word(words.at(4))});
     }
 
     Shared& shared_;
@@ -241,4 +240,4 @@ std::unique_ptr<Member> python_member(Shared& shared, uint32_t process) {
     return std::make_unique<PythonConsumer>(shared, process, "member");
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -7,7 +7,7 @@
 #include "lab/load/sender.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// The load of native.h with Moldau's Python client. Each producer and consumer is a process of
 /// `python3 -m moldau.lab`; python/moldau/lab.py describes the lines that they exchange with the
@@ -21,4 +21,4 @@ std::unique_ptr<Sender> python_sender(Shared&, uint32_t process, Counts&, uint64
 std::unique_ptr<Reader> python_reader(Shared&, uint32_t process);
 std::unique_ptr<Member> python_member(Shared&, uint32_t process);
 
-}  // namespace cli::load
+}  // namespace lab::load

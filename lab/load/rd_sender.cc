@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "lab/checker/outcome.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 /// Short, so that a transaction that a client left open does not block readers for long.
@@ -21,7 +21,7 @@ RdSender::RdSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& c
     config.set("enable.idempotence", shared_.idempotent() ? "true" : "false");
     // After a rejection librdkafka bumps its epoch and resends with new sequence numbers, including
     // batches that may have been appended. The client itself would then duplicate values.
-    config.set("batch.size", std::to_string(most_batch_bytes));
+    config.set("batch.size", std::to_string(max_batch_bytes));
     if (transactional_) {
         config.set("transactional.id", transactional_id);
         config.set("transaction.timeout.ms", transaction_timeout_ms);
@@ -30,10 +30,10 @@ RdSender::RdSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& c
     rd_kafka_conf_set_opaque(config.raw(), this);
     rd_kafka_conf_set_dr_msg_cb(config.raw(),
                                 [](rd_kafka_t*, const rd_kafka_message_t* message, void* self) {
-                                    static_cast<RdSender*>(self)->answered(*message);
+                                    static_cast<RdSender*>(self)->on_delivery(*message);
                                 });
     auto made = std::move(config).make(RD_KAFKA_PRODUCER);
-    if (!made.ok()) shared_.tell(base::message(made.status()));
+    if (!made.ok()) shared_.log(base::message(made.status()));
     CHECK(made.ok());
     client_ = *std::move(made);
 }
@@ -49,10 +49,10 @@ RdSender::~RdSender() {
 }
 
 bool RdSender::broken() const {
-    std::array<char, 256> why{};
-    const auto error = rd_kafka_fatal_error(client_.get(), why.data(), why.size());
+    std::array<char, 256> reason{};
+    const auto error = rd_kafka_fatal_error(client_.get(), reason.data(), reason.size());
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return false;
-    shared_.tell("process " + std::to_string(process_) + " begins again: " + why.data());
+    shared_.log("process " + std::to_string(process_) + " begins again: " + reason.data());
     ++shared_.fatal;
     return true;
 }
@@ -66,17 +66,17 @@ void RdSender::produce(Ticket* ticket, const Partition& to, base::Bytes key, bas
         RD_KAFKA_V_KEY(key_at, key.size()), RD_KAFKA_V_VALUE(value_at, value.size()),
         RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_OPAQUE(ticket), RD_KAFKA_V_END);
     // NOLINTEND
-    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) ended(ticket, lab::Phase::fail, -1, error);
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) finish_send(ticket, Phase::fail, -1, error);
 }
 
-void RdSender::answered(const rd_kafka_message_t& message) {
+void RdSender::on_delivery(const rd_kafka_message_t& message) {
     auto* const ticket = static_cast<Ticket*>(message._private);
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
-        ended(ticket, lab::Phase::ok, message.offset, 0);
+        finish_send(ticket, Phase::ok, message.offset, 0);
         return;
     }
     const bool never = rd_kafka_message_status(&message) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
-    ended(ticket, lab::failed_send(message.err, never), -1, message.err);
+    finish_send(ticket, failed_send(message.err, never), -1, message.err);
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -5,7 +5,7 @@
 #include "cli/client/rdkafka.h"
 #include "lab/load/sender.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// One librdkafka producer.
 class RdSender final : public Sender {
@@ -24,10 +24,10 @@ class RdSender final : public Sender {
 
   private:
     void produce(Ticket*, const Partition&, base::Bytes key, base::Bytes value) override;
-    void answered(const rd_kafka_message_t&);
+    void on_delivery(const rd_kafka_message_t&);
 
     const bool transactional_;
-    RdKafka client_;
+    cli::RdKafka client_;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

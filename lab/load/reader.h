@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
 
-namespace cli::load {
+namespace lab::load {
 
 /// Reads every partition with any client, and records the messages.
 class Reader {
@@ -24,4 +24,4 @@ class Member {
     virtual bool is_done() { return true; }
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

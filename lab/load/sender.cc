@@ -7,7 +7,7 @@
 #include "lab/load/python.h"
 #include "lab/load/rd_sender.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 /// Occasionally an imitation spans journal blocks, at whose boundaries frames begin.
@@ -27,20 +27,20 @@ std::unique_ptr<Sender> make_sender(Shared& shared, uint32_t process, Counts& co
 }
 
 void Sender::send(uint32_t partition, std::optional<KeyChange> change) {
-    auto* const ticket = new Ticket{counter_++, partition, change, lab::monotonic_ns()};
-    note(lab::Phase::invoke, *ticket, -1, 0);
+    auto* const ticket = new Ticket{counter_++, partition, change, monotonic_ns()};
+    record_event(Phase::invoke, *ticket, -1, 0);
     shared_.tallies[partition].count_sent(ticket->sent_ns);
     ++counts_.sent;
     ++pending_;
     const Partition& to = shared_.partitions[partition];
     base::Bytes value;  // an empty value deletes the key
     if (!change || !change->deletes)
-        value = lab::encode_payload({.run = shared_.options.run,
-                                     .value = {process_, ticket->counter},
-                                     .partition = to.number,
-                                     .topic = to.topic,
-                                     .imitates = shared_.options.imitations},
-                                    value_bytes(shared_.options, ticket->counter));
+        value = encode_payload({.run = shared_.options.run,
+                                .value = {process_, ticket->counter},
+                                .partition = to.number,
+                                .topic = to.topic,
+                                .imitates = shared_.options.imitations},
+                               value_bytes(shared_.options, ticket->counter));
     base::Bytes key;
     if (change) {
         key.resize(sizeof(uint32_t));
@@ -49,23 +49,23 @@ void Sender::send(uint32_t partition, std::optional<KeyChange> change) {
     produce(ticket, to, std::move(key), std::move(value));
 }
 
-void Sender::ended(Ticket* ticket, lab::Phase phase, int64_t offset, int code) {
-    note(phase, *ticket, offset, code);
-    const int64_t now_ns = lab::monotonic_ns();
-    const int64_t waited_ns = shared_.tallies[ticket->partition].count_answer(phase, now_ns);
-    if (waited_ns >= lab::least_gap_ns) shared_.pauses.add(waited_ns);
-    if (phase == lab::Phase::ok) shared_.latencies.add(now_ns - ticket->sent_ns);
+void Sender::finish_send(Ticket* ticket, Phase phase, int64_t offset, int code) {
+    record_event(phase, *ticket, offset, code);
+    const int64_t now_ns = monotonic_ns();
+    const int64_t waited_ns = shared_.tallies[ticket->partition].count_response(phase, now_ns);
+    if (waited_ns >= least_gap_ns) shared_.pauses.add(waited_ns);
+    if (phase == Phase::ok) shared_.latencies.add(now_ns - ticket->sent_ns);
     delete ticket;
     --pending_;
-    if (phase == lab::Phase::ok) ++counts_.acknowledged;
-    else ++(phase == lab::Phase::fail ? counts_.refused : counts_.in_doubt);
+    if (phase == Phase::ok) ++counts_.acknowledged;
+    else ++(phase == Phase::fail ? counts_.refused : counts_.in_doubt);
 }
 
-void Sender::note(lab::Phase phase, const Ticket& ticket, int64_t offset, int code) {
+void Sender::record_event(Phase phase, const Ticket& ticket, int64_t offset, int code) {
     const KeyChange change = ticket.change.value_or(KeyChange{});
-    shared_.history.add({.op = lab::Op::send,
+    shared_.history.add({.op = Op::send,
                          .phase = phase,
-                         .flags = change.deletes ? lab::flag::deletes : uint8_t{0},
+                         .flags = change.deletes ? flag::deletes : uint8_t{0},
                          .code = static_cast<int16_t>(code),
                          .process = process_,
                          .partition = ticket.partition,
@@ -75,11 +75,11 @@ void Sender::note(lab::Phase phase, const Ticket& ticket, int64_t offset, int co
 }
 
 bool Pace::is_ahead() {
-    constexpr double most_behind = 100;
+    constexpr double max_lag = 100;
     const std::chrono::duration<double> since = std::chrono::steady_clock::now() - began_;
-    const double due = since.count() * a_second_;
-    if (due - sent_ > most_behind) sent_ = due - most_behind;
+    const double due = since.count() * per_second_;
+    if (due - sent_ > max_lag) sent_ = due - max_lag;
     return sent_ > due;
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -9,7 +9,7 @@
 #include "lab/checker/history.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// The effect of a value on a compacted topic.
 struct KeyChange {
@@ -46,13 +46,13 @@ class Sender {
     /// Passes the value to the client. An empty key or value means null.
     virtual void produce(Ticket*, const Partition&, base::Bytes key, base::Bytes value) = 0;
     /// Called once for each ticket, from any thread.
-    void ended(Ticket*, lab::Phase, int64_t offset, int code);
+    void finish_send(Ticket*, Phase, int64_t offset, int code);
 
     Shared& shared_;
     const uint32_t process_;
 
   private:
-    void note(lab::Phase, const Ticket&, int64_t offset, int code);
+    void record_event(Phase, const Ticket&, int64_t offset, int code);
 
     Counts& counts_;
     uint64_t& counter_;
@@ -63,20 +63,20 @@ class Sender {
 std::unique_ptr<Sender> make_sender(Shared&, uint32_t process, Counts&, uint64_t& counter);
 
 /// A broker rejects a batch that is larger than a segment, and segments are small in these runs.
-inline constexpr size_t most_batch_bytes = 16384;
+inline constexpr size_t max_batch_bytes = 16384;
 
 /// Limits one sender's rate. It does not catch up on sends that were missed during an outage.
 class Pace {
   public:
-    explicit Pace(double a_second)
-        : a_second_(a_second), began_(std::chrono::steady_clock::now()) {}
+    explicit Pace(double per_second)
+        : per_second_(per_second), began_(std::chrono::steady_clock::now()) {}
     bool is_ahead();
     void count_one() { ++sent_; }
 
   private:
-    double a_second_;
+    double per_second_;
     std::chrono::steady_clock::time_point began_;
     double sent_ = 0;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -6,7 +6,7 @@
 #include "lab/checker/payload.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
 const std::vector<std::string>& Options::topics_for(Use use) const {
     switch (use) {
@@ -41,9 +41,9 @@ std::vector<uint32_t> Shared::partitions_for(Use use) const {
 namespace {
 
 /// Uses a single call, so that lines from several threads don't interleave.
-void print_log(const rd_kafka_t* client, int /*level*/, const char* what, const char* message) {
+void print_log(const rd_kafka_t* client, int /*level*/, const char* facility, const char* message) {
     const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
-    std::fprintf(stderr, "%.3f %s %s: %s\n", now.count(), rd_kafka_name(client), what, message);
+    std::fprintf(stderr, "%.3f %s %s: %s\n", now.count(), rd_kafka_name(client), facility, message);
 }
 
 std::optional<base::View> view_of(const void* data, size_t size) {
@@ -62,21 +62,21 @@ uint32_t key_of(const ReadMessage& message) {
 std::chrono::steady_clock::time_point Shared::deadline() const {
     using Clock = std::chrono::steady_clock;
     return Clock::now() + std::chrono::duration_cast<Clock::duration>(
-                              std::chrono::duration<double>(options.patience_seconds));
+                              std::chrono::duration<double>(options.timeout_seconds));
 }
 
 bool Shared::is_over(std::chrono::steady_clock::time_point deadline) const {
     return given_up || std::chrono::steady_clock::now() > deadline;
 }
 
-void Shared::tell(const std::string& line) const {
-    if (options.talks) std::fprintf(stderr, "%s\n", line.c_str());
+void Shared::log(const std::string& line) const {
+    if (options.verbose) std::fprintf(stderr, "%s\n", line.c_str());
 }
 
-RdConfig Shared::config() const {
-    RdConfig out(options.common);
+cli::RdConfig Shared::config() const {
+    cli::RdConfig out(options.common);
     out.set("client.id", "moldau-lab");
-    if (options.talks) rd_kafka_conf_set_log_cb(out.raw(), print_log);
+    if (options.verbose) rd_kafka_conf_set_log_cb(out.raw(), print_log);
     for (const std::string& one : options.set) {
         const size_t equals = one.find('=');
         out.set(one.substr(0, equals), equals == std::string::npos ? "" : one.substr(equals + 1));
@@ -91,13 +91,13 @@ ReadMessage read_message(uint32_t partition, const rd_kafka_message_t& message) 
             .value = view_of(message.payload, message.len)};
 }
 
-void note_message(Shared& shared, uint32_t process, lab::Op op, const ReadMessage& message) {
+void record_message(Shared& shared, uint32_t process, Op op, const ReadMessage& message) {
     const Partition& partition = shared.partitions[message.partition];
     const bool compacted = partition.use == Use::compacted;
-    lab::Received content{.flags = lab::flag::deletes};
+    Received content{.flags = flag::deletes};
     if (!compacted || message.value)
-        content = lab::receive_payload(message.value.value_or(base::View()), shared.options.run,
-                                       partition.topic, partition.number);
+        content = receive_payload(message.value.value_or(base::View()), shared.options.run,
+                                  partition.topic, partition.number);
     shared.history.add({.op = op,
                         .flags = content.flags,
                         .process = process,
@@ -108,4 +108,4 @@ void note_message(Shared& shared, uint32_t process, lab::Op op, const ReadMessag
     ++shared.polled;
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

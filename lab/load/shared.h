@@ -15,7 +15,7 @@
 #include "lab/checker/history_files.h"
 #include "lab/load/tally.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// The kind of client that produces to a topic.
 enum class Use : uint8_t {
@@ -33,7 +33,7 @@ struct GrpcAccess {
 };
 
 struct Options {
-    Common common;
+    cli::Common common;
     /// If set, all non-transactional clients are Moldau's own instead of librdkafka.
     std::optional<GrpcAccess> native;
     bool python = false;  // with `native`: the Python client instead of the C++ one
@@ -53,13 +53,13 @@ struct Options {
     std::string acks = "all";
     uint32_t rate = 500;  // values per second, over all producers
     uint32_t payload_bytes = 200;
-    double patience_seconds = 120;  // for the last responses, and again for the final read
-    bool watch_ends = true;         // a client polls the partitions' end offsets
-    bool churn = false;             // topics are created, expanded and deleted meanwhile
-    bool imitations = false;        // values imitate the brokers' storage formats
-    bool removal = false;           // retention or DeleteRecords may remove old records
-    std::vector<std::string> set;   // key=value for every client
-    bool talks = true;              // logs the clients' errors to standard error
+    double timeout_seconds = 120;  // for the last responses, and again for the final read
+    bool watch_ends = true;        // a client polls the partitions' end offsets
+    bool churn = false;            // topics are created, expanded and deleted meanwhile
+    bool imitations = false;       // values imitate the brokers' storage formats
+    bool removal = false;          // retention or DeleteRecords may remove old records
+    std::vector<std::string> set;  // key=value for every client
+    bool verbose = true;           // logs the clients' errors to standard error
 
     const std::vector<std::string>& topics_for(Use) const;
     /// The name of the group whose members are of that kind.
@@ -80,7 +80,7 @@ struct Counts {
 /// The state that all clients of a load share.
 struct Shared {
     Options options;
-    lab::HistoryFile& history;
+    HistoryFile& history;
     std::vector<Partition> partitions;
     std::vector<Tally> tallies;              // by partition
     LatencyCounter latencies;                // of acknowledgements
@@ -104,13 +104,13 @@ struct Shared {
     uint32_t number_of(std::string_view topic, int32_t partition) const;
     std::vector<uint32_t> partitions_for(Use) const;
     /// A client configuration with the settings from the command line.
-    RdConfig config() const;
+    cli::RdConfig config() const;
     bool idempotent() const { return options.acks == "all"; }
     /// The deadline of a wait that starts now, and whether such a wait should end.
     std::chrono::steady_clock::time_point deadline() const;
     bool is_over(std::chrono::steady_clock::time_point deadline) const;
     /// Prints a line to standard error if the load is verbose.
-    void tell(const std::string& line) const;
+    void log(const std::string& line) const;
 };
 
 /// Sends values until `no_more_sends`, then waits for the last responses.
@@ -124,7 +124,7 @@ void transform(Shared&, uint32_t process);
 /// Reads every partition from its start, and stops at `ends` after `read_all`.
 void consume(Shared&, uint32_t process);
 /// Consumes as a member of the group, and commits its offsets.
-void take_part(Shared&, uint32_t process);
+void consume_in_group(Shared&, uint32_t process);
 /// Polls the end offsets of partitions.
 void watch_ends(Shared&, uint32_t process);
 /// Creates topics, adds partitions to them, and deletes them.
@@ -143,6 +143,6 @@ struct ReadMessage {
     std::optional<base::View> key, value;
 };
 ReadMessage read_message(uint32_t partition, const rd_kafka_message_t& message);
-void note_message(Shared&, uint32_t process, lab::Op op, const ReadMessage& message);
+void record_message(Shared&, uint32_t process, Op op, const ReadMessage& message);
 
-}  // namespace cli::load
+}  // namespace lab::load

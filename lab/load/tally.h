@@ -6,7 +6,7 @@
 #include "base/histogram.h"
 #include "lab/checker/history.h"
 
-namespace cli::load {
+namespace lab::load {
 
 /// Durations in microseconds, with a precision of one sixteenth.
 class Histogram : public base::Histogram {
@@ -25,7 +25,7 @@ class LatencyCounter {
 
   private:
     std::mutex mutex_;
-    Histogram lately_;
+    Histogram recent_;
 };
 
 /// The producers' live counters for a partition. Other threads read them concurrently.
@@ -33,20 +33,20 @@ class Tally {
   public:
     void count_sent(int64_t now_ns);
     /// Returns the length of the stall that this acknowledgement ends, or 0 for another outcome.
-    int64_t count_answer(lab::Phase, int64_t now_ns);
+    int64_t count_response(Phase, int64_t now_ns);
 
     uint64_t sent() const { return sent_; }
     uint64_t acknowledged() const { return acknowledged_; }
     uint64_t refused() const { return refused_; }
     uint64_t in_doubt() const { return in_doubt_; }
     /// How long values have been pending without any acknowledgement; 0 if none is pending.
-    int64_t still_ns(int64_t now_ns) const;
+    int64_t stall_ns(int64_t now_ns) const;
 
   private:
     std::atomic<uint64_t> sent_{0}, acknowledged_{0}, refused_{0}, in_doubt_{0};
-    std::atomic<int64_t> unanswered_{0};
+    std::atomic<int64_t> pending_{0};
     /// The time of the last acknowledgement, or of a later send while nothing was pending.
-    std::atomic<int64_t> moved_ns_{0};
+    std::atomic<int64_t> progress_ns_{0};
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

@@ -2,12 +2,12 @@
 
 #include <gtest/gtest.h>
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 constexpr int64_t ms = 1'000'000;
 
-TEST(LatencyCounterTest, TellsQuantilesToASixteenth) {
+TEST(LatencyCounterTest, QuantilesAreExactToASixteenth) {
     LatencyCounter counter;
     for (int64_t i = 1; i <= 1000; ++i) counter.add(i * ms);
     const Histogram all = counter.take();
@@ -17,7 +17,7 @@ TEST(LatencyCounterTest, TellsQuantilesToASixteenth) {
     EXPECT_NEAR(all.quantile_ms(1), 1000, 1000.0 / 16);
 }
 
-TEST(LatencyCounterTest, GivesEachAnswerOnce) {
+TEST(LatencyCounterTest, ReturnsEachSampleOnce) {
     LatencyCounter counter;
     counter.add(3 * ms);
     Histogram all = counter.take();
@@ -29,20 +29,20 @@ TEST(LatencyCounterTest, GivesEachAnswerOnce) {
     EXPECT_NEAR(all.quantile_ms(0.5), 3, 0.2);
 }
 
-TEST(TallyTest, StandsStillWhileNothingIsAcknowledged) {
+TEST(TallyTest, StallsWhileNothingIsAcknowledged) {
     Tally tally;
-    EXPECT_EQ(tally.still_ns(5 * ms), 0);
+    EXPECT_EQ(tally.stall_ns(5 * ms), 0);
     tally.count_sent(10 * ms);
     tally.count_sent(20 * ms);
-    EXPECT_EQ(tally.still_ns(30 * ms), 20 * ms);
-    EXPECT_EQ(tally.count_answer(lab::Phase::ok, 30 * ms), 20 * ms);
-    EXPECT_EQ(tally.still_ns(35 * ms), 5 * ms);
+    EXPECT_EQ(tally.stall_ns(30 * ms), 20 * ms);
+    EXPECT_EQ(tally.count_response(Phase::ok, 30 * ms), 20 * ms);
+    EXPECT_EQ(tally.stall_ns(35 * ms), 5 * ms);
     // A rejection is not progress.
     tally.count_sent(40 * ms);
-    EXPECT_EQ(tally.count_answer(lab::Phase::fail, 50 * ms), 0);
-    EXPECT_EQ(tally.still_ns(60 * ms), 30 * ms);
-    tally.count_answer(lab::Phase::info, 70 * ms);
-    EXPECT_EQ(tally.still_ns(80 * ms), 0);
+    EXPECT_EQ(tally.count_response(Phase::fail, 50 * ms), 0);
+    EXPECT_EQ(tally.stall_ns(60 * ms), 30 * ms);
+    tally.count_response(Phase::info, 70 * ms);
+    EXPECT_EQ(tally.stall_ns(80 * ms), 0);
     EXPECT_EQ(tally.sent(), 3);
     EXPECT_EQ(tally.acknowledged(), 1);
     EXPECT_EQ(tally.refused(), 1);
@@ -50,4 +50,4 @@ TEST(TallyTest, StandsStillWhileNothingIsAcknowledged) {
 }
 
 }  // namespace
-}  // namespace cli::load
+}  // namespace lab::load

@@ -7,7 +7,7 @@
 #include "lab/load/shared.h"
 #include "lab/load/transactor.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 /// Usually a few values, and occasionally more than fit in one batch.
@@ -20,7 +20,7 @@ uint32_t draw_size(std::mt19937_64& random) {
 void finish(Transactor& transactor, std::mt19937_64& random) {
     constexpr uint32_t fates = 24;
     const uint64_t fate = random() % fates;
-    if (fate == 0) transactor.commit_though_succeeded();
+    if (fate == 0) transactor.commit_as_zombie();
     else if (fate < 5) transactor.abort();
     else transactor.commit();
 }
@@ -43,11 +43,11 @@ void transact(Shared& shared, uint32_t process) {
 }
 
 void write_keys(Shared& shared, uint32_t process) {
-    constexpr double changes_a_second = 60;
+    constexpr double changes_per_second = 60;
     constexpr int wait_ms = 5;
     std::mt19937_64 random(shared.options.run + process);
     Keys keys(shared, process);
-    Pace pace(changes_a_second);
+    Pace pace(changes_per_second);
     uint64_t counter = 0;
     while (!shared.no_more_sends) {
         const auto sender = make_sender(shared, process, shared.keys, counter);
@@ -61,4 +61,4 @@ void write_keys(Shared& shared, uint32_t process) {
     }
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

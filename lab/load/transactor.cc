@@ -4,18 +4,18 @@
 #include <thread>
 #include <utility>
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int a_call_ms = 5000;
-constexpr std::chrono::seconds all_calls{40};
+constexpr int call_timeout_ms = 5000;
+constexpr std::chrono::seconds retry_timeout{40};
 
 /// Retries the call until it succeeds, fails permanently or times out. Returns null on success.
 template <class Call>
 RdError repeat(const Shared& shared, Call call) {
-    const auto until = Clock::now() + all_calls;
+    const auto until = Clock::now() + retry_timeout;
     while (true) {
         RdError error(call());
         if (!error || rd_kafka_error_is_retriable(error.get()) == 0 || shared.is_over(until))
@@ -30,11 +30,11 @@ bool Transactor::replace_client() {
     sender_.reset();
     auto next = std::make_unique<RdSender>(shared_, process_, counts_, counter_,
                                            "transactional-" + std::to_string(process_));
-    const RdError error =
-        repeat(shared_, [&] { return rd_kafka_init_transactions(next->client(), a_call_ms); });
+    const RdError error = repeat(
+        shared_, [&] { return rd_kafka_init_transactions(next->client(), call_timeout_ms); });
     if (error) {
-        shared_.tell("process " + std::to_string(process_) +
-                     " can't begin: " + rd_kafka_error_string(error.get()));
+        shared_.log("process " + std::to_string(process_) +
+                    " can't begin: " + rd_kafka_error_string(error.get()));
         return false;
     }
     sender_ = std::move(next);
@@ -50,33 +50,33 @@ bool Transactor::begin() {
     return !error;
 }
 
-void Transactor::give_up(const rd_kafka_error_t& why) {
-    shared_.tell("process " + std::to_string(process_) +
-                 " gives up a transaction: " + rd_kafka_error_string(&why));
-    if (rd_kafka_error_txn_requires_abort(&why) != 0) abort();
+void Transactor::give_up(const rd_kafka_error_t& reason) {
+    shared_.log("process " + std::to_string(process_) +
+                " gives up a transaction: " + rd_kafka_error_string(&reason));
+    if (rd_kafka_error_txn_requires_abort(&reason) != 0) abort();
     else sender_.reset();
 }
 
 bool Transactor::send_offsets(const rd_kafka_topic_partition_list_t* offsets,
                               rd_kafka_t* consumer) {
     const std::unique_ptr<rd_kafka_consumer_group_metadata_t,
-                          Destroy<rd_kafka_consumer_group_metadata_destroy>>
+                          cli::Destroy<rd_kafka_consumer_group_metadata_destroy>>
         group(rd_kafka_consumer_group_metadata(consumer));
     const RdError error = repeat(shared_, [&] {
         return rd_kafka_send_offsets_to_transaction(sender_->client(), offsets, group.get(),
-                                                    a_call_ms);
+                                                    call_timeout_ms);
     });
     if (error) give_up(*error);
     return !error;
 }
 
 bool Transactor::commit() {
-    note_commit(lab::Phase::invoke, counter_);
+    record_commit(Phase::invoke, counter_);
     constexpr int until_it_times_out = -1;
     const RdError error = repeat(shared_, [&] {
         return rd_kafka_commit_transaction(sender_->client(), until_it_times_out);
     });
-    note_commit(error ? lab::Phase::info : lab::Phase::ok, counter_);
+    record_commit(error ? Phase::info : Phase::ok, counter_);
     ++(error ? shared_.commits_in_doubt : shared_.committed);
     if (error) give_up(*error);
     return !error;
@@ -90,20 +90,20 @@ void Transactor::abort() {
     ++shared_.aborted;
 }
 
-void Transactor::commit_though_succeeded() {
+void Transactor::commit_as_zombie() {
     const std::unique_ptr<RdSender> old = std::move(sender_);
     const uint64_t end = counter_;
     if (!replace_client()) return;
-    const RdError error(rd_kafka_commit_transaction(old->client(), a_call_ms));
+    const RdError error(rd_kafka_commit_transaction(old->client(), call_timeout_ms));
     ++shared_.aborted;
     if (error) return;
-    note_commit(lab::Phase::invoke, end);
-    note_commit(lab::Phase::ok, end, lab::flag::fenced);
+    record_commit(Phase::invoke, end);
+    record_commit(Phase::ok, end, flag::fenced);
 }
 
-void Transactor::note_commit(lab::Phase phase, uint64_t end, uint8_t flags) {
+void Transactor::record_commit(Phase phase, uint64_t end, uint8_t flags) {
     if (end == first_) return;  // only offsets
-    shared_.history.add({.op = lab::Op::commit_values,
+    shared_.history.add({.op = Op::commit_values,
                          .phase = phase,
                          .flags = flags,
                          .process = process_,
@@ -111,4 +111,4 @@ void Transactor::note_commit(lab::Phase phase, uint64_t end, uint8_t flags) {
                          .value = {process_, first_}});
 }
 
-}  // namespace cli::load
+}  // namespace lab::load

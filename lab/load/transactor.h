@@ -6,9 +6,9 @@
 #include "lab/load/rd_sender.h"
 #include "lab/load/shared.h"
 
-namespace cli::load {
+namespace lab::load {
 
-using RdError = std::unique_ptr<rd_kafka_error_t, Destroy<rd_kafka_error_destroy>>;
+using RdError = std::unique_ptr<rd_kafka_error_t, cli::Destroy<rd_kafka_error_destroy>>;
 
 /// A process with a transactional id. It records each attempt to commit, and the outcome. Values
 /// that it does not commit must never be read.
@@ -21,7 +21,7 @@ class Transactor {
     bool begin();
     /// Valid only within a transaction.
     RdSender& sender() { return *sender_; }
-    lab::Value next_value() const { return {process_, counter_}; }
+    Value next_value() const { return {process_, counter_}; }
 
     /// Each of these ends the transaction if the cluster responds in time (send_offsets() only on
     /// failure). Otherwise the next begin() creates a new client, which ends it.
@@ -29,13 +29,13 @@ class Transactor {
     bool commit();
     void abort();
     /// Lets another client take over the transactional id, and then tries to commit as a zombie.
-    void commit_though_succeeded();
+    void commit_as_zombie();
 
   private:
     bool replace_client();
     /// Handles a call that has failed permanently.
     void give_up(const rd_kafka_error_t&);
-    void note_commit(lab::Phase, uint64_t end, uint8_t flags = 0);
+    void record_commit(Phase, uint64_t end, uint8_t flags = 0);
 
     Shared& shared_;
     uint32_t process_;
@@ -45,4 +45,4 @@ class Transactor {
     std::unique_ptr<RdSender> sender_;
 };
 
-}  // namespace cli::load
+}  // namespace lab::load

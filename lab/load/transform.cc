@@ -6,7 +6,7 @@
 #include "lab/load/shared.h"
 #include "lab/load/transactor.h"
 
-namespace cli::load {
+namespace lab::load {
 namespace {
 
 /// A consume-transform-produce loop, as in Kafka Streams. It produces one value for each message,
@@ -38,12 +38,12 @@ class Transformer {
     using Clock = std::chrono::steady_clock;
 
     void gather() {
-        constexpr size_t most = 50;
-        constexpr std::chrono::milliseconds longest{50};
+        constexpr size_t max_inputs = 50;
+        constexpr std::chrono::milliseconds max_wait{50};
         constexpr int wait_ms = 10;
-        const auto until = Clock::now() + longest;
-        while (inputs_.size() < most && Clock::now() < until) {
-            const RdMessage message = member_.poll(wait_ms);
+        const auto until = Clock::now() + max_wait;
+        while (inputs_.size() < max_inputs && Clock::now() < until) {
+            const cli::RdMessage message = member_.poll(wait_ms);
             if (message)
                 inputs_.emplace_back(
                     shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition),
@@ -55,7 +55,7 @@ class Transformer {
     bool transact() {
         if (!transactor_.begin()) return false;
         for (const auto& [partition, offset] : inputs_) {
-            shared_.history.add({.op = lab::Op::made_of,
+            shared_.history.add({.op = Op::made_of,
                                  .process = process_,
                                  .partition = partition,
                                  .offset = offset,
@@ -65,7 +65,7 @@ class Transformer {
         constexpr uint32_t fates = 40;
         const uint64_t fate = shared_.no_more_input ? fates : random_() % fates;
         if (fate == 0) {
-            transactor_.commit_though_succeeded();
+            transactor_.commit_as_zombie();
             return false;
         }
         if (fate < 3) {
@@ -84,17 +84,17 @@ class Transformer {
         if (!shared_.no_more_input) return false;
         if (shared_.given_up) return true;  // `ends` may not be set
         const auto now = Clock::now();
-        constexpr std::chrono::milliseconds between_looks{500};
-        if (now < next_look_) return false;
+        constexpr std::chrono::milliseconds poll_interval{500};
+        if (now < next_poll_) return false;
         if (until_ == Clock::time_point{}) until_ = shared_.deadline();
-        next_look_ = now + between_looks;
+        next_poll_ = now + poll_interval;
         std::map<uint32_t, int64_t> ends;
         for (const uint32_t input : shared_.partitions_for(Use::transactional))
             ends[input] = shared_.ends[input].second;
         if (member_.has_committed(ends)) return true;
         if (!shared_.is_over(until_)) return false;
-        shared_.tell("process " + std::to_string(process_) +
-                     " has not transformed everything in time");
+        shared_.log("process " + std::to_string(process_) +
+                    " has not transformed everything in time");
         return true;
     }
 
@@ -105,11 +105,11 @@ class Transformer {
     Transactor transactor_;
     std::vector<std::pair<uint32_t, int64_t>> inputs_;  // partition and offset
     Membership member_;
-    Clock::time_point next_look_, until_;
+    Clock::time_point next_poll_, until_;
 };
 
 }  // namespace
 
 void transform(Shared& shared, uint32_t process) { Transformer(shared, process).run(); }
 
-}  // namespace cli::load
+}  // namespace lab::load

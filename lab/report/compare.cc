@@ -12,27 +12,28 @@ namespace {
 
 double in_seconds(double ms) { return ms < 0 ? -1 : ms / 1000; }
 
-Compared compared_time(std::string what, double a, double b) {
-    return {.what = std::move(what), .is_time = true, .a = a, .b = b};
+Comparison compared_time(std::string label, double a, double b) {
+    return {.label = std::move(label), .is_time = true, .a = a, .b = b};
 }
 
-void compare_faults(const Around& a, const Around& b, std::vector<Compared>& out) {
-    const std::string what = a.fault == b.fault ? a.fault : a.fault + " / " + b.fault;
-    out.push_back(compared_time(what + ": longest outage", a.longest_outage_seconds,
+void compare_faults(const FaultImpact& a, const FaultImpact& b, std::vector<Comparison>& out) {
+    const std::string label = a.fault == b.fault ? a.fault : a.fault + " / " + b.fault;
+    out.push_back(compared_time(label + ": longest outage", a.longest_outage_seconds,
                                 b.longest_outage_seconds));
-    out.push_back(compared_time(what + ": latency p99 during it", in_seconds(a.during.p99_ms),
+    out.push_back(compared_time(label + ": latency p99 during it", in_seconds(a.during.p99_ms),
                                 in_seconds(b.during.p99_ms)));
     out.push_back(
-        compared_time(what + ": in sync again after", a.recovered_seconds, b.recovered_seconds));
+        compared_time(label + ": in sync again after", a.recovered_seconds, b.recovered_seconds));
 }
 
-Html row(const Compared& one) {
-    const auto look = [&](double value, double other) {
+Html row(const Comparison& one) {
+    const auto css_class = [&](double value, double other) {
         return one.better(value, other) ? "number better" : "number";
     };
     return html(
         "<tr><th scope=\"row\">{}</th><td class=\"{}\">{}</td><td class=\"{}\">{}</td></tr>\n",
-        one.what, look(one.a, one.b), one.text(one.a), look(one.b, one.a), one.text(one.b));
+        one.label, css_class(one.a, one.b), one.text(one.a), css_class(one.b, one.a),
+        one.text(one.b));
 }
 
 Html run_head(std::string_view letter, const Run& run) {
@@ -48,25 +49,25 @@ Html verdict_row(const Run& a, const Run& b) {
 
 }  // namespace
 
-std::string Compared::text(double value) const {
+std::string Comparison::text(double value) const {
     if (value < 0) return "–";
     return is_time ? time_text(value) : count_text(static_cast<uint64_t>(value));
 }
 
-bool Compared::better(double value, double other) const {
-    constexpr double clearly = 1.1;  // a smaller difference may be noise
+bool Comparison::better(double value, double other) const {
+    constexpr double min_ratio = 1.1;  // a smaller difference may be noise
     if (value < 0 || other < 0) return false;
-    return more_is_better ? value > other * clearly : value * clearly < other;
+    return more_is_better ? value > other * min_ratio : value * min_ratio < other;
 }
 
-std::vector<Compared> compare(const Run& a, const Run& b) {
-    const auto count = [](std::string what, auto one, auto other, bool more_is_better) {
-        return Compared{.what = std::move(what),
-                        .a = static_cast<double>(one),
-                        .b = static_cast<double>(other),
-                        .more_is_better = more_is_better};
+std::vector<Comparison> compare(const Run& a, const Run& b) {
+    const auto count = [](std::string label, auto one, auto other, bool more_is_better) {
+        return Comparison{.label = std::move(label),
+                          .a = static_cast<double>(one),
+                          .b = static_cast<double>(other),
+                          .more_is_better = more_is_better};
     };
-    std::vector<Compared> out{
+    std::vector<Comparison> out{
         count("lost", a.lost, b.lost, false),
         count("acknowledged", acknowledged(a), acknowledged(b), true),
         compared_time("longest outage", longest_outage(a).outage.seconds,
@@ -82,7 +83,7 @@ std::vector<Compared> compare(const Run& a, const Run& b) {
 
 std::string compare_page(const Run& a, const Run& b) {
     Html rows = verdict_row(a, b);
-    for (const Compared& one : compare(a, b)) rows += row(one);
+    for (const Comparison& one : compare(a, b)) rows += row(one);
     const std::string title =
         a.scenario == b.scenario ? "Two runs of " + a.scenario : a.scenario + " and " + b.scenario;
     return page(

@@ -7,8 +7,8 @@
 namespace lab {
 
 /// One metric of two runs.
-struct Compared {
-    std::string what;
+struct Comparison {
+    std::string label;
     bool is_time = false;   // in seconds; otherwise a count
     double a = -1, b = -1;  // -1: unknown
     bool more_is_better = false;
@@ -19,7 +19,7 @@ struct Compared {
 };
 
 /// Losses, outages, latencies and recovery, for the whole runs and for each fault that both had.
-std::vector<Compared> compare(const Run& a, const Run& b);
+std::vector<Comparison> compare(const Run& a, const Run& b);
 
 /// The same as a page like report.html, with both timelines.
 std::string compare_page(const Run& a, const Run& b);

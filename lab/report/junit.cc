@@ -19,7 +19,7 @@ Html promises(const Run& run) {
     if (run.verdict == Verdict::invalid) return html("<error message=\"{}\"/>", run.why);
     if (run.verdict != Verdict::broken) return {};
     Html records;
-    for (const Broken& one : run.anomalies) records += html("{}\n", sentence(one));
+    for (const Violation& one : run.anomalies) records += html("{}\n", sentence(one));
     return html("<failure message=\"{}\">{}</failure>", headline(run), records);
 }
 
@@ -29,7 +29,7 @@ std::string run_junit(const Run& run) {
     const bool invalid = run.verdict == Verdict::invalid;
     const auto missed = std::ranges::count_if(run.expectations, [](auto& e) { return !e.met; });
     Html cases = test_case(run, "no promise is broken", promises(run));
-    for (const Expected& one : run.expectations)
+    for (const ExpectationResult& one : run.expectations)
         cases += test_case(run, one.text,
                            one.met ? Html{} : html("<failure message=\"{}\"/>", one.measured));
     std::array<char, 32> seconds{};

@@ -52,7 +52,7 @@ std::string listed_text(const std::vector<int32_t>& ids) {
     return out;
 }
 
-double least_notable_seconds(double usual_seconds) {
+double min_notable_seconds(double usual_seconds) {
     return std::min(3 * usual_seconds, always_notable_seconds);
 }
 

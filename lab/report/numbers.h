@@ -22,7 +22,7 @@ inline constexpr double always_notable_seconds = 1;
 inline constexpr double always_usual_seconds = 0.25;
 /// The shortest notable gap, given the median gap before the first fault. On a busy machine
 /// partitions pause all the time, and that noise would hide the effect of a fault.
-double least_notable_seconds(double usual_seconds);
+double min_notable_seconds(double usual_seconds);
 
 /// The smallest value that `share` of the values don't exceed; 0 if there are none.
 double percentile(std::vector<double> values, double share);

@@ -76,7 +76,7 @@ double in_sync_from(const Run& run, double from) {
 class Attribution {
   public:
     explicit Attribution(const Run& run)
-        : machine_(run.machine), notable_seconds_(least_notable_seconds(baseline_seconds(run))) {
+        : machine_(run.machine), notable_seconds_(min_notable_seconds(baseline_seconds(run))) {
         for (const Step& step : run.steps)
             if (step.kind == Step::Kind::fault) faults_.push_back(fault_interval(run, step));
     }

@@ -40,18 +40,18 @@ class OutagesTest : public testing::Test {
     lab::Run run_;
 };
 
-TEST_F(OutagesTest, AFailoverIsTheFaultsHoweverShortAndHoweverBusyTheMachine) {
+TEST_F(OutagesTest, AShortFailoverOnABusyMachineIsCausedByTheFault) {
     run_.machine.saturated = run_.machine.frozen = {{0, 40}};
     EXPECT_EQ(cause(10, 0.06), Cause::fault);
 }
 
-TEST_F(OutagesTest, SoIsTheWaitForADeadFollower) {
+TEST_F(OutagesTest, TheWaitForADeadFollowerIsCausedByTheFault) {
     run_.machine.saturated = {{0, 40}};
     run_.partitions[0].leaderships[0].leader = 1;
     EXPECT_EQ(cause(10, 0.06), Cause::fault);
 }
 
-TEST_F(OutagesTest, PausesAsLongAsThoseBeforeTheFaultAreNotItsOwn) {
+TEST_F(OutagesTest, PausesWithinTheBaselineAreJitter) {
     EXPECT_EQ(cause(1, 0.15), Cause::jitter);
     EXPECT_EQ(cause(15, 0.3), Cause::jitter);
     EXPECT_EQ(cause(16, 0.6), Cause::fault);
@@ -81,7 +81,7 @@ TEST_F(OutagesTest, ALongOutageWithoutAFaultIsNotExplainedAway) {
     EXPECT_EQ(cause(33, 5), Cause::unknown) << "the lab itself got to run all the while";
 }
 
-TEST_F(OutagesTest, TheSummaryStandsByItself) {
+TEST_F(OutagesTest, TheSummaryIsSelfContained) {
     run_.machine.saturated = {{0, 9}};
     for (const double from : {1, 2, 10}) cause(from, 0.2);
     run_.faults = {{.longest_outage_seconds = 0.2, .recovered_seconds = 5, .start_seconds = 4}};

@@ -15,7 +15,7 @@ function addTo(timeline) {
   const backdrop = timeline.querySelector(".backdrop");
   const range = timeline.querySelector("output");
   const whole = Number(timeline.dataset.seconds);
-  const most = Math.max(1, whole / 0.05);
+  const maxZoom = Math.max(1, whole / 0.05);
   const cursor = track.appendChild(document.createElement("div"));
   const chosen = track.appendChild(document.createElement("div"));
   let zoom = 1;
@@ -30,12 +30,12 @@ function addTo(timeline) {
     title.remove();
   }
 
-  const clamp = (value, least, largest) => Math.min(Math.max(value, least), largest);
+  const clamp = (value, min, max) => Math.min(Math.max(value, min), max);
   const secondsAt = (clientX) => {
     const box = backdrop.getBoundingClientRect();
     return clamp((clientX - box.left) / box.width, 0, 1) * whole;
   };
-  const told = () => {
+  const updateRange = () => {
     const box = view.getBoundingClientRect();
     range.textContent = `${timeText(secondsAt(box.left))} to ${timeText(secondsAt(box.right))}`;
   };
@@ -45,13 +45,13 @@ function addTo(timeline) {
     const box = view.getBoundingClientRect();
     const x = clientX ?? box.left + box.width / 2;
     const at = secondsAt(x);
-    zoom = clamp(next, 1, most);
+    zoom = clamp(next, 1, maxZoom);
     track.style.width = `${zoom * 100}%`;
     // There are about 6, 30 and 150 ticks in the whole run.
     track.dataset.detail = track.offsetWidth > 7500 ? 2 : track.offsetWidth > 1500 ? 1 : 0;
     const now = backdrop.getBoundingClientRect();
     view.scrollLeft += now.left + (at / whole) * now.width - x;
-    told();
+    updateRange();
   }
   function show(from, until) {
     zoomTo(whole / (until - from));
@@ -59,7 +59,7 @@ function addTo(timeline) {
     const middle = box.left + ((from + until) / 2 / whole) * box.width;
     const seen = view.getBoundingClientRect();
     view.scrollLeft += middle - seen.left - seen.width / 2;
-    told();
+    updateRange();
   }
 
   for (const button of timeline.querySelectorAll("[data-zoom]"))
@@ -73,7 +73,7 @@ function addTo(timeline) {
       show(from - around, until + around);
     });
   }
-  view.addEventListener("scroll", told);
+  view.addEventListener("scroll", updateRange);
   view.addEventListener("keydown", (event) => {
     const by = { "+": 2, "=": 2, "-": 0.5, 0: 0 }[event.key];
     if (by === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -119,7 +119,7 @@ function addTo(timeline) {
   });
 
   timeline.querySelector(".zoom").hidden = false;
-  told();
+  updateRange();
 }
 
 document.querySelectorAll(".timeline").forEach(addTo);

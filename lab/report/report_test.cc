@@ -46,7 +46,7 @@ Run a_run() {
     return run;
 }
 
-TEST(Figures, AreShort) {
+TEST(Numbers, AreShort) {
     EXPECT_EQ(time_text(-1), "–");
     EXPECT_EQ(time_text(0.0021), "2.1 ms");
     EXPECT_EQ(time_text(0.42), "0.42 s");
@@ -62,13 +62,13 @@ TEST(Figures, AreShort) {
     EXPECT_EQ(percentile({3, 1, 2}, 0.99), 3);
 }
 
-TEST(Figures, WhatIsUsualDoesNotStandOut) {
-    EXPECT_DOUBLE_EQ(least_notable_seconds(0), 0);
-    EXPECT_DOUBLE_EQ(least_notable_seconds(0.1), 0.3);
-    EXPECT_DOUBLE_EQ(least_notable_seconds(5), always_notable_seconds);
+TEST(Numbers, UsualPausesAreNotNotable) {
+    EXPECT_DOUBLE_EQ(min_notable_seconds(0), 0);
+    EXPECT_DOUBLE_EQ(min_notable_seconds(0.1), 0.3);
+    EXPECT_DOUBLE_EQ(min_notable_seconds(5), always_notable_seconds);
 }
 
-TEST(Headline, HasTheFiguresThatMatter) {
+TEST(Headline, HasTheKeyNumbers) {
     lab::Run run = a_run();
     EXPECT_EQ(headline(run),
               "Nothing was lost: all 11,999 acknowledged records are there, and no partition stood "
@@ -101,14 +101,14 @@ TEST(Json, IsReadAsItWasWritten) {
     EXPECT_EQ(read->verdict, Verdict::kept);
 }
 
-TEST(Json, OfAnOlderReleaseHasFewerFields) {
+TEST(Json, ReadsAnOlderReportWithFewerFields) {
     const auto read = read_run(R"({"verdict": "broken", "partitions": [{"name": "a"}]})");
     ASSERT_TRUE(read.ok()) << read.status();
     EXPECT_EQ(read->verdict, Verdict::broken);
     EXPECT_EQ(read->partitions.at(0).min_isr, 1);
 }
 
-TEST(Json, WhatIsNoReportIsRefused) {
+TEST(Json, RejectsAnInvalidReport) {
     for (const char* text : {"", "[]", "{}", R"({"verdict": 1)", R"({"verdict": "kept"})"})
         EXPECT_THAT(base::message(read_run(text).status()), HasSubstr("no report.json")) << text;
     EXPECT_THAT(base::message(read_run(R"({"verdict": "kept", "partitions": [7]})").status()),
@@ -128,7 +128,7 @@ TEST(Junit, HasACaseForEachExpectation) {
     EXPECT_THAT(xml, HasSubstr("name=\"expect gap &lt; 0.1s\"><failure message=\"0.42 s\"/>"));
 }
 
-TEST(Junit, ARunThatSaysNothingIsAnError) {
+TEST(Junit, AnInvalidRunIsAnError) {
     lab::Run run;
     run.why = "no broker started";
     EXPECT_THAT(run_junit(run), HasSubstr("errors=\"1\""));
@@ -149,7 +149,7 @@ TEST(Scale, HasTicksAtRoundTimes) {
     EXPECT_EQ(Scale(run).ticks().back().text, "10:00");
 }
 
-TEST(Page, ShowsWhatThereIs) {
+TEST(Page, ShowsOnlySectionsWithContent) {
     const std::string page = run_page(a_run());
     EXPECT_THAT(page, HasSubstr("lab-0 stood still for 0.42 s"));
     EXPECT_THAT(page, HasSubstr("broker 2 leads, epoch 5; in sync: 2"));
@@ -167,7 +167,7 @@ TEST(Page, ShowsAnOutageAmongPauses) {
     EXPECT_THAT(page, HasSubstr("10.0 s on: caused by a fault</title><rect class=\"outage\""));
 }
 
-TEST(Page, OfManyPartitionsDrawsTheWorst) {
+TEST(Page, DrawsTheWorstOfManyPartitions) {
     lab::Run run = a_run();
     run.partitions.resize(500);
     run.partitions[400] = {.name = "the-worst", .outages = {{1, 7}}};
@@ -180,16 +180,16 @@ TEST(Page, OfManyPartitionsDrawsTheWorst) {
     EXPECT_EQ(rows, 60U);
 }
 
-TEST(ComparedRuns, SayWhichIsBetter) {
+TEST(ComparedRuns, MarkTheBetterValue) {
     lab::Run other = a_run();
     other.partitions[0].outages = {{10, 9.8}};
-    const auto figures = compare(a_run(), other);
-    const auto outage = std::ranges::find(figures, "longest outage", &Compared::what);
-    ASSERT_NE(outage, figures.end());
+    const auto metrics = compare(a_run(), other);
+    const auto outage = std::ranges::find(metrics, "longest outage", &Comparison::label);
+    ASSERT_NE(outage, metrics.end());
     EXPECT_EQ(outage->text(outage->b), "9.80 s");
     EXPECT_TRUE(outage->better(outage->a, outage->b));
     EXPECT_FALSE(outage->better(outage->b, outage->a));
-    EXPECT_EQ(figures.back().what, "kill it: in sync again after");
+    EXPECT_EQ(metrics.back().label, "kill it: in sync again after");
     EXPECT_THAT(compare_page(a_run(), other), HasSubstr("Two runs of leader-killed"));
 }
 
@@ -202,7 +202,7 @@ TEST(WrittenReport, HasThreeFiles) {
     EXPECT_TRUE(std::filesystem::is_empty(directory)) << "before the next run";
 }
 
-TEST(WrittenReport, AFolderThatTakesNoneIsToldBeforeTheRun) {
+TEST(WrittenReport, AnUnwritableFolderFailsBeforeTheRun) {
     EXPECT_FALSE(prepare_report("/proc/self").ok());
 }
 

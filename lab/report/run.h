@@ -63,17 +63,17 @@ struct Latencies {
 };
 
 /// The latencies before, during and after a fault, and the outage that it caused.
-struct Around {
+struct FaultImpact {
     std::string fault;  // Step::text
     Latencies before, during, after;
     double longest_outage_seconds = 0;  // of any partition during the fault, ignoring pauses
     double recovered_seconds = -1;      // from the heal until all replicas were in sync
-    // the part of that until its brokers served; 0: not the lab's start
+    // The part of the recovery until its brokers served; 0 if the lab did not start them.
     double start_seconds = -1;
 };
 
 /// A broken promise, with the record concerned.
-struct Broken {
+struct Violation {
     std::string anomaly, meaning;  // "lost"; see anomaly_names
     std::string partition;
     base::Offset offset = -1;  // -1: unknown
@@ -83,7 +83,7 @@ struct Broken {
 };
 
 /// An expectation such as "expect gap p99 < 1s", and its result.
-struct Expected {
+struct ExpectationResult {
     std::string text;
     std::string measured;  // "0.42 s"
     bool met = false;
@@ -130,10 +130,9 @@ enum class Verdict : uint8_t {
 struct Run {
     std::string scenario;  // its name
     std::string text;      // the whole scenario as it was read
-    std::string
-        command;  // repeats the run: "moldau lab run --scenario leader-killed --seed 7"
-    std::string cluster;  // "three local brokers, Moldau 0.1.0"
-    std::string began;    // wall clock, "2026-12-21T05:50:00Z"
+    std::string command;   // repeats the run: "moldau lab run --scenario leader-killed --seed 7"
+    std::string cluster;   // "three local brokers, Moldau 0.1.0"
+    std::string began;     // wall clock, "2026-12-21T05:50:00Z"
     uint64_t seed = 0;
     double seconds = 0;  // the duration of the load
     Verdict verdict = Verdict::invalid;
@@ -144,10 +143,10 @@ struct Run {
     std::vector<Latencies> latencies;  // a row every `slice_seconds`
     Latencies whole;                   // over the whole load
     double slice_seconds = 0.25;
-    std::vector<Around> faults;
-    std::vector<Expected> expectations;
-    std::vector<Broken> anomalies;  // the first of each kind
-    uint64_t anomaly_count = 0;     // the total
+    std::vector<FaultImpact> faults;
+    std::vector<ExpectationResult> expectations;
+    std::vector<Violation> anomalies;  // the first of each kind
+    uint64_t anomaly_count = 0;        // the total
     int64_t lost = 0;  // acknowledged records that were missing in the end; -1: not all were read
     uint64_t committed = 0;  // transactions
     Setup setup;

@@ -9,12 +9,12 @@ namespace lab {
 namespace {
 
 /// The smallest round tick interval that is at least `seconds`.
-double round_distance(double seconds) {
-    constexpr std::array distances{0.001, 0.002, 0.005,  0.01,   0.02,   0.05,    0.1,    0.2,
+double round_interval(double seconds) {
+    constexpr std::array intervals{0.001, 0.002, 0.005,  0.01,   0.02,   0.05,    0.1,    0.2,
                                    0.5,   1.0,   2.0,    5.0,    10.0,   30.0,    60.0,   120.0,
                                    300.0, 600.0, 1800.0, 3600.0, 7200.0, 21600.0, 86400.0};
-    const auto* const found = std::ranges::lower_bound(distances, seconds);
-    return found == distances.end() ? distances.back() : *found;
+    const auto* const found = std::ranges::lower_bound(intervals, seconds);
+    return found == intervals.end() ? intervals.back() : *found;
 }
 
 /// "12.5 s", or "2:05" in a run of several minutes.
@@ -54,8 +54,8 @@ std::string Scale::width(double from, double until) const {
 }
 
 std::vector<Scale::Tick> Scale::ticks() const {
-    const double usual = round_distance(seconds_ / 6), fine = round_distance(seconds_ / 30);
-    const double finest = round_distance(seconds_ / 150);
+    const double usual = round_interval(seconds_ / 6), fine = round_interval(seconds_ / 30);
+    const double finest = round_interval(seconds_ / 150);
     const auto usual_every = std::llround(usual / finest), fine_every = std::llround(fine / finest);
     std::vector<Tick> out;
     for (int64_t i = 0; static_cast<double>(i) * finest <= seconds_; ++i) {
@@ -67,24 +67,26 @@ std::vector<Scale::Tick> Scale::ticks() const {
 }
 
 Decades::Decades(const std::vector<Latencies>& all) {
-    double least = 10, most = 1;
+    double min_ms = 10, max_ms_seen = 1;
     for (const Latencies& one : all) {
-        if (one.p50_ms > 0) least = std::min(least, one.p50_ms);
-        most = std::max({most, one.p99_ms, one.max_ms});
+        if (one.p50_ms > 0) min_ms = std::min(min_ms, one.p50_ms);
+        max_ms_seen = std::max({max_ms_seen, one.p99_ms, one.max_ms});
     }
-    least_ = static_cast<int>(std::floor(std::log10(std::max(least, 0.01))));
-    most_ = std::max(static_cast<int>(std::ceil(std::log10(most))), least_ + 1);
+    min_exponent_ = static_cast<int>(std::floor(std::log10(std::max(min_ms, 0.01))));
+    max_exponent_ =
+        std::max(static_cast<int>(std::ceil(std::log10(max_ms_seen))), min_exponent_ + 1);
 }
 
 double Decades::height(double ms) const {
     constexpr double margin = 6;
-    const double share = (std::log10(std::max(ms, 1e-9)) - least_) / (most_ - least_);
+    const double share =
+        (std::log10(std::max(ms, 1e-9)) - min_exponent_) / (max_exponent_ - min_exponent_);
     return 100 - margin - std::clamp(share, 0.0, 1.0) * (100 - 2 * margin);
 }
 
 std::vector<double> Decades::lines() const {
     std::vector<double> out;
-    for (int i = least_; i <= most_; ++i) out.push_back(std::pow(10, i));
+    for (int i = min_exponent_; i <= max_exponent_; ++i) out.push_back(std::pow(10, i));
     return out;
 }
 

@@ -37,7 +37,7 @@ class Decades {
     std::vector<double> lines() const;
 
   private:
-    int least_ = 0, most_ = 1;  // exponents
+    int min_exponent_ = 0, max_exponent_ = 1;  // exponents
 };
 
 /// "33.333"

@@ -11,41 +11,42 @@
 namespace lab {
 namespace {
 
-std::string_view look_of(Verdict verdict) {
+std::string_view verdict_class(Verdict verdict) {
     return verdict == Verdict::kept ? "good" : verdict == Verdict::broken ? "bad" : "warn";
 }
 
-Html figure(std::string_view name, std::string_view value, std::string_view detail,
-            std::string_view look = "") {
+Html key_number(std::string_view name, std::string_view value, std::string_view detail,
+                std::string_view css_class = "") {
     return html("<div><dt>{}</dt><dd><strong class=\"{}\">{}</strong> <span>{}</span></dd></div>\n",
-                name, look, value, detail);
+                name, css_class, value, detail);
 }
 
-Html lost_figure(const Run& run) {
-    if (run.lost < 0) return figure("Lost", "–", "not all records could be read", "bad");
-    return figure("Lost", count_text(static_cast<uint64_t>(run.lost)),
-                  "of " + count_text(acknowledged(run)) + " acknowledged",
-                  run.lost > 0 ? "bad" : "good");
+Html lost_number(const Run& run) {
+    if (run.lost < 0) return key_number("Lost", "–", "not all records could be read", "bad");
+    return key_number("Lost", count_text(static_cast<uint64_t>(run.lost)),
+                      "of " + count_text(acknowledged(run)) + " acknowledged",
+                      run.lost > 0 ? "bad" : "good");
 }
 
-Html outage_figure(const Run& run) {
+Html outage_number(const Run& run) {
     const LongestOutage longest = longest_outage(run);
-    if (longest.partition == nullptr) return figure("Longest outage", "none", "of any partition");
-    return figure(is_outage(longest.outage.cause) ? "Longest outage" : "Longest pause",
-                  time_text(longest.outage.seconds),
-                  longest.partition->name + ", after " + time_text(longest.outage.from) + ": " +
-                      std::string(cause_text(longest.outage.cause)));
+    if (longest.partition == nullptr)
+        return key_number("Longest outage", "none", "of any partition");
+    return key_number(is_outage(longest.outage.cause) ? "Longest outage" : "Longest pause",
+                      time_text(longest.outage.seconds),
+                      longest.partition->name + ", after " + time_text(longest.outage.from) + ": " +
+                          std::string(cause_text(longest.outage.cause)));
 }
 
-Html recovery_figure(const Run& run) {
+Html recovery_number(const Run& run) {
     double longest = 0;
-    for (const Around& fault : run.faults) {
+    for (const FaultImpact& fault : run.faults) {
         if (fault.recovered_seconds < 0)
-            return figure("In sync again", "not all", "after “" + fault.fault + "”", "warn");
+            return key_number("In sync again", "not all", "after “" + fault.fault + "”", "warn");
         longest = std::max(longest, fault.recovered_seconds);
     }
     if (run.faults.empty()) return {};
-    return figure("In sync again", time_text(longest), "after the heal");
+    return key_number("In sync again", time_text(longest), "after the heal");
 }
 
 Html loss_causes(const Run& run) {
@@ -59,7 +60,7 @@ Html loss_causes(const Run& run) {
 }
 
 /// Converts "2026-12-21T05:50:00Z" to "2026-12-21 05:50 UTC".
-std::string moment(std::string began) {
+std::string start_time_text(std::string began) {
     constexpr size_t minutes = 16;
     if (began.size() <= minutes || !began.ends_with('Z')) return began;
     began[began.find('T')] = ' ';
@@ -107,7 +108,7 @@ Html latencies_row(std::string_view name, const Latencies& one) {
         count_text(one.acknowledged), count_text(one.failed));
 }
 
-Html fault_card(size_t number, const Around& one) {
+Html fault_card(size_t number, const FaultImpact& one) {
     const std::string outage =
         one.longest_outage_seconds > 0
             ? "Longest outage: " + time_text(one.longest_outage_seconds) + "."
@@ -121,7 +122,7 @@ Html fault_card(size_t number, const Around& one) {
         latencies_row("during", one.during), latencies_row("after", one.after));
 }
 
-Html partition_row_of_table(const PartitionRun& one) {
+Html counts_row(const PartitionRun& one) {
     const auto outages =
         static_cast<size_t>(std::ranges::count_if(one.outages, is_outage, &Outage::cause));
     return html(
@@ -132,7 +133,7 @@ Html partition_row_of_table(const PartitionRun& one) {
         one.outages.empty() ? "none" : time_text(longest_outage_seconds(one)));
 }
 
-Html broken_row(const Broken& one) {
+Html violation_row(const Violation& one) {
     return html(
         "<tr><td><strong>{}</strong><br><span class=\"muted\">{}</span></td><td>{}</td>"
         "<td class=\"number\">{}</td><td>{}</td><td class=\"number\">{}</td><td>{}</td>"
@@ -151,19 +152,19 @@ Html folded(size_t count, std::string_view what, const Html& all) {
 }  // namespace
 
 Html verdict_section(const Run& run) {
-    const std::string_view look = look_of(run.verdict);
-    Html figures = lost_figure(run);
-    figures += outage_figure(run);
-    figures += figure("Latency, p99", latency_text(run.whole.p99_ms),
-                      "longest " + latency_text(run.whole.max_ms));
-    figures += recovery_figure(run);
+    const std::string_view css_class = verdict_class(run.verdict);
+    Html numbers = lost_number(run);
+    numbers += outage_number(run);
+    numbers += key_number("Latency, p99", latency_text(run.whole.p99_ms),
+                          "longest " + latency_text(run.whole.max_ms));
+    numbers += recovery_number(run);
     return html(
         "<header>\n<p class=\"brand\">Moldau <span>failover lab</span></p>\n"
         "<p class=\"muted\">{}, {}</p>\n</header>\n"
         "<section class=\"verdict panel {}\">\n<span class=\"badge {}\">{}</span>\n"
         "<h1>{}</h1>\n{}<dl class=\"figures\">\n{}</dl>\n</section>\n",
-        run.scenario, moment(run.began), look, look, verdict_text(run.verdict), headline(run),
-        loss_causes(run), figures);
+        run.scenario, start_time_text(run.began), css_class, css_class, verdict_text(run.verdict),
+        headline(run), loss_causes(run), numbers);
 }
 
 Html summary_section(const Run& run) {
@@ -181,7 +182,7 @@ Html timeline_section(const Run& run, std::string_view heading) {
 Html anomalies_section(const Run& run) {
     if (run.anomaly_count == 0) return {};
     Html rows;
-    for (const Broken& one : run.anomalies) rows += broken_row(one);
+    for (const Violation& one : run.anomalies) rows += violation_row(one);
     return html(
         "<section>\n<h2>Broken promises</h2>\n<p>{} in all. The first of each kind are "
         "listed.</p>\n<div class=\"scroll panel\"><table>\n<thead><tr><th>Anomaly</th>"
@@ -193,7 +194,7 @@ Html anomalies_section(const Run& run) {
 Html expectations_section(const Run& run) {
     if (run.expectations.empty()) return {};
     Html rows;
-    for (const Expected& one : run.expectations)
+    for (const ExpectationResult& one : run.expectations)
         rows += html(
             "<tr><td><span class=\"badge {}\">{}</span></td><td><code>{}</code></td>"
             "<td class=\"number\">{}</td></tr>\n",
@@ -216,7 +217,7 @@ Html faults_section(const Run& run) {
 
 Html partitions_section(const Run& run) {
     Html rows;
-    for (const PartitionRun& one : run.partitions) rows += partition_row_of_table(one);
+    for (const PartitionRun& one : run.partitions) rows += counts_row(one);
     const Html table = html(
         "<div class=\"scroll panel\"><table class=\"counts\">\n<thead><tr><th>Partition</th>"
         "<th>Sent</th><th>Acknowledged</th><th>Refused</th><th>In doubt</th><th>Read</th>"

@@ -24,7 +24,7 @@ std::string setup_text(const Run& run) {
            counted_text(run.setup.rate, "record") + " a second with acks=" + run.setup.acks + ".";
 }
 
-std::string fault_text(const Run& run, const Step& fault, const Around& effect) {
+std::string fault_text(const Run& run, const Step& fault, const FaultImpact& effect) {
     const Interval interval = fault_interval(run, fault);
     const auto stalled = std::ranges::count_if(run.partitions, [&](const PartitionRun& one) {
         return longest_outage_within(one, interval) > 0;
@@ -73,7 +73,7 @@ bool has_config(const Run& run, const std::string& name, const std::string& valu
 
 }  // namespace
 
-std::string recovery_text(const Around& fault) {
+std::string recovery_text(const FaultImpact& fault) {
     if (fault.recovered_seconds < 0) return "Not all replicas came back in sync.";
     const std::string out = "All replicas were in sync " + time_text(fault.recovered_seconds);
     if (fault.start_seconds < 0) return out + " after it was healed.";

@@ -14,7 +14,7 @@ std::vector<std::string> summary(const Run&);
 std::string outages_text(const Run&, Cause);
 
 /// "All replicas were in sync 7.40 s after the heal began; the start took 7.23 s of that."
-std::string recovery_text(const Around&);
+std::string recovery_text(const FaultImpact&);
 
 /// The settings under which acknowledged records may be lost, each with its remedy.
 std::vector<RiskySetting> risky_settings(const Run&);

@@ -13,8 +13,8 @@
 namespace lab {
 namespace {
 
-constexpr size_t most_rows = 60;
-constexpr size_t most_slices = 3000;  // with more, slices get no tooltips
+constexpr size_t max_rows = 60;
+constexpr size_t max_slices = 3000;  // with more, slices get no tooltips
 
 std::string between(double from, double until) {
     return time_text(from) + " to " + time_text(until);
@@ -70,30 +70,31 @@ std::string_view isr_class(const PartitionRun& partition, size_t in_sync) {
 
 /// A piece of the row, from one change of the leader or the ISR to the next. It is labeled with the
 /// leader if that has changed.
-Html led(const Run& run, const PartitionRun& partition, const Leadership& one, double until,
-         bool news, const Scale& scale) {
-    const std::string who = one.leader < 0
-                                ? "no leader"
-                                : "broker " + std::to_string(one.leader) + " leads" +
-                                      (one.epoch < 0 ? "" : ", epoch " + std::to_string(one.epoch));
+Html leadership_piece(const Run& run, const PartitionRun& partition, const Leadership& one,
+                      double until, bool is_new_leader, const Scale& scale) {
+    const std::string leader_text =
+        one.leader < 0 ? "no leader"
+                       : "broker " + std::to_string(one.leader) + " leads" +
+                             (one.epoch < 0 ? "" : ", epoch " + std::to_string(one.epoch));
     const std::string in_sync = one.isr.empty() ? "" : "; in sync: " + listed_text(one.isr);
-    const std::string leader = one.leader < 0 || !news ? "" : std::to_string(one.leader);
+    const std::string leader = one.leader < 0 || !is_new_leader ? "" : std::to_string(one.leader);
     const std::string colour = one.leader < 0 ? "nobody" : colour_class(run, one.leader);
     return html(
         "<svg x=\"{}\" width=\"{}\"><title>{}, {}: {}{}</title>"
         "<rect class=\"{}\" y=\"5\" width=\"100%\" height=\"14\"/>"
         "<text x=\"5\" y=\"16\">{}</text>"
         "<rect class=\"isr {}\" y=\"21\" width=\"100%\" height=\"3\"/></svg>",
-        scale.at(one.at), scale.width(one.at, until), partition.name, between(one.at, until), who,
-        in_sync, colour, leader, isr_class(partition, one.isr.size()));
+        scale.at(one.at), scale.width(one.at, until), partition.name, between(one.at, until),
+        leader_text, in_sync, colour, leader, isr_class(partition, one.isr.size()));
 }
 
 Html partition_row(const Run& run, const PartitionRun& partition, const Scale& scale) {
     Html out;
     const std::vector<Leadership>& all = partition.leaderships;
     for (size_t i = 0; i < all.size(); ++i)
-        out += led(run, partition, all[i], i + 1 < all.size() ? all[i + 1].at : scale.seconds(),
-                   i == 0 || all[i - 1].leader != all[i].leader, scale);
+        out += leadership_piece(run, partition, all[i],
+                                i + 1 < all.size() ? all[i + 1].at : scale.seconds(),
+                                i == 0 || all[i - 1].leader != all[i].leader, scale);
     for (const Outage& outage : partition.outages)
         out += html(
             "<g><title>{} stood still for {}, from {} on: {}</title>"
@@ -110,11 +111,11 @@ double rate_of(const Latencies& slice, uint64_t count) {
 
 /// A closed shape in a box of 1000 × 100, as high as the rate.
 template <class Count>
-std::string area(const Run& run, const Scale& scale, double most, const Count& count) {
+std::string area(const Run& run, const Scale& scale, double peak, const Count& count) {
     std::string out = "M0,100";
     const auto point = [&](double at, double rate) {
         out += "L" + number_text(at / scale.seconds() * 1000) + "," +
-               number_text(100 - rate / most * 92);
+               number_text(100 - rate / peak * 92);
     };
     for (const Latencies& slice : run.latencies) {
         const double rate = rate_of(slice, count(slice));
@@ -124,36 +125,37 @@ std::string area(const Run& run, const Scale& scale, double most, const Count& c
     return out + "V100Z";
 }
 
-double most_acknowledged(const Run& run) {
-    double most = 1;
+double peak_rate(const Run& run) {
+    double peak = 1;
     for (const Latencies& slice : run.latencies)
-        most = std::max(most, rate_of(slice, slice.acknowledged + slice.failed));
-    return most;
+        peak = std::max(peak, rate_of(slice, slice.acknowledged + slice.failed));
+    return peak;
 }
 
 Html rate_row(const Run& run, const Scale& scale) {
-    const double most = most_acknowledged(run);
-    const auto answered = [](const Latencies& s) { return s.acknowledged + s.failed; };
+    const double peak = peak_rate(run);
+    const auto completed = [](const Latencies& s) { return s.acknowledged + s.failed; };
     const auto acknowledged = [](const Latencies& s) { return s.acknowledged; };
     return html(
         "<svg class=\"rate\" viewBox=\"0 0 1000 100\" preserveAspectRatio=\"none\" "
         "aria-hidden=\"true\"><path class=\"failed\" d=\"{}\"/><path d=\"{}\"/></svg>\n",
-        area(run, scale, most, answered), area(run, scale, most, acknowledged));
+        area(run, scale, peak, completed), area(run, scale, peak, acknowledged));
 }
 
 /// A line through the slices with acknowledgements, interrupted at those without.
 template <class Value>
 std::string path(const Run& run, const Scale& scale, const Decades& decades, const Value& value) {
     std::string out;
-    bool goes_on = false;
+    bool is_continued = false;
     for (const Latencies& slice : run.latencies) {
         const double ms = slice.*value;
         if (ms >= 0) {
             const double at = (slice.from + slice.until) / 2 / scale.seconds() * 1000;
-            out += (goes_on ? "L" : "M") + number_text(at) + "," + number_text(decades.height(ms));
-            if (!goes_on) out += "h0.01";  // an isolated slice is a dot
+            out += (is_continued ? "L" : "M") + number_text(at) + "," +
+                   number_text(decades.height(ms));
+            if (!is_continued) out += "h0.01";  // an isolated slice is a dot
         }
-        goes_on = ms >= 0;
+        is_continued = ms >= 0;
     }
     return out;
 }
@@ -163,7 +165,7 @@ Html latency_row(const Run& run, const Scale& scale, const Decades& decades) {
     for (const double ms : decades.lines())
         lines += html("<line class=\"tick\" x2=\"100%\" y1=\"{}%\" y2=\"{}%\"/>",
                       number_text(decades.height(ms)), number_text(decades.height(ms)));
-    if (run.latencies.size() <= most_slices)
+    if (run.latencies.size() <= max_slices)
         for (const Latencies& slice : run.latencies)
             slices += html(
                 "<g><title>{}: {} acknowledged; p50 {}, p99 {}, longest {}</title>"
@@ -199,10 +201,10 @@ Html axis(const Scale& scale) {
 std::vector<const PartitionRun*> rows_of(const Run& run) {
     std::vector<const PartitionRun*> out;
     for (const PartitionRun& partition : run.partitions) out.push_back(&partition);
-    if (out.size() <= most_rows) return out;
+    if (out.size() <= max_rows) return out;
     std::ranges::stable_sort(out, std::greater{},
                              [](auto* p) { return longest_outage_seconds(*p); });
-    out.resize(most_rows);
+    out.resize(max_rows);
     std::ranges::sort(out);  // by position in run.partitions
     return out;
 }
@@ -243,10 +245,10 @@ Html gaps_column(const Run& run, const std::vector<const PartitionRun*>& rows) {
         else out += html("<div class=\"partition muted\">none</div>\n");
     }
     return out + html("<div class=\"rate\">up to {}</div>\n",
-                      count_text(static_cast<uint64_t>(most_acknowledged(run))));
+                      count_text(static_cast<uint64_t>(peak_rate(run))));
 }
 
-Html left_out(const Run& run, size_t shown) {
+Html omitted_note(const Run& run, size_t shown) {
     if (shown == run.partitions.size()) return {};
     return html("<p class=\"muted\">The {} of {} partitions that stood still longest.</p>\n", shown,
                 run.partitions.size());
@@ -282,7 +284,7 @@ Html timeline(const Run& run) {
         "<div class=\"track\">\n{}</div>\n</div>\n<div "
         "class=\"gaps\">\n{}</div>\n</div>\n{}</div>\n",
         number_text(scale.seconds()), names_column(rows, decades), track, gaps_column(run, rows),
-        left_out(run, rows.size()));
+        omitted_note(run, rows.size()));
 }
 
 }  // namespace lab

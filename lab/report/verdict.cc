@@ -41,7 +41,8 @@ std::string misses(const Run& run) {
     if (missed != 1)
         return out + std::to_string(missed) + " of " + std::to_string(run.expectations.size()) +
                " expectations were missed.";
-    const Expected& one = *std::ranges::find(run.expectations, false, &Expected::met);
+    const ExpectationResult& one =
+        *std::ranges::find(run.expectations, false, &ExpectationResult::met);
     return out + "“" + one.text + "” was missed: " + one.measured + ".";
 }
 
@@ -97,7 +98,7 @@ std::string headline(const Run& run) {
            " are there, and " + outages_clause(run) + ".";
 }
 
-std::string sentence(const Broken& one) {
+std::string sentence(const Violation& one) {
     std::string out = one.anomaly + ": " + one.partition;
     if (one.offset >= 0) out += ", offset " + std::to_string(one.offset);
     if (!one.record.empty()) out += ", " + one.record;

@@ -13,7 +13,7 @@ std::string headline(const Run&);
 /// "every promise kept"
 std::string_view verdict_text(Verdict);
 /// "lost: lab-1, offset 17, value 4 of producer-1, at 3.10 s: nothing is there"
-std::string sentence(const Broken&);
+std::string sentence(const Violation&);
 
 uint64_t acknowledged(const Run&);
 /// The longest outage of any partition. `partition` is null if none stalled.

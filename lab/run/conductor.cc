@@ -12,19 +12,19 @@
 #include "lab/faults/fault_table.h"
 #include "lab/report/numbers.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-using lab::Verb;
 
-constexpr double recovery_patience_seconds = 120;
+constexpr double recovery_timeout_seconds = 120;
 
 }  // namespace
 
-Conductor::Conductor(const lab::Scenario& scenario, Target& target,
+Conductor::Conductor(const Scenario& scenario, Target& target,
                      const std::vector<Watch::Broker>& brokers, const Watch& watch,
-                     const load::Shared& load, Recorder& recorder, Screen& screen, Signals& signals)
+                     const load::Shared& load, Recorder& recorder, Screen& screen,
+                     cli::Signals& signals)
     : scenario_(scenario),
       target_(target),
       brokers_(brokers),
@@ -34,43 +34,43 @@ Conductor::Conductor(const lab::Scenario& scenario, Target& target,
       screen_(screen),
       signals_(signals) {}
 
-base::Status Conductor::can_all(const lab::Scenario& scenario, const Target& target) {
-    for (const lab::Instruction& one : scenario.instructions)
+base::Status Conductor::check_actions(const Scenario& scenario, const Target& target) {
+    for (const Instruction& one : scenario.instructions)
         if (one.verb != Verb::load && one.verb < Verb::reassign) {
-            const Act act{meaning_of(one.verb).deed, {}};
-            RETURN_IF_ERROR(target.can(act.deed));
-            if (const auto back = opposite(act)) RETURN_IF_ERROR(target.can(back->deed));
+            const ActionRequest request{fault_info(one.verb).action, {}};
+            RETURN_IF_ERROR(target.check_supported(request.action));
+            if (const auto back = inverse_of(request))
+                RETURN_IF_ERROR(target.check_supported(back->action));
         }
     return base::ok();
 }
 
-base::Status Conductor::run(double least_seconds, bool ends_on_time) {
-    const base::Status status = run_all(least_seconds, ends_on_time);
+base::Status Conductor::run(double min_seconds, bool ends_on_time) {
+    const base::Status status = run_all(min_seconds, ends_on_time);
     // Undo the faults: clients finish quickly only if brokers are up, and an external cluster must
     // be left as it was. Ignore further signals, as a closed terminal sends several.
     if (absl::IsCancelled(status)) {
         signals_.ignore();
-        target_.hurry();
+        target_.on_interrupt();
         undo().IgnoreError();
     }
-    tell_what_is_left();
+    report_remaining_faults();
     return status;
 }
 
 /// A local cluster needs no cleanup, as it ends with the lab.
-void Conductor::tell_what_is_left() {
-    if (!target_.is_foreign()) return;
-    for (const Open& open : open_)
-        if (const auto back = opposite(open.act))
+void Conductor::report_remaining_faults() {
+    if (!target_.is_external()) return;
+    for (const ActiveFault& active : active_)
+        if (const auto back = inverse_of(active.request))
             screen_.note("still to be done: " + text_of(*back));
 }
 
-base::Status Conductor::run_all(double least_seconds, bool ends_on_time) {
-    const double most_seconds =
-        ends_on_time ? least_seconds : std::numeric_limits<double>::infinity();
+base::Status Conductor::run_all(double min_seconds, bool ends_on_time) {
+    const double max_seconds = ends_on_time ? min_seconds : std::numeric_limits<double>::infinity();
     base::Status status;
-    do status = recover(run_once(most_seconds));
-    while (status.ok() && recorder_.now() < least_seconds);
+    do status = recover(run_once(max_seconds));
+    while (status.ok() && recorder_.now() < min_seconds);
     return status;
 }
 
@@ -78,30 +78,30 @@ base::Status Conductor::run_all(double least_seconds, bool ends_on_time) {
 /// repetition must not hit a cluster that can't spare a broker.
 base::Status Conductor::recover(base::Status status) {
     if (absl::IsCancelled(status)) return status;
-    if (!open_.empty() || !target_.ended().empty()) {
-        const base::Status healed = carry_out({.verb = Verb::heal, .text = "heal"});
+    if (!active_.empty() || !target_.ended().empty()) {
+        const base::Status healed = execute({.verb = Verb::heal, .text = "heal"});
         if (status.ok() || absl::IsCancelled(healed)) status = healed;
         if (absl::IsCancelled(status)) return status;
     }
-    const base::Status recovered = wait_in_sync(recovery_patience_seconds);
+    const base::Status recovered = wait_in_sync(recovery_timeout_seconds);
     if (!recovered.ok() && failed_.empty()) failed_ = "wait until in sync";
     return status.ok() || absl::IsCancelled(recovered) ? recovered : status;
 }
 
-base::Status Conductor::run_once(double most_seconds) {
-    for (const lab::Instruction& one : scenario_.instructions) {
-        if (open_.empty() && recorder_.now() >= most_seconds) break;
+base::Status Conductor::run_once(double max_seconds) {
+    for (const Instruction& one : scenario_.instructions) {
+        if (active_.empty() && recorder_.now() >= max_seconds) break;
         // After a signal any further fault would be pointless.
         if (signals_.wait({})) return absl::CancelledError("interrupted");
-        RETURN_IF_ERROR(carry_out(one));
+        RETURN_IF_ERROR(execute(one));
     }
     return base::ok();
 }
 
-base::Status Conductor::carry_out(const lab::Instruction& line) {
-    recorder_.doing(line.text);
+base::Status Conductor::execute(const Instruction& line) {
+    recorder_.set_activity(line.text);
     const size_t at = steps_.size();
-    using Kind = lab::Step::Kind;
+    using Kind = Step::Kind;
     const Kind kind = line.verb == Verb::load                               ? Kind::load
                       : line.verb == Verb::heal || line.verb == Verb::start ? Kind::heal
                       : line.verb >= Verb::wait_in_sync                     ? Kind::wait
@@ -122,20 +122,20 @@ base::Status Conductor::carry_out(const lab::Instruction& line) {
             status = wait_for_leaders(line.seconds);
             break;
         case Verb::wait_effects:
-            status = see_effects(line.seconds);
+            status = wait_for_effects(line.seconds);
             break;
         case Verb::start:
-            status = start(line.who);
+            status = start(line.selector);
             break;
         case Verb::wait_progress:
             status = wait_for_progress(line.seconds);
             break;
         default:
-            status = fault(line);
+            status = inject(line);
     }
     steps_[at].until = recorder_.now();
     // A crash is more informative than the errors that it causes.
-    const base::Status crashed = target_.look_for_crashes();
+    const base::Status crashed = target_.check_for_crashes();
     if (!crashed.ok() && !absl::IsCancelled(status)) status = crashed;
     if (!status.ok() && failed_.empty()) failed_ = line.text;
     return status;
@@ -150,9 +150,10 @@ base::Status Conductor::wait_until(base::Function<bool()> reached, double second
                                    const std::string& what) {
     const auto until = Clock::now() + std::chrono::duration<double>(seconds);
     // Only then does every majority of the replicas have all acknowledged records.
-    const bool must_be_led = !target_.is_foreign() && 2 * scenario_.min_isr > scenario_.replicas;
+    const bool must_be_led = !target_.is_external() && 2 * scenario_.min_isr > scenario_.replicas;
     while (!reached()) {
-        if (must_be_led) leaderless_.observe(recorder_.now(), watch_.now(), sound_brokers(), all());
+        if (must_be_led)
+            leaderless_.observe(recorder_.now(), watch_.now(), healthy_brokers(), all());
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
         if (left.count() <= 0)
             return absl::DeadlineExceededError(what + " after " +
@@ -166,9 +167,9 @@ base::Status Conductor::wait_until(base::Function<bool()> reached, double second
 base::Status Conductor::wait_in_sync(double seconds) {
     base::Status failed;  // an error from supervising the brokers
     const auto settled = [&] {
-        const auto all_well = target_.is_settled(all_in_sync(watch_.now()));
-        failed = all_well.status();
-        return !failed.ok() || *all_well;
+        const auto result = target_.is_settled(all_in_sync(watch_.now()));
+        failed = result.status();
+        return !failed.ok() || *result;
     };
     const base::Status waited = wait_until(settled, seconds, "not all replicas are in sync");
     if (!failed.ok()) return failed;
@@ -182,10 +183,10 @@ base::Status Conductor::wait_for_leaders(double seconds) {
     const auto led = [&] { return all_led(watch_.now()) && target_.is_led(); };
     RETURN_IF_ERROR(wait_until(led, seconds, "not every partition has a leader"));
     if (!last_start_) return base::ok();
-    const lab::Step& start = steps_[*last_start_];
+    const Step& start = steps_[*last_start_];
     steps_.back().detail = "every partition had a leader " +
-                           lab::time_text(recorder_.now() - start.until) + " after broker " +
-                           joined(start.brokers) + " was started";
+                           time_text(recorder_.now() - start.until) + " after broker " +
+                           cli::joined(start.brokers) + " was started";
     screen_.note(steps_.back().detail);
     return base::ok();
 }
@@ -206,107 +207,107 @@ base::Status Conductor::wait_for_progress(double seconds) {
     return wait_until(moved, seconds, "not every partition acknowledges, or nothing is committed");
 }
 
-base::Status Conductor::fault(const lab::Instruction& line) {
+base::Status Conductor::inject(const Instruction& line) {
     recorder_.expect_fault();
-    lab::Step& step = steps_.back();
-    ASSIGN_OR_RETURN(step.brokers, find(line.who));
+    Step& step = steps_.back();
+    ASSIGN_OR_RETURN(step.brokers, find(line.selector));
     // A broker that is down can't get in sync.
     if (needs_replicas(line.verb) && !are_down(step.brokers))
-        RETURN_IF_ERROR(wait_in_sync(recovery_patience_seconds));
+        RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
     leaderless_.reset();
-    const Meaning meaning = meaning_of(line.verb);
-    const int64_t since_ns = lab::monotonic_ns();
-    Open open{{meaning.deed, step.brokers}, steps_.size() - 1, watch_.now(), since_ns};
-    open.act.seconds = line.verb == Verb::clock_behind ? -line.seconds : line.seconds;
-    open.act.megabytes = line.megabytes;
-    open.act.damage = line.damage;
-    open.act.tell = [this, at = open.step](const std::string& what) {
+    const FaultInfo info = fault_info(line.verb);
+    const int64_t since_ns = monotonic_ns();
+    ActiveFault active{{info.action, step.brokers}, steps_.size() - 1, watch_.now(), since_ns};
+    active.request.seconds = line.verb == Verb::clock_behind ? -line.seconds : line.seconds;
+    active.request.megabytes = line.megabytes;
+    active.request.damage = line.damage;
+    active.request.on_detail = [this, at = active.step](const std::string& what) {
         steps_[at].detail += ": " + what;
     };
-    open.act.topic = load_.options.topics.front();
+    active.request.topic = load_.options.topics.front();
     if (line.verb == Verb::cut) {
-        ASSIGN_OR_RETURN(open.act.others, find(line.other));
+        ASSIGN_OR_RETURN(active.request.others, find(line.other));
     }
     // With acks=1, slow syncs make the most recently acknowledged records unsynced, as in a worst
     // case.
-    if (line.verb == Verb::lose_power && !scenario_.acks_all) open.act.seconds = 1.5;
-    step.detail = described(step.brokers);
+    if (line.verb == Verb::lose_power && !scenario_.acks_all) active.request.seconds = 1.5;
+    step.detail = describe(step.brokers);
     last_ = step.brokers;
-    const bool passes = line.verb == Verb::pause && line.seconds > 0;
+    const bool is_timed_pause = line.verb == Verb::pause && line.seconds > 0;
     if (line.verb == Verb::restart) return restart(step.brokers);
-    if (line.verb == Verb::reassign || passes) {
+    if (line.verb == Verb::reassign || is_timed_pause) {
         const base::Status done =
-            line.verb == Verb::reassign ? reassign(step.brokers) : pause(open.act);
+            line.verb == Verb::reassign ? reassign(step.brokers) : pause(active.request);
         steps_.back().healed = recorder_.now();
         return done;
     }
-    open.act.is_seen = [this, begun = open] { return shows(begun); };
-    const base::Status done = target_.carry_out(open.act);
+    active.request.is_observed = [this, injected = active] { return is_visible(injected); };
+    const base::Status done = target_.execute(active.request);
     // An injection that was interrupted, or failed halfway, is undone as well.
-    open.done = done.ok();
-    if (line.verb == Verb::lose_power) mark_over(Deed::free_disk, step.brokers);
-    open_.push_back(std::move(open));
-    if (done.ok()) screen_.note(meaning.done + step.detail);
+    active.done = done.ok();
+    if (line.verb == Verb::lose_power) mark_over(FaultAction::free_disk, step.brokers);
+    active_.push_back(std::move(active));
+    if (done.ok()) screen_.note(info.past_tense + step.detail);
     return done;
 }
 
 /// A rolling restart, as in an upgrade. Recovery counts from the last start.
 base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
     for (const int32_t one : brokers) {
-        recorder_.doing("restart broker " + std::to_string(one));
-        const std::string detail = described({one});
+        recorder_.set_activity("restart broker " + std::to_string(one));
+        const std::string detail = describe({one});
         // The fault is active until the broker is back, so that a signal does not leave it stopped.
-        open_.push_back({{Deed::stop, {one}}, steps_.size() - 1, {}});
-        RETURN_IF_ERROR(target_.carry_out({Deed::stop, {one}}));
+        active_.push_back({{FaultAction::stop, {one}}, steps_.size() - 1, {}});
+        RETURN_IF_ERROR(target_.execute({FaultAction::stop, {one}}));
         const double began = recorder_.now();
-        RETURN_IF_ERROR(target_.carry_out({Deed::start, {one}}));
-        open_.pop_back();
+        RETURN_IF_ERROR(target_.execute({FaultAction::start, {one}}));
+        active_.pop_back();
         record_start(steps_.back(), began);
         screen_.note("restarted " + detail);
-        RETURN_IF_ERROR(wait_in_sync(recovery_patience_seconds));
+        RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
     }
     return base::ok();
 }
 
 /// A pause shorter than a session, which must not cause any incorrect response.
-base::Status Conductor::pause(const Act& act) {
+base::Status Conductor::pause(const ActionRequest& request) {
     // The fault is active until the brokers resume, so that a signal does not leave them paused.
-    open_.push_back({act, steps_.size() - 1, {}});
-    RETURN_IF_ERROR(target_.carry_out(act));
-    screen_.note("paused broker " + joined(act.brokers));
-    RETURN_IF_ERROR(wait(act.seconds));
-    RETURN_IF_ERROR(target_.carry_out({Deed::resume, act.brokers}));
-    open_.pop_back();
+    active_.push_back({request, steps_.size() - 1, {}});
+    RETURN_IF_ERROR(target_.execute(request));
+    screen_.note("paused broker " + cli::joined(request.brokers));
+    RETURN_IF_ERROR(wait(request.seconds));
+    RETURN_IF_ERROR(target_.execute({FaultAction::resume, request.brokers}));
+    active_.pop_back();
     return base::ok();
 }
 
 base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
-    const Interruption interruption([this] { return signals_.wait({}).has_value(); });
+    const cli::Interruption interruption([this] { return signals_.wait({}).has_value(); });
     const Reassignment reassignment(target_.clients(), load_.options.topics.front());
     const auto wait_for = [&](const std::string& what, auto reached) {
         const base::Status seen =
-            wait_until([&] { return reached(watch_.now()); }, effect_patience_seconds, what);
+            wait_until([&] { return reached(watch_.now()); }, effect_timeout_seconds, what);
         return absl::IsDeadlineExceeded(seen) ? base::precondition(base::message(seen)) : seen;
     };
     for (const int32_t broker : brokers) {
-        ASSIGN_OR_RETURN(const Visit visit, visit_of(broker, all(), watch_.now()));
+        ASSIGN_OR_RETURN(const RoundTrip trip, plan_round_trip(broker, all(), watch_.now()));
         const auto are_at = [&](const std::vector<int32_t>& replicas) {
-            return [&visit, replicas](const std::vector<Told>& now) {
-                return lies_on(now[visit.partition], replicas);
+            return [&trip, replicas](const std::vector<PartitionState>& now) {
+                return has_settled_on(now[trip.partition], replicas);
             };
         };
-        RETURN_IF_ERROR(reassignment.move(visit.partition, visit.away));
-        RETURN_IF_ERROR(wait_for("a partition did not move away", are_at(visit.away)));
-        RETURN_IF_ERROR(reassignment.move(visit.partition, visit.back));
-        RETURN_IF_ERROR(wait_for("a partition did not move back", are_at(visit.back)));
-        RETURN_IF_ERROR(reassignment.elect_preferred(visit.partition));
+        RETURN_IF_ERROR(reassignment.move(trip.partition, trip.away));
+        RETURN_IF_ERROR(wait_for("a partition did not move away", are_at(trip.away)));
+        RETURN_IF_ERROR(reassignment.move(trip.partition, trip.back));
+        RETURN_IF_ERROR(wait_for("a partition did not move back", are_at(trip.back)));
+        RETURN_IF_ERROR(reassignment.elect_preferred(trip.partition));
         RETURN_IF_ERROR(wait_for("it did not get its new leader", [&](const auto& now) {
-            return now[visit.partition].leader == broker;
+            return now[trip.partition].leader == broker;
         }));
-        screen_.note("lab-" + std::to_string(visit.partition) + " left broker " +
+        screen_.note("lab-" + std::to_string(trip.partition) + " left broker " +
                      std::to_string(broker) + " and came back");
     }
     return base::ok();
 }
 
-}  // namespace cli::trial
+}  // namespace lab

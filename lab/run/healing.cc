@@ -8,7 +8,7 @@
 #include "lab/faults/fault_table.h"
 #include "lab/run/conductor.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 void add_missing(std::vector<int32_t>& to, const std::vector<int32_t>& more) {
@@ -19,86 +19,89 @@ void add_missing(std::vector<int32_t>& to, const std::vector<int32_t>& more) {
 
 }  // namespace
 
-bool Conductor::has_effect(const Open& open) const {
-    if (open.proven) return true;
-    const std::vector<Told> now = watch_.now();
-    const auto all_have_met = [&] {
-        return std::ranges::all_of(open.act.brokers, [&](int32_t broker) {
-            return target_.has_met(open.act.deed, broker).value_or(true);
+bool Conductor::has_effect(const ActiveFault& active) const {
+    if (active.verified) return true;
+    const std::vector<PartitionState> now = watch_.now();
+    const auto all_have_hit = [&] {
+        return std::ranges::all_of(active.request.brokers, [&](int32_t broker) {
+            return target_.has_hit_fault(active.request.action, broker).value_or(true);
         });
     };
-    switch (open.act.deed) {
+    switch (active.request.action) {
         // These fail unless they complete.
-        case Deed::back_up_disk:
-        case Deed::send_bulk:
-        case Deed::send_imitations:
+        case FaultAction::back_up_disk:
+        case FaultAction::send_bulk:
+        case FaultAction::send_imitations:
             return true;
-        case Deed::cut: {
-            std::vector<int32_t> both = open.act.brokers;
-            add_missing(both, open.act.others);
+        case FaultAction::cut: {
+            std::vector<int32_t> both = active.request.brokers;
+            add_missing(both, active.request.others);
             // The broker may still have been out of sync from the previous fault.
-            return has_lost_any(both, open.before, now) ||
-                   (!target_.is_foreign() && are_out(open.act.brokers, now));
+            return has_lost_any(both, active.before, now) ||
+                   (!target_.is_external() && are_out(active.request.brokers, now));
         }
-        case Deed::slow_disk:
-        case Deed::fail_disk:
-        case Deed::fill_disk:
-        case Deed::fill_metadata:
-        case Deed::damage_log:
-        case Deed::move_clock:
-        case Deed::drop_requests:
-        case Deed::drop_answers:
-        case Deed::large_requests:
-        case Deed::slow_network:
-            return all_have_met();
-        case Deed::silence:
-            if (!all_have_met()) return false;
+        case FaultAction::slow_disk:
+        case FaultAction::fail_disk:
+        case FaultAction::fill_disk:
+        case FaultAction::fill_metadata:
+        case FaultAction::damage_log:
+        case FaultAction::move_clock:
+        case FaultAction::drop_requests:
+        case FaultAction::drop_responses:
+        case FaultAction::large_requests:
+        case FaultAction::slow_network:
+            return all_have_hit();
+        case FaultAction::silence:
+            if (!all_have_hit()) return false;
             [[fallthrough]];
         default:
             // Without a quorum the metadata can't show that a broker is down.
-            if (!target_.is_foreign() && !is_majority(sound_brokers(), all()) &&
-                std::ranges::none_of(open.act.brokers, [&](int32_t broker) {
-                    return watch_.answers_since(broker).has_value();
+            if (!target_.is_external() && !is_majority(healthy_brokers(), all()) &&
+                std::ranges::none_of(active.request.brokers, [&](int32_t broker) {
+                    return watch_.responding_since(broker).has_value();
                 }))
                 return true;
-            return target_.is_sure(open.act.deed) || are_out(open.act.brokers, now) ||
-                   (target_.is_foreign() &&
-                    have_come_back(open.act.brokers, open.before, watch_.since(open.since_ns)));
+            return target_.is_certain(active.request.action) ||
+                   are_out(active.request.brokers, now) ||
+                   (target_.is_external() && have_restarted(active.request.brokers, active.before,
+                                                            watch_.since(active.since_ns)));
     }
 }
 
 /// Whether the operator has injected the fault. That may take an hour, in which leaders also change
 /// without any fault.
-bool Conductor::shows(const Open& open) const {
-    if (!has_effect(open)) return false;
-    if (open.act.deed == Deed::cut) return !all_in_sync(watch_.now());
-    return std::ranges::all_of(open.act.brokers, [&](int32_t broker) {
-        return watch_.answers_since(broker).value_or(INT64_MAX) > open.since_ns;
+bool Conductor::is_visible(const ActiveFault& active) const {
+    if (!has_effect(active)) return false;
+    if (active.request.action == FaultAction::cut) return !all_in_sync(watch_.now());
+    return std::ranges::all_of(active.request.brokers, [&](int32_t broker) {
+        return watch_.responding_since(broker).value_or(INT64_MAX) > active.since_ns;
     });
 }
 
-base::Status Conductor::see_effects(double seconds) {
-    const Open* without = nullptr;
+base::Status Conductor::wait_for_effects(double seconds) {
+    const ActiveFault* ineffective = nullptr;
     const auto all_seen = [&] {
         // The effect of an incomplete injection is unknown.
         const auto found = std::ranges::find_if(
-            open_, [&](const Open& one) { return one.done && !has_effect(one); });
-        without = found == open_.end() ? nullptr : &*found;
-        return without == nullptr;
+            active_, [&](const ActiveFault& one) { return one.done && !has_effect(one); });
+        ineffective = found == active_.end() ? nullptr : &*found;
+        return ineffective == nullptr;
     };
     const base::Status seen = wait_until(all_seen, seconds, "no effect");
     if (seen.ok())
-        for (Open& open : open_) open.proven = open.done;
+        for (ActiveFault& active : active_) active.verified = active.done;
     if (!absl::IsDeadlineExceeded(seen)) return seen;
-    return base::precondition("`" + steps_[without->step].text + "` had " + base::message(seen));
+    return base::precondition("`" + steps_[ineffective->step].text + "` had " +
+                              base::message(seen));
 }
 
-std::vector<int32_t> Conductor::sound_brokers() const {
+std::vector<int32_t> Conductor::healthy_brokers() const {
     std::vector<int32_t> out = all();
-    for (const Open& open : open_) {
-        if (!opposite(open.act)) continue;
-        for (const int32_t broker : open.act.brokers)
-            if (std::ranges::find(open.over, broker) == open.over.end()) std::erase(out, broker);
+    for (const ActiveFault& active : active_) {
+        if (!inverse_of(active.request)) continue;
+        for (const int32_t broker : active.request.brokers)
+            if (std::ranges::find(active.over, broker) == active.over.end())
+                std::erase(out, broker);
     }
     return out;
 }
@@ -109,41 +112,41 @@ bool Conductor::are_down(const std::vector<int32_t>& brokers) const {
         brokers, [&](int32_t one) { return std::ranges::find(ended, one) != ended.end(); });
 }
 
-void Conductor::mark_over(Deed remedy, const std::vector<int32_t>& brokers) {
-    for (Open& open : open_) {
-        const std::optional<Act> back = opposite(open.act);
-        if (back && back->deed == remedy && !harms_data(open.act.deed))
-            add_missing(open.over, brokers);
+void Conductor::mark_over(FaultAction remedy, const std::vector<int32_t>& brokers) {
+    for (ActiveFault& active : active_) {
+        const std::optional<ActionRequest> back = inverse_of(active.request);
+        if (back && back->action == remedy && !harms_data(active.request.action))
+            add_missing(active.over, brokers);
     }
 }
 
-void Conductor::record_start(lab::Step& fault, double began) {
+void Conductor::record_start(Step& fault, double began) {
     fault.back = recorder_.now();
-    fault.healed = target_.is_manual(Deed::start) ? fault.back : began;
+    fault.healed = target_.is_manual(FaultAction::start) ? fault.back : began;
 }
 
 /// Does not wait until the brokers serve, as they may need others that are still down.
-base::Status Conductor::start(const lab::Who& who) {
-    ASSIGN_OR_RETURN(const std::vector<int32_t> brokers, find(who));
+base::Status Conductor::start(const BrokerSelector& selector) {
+    ASSIGN_OR_RETURN(const std::vector<int32_t> brokers, find(selector));
     steps_.back().brokers = brokers;
-    RETURN_IF_ERROR(see_effects());
+    RETURN_IF_ERROR(wait_for_effects());
     const double began = recorder_.now();
-    RETURN_IF_ERROR(target_.carry_out({Deed::launch, brokers}));
-    mark_over(Deed::start, brokers);
-    for (const Open& open : open_)
-        if (lab::Step& fault = steps_[open.step];
-            fault.healed < 0 && std::ranges::all_of(open.act.brokers, [&](int32_t one) {
-                return std::ranges::count(open.over, one) > 0;
+    RETURN_IF_ERROR(target_.execute({FaultAction::launch, brokers}));
+    mark_over(FaultAction::start, brokers);
+    for (const ActiveFault& active : active_)
+        if (Step& fault = steps_[active.step];
+            fault.healed < 0 && std::ranges::all_of(active.request.brokers, [&](int32_t one) {
+                return std::ranges::count(active.over, one) > 0;
             }))
             fault.healed = began;
     last_start_ = steps_.size() - 1;
-    screen_.note("started broker " + joined(brokers));
+    screen_.note("started broker " + cli::joined(brokers));
     return base::ok();
 }
 
 base::Status Conductor::heal() {
     last_start_.reset();
-    const base::Status seen = see_effects();
+    const base::Status seen = wait_for_effects();
     if (absl::IsCancelled(seen)) return seen;
     const base::Status undone = undo();
     // A crash is more informative than a fault without effect, and a signal is reported only once.
@@ -152,71 +155,72 @@ base::Status Conductor::heal() {
 
 /// When all brokers that a fault terminated served again, if something other than the lab restarted
 /// them.
-std::optional<double> Conductor::returned(const Open& open) {
-    if (!open.done || !target_.is_foreign()) return std::nullopt;
-    const auto missed_ns = watch_.missed_at(open.act.brokers, open.before, open.since_ns);
+std::optional<double> Conductor::restarted_at(const ActiveFault& active) {
+    if (!active.done || !target_.is_external()) return std::nullopt;
+    const auto missed_ns = watch_.missed_at(active.request.brokers, active.before, active.since_ns);
     if (!missed_ns) return std::nullopt;
     int64_t back_ns = 0;
-    for (const int32_t broker : open.act.brokers) {
+    for (const int32_t broker : active.request.brokers) {
         // A broker that has just gone down may have responded a moment ago.
-        const std::optional<int64_t> since_ns = watch_.answers_since(broker, *missed_ns);
+        const std::optional<int64_t> since_ns = watch_.responding_since(broker, *missed_ns);
         if (!since_ns) return std::nullopt;
         back_ns = std::max(back_ns, *since_ns);
     }
-    const std::string who = "broker " + joined(open.act.brokers);
-    const std::string how = back_ns > open.since_ns
-                                ? " was started again by somebody else"
-                                : " was back before anybody could look: its recovery counts from "
-                                  "when others missed it";
-    screen_.note(who + how);
-    steps_[open.step].detail += "; it" + how;
+    const std::string subject = "broker " + cli::joined(active.request.brokers);
+    const std::string explanation =
+        back_ns > active.since_ns ? " was started again by somebody else"
+                                  : " was back before anybody could look: its recovery counts from "
+                                    "when others missed it";
+    screen_.note(subject + explanation);
+    steps_[active.step].detail += "; it" + explanation;
     // Other brokers may have noticed its absence shortly after it was back.
     return recorder_.at(std::max(back_ns, *missed_ns));
 }
 
 base::Status Conductor::undo() {
-    base::Status status = target_.look_for_crashes();  // later, the first failure
-    const auto carry_out = [&](const Act& act) {
+    base::Status status = target_.check_for_crashes();  // later, the first failure
+    const auto execute = [&](const ActionRequest& request) {
         // After a signal, run() undoes the rest without waiting for the operator.
         if (absl::IsCancelled(status)) return false;
-        const base::Status done = target_.carry_out(act);
+        const base::Status done = target_.execute(request);
         if (status.ok() || absl::IsCancelled(done)) status = done;
         return done.ok();
     };
-    std::vector<Open> ended;  // the faults that a start undoes
-    std::vector<int32_t> starting, told;
-    for (Open& open : std::exchange(open_, {})) {
-        std::optional<Act> back = opposite(open.act);
-        if (back && back->deed == Deed::start) {
-            open.back = returned(open);
+    std::vector<ActiveFault> ended;  // the faults that a start undoes
+    std::vector<int32_t> starting, reported;
+    for (ActiveFault& active : std::exchange(active_, {})) {
+        std::optional<ActionRequest> back = inverse_of(active.request);
+        if (back && back->action == FaultAction::start) {
+            active.back = restarted_at(active);
             add_missing(starting, back->brokers);
-            if (open.done && !open.back) add_missing(told, back->brokers);
-            ended.push_back(std::move(open));
+            if (active.done && !active.back) add_missing(reported, back->brokers);
+            ended.push_back(std::move(active));
             continue;
         }
         // If the fault was never observable, its end won't be either.
-        if (back && open.done && has_effect(open))
-            back->is_seen = [this] { return all_in_sync(watch_.now()); };
-        if (back && !carry_out(*back)) open_.push_back(open);
-        steps_[open.step].healed = recorder_.now();
+        if (back && active.done && has_effect(active))
+            back->is_observed = [this] { return all_in_sync(watch_.now()); };
+        if (back && !execute(*back)) active_.push_back(active);
+        steps_[active.step].healed = recorder_.now();
     }
     // A broker exits if its disk fails.
     add_missing(starting, target_.ended());
-    add_missing(told, target_.ended());
+    add_missing(reported, target_.ended());
     const double began = recorder_.now();
-    if (!starting.empty() && !carry_out({Deed::start, starting}))
-        open_.insert(open_.end(), ended.begin(), ended.end());
-    for (const Open& open : ended) {
-        lab::Step& step = steps_[open.step];
-        if (open.back) step.healed = step.back = *open.back;
+    if (!starting.empty() && !execute({FaultAction::start, starting}))
+        active_.insert(active_.end(), ended.begin(), ended.end());
+    for (const ActiveFault& active : ended) {
+        Step& step = steps_[active.step];
+        if (active.back) step.healed = step.back = *active.back;
         else if (step.healed < 0) record_start(step, began);
     }
-    for (Open& open : open_) open.done = false;  // its effect may have passed
+    for (ActiveFault& active : active_) active.done = false;  // its effect may have passed
     if (!status.ok()) return status;
-    const std::string done = told.empty() ? "" : "started broker " + joined(told) + " again";
+    const std::string done =
+        reported.empty() ? "" : "started broker " + cli::joined(reported) + " again";
     screen_.note(done.empty() ? "healed" : done);
-    if (!steps_.empty() && steps_.back().kind == lab::Step::Kind::heal) steps_.back().detail = done;
+    if (!steps_.empty() && steps_.back().kind == Step::Kind::heal) steps_.back().detail = done;
     return status;
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -5,21 +5,21 @@
 #include "cli/terminal/output.h"
 #include "lab/report/verdict.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 /// Classifies the scenario's failure. A broker's failure is an anomaly, and a wait that timed out
 /// is a missed expectation. Anything else makes the run invalid, with the reason in `why`. The lab
 /// can't observe external brokers' processes, so there an internal error is its own.
-void tell_failure(const Ending& ending, lab::Run& run) {
+void record_failure(const Ending& ending, Run& run) {
     const std::string what = base::message(ending.status);
-    if (absl::IsInternal(ending.status) && !ending.is_foreign) {
+    if (absl::IsInternal(ending.status) && !ending.is_external) {
         ++run.anomaly_count;
         run.anomalies.push_back(
             {.anomaly = "not back",
              .meaning = "a broker ended by itself, does not serve again, or has a damaged log",
              .detail = what});
-    } else if (absl::IsOutOfRange(ending.status) && !ending.is_foreign) {
+    } else if (absl::IsOutOfRange(ending.status) && !ending.is_external) {
         ++run.anomaly_count;
         run.anomalies.push_back({.anomaly = "overrun",
                                  .meaning = "a fast producer was not just slowed down",
@@ -32,31 +32,29 @@ void tell_failure(const Ending& ending, lab::Run& run) {
 }
 
 /// A run without acknowledgements proves nothing, as nothing could be lost.
-void tell_silence(lab::Run& run) {
-    const auto silent = std::ranges::find_if(run.partitions, [](const lab::PartitionRun& p) {
-        return p.sent > 0 && p.acknowledged == 0;
-    });
+void require_acknowledgements(Run& run) {
+    const auto silent = std::ranges::find_if(
+        run.partitions, [](const PartitionRun& p) { return p.sent > 0 && p.acknowledged == 0; });
     if (silent != run.partitions.end())
         run.why = "no record of " + silent->name + " was acknowledged";
-    else if (lab::acknowledged(run) == 0) run.why = "no record was acknowledged";
+    else if (acknowledged(run) == 0) run.why = "no record was acknowledged";
 }
 
 /// An incomplete final read is an anomaly only if the run got that far.
-void forget_undrained(const lab::Report& report, lab::Run& run) {
-    run.anomaly_count -= report.findings.count(lab::Anomaly::undrained);
-    std::erase_if(run.anomalies, [](const lab::Broken& one) {
-        return one.anomaly == lab::name_of(lab::Anomaly::undrained).name;
+void forget_undrained(const Report& report, Run& run) {
+    run.anomaly_count -= report.findings.count(Anomaly::undrained);
+    std::erase_if(run.anomalies, [](const Violation& one) {
+        return one.anomaly == name_of(Anomaly::undrained).name;
     });
 }
 
 }  // namespace
 
-void judge(const lab::Scenario& scenario, const lab::Report& report, const Ending& ending,
-           lab::Run& run) {
+void judge(const Scenario& scenario, const Report& report, const Ending& ending, Run& run) {
     if (ending.cut_short) forget_undrained(report, run);
     run.expectations = judge_expectations(scenario, run);
-    if (ending.status.ok()) tell_silence(run);
-    else tell_failure(ending, run);
+    if (ending.status.ok()) require_acknowledgements(run);
+    else record_failure(ending, run);
     if (!ending.leaderless.empty()) {
         ++run.anomaly_count;
         run.anomalies.push_back(
@@ -68,31 +66,31 @@ void judge(const lab::Scenario& scenario, const lab::Report& report, const Endin
     if (ending.stuck > 0)
         run.expectations.push_back(
             {.text = "every client reads to the end",
-             .measured = "not so for " + counted(static_cast<int64_t>(ending.stuck), "client")});
-    const auto missed = std::ranges::find(run.expectations, false, &lab::Expected::met);
+             .measured =
+                 "not so for " + cli::counted(static_cast<int64_t>(ending.stuck), "client")});
+    const auto missed = std::ranges::find(run.expectations, false, &ExpectationResult::met);
     // By itself an undrained partition means only that losses could go unnoticed. That excuses an
     // external cluster, unless it failed to recover, but never the lab's own brokers.
-    const uint64_t undrained =
-        ending.cut_short ? 0 : report.findings.count(lab::Anomaly::undrained);
-    const bool excused = undrained == run.anomaly_count && ending.is_foreign &&
+    const uint64_t undrained = ending.cut_short ? 0 : report.findings.count(Anomaly::undrained);
+    const bool excused = undrained == run.anomaly_count && ending.is_external &&
                          !absl::IsDeadlineExceeded(ending.status);
     if (undrained > 0 && excused && run.why.empty())
         run.why = "not all records could be read in the end";
     if (run.anomaly_count > 0 && !excused) {
-        run.verdict = lab::Verdict::broken;
-        const lab::Broken& first = run.anomalies.front();
+        run.verdict = Verdict::broken;
+        const Violation& first = run.anomalies.front();
         run.why = first.anomaly + ": " + first.meaning;
         if (first.partition.empty()) run.why += ": " + first.detail;
         if (run.anomaly_count > 1)
-            run.why += "; " + counted(static_cast<int64_t>(run.anomaly_count), "case");
+            run.why += "; " + cli::counted(static_cast<int64_t>(run.anomaly_count), "case");
     } else if (!run.why.empty()) {
-        run.verdict = lab::Verdict::invalid;
+        run.verdict = Verdict::invalid;
     } else if (missed != run.expectations.end()) {
-        run.verdict = lab::Verdict::missed;
+        run.verdict = Verdict::missed;
         run.why = "`" + missed->text + "` was missed: " + missed->measured;
     } else {
-        run.verdict = lab::Verdict::kept;
+        run.verdict = Verdict::kept;
     }
 }
 
-}  // namespace cli::trial
+}  // namespace lab

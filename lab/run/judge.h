@@ -7,19 +7,19 @@
 #include "lab/report/run.h"
 #include "lab/scenario/scenario.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// How a run ended, apart from what clients saw.
 struct Ending {
     base::Status status;       // from Conductor::run()
     std::string failed;        // the first line that failed, or empty
-    bool is_foreign = false;   // the lab did not start the brokers
+    bool is_external = false;  // the lab did not start the brokers
     uint64_t stuck = 0;        // native or Python clients that did not read to the end
     bool cut_short = false;    // by a signal, so no client was expected to read to the end
     std::string leaderless{};  // see LeaderlessTimer::finding()
 };
 
 /// Evaluates the expectations, and sets the verdict and its reason. Call fill_results() first.
-void judge(const lab::Scenario&, const lab::Report&, const Ending&, lab::Run& run);
+void judge(const Scenario&, const Report&, const Ending&, Run& run);
 
-}  // namespace cli::trial
+}  // namespace lab

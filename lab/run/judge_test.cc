@@ -3,10 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
-using lab::Verdict;
 using testing::HasSubstr;
 
 /// A run without problems.
@@ -14,19 +13,19 @@ class JudgeTest : public testing::Test {
   protected:
     JudgeTest() { run_.partitions = {{.name = "lab-0", .sent = 9, .acknowledged = 9}}; }
     Verdict verdict(const Ending& ending = {}) {
-        const auto scenario = lab::parse_scenario("test", "load 1s\nexpect acknowledged >= 0\n");
+        const auto scenario = parse_scenario("test", "load 1s\nexpect acknowledged >= 0\n");
         EXPECT_TRUE(scenario.ok()) << scenario.status();
         judge(*scenario, report_, ending, run_);
         return run_.verdict;
     }
     /// Records were sent, but the final read missed them.
     void read_too_little() {
-        report_.findings.add({.anomaly = lab::Anomaly::undrained});
+        report_.findings.add({.anomaly = Anomaly::undrained});
         run_.anomaly_count = 1;
         run_.anomalies = {{.anomaly = "undrained", .partition = "lab-0"}};
     }
 
-    lab::Report report_;
+    Report report_;
     lab::Run run_;
 };
 
@@ -36,18 +35,18 @@ TEST_F(JudgeTest, PromisesAreKeptIfNothingIsWrong) {
     EXPECT_TRUE(run_.expectations[0].met);
 }
 
-TEST_F(JudgeTest, ABrokerThatDoesNotComeBackBreaksOne) {
+TEST_F(JudgeTest, ABrokerThatDoesNotComeBackBreaksAPromise) {
     EXPECT_EQ(verdict({.status = base::internal("broker 2 ended")}), Verdict::broken);
     EXPECT_THAT(run_.why, HasSubstr("broker 2 ended"));
 }
 
-TEST_F(JudgeTest, WhatFailsInTheLabItselfIsNoPromiseOfAForeignCluster) {
+TEST_F(JudgeTest, TheLabsOwnFailureDoesNotBlameAnExternalCluster) {
     const base::Status full = base::internal("can't open the log: no space left on device");
-    EXPECT_EQ(verdict({.status = full, .is_foreign = true}), Verdict::invalid);
+    EXPECT_EQ(verdict({.status = full, .is_external = true}), Verdict::invalid);
     EXPECT_EQ(run_.why, "can't open the log: no space left on device");
 }
 
-TEST_F(JudgeTest, WhatDidNotComeAboutInTimeIsMissed) {
+TEST_F(JudgeTest, AWaitThatTimesOutIsMissed) {
     EXPECT_EQ(verdict({.status = absl::DeadlineExceededError("not after 60 s"),
                        .failed = "wait until in sync"}),
               Verdict::missed);
@@ -71,19 +70,19 @@ TEST_F(JudgeTest, ARunThatSentNothingProvesNothing) {
     EXPECT_EQ(run_.why, "no record was acknowledged");
 }
 
-TEST_F(JudgeTest, WhereNotAllCanBeReadOnlyTheLabsOwnBrokersAreToBlame) {
+TEST_F(JudgeTest, AnIncompleteReadBlamesOnlyLocalBrokers) {
     read_too_little();
     EXPECT_EQ(verdict(), Verdict::broken);
     run_.why.clear();
-    EXPECT_EQ(verdict({.is_foreign = true}), Verdict::invalid);
+    EXPECT_EQ(verdict({.is_external = true}), Verdict::invalid);
     EXPECT_EQ(run_.why, "not all records could be read in the end");
     run_.why.clear();
-    EXPECT_EQ(verdict({.status = absl::DeadlineExceededError("late"), .is_foreign = true}),
+    EXPECT_EQ(verdict({.status = absl::DeadlineExceededError("late"), .is_external = true}),
               Verdict::broken)
         << "the cluster did not recover";
 }
 
-TEST_F(JudgeTest, AnInterruptedRunSaysNothing) {
+TEST_F(JudgeTest, AnInterruptedRunIsInvalid) {
     read_too_little();
     EXPECT_EQ(verdict({.status = absl::CancelledError("interrupted"), .cut_short = true}),
               Verdict::invalid);
@@ -92,11 +91,11 @@ TEST_F(JudgeTest, AnInterruptedRunSaysNothing) {
     EXPECT_TRUE(run_.anomalies.empty());
 }
 
-TEST_F(JudgeTest, WhatWasFoundBeforeAnInterruptionCounts) {
+TEST_F(JudgeTest, AnomaliesBeforeAnInterruptionCount) {
     read_too_little();
     ++run_.anomaly_count;
     run_.anomalies.push_back({.anomaly = "duplicate", .partition = "lab-0"});
-    EXPECT_EQ(verdict({.is_foreign = true, .cut_short = true}), Verdict::broken);
+    EXPECT_EQ(verdict({.is_external = true, .cut_short = true}), Verdict::broken);
     EXPECT_THAT(run_.why, HasSubstr("duplicate"));
     EXPECT_EQ(run_.anomaly_count, 1U);
 }
@@ -106,10 +105,10 @@ TEST_F(JudgeTest, APartitionWithoutALeaderIsABrokenPromise) {
     EXPECT_THAT(run_.why, HasSubstr("no leader"));
 }
 
-TEST_F(JudgeTest, SoAreFollowersThatAProducerOutruns) {
+TEST_F(JudgeTest, AProducerThatOutrunsFollowersBreaksAPromise) {
     EXPECT_EQ(verdict({.status = absl::OutOfRangeError("followers left")}), Verdict::broken);
     EXPECT_THAT(run_.why, HasSubstr("overrun"));
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

@@ -8,7 +8,7 @@
 
 #include "base/text_file.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 constexpr double saturated_share = 0.9;
@@ -19,7 +19,7 @@ double busy_share(const CpuTimes& from, const CpuTimes& until) {
            static_cast<double>(until.total - from.total);
 }
 
-void append_interval(std::vector<lab::Interval>& to, double from, double until) {
+void append_interval(std::vector<Interval>& to, double from, double until) {
     if (!to.empty() && to.back().until >= from) to.back().until = until;
     else to.push_back({from, until});
 }
@@ -62,4 +62,4 @@ void MachineMonitor::on_wake_up(double due, double now) {
     if (now - due >= min_freeze_seconds) append_interval(machine_.frozen, due, now);
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -5,7 +5,7 @@
 
 #include "lab/report/run.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// The CPU time of all cores since boot, in clock ticks. Steal time counts as busy.
 struct CpuTimes {
@@ -24,13 +24,13 @@ class MachineMonitor {
     /// A thread of the lab was due to wake up at `due`.
     void on_wake_up(double due, double now);
 
-    const lab::Machine& machine() const { return machine_; }
+    const Machine& machine() const { return machine_; }
 
   private:
-    lab::Machine machine_;
+    Machine machine_;
     std::optional<CpuTimes> first_;
     CpuTimes last_;
     double last_at_ = 0;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 TEST(CpuTimes, IdleAndIoWaitAreNotBusy) {
@@ -39,4 +39,4 @@ TEST(MachineMonitor, RecordsLateWakeUps) {
 }
 
 }  // namespace
-}  // namespace cli::trial
+}  // namespace lab

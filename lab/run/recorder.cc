@@ -7,10 +7,10 @@
 #include <csignal>
 #include <utility>
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
-constexpr std::chrono::milliseconds between_looks{100};
+constexpr std::chrono::milliseconds poll_interval{100};
 constexpr double slice_seconds = 0.25;
 
 double seconds_of(int64_t ns) { return static_cast<double>(ns) / 1e9; }
@@ -23,11 +23,11 @@ Recorder::Recorder(load::Load& load, const Watch& watch, Screen& screen, int32_t
       watch_(watch),
       screen_(screen),
       min_isr_(min_isr),
-      began_ns_(lab::monotonic_ns()),
-      longest_still_(load.seen().partitions.size()) {
+      began_ns_(monotonic_ns()),
+      longest_stall_(load.seen().partitions.size()) {
     view_.total = total;
     view_.doing = "load";
-    thread_ = std::thread([this] { go_on(); });
+    thread_ = std::thread([this] { sample_loop(); });
 }
 
 Recorder::~Recorder() { finish(); }
@@ -38,22 +38,22 @@ const std::vector<Recorder::Slice>& Recorder::finish() {
     return slices_;
 }
 
-double Recorder::now() const { return at(lab::monotonic_ns()); }
+double Recorder::now() const { return at(monotonic_ns()); }
 
 double Recorder::at(int64_t ns) const { return seconds_of(ns - began_ns_); }
 
-base::Status Recorder::history() {
+base::Status Recorder::history_status() {
     const std::lock_guard lock(mutex_);
-    return history_;
+    return history_status_;
 }
 
 /// Called often, so that a full disk is noticed before further faults are wasted.
 void Recorder::write_history() {
     const base::Status written = load_.seen().history.flush();
-    if (written.ok() || !history().ok()) return;
+    if (written.ok() || !history_status().ok()) return;
     {
         const std::lock_guard lock(mutex_);
-        history_ = base::exhausted(base::message(written));
+        history_status_ = base::exhausted(base::message(written));
     }
     screen_.note(base::message(written) +
                  "\n  What clients see is lost from now on, and with it the verdict and the report."
@@ -62,22 +62,21 @@ void Recorder::write_history() {
     ::kill(::getpid(), SIGTERM);
 }
 
-void Recorder::doing(const std::string& what) {
+void Recorder::set_activity(const std::string& what) {
     const std::lock_guard lock(mutex_);
     view_.doing = what;
 }
 
 void Recorder::expect_fault() {
-    if (std::exchange(knows_usual_, true)) return;
+    if (std::exchange(has_baseline_, true)) return;
     const double usual_ms = std::max(load_.take_pauses().quantile_ms(0.5), 0.0);  // -1: none
-    least_still_seconds_ =
-        std::max(lab::least_notable_seconds(usual_ms / 1000), lab::always_usual_seconds);
+    min_stall_seconds_ = std::max(min_notable_seconds(usual_ms / 1000), always_usual_seconds);
 }
 
-void Recorder::go_on() {
+void Recorder::sample_loop() {
     while (!end_) {
-        const double due = now() + std::chrono::duration<double>(between_looks).count();
-        std::this_thread::sleep_for(between_looks);
+        const double due = now() + std::chrono::duration<double>(poll_interval).count();
+        std::this_thread::sleep_for(poll_interval);
         monitor_.on_wake_up(due, now());
         if (now() >= (slices_.empty() ? 0 : slices_.back().until) + slice_seconds) {
             take_slice();
@@ -99,21 +98,22 @@ void Recorder::take_slice() {
     slices_.push_back(std::move(next));
 }
 
-lab::View::Partition Recorder::look(size_t partition, const Told& told, int64_t now_ns) {
+View::Partition Recorder::partition_view(size_t partition, const PartitionState& state,
+                                         int64_t now_ns) {
     const load::Tally& tally = load_.seen().tallies[partition];
-    const double waiting = seconds_of(tally.still_ns(now_ns));
-    double& longest = longest_still_[partition];
+    const double waiting = seconds_of(tally.stall_ns(now_ns));
+    double& longest = longest_stall_[partition];
     longest = std::max(longest, waiting);
-    lab::View::Partition out;
+    View::Partition out;
     out.name = "lab-" + std::to_string(partition);
-    out.leader = told.leader;
-    out.in_sync = static_cast<int32_t>(told.in_sync.size());
-    out.replicas = static_cast<int32_t>(told.replicas.size());
-    out.longest_still_seconds = longest;
-    using enum lab::View::State;
-    if (waiting >= least_still_seconds_) {
-        out.state = still;
-        out.still_seconds = waiting;
+    out.leader = state.leader;
+    out.in_sync = static_cast<int32_t>(state.in_sync.size());
+    out.replicas = static_cast<int32_t>(state.replicas.size());
+    out.longest_stall_seconds = longest;
+    using enum View::State;
+    if (waiting >= min_stall_seconds_) {
+        out.state = stalled;
+        out.stall_seconds = waiting;
     } else if (tally.sent() > 0) {
         out.state = out.in_sync < min_isr_ ? under_min_isr : flowing;
     }
@@ -121,28 +121,28 @@ lab::View::Partition Recorder::look(size_t partition, const Told& told, int64_t 
 }
 
 void Recorder::show() {
-    const int64_t now_ns = lab::monotonic_ns();
-    const std::vector<Told> told = watch_.now();
+    const int64_t now_ns = monotonic_ns();
+    const std::vector<PartitionState> states = watch_.now();
     const std::lock_guard lock(mutex_);
     view_.at = now();
     view_.partitions.clear();
     view_.acknowledged = view_.in_doubt = 0;
-    for (size_t i = 0; i < told.size(); ++i) {
-        view_.partitions.push_back(look(i, told[i], now_ns));
+    for (size_t i = 0; i < states.size(); ++i) {
+        view_.partitions.push_back(partition_view(i, states[i], now_ns));
         view_.acknowledged += load_.seen().tallies[i].acknowledged();
         view_.in_doubt += load_.seen().tallies[i].in_doubt();
     }
-    load::Histogram lately;
-    constexpr size_t slices_of_a_second = 4;
+    load::Histogram recent;
+    constexpr size_t slices_per_second = 4;
     double seconds = 0;
-    for (size_t i = slices_.size() - std::min(slices_.size(), slices_of_a_second);
+    for (size_t i = slices_.size() - std::min(slices_.size(), slices_per_second);
          i < slices_.size(); ++i) {
-        lately.add(slices_[i].latencies);
+        recent.add(slices_[i].latencies);
         seconds += slices_[i].until - slices_[i].from;
     }
-    view_.rate = seconds > 0 ? static_cast<double>(lately.count()) / seconds : 0;
-    view_.p99_ms = lately.quantile_ms(0.99);
+    view_.rate = seconds > 0 ? static_cast<double>(recent.count()) / seconds : 0;
+    view_.p99_ms = recent.quantile_ms(0.99);
     screen_.show(view_);
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -14,7 +14,7 @@
 #include "lab/report/numbers.h"
 #include "lab/run/machine_monitor.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Samples the load and the leaders during a run. It updates the live view, and records
 /// acknowledgement latencies in time slices.
@@ -32,7 +32,7 @@ class Recorder {
     Recorder(const Recorder&) = delete;
 
     /// Sets the activity that the live view shows.
-    void doing(const std::string& what);
+    void set_activity(const std::string& what);
     /// Call this before a fault. The pauses before the first call become the baseline for stalls.
     void expect_fault();
 
@@ -42,18 +42,18 @@ class Recorder {
     double at(int64_t ns) const;
     /// kResourceExhausted: the history can no longer be written. The recorder has then printed the
     /// error and its consequences, and signaled this process to end the run.
-    base::Status history();
+    base::Status history_status();
     /// Stops recording, and returns all slices.
     const std::vector<Slice>& finish();
     /// Only after finish().
-    const lab::Machine& machine() const { return monitor_.machine(); }
+    const Machine& machine() const { return monitor_.machine(); }
 
   private:
-    void go_on();
+    void sample_loop();
     void take_slice();
     void write_history();
     void show();
-    lab::View::Partition look(size_t partition, const Told&, int64_t now_ns);
+    View::Partition partition_view(size_t partition, const PartitionState&, int64_t now_ns);
 
     load::Load& load_;
     const Watch& watch_;
@@ -63,15 +63,15 @@ class Recorder {
     std::vector<Slice> slices_;
     MachineMonitor monitor_;
     uint64_t failed_before_ = 0;
-    std::vector<double> longest_still_;  // by partition
-    bool knows_usual_ = false;
+    std::vector<double> longest_stall_;  // by partition
+    bool has_baseline_ = false;
     /// A shorter wait is not a stall. The baseline is unknown until the first fault.
-    std::atomic<double> least_still_seconds_{lab::always_notable_seconds};
+    std::atomic<double> min_stall_seconds_{always_notable_seconds};
     std::mutex mutex_;  // other threads set the activity and read the history's status
-    lab::View view_;
-    base::Status history_;
+    View view_;
+    base::Status history_status_;
     std::atomic<bool> end_{false};
     std::thread thread_;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

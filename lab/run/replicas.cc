@@ -5,7 +5,7 @@
 #include "lab/checker/history_files.h"
 #include "lab/checker/replica_hash.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 /// "QyfQS8dCQ-uDpQ2wFrXMvg.3": the directory of a partition.
@@ -24,32 +24,32 @@ base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node
     const auto disk = io::posix_disk();
     ASSIGN_OR_RETURN(const auto lock, disk->lock(directory));
     ASSIGN_OR_RETURN(const auto names, disk->list(directory));
-    ASSIGN_OR_RETURN(const auto out, lab::HistoryFile::create(history, run_number));
+    ASSIGN_OR_RETURN(const auto out, HistoryFile::create(history, run_number));
     uint32_t partitions = 0;
     for (const std::string& name : names) {
         if (!is_of_a_partition(name)) continue;
-        lab::Event named{.op = lab::Op::name_partition, .partition = partitions++, .name = name};
+        Event named{.op = Op::name_partition, .partition = partitions++, .name = name};
         out->add(named);
         const auto block = [&](base::Offset begin, uint64_t hash) {
-            out->add({.op = lab::Op::replica_hash,
+            out->add({.op = Op::replica_hash,
                       .process = node,
                       .partition = named.partition,
                       .offset = begin,
                       .hash = hash});
         };
-        ASSIGN_OR_RETURN(const lab::ReplicaSummary found,
-                         lab::hash_replica(*disk, directory + "/" + name, block_offsets, block));
-        out->add({.op = lab::Op::replica,
+        ASSIGN_OR_RETURN(const ReplicaSummary found,
+                         hash_replica(*disk, directory + "/" + name, block_offsets, block));
+        out->add({.op = Op::replica,
                   .process = node,
                   .partition = named.partition,
                   .offset = found.start,
                   .until = found.end});
         if (!found.compacted) continue;
-        named.flags = lab::flag::compacted;
+        named.flags = flag::compacted;
         out->add(named);
     }
     RETURN_IF_ERROR(out->flush());
     return partitions;
 }
 
-}  // namespace cli::trial
+}  // namespace lab

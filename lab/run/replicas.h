@@ -5,7 +5,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Writes a history with the hashes of all partitions in one log directory of a stopped node, so
 /// that the checker can compare replicas. Returns the number of partitions.
@@ -13,4 +13,4 @@ base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node
                                      uint64_t run_number, const std::string& history,
                                      base::Offset block_offsets = 1000);
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -8,10 +8,10 @@
 #include "lab/report/run.h"
 #include "lab/run/recorder.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// Observations collected during a run.
-struct Notes {
+struct Observations {
     std::string topic;     // the topic of the load
     int64_t began_ns = 0;  // the origin of the run's times, on the monotonic clock
     int32_t min_isr = 1;
@@ -21,6 +21,6 @@ struct Notes {
 
 /// Fills in the partitions, latencies, fault impacts and anomalies of `run` from the observations
 /// and the checker's report. Its steps, duration, setup and machine must already be set.
-void account(const lab::Report& report, const Notes& notes, lab::Run& run);
+void fill_results(const Report& report, const Observations& observations, Run& run);
 
-}  // namespace cli::trial
+}  // namespace lab

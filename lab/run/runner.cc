@@ -27,10 +27,10 @@
 #include "lab/run/setup.h"
 #include "lab/run/temporary_folder.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
-constexpr double patience_seconds = 120;
+constexpr double timeout_seconds = 120;
 
 std::string wall_clock_text() {
     const std::time_t now = std::time(nullptr);
@@ -42,26 +42,26 @@ std::string wall_clock_text() {
 }
 
 /// One run, from its cluster to its verdict.
-class Run {
+class Runner {
   public:
-    explicit Run(const Settings& settings)
+    explicit Runner(const Settings& settings)
         : settings_(settings),
           scenario_(settings.scenario),
           topic_(settings.against ? "moldau-lab-" + std::to_string(std::random_device{}()) : "lab"),
           topics_(topics_for(scenario_, topic_, settings_.against.has_value())) {}
-    ~Run() {
+    ~Runner() {
         // From here on a signal would terminate the process before the report is written.
         signals_.ignore();
         load_.reset();
         if (!settings_.against || !made_topic_) return;
         screen_.note("deleting the topic " + topic_ + " and its group, which may take a minute");
-        remove_traces({.topic = topic_, .group = made_group_ ? load_options().group("group") : ""},
-                      target_->clients(), [this](const std::string& line) { screen_.note(line); });
+        clean_up({.topic = topic_, .group = made_group_ ? load_options().group("group") : ""},
+                 target_->clients(), [this](const std::string& line) { screen_.note(line); });
     }
-    Run(const Run&) = delete;
+    Runner(const Runner&) = delete;
 
-    base::Result<Finished> all() {
-        ignore_closed_pipes();
+    base::Result<Finished> run() {
+        cli::ignore_closed_pipes();
         ASSIGN_OR_RETURN(TemporaryFolder made, settings_.keep.empty()
                                                    ? TemporaryFolder::make()
                                                    : TemporaryFolder::kept_at(settings_.keep));
@@ -69,14 +69,14 @@ class Run {
         const base::Status started = start();
         if (absl::IsCancelled(started)) signals_.ignore();  // a closed terminal sends several
         RETURN_IF_ERROR(started);
-        const base::Status judged = act_and_judge();
+        const base::Status judged = execute_and_judge();
         // An incomplete history is useless, and has filled its disk.
         if (absl::IsResourceExhausted(judged))
             return base::exhausted("the run says nothing: " + base::message(judged) +
                                    "\nFor a disk with more space, set TMPDIR, or --keep.");
         // An interrupted run needs no logs to explain why it is invalid.
-        if (!judged.ok() || run_.verdict == lab::Verdict::broken ||
-            (run_.verdict == lab::Verdict::invalid && !cut_short_))
+        if (!judged.ok() || run_.verdict == Verdict::broken ||
+            (run_.verdict == Verdict::invalid && !cut_short_))
             folder_->keep();
         if (!judged.ok())
             return base::Status(
@@ -86,12 +86,12 @@ class Run {
     }
 
   private:
-    base::Status act_and_judge() {
-        RETURN_IF_ERROR(act());
-        ASSIGN_OR_RETURN(const lab::Report report, check());
-        account(report, notes_, run_);
+    base::Status execute_and_judge() {
+        RETURN_IF_ERROR(execute());
+        ASSIGN_OR_RETURN(const Report report, check());
+        fill_results(report, observations_, run_);
         judge(scenario_, report,
-              {acted_, failed_, settings_.against.has_value(), stuck_, cut_short_, leaderless_},
+              {status_, failed_, settings_.against.has_value(), stuck_, cut_short_, leaderless_},
               run_);
         return base::ok();
     }
@@ -100,17 +100,17 @@ class Run {
     bool interrupted() { return signals_.wait(std::chrono::milliseconds{0}).has_value(); }
 
     base::Status start() {
-        if (settings_.native) RETURN_IF_ERROR(can_be_native(scenario_, !settings_.against));
+        if (settings_.native) RETURN_IF_ERROR(check_native_client(scenario_, !settings_.against));
         if (!settings_.against) RETURN_IF_ERROR(start_cluster());
-        Interruption interruption([this] { return interrupted(); });
+        cli::Interruption interruption([this] { return interrupted(); });
         if (settings_.against) RETURN_IF_ERROR(find_cluster());
-        RETURN_IF_ERROR(Conductor::can_all(scenario_, *target_));
-        ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(target_->clients()));
+        RETURN_IF_ERROR(Conductor::check_actions(scenario_, *target_));
+        ASSIGN_OR_RETURN(cli::KafkaClient client, cli::KafkaClient::connect(target_->clients()));
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
         brokers_ = metadata.brokers;
         std::ranges::sort(brokers_, {}, &Watch::Broker::node_id);
-        RETURN_IF_ERROR(Conductor::finds_all(scenario_, brokers_, client));
-        if (settings_.against) tell_what_comes();
+        RETURN_IF_ERROR(Conductor::check_selectors(scenario_, brokers_, client));
+        if (settings_.against) announce_plan();
         run_.scenario = scenario_.name;
         run_.text = scenario_.text;
         run_.command = settings_.command;
@@ -120,9 +120,10 @@ class Run {
             run_.brokers.push_back(
                 {one.node_id, one.host + ":" + std::to_string(one.port), one.rack.value_or("")});
         made_topic_ = true;  // it may exist even if no response arrives
-        for (const NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
+        for (const cli::NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
         run_.setup = setup_of(client);
-        ASSIGN_OR_RETURN(const Access access, read_access(target_->clients().command_config));
+        ASSIGN_OR_RETURN(const cli::Access access,
+                         cli::read_access(target_->clients().command_config));
         watch_ = std::make_unique<Watch>(access, brokers_, topic_,
                                          static_cast<size_t>(scenario_.partitions));
         if (interruption.has_come()) return absl::CancelledError("interrupted");
@@ -130,7 +131,7 @@ class Run {
     }
 
     base::Status start_cluster() {
-        screen_.note("starting " + counted(scenario_.brokers, "broker"));
+        screen_.note("starting " + cli::counted(scenario_.brokers, "broker"));
         ASSIGN_OR_RETURN(auto cluster, LocalCluster::start(in_folder("cluster"),
                                                            brokers_for(scenario_, settings_.seed),
                                                            [this] { return interrupted(); }));
@@ -147,20 +148,21 @@ class Run {
         if (scenario_.secure || !scenario_.options.empty())
             screen_.note("`secure` and `option` say nothing to brokers that run already");
         ASSIGN_OR_RETURN(
-            target_, ForeignCluster::find(
-                         {.clients = *settings_.against,
-                          .platform = settings_.platform,
-                          .commands = scenario_.commands,
-                          .log_path = in_folder("commands.log"),
-                          .talk = {.tell = [this](const std::string& line) { screen_.note(line); },
-                                   .interrupted = [this] { return interrupted(); }}}));
+            target_,
+            ExternalCluster::find(
+                {.clients = *settings_.against,
+                 .platform = settings_.platform,
+                 .commands = scenario_.commands,
+                 .log_path = in_folder("commands.log"),
+                 .console = {.print = [this](const std::string& line) { screen_.note(line); },
+                             .interrupted = [this] { return interrupted(); }}}));
         return base::ok();
     }
 
     /// Announces the plan to the operator of an external cluster.
-    void tell_what_comes() {
+    void announce_plan() {
         screen_.note("the lab makes the topic " + topic_ + " on " + target_->text() +
-                     ", sends it " + counted(scenario_.rate, "record") +
+                     ", sends it " + cli::counted(scenario_.rate, "record") +
                      " a second, and deletes it in the end; lab-0 is its partition 0, and so on");
         if (settings_.platform)
             screen_.note("faults are done by " + settings_.platform->text() +
@@ -170,30 +172,30 @@ class Run {
         else screen_.note("the lab breaks nothing by itself: it asks you for each fault");
     }
 
-    static base::Status make_topic(KafkaClient& client, const NewTopic& wanted) {
-        RETURN_IF_ERROR(client.retry([&] { return create_topic(client, wanted, true); }));
-        return client.retry([&] { return check_topic_ready(client, wanted.name); });
+    static base::Status make_topic(cli::KafkaClient& client, const cli::NewTopic& spec) {
+        RETURN_IF_ERROR(client.retry([&] { return cli::create_topic(client, spec, true); }));
+        return client.retry([&] { return cli::check_topic_ready(client, spec.name); });
     }
 
-    lab::Setup setup_of(KafkaClient& client) const {
-        lab::Setup out{.acks = load_options().acks,
-                       .rate = load_options().rate,
-                       .client = settings_.native ? "Moldau's C++ client" : "librdkafka"};
+    Setup setup_of(cli::KafkaClient& client) const {
+        Setup out{.acks = load_options().acks,
+                  .rate = load_options().rate,
+                  .client = settings_.native ? "Moldau's C++ client" : "librdkafka"};
         const std::vector<std::string> names{"unclean.leader.election.enable", "write.caching"};
-        const auto configs = client.retry([&]() -> base::Result<std::vector<Config>> {
-            ASSIGN_OR_RETURN(Connection* const connection, client.any());
-            return describe_configs(*connection, ConfigOf::topic, {topic_}, names,
-                                    client.deadline());
+        const auto configs = client.retry([&]() -> base::Result<std::vector<cli::Config>> {
+            ASSIGN_OR_RETURN(cli::Connection* const connection, client.any());
+            return cli::describe_configs(*connection, cli::ConfigOf::topic, {topic_}, names,
+                                         client.deadline());
         });
         // Without them a report just names fewer settings.
-        for (const Config& one : configs.value_or(std::vector<Config>{}))
+        for (const cli::Config& one : configs.value_or(std::vector<cli::Config>{}))
             out.topic_configs[one.name] = one.value;
         return out;
     }
 
     base::Status wait_for_replicas() {
         const auto until =
-            std::chrono::steady_clock::now() + std::chrono::duration<double>(patience_seconds);
+            std::chrono::steady_clock::now() + std::chrono::duration<double>(timeout_seconds);
         while (!all_in_sync(watch_->now())) {
             if (signals_.wait(std::chrono::milliseconds{50}))
                 return absl::CancelledError("interrupted");
@@ -210,14 +212,14 @@ class Run {
         out.python = settings_.python;
         out.history = in_folder("clients.history");
         out.run = settings_.seed;
-        for (const NewTopic& one : topics_) out.partitions[one.name] = one.partitions;
+        for (const cli::NewTopic& one : topics_) out.partitions[one.name] = one.partitions;
         if (settings_.against) out.groups = topic_ + "-";  // avoids the users' groups
-        out.patience_seconds = patience_seconds;
+        out.timeout_seconds = timeout_seconds;
         return out;
     }
 
     /// Executes the scenario under load, until everything has been read or a signal arrives.
-    base::Status act() {
+    base::Status execute() {
         made_group_ = true;  // it may exist from now on
         ASSIGN_OR_RETURN(load_, load::Load::start(load_options()));
         run_.began = wall_clock_text();
@@ -225,23 +227,23 @@ class Run {
         Recorder recorder(*load_, *watch_, screen_, scenario_.min_isr, total);
         Conductor conductor(scenario_, *target_, brokers_, *watch_, load_->seen(), recorder,
                             screen_, signals_);
-        acted_ = conductor.run(settings_.minutes * 60, settings_.ends_on_time);
-        RETURN_IF_ERROR(recorder.history());
-        cut_short_ = absl::IsCancelled(acted_);
+        status_ = conductor.run(settings_.minutes * 60, settings_.ends_on_time);
+        RETURN_IF_ERROR(recorder.history_status());
+        cut_short_ = absl::IsCancelled(status_);
         failed_ = conductor.failed();
         leaderless_ = conductor.leaderless();
         run_.steps = conductor.steps();
         run_.seconds = recorder.now();
         if (!cut_short_) {
-            recorder.doing("reading everything once more");
+            recorder.set_activity("reading everything once more");
             const base::Status read = read_everything();
-            RETURN_IF_ERROR(recorder.history());
+            RETURN_IF_ERROR(recorder.history_status());
             cut_short_ = absl::IsCancelled(read);
             if (!cut_short_) RETURN_IF_ERROR(read);
         }
         if (!cut_short_) stuck_ = load_->seen().stuck;
-        notes_ = {topic_, recorder.began_ns(), scenario_.min_isr, recorder.finish(),
-                  watch_->changes()};
+        observations_ = {topic_, recorder.began_ns(), scenario_.min_isr, recorder.finish(),
+                         watch_->changes()};
         run_.machine = recorder.machine();
         return base::ok();
     }
@@ -259,22 +261,22 @@ class Run {
     }
 
     /// Checks the clients' history, and the replicas on disk if they are accessible.
-    base::Result<lab::Report> check() {
+    base::Result<Report> check() {
         screen_.note(cut_short_ ? "interrupted: checking what clients saw until now"
                                 : "checking every record");
         const std::string clients = load_->seen().options.history;
         load_.reset();
-        if (cut_short_) return lab::check_files({clients});
+        if (cut_short_) return check_files({clients});
         // Replicas must be equal only if they are in sync.
-        const bool whole =
-            acted_.ok() || target_->is_settled(all_in_sync(watch_->now())).value_or(false);
+        const bool is_in_sync =
+            status_.ok() || target_->is_settled(all_in_sync(watch_->now())).value_or(false);
         watch_.reset();
         // An in-sync replica receives the last writes with its next fetch.
         std::this_thread::sleep_for(std::chrono::milliseconds(500));
         std::vector<std::string> histories{clients};
         const auto data = target_->end();
-        if (!data.ok() && !absl::IsInternal(acted_)) acted_ = data.status();
-        if (!data.ok() || !whole) return lab::check_files(histories);
+        if (!data.ok() && !absl::IsInternal(status_)) status_ = data.status();
+        if (!data.ok() || !is_in_sync) return check_files(histories);
         for (const Target::Data& one : *data) {
             histories.push_back(in_folder("replicas-" + std::to_string(one.broker)));
             const base::Status hashed =
@@ -285,18 +287,18 @@ class Run {
             if (absl::IsResourceExhausted(hashed)) return hashed;
             // An unreadable log is a broken promise too.
             if (!hashed.ok())
-                acted_ = base::internal("the log of broker " + std::to_string(one.broker) + ": " +
-                                        base::message(hashed));
+                status_ = base::internal("the log of broker " + std::to_string(one.broker) + ": " +
+                                         base::message(hashed));
         }
-        return lab::check_files(histories);
+        return check_files(histories);
     }
 
     const Settings& settings_;
-    const lab::Scenario& scenario_;
+    const Scenario& scenario_;
     const std::string topic_;  // the one that is watched
-    const std::vector<NewTopic> topics_;
+    const std::vector<cli::NewTopic> topics_;
     bool made_topic_ = false, made_group_ = false;
-    Signals signals_;  // must exist before any thread starts
+    cli::Signals signals_;  // must exist before any thread starts
     Screen screen_;
     std::optional<TemporaryFolder> folder_;  // outlives the brokers in it
     std::unique_ptr<Target> target_;
@@ -304,17 +306,17 @@ class Run {
     std::vector<Watch::Broker> brokers_;
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
-    base::Status acted_;
+    base::Status status_;
     std::string failed_;  // the first line that failed
     std::string leaderless_;
     uint64_t stuck_ = 0;      // native or Python clients
     bool cut_short_ = false;  // by a signal
-    Notes notes_;
-    lab::Run run_;
+    Observations observations_;
+    Run run_;
 };
 
 }  // namespace
 
-base::Result<Finished> run(const Settings& settings) { return Run(settings).all(); }
+base::Result<Finished> run_scenario(const Settings& settings) { return Runner(settings).run(); }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -9,10 +9,10 @@
 #include "lab/report/run.h"
 #include "lab/scenario/scenario.h"
 
-namespace cli::trial {
+namespace lab {
 
 struct Settings {
-    lab::Scenario scenario;
+    Scenario scenario;
     double minutes = 0;  // the scenario repeats until this time has passed
     /// Stop after `minutes` even in mid-scenario, as soon as no fault is active.
     bool ends_on_time = false;
@@ -20,15 +20,15 @@ struct Settings {
     std::string command;  // the command line that repeats the run
     std::string keep;     // a folder for all files, which is kept; empty: a temporary one
     /// An external cluster. If unset, the lab starts one.
-    std::optional<Common> against;
+    std::optional<cli::Common> against;
     std::optional<Platform> platform;  // that runs the external cluster, if known
-    bool native = false;  // non-transactional clients are Moldau's, not librdkafka
-    bool python = false;  // with `native`: the Python client instead of the C++ one
+    bool native = false;               // non-transactional clients are Moldau's, not librdkafka
+    bool python = false;               // with `native`: the Python client instead of the C++ one
 };
 
 /// A run, with its verdict.
 struct Finished {
-    lab::Run run;
+    Run run;
     std::string kept;  // the folder with logs, data and histories; empty: it was not kept
 };
 
@@ -36,6 +36,6 @@ struct Finished {
 /// checks what clients saw. A signal ends the run with the results so far. It fails only if there
 /// is nothing to report. If the cluster does not start, or a signal arrives before the load
 /// (kCancelled), nothing is left behind. A later failure names the folder with the logs and data.
-base::Result<Finished> run(const Settings& settings);
+base::Result<Finished> run_scenario(const Settings& settings);
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -7,18 +7,16 @@
 
 #include "lab/faults/large_requests.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
-using lab::Verb;
-
-bool has_any(const lab::Scenario& scenario, std::initializer_list<Verb> verbs) {
-    return std::ranges::any_of(scenario.instructions, [&](const lab::Instruction& one) {
+bool has_any(const Scenario& scenario, std::initializer_list<Verb> verbs) {
+    return std::ranges::any_of(scenario.instructions, [&](const Instruction& one) {
         return std::ranges::find(verbs, one.verb) != verbs.end();
     });
 }
 
-bool moves_clocks(const lab::Scenario& scenario) {
+bool moves_clocks(const Scenario& scenario) {
     return has_any(scenario, {Verb::clock_ahead, Verb::clock_behind});
 }
 
@@ -27,7 +25,7 @@ constexpr const char* segment_bytes = "65536";
 
 }  // namespace
 
-LocalCluster::Setup brokers_for(const lab::Scenario& scenario, uint64_t seed) {
+LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
     LocalCluster::Setup out{.brokers = scenario.brokers, .seed = seed};
     out.secure = scenario.secure;
     out.disk_faults = has_any(scenario, {Verb::fill_disk, Verb::slow_disk, Verb::fail_disk,
@@ -51,21 +49,22 @@ LocalCluster::Setup brokers_for(const lab::Scenario& scenario, uint64_t seed) {
     return out;
 }
 
-std::vector<NewTopic> topics_for(const lab::Scenario& scenario, const std::string& first,
-                                 bool is_foreign) {
+std::vector<cli::NewTopic> topics_for(const Scenario& scenario, const std::string& first,
+                                      bool is_external) {
     const auto topic = [&](const std::string& name, int32_t partitions) {
-        return NewTopic{.name = name,
-                        .partitions = partitions,
-                        .replication_factor = static_cast<int16_t>(scenario.replicas),
-                        .configs = {{"min.insync.replicas", std::to_string(scenario.min_isr)}}};
+        return cli::NewTopic{
+            .name = name,
+            .partitions = partitions,
+            .replication_factor = static_cast<int16_t>(scenario.replicas),
+            .configs = {{"min.insync.replicas", std::to_string(scenario.min_isr)}}};
     };
-    std::vector<NewTopic> out{topic(first, scenario.partitions)};
-    if (is_foreign) {
+    std::vector<cli::NewTopic> out{topic(first, scenario.partitions)};
+    if (is_external) {
         // Twice the longest run. A topic that a killed lab left behind is empty after that.
         out[0].configs.emplace_back("retention.ms", std::to_string(14LL * 24 * 3600 * 1000));
         out[0].configs.emplace_back("cleanup.policy", "delete");
     }
-    if (scenario.retention > 0 || is_foreign)
+    if (scenario.retention > 0 || is_external)
         out[0].configs.emplace_back(
             "retention.bytes", std::to_string(scenario.retention > 0 ? scenario.retention : -1));
     if (scenario.retention > 0 || has_any(scenario, {Verb::damage_log, Verb::damage_disk}) ||
@@ -85,7 +84,7 @@ std::vector<NewTopic> topics_for(const lab::Scenario& scenario, const std::strin
     return out;
 }
 
-load::Options load_for(const lab::Scenario& scenario, const std::string& first_topic) {
+load::Options load_for(const Scenario& scenario, const std::string& first_topic) {
     load::Options out;
     out.topics = {first_topic};
     if (scenario.transactions) {
@@ -101,11 +100,11 @@ load::Options load_for(const lab::Scenario& scenario, const std::string& first_t
     out.removal = scenario.retention > 0;
     // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
-    out.talks = false;
+    out.verbose = false;
     return out;
 }
 
-base::Status can_be_native(const lab::Scenario& scenario, bool starts_brokers) {
+base::Status check_native_client(const Scenario& scenario, bool starts_brokers) {
     if (!starts_brokers)
         return base::invalid(
             "--client native or python is possible only with brokers that the lab starts: Moldau's "
@@ -119,4 +118,4 @@ base::Status can_be_native(const lab::Scenario& scenario, bool starts_brokers) {
     return base::ok();
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <utility>
 
-namespace cli::trial {
+namespace lab {
 
 base::Result<TemporaryFolder> TemporaryFolder::make() {
     std::error_code error;
@@ -38,4 +38,4 @@ TemporaryFolder::~TemporaryFolder() {
     if (!path_.empty() && !kept_) std::filesystem::remove_all(path_, ignored);
 }
 
-}  // namespace cli::trial
+}  // namespace lab

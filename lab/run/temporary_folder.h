@@ -3,7 +3,7 @@
 
 #include "base/status.h"
 
-namespace cli::trial {
+namespace lab {
 
 /// A working folder under TMPDIR or /tmp. The destructor removes it, unless keep() was called.
 class TemporaryFolder {
@@ -26,4 +26,4 @@ class TemporaryFolder {
     bool kept_ = false;
 };
 
-}  // namespace cli::trial
+}  // namespace lab

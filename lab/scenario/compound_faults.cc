@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_replace.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 constexpr std::array disk_damages{
@@ -33,8 +33,8 @@ const char* pick_line(const Lines& lines, std::mt19937_64& random) {
     return lines[random() % lines.size()];
 }
 
-std::string done_to(const std::string& lines, const std::string& who) {
-    return absl::StrReplaceAll(lines, {{"WHO", who}});
+std::string apply_to(const std::string& lines, const std::string& selector) {
+    return absl::StrReplaceAll(lines, {{"WHO", selector}});
 }
 
 std::vector<std::string> shuffled_brokers(int count, std::mt19937_64& random) {
@@ -57,15 +57,15 @@ const char* harm_of(Fate fate, std::mt19937_64& random) {
 
 }  // namespace
 
-std::string draw_power_loss(Fate fate, int brokers, std::mt19937_64& random) {
+std::string random_power_loss(Fate fate, int brokers, std::mt19937_64& random) {
     const std::vector<std::string> order = shuffled_brokers(brokers, random);
-    const bool stays_away = fate == Fate::late || fate == Fate::dark;
-    const std::string& victim = stays_away ? order.back() : order[random() % order.size()];
+    const bool stays_down = fate == Fate::late || fate == Fate::dark;
+    const std::string& victim = stays_down ? order.back() : order[random() % order.size()];
     std::string out = "wait until in sync, at most 2m\n";
     if (fate == Fate::restored) out += "back up the disk of " + victim + "\nload 3s\n";
     // Slow syncs leave a lot of data unsynced.
     if (random() % 2 == 0) out += "slow the disk of all to 1500ms\nload 2s\n";
-    out += "lose power of all\nsilence all\n" + done_to(harm_of(fate, random), victim);
+    out += "lose power of all\nsilence all\n" + apply_to(harm_of(fate, random), victim);
     for (const std::string& next : order) {
         const bool is_last = next == order.back();
         if (is_last && next == victim) out += await_service;
@@ -76,22 +76,22 @@ std::string draw_power_loss(Fate fate, int brokers, std::mt19937_64& random) {
     return victim == order.back() ? out : out + await_service;
 }
 
-std::string draw_overlapping(int count, int brokers, std::mt19937_64& random) {
+std::string random_overlapping_faults(int count, int brokers, std::mt19937_64& random) {
     const std::vector<std::string> order = shuffled_brokers(brokers, random);
     const char* first = pick_line(first_faults, random);
-    std::string out = "wait until in sync, at most 2m\n" + done_to(first, order.front());
+    std::string out = "wait until in sync, at most 2m\n" + apply_to(first, order.front());
     const size_t faults = std::min(static_cast<size_t>(count), order.size());
     const size_t harmed = 1 + random() % (2 * faults);  // often none
     for (size_t i = 1; i < faults; ++i) {
         out += "wait until it shows\n" + short_load(random);
         if (i != harmed) {
-            out += done_to(pick_line(further_faults, random), order[i]);
+            out += apply_to(pick_line(further_faults, random), order[i]);
             continue;
         }
         const Fate fate = random() % 4 == 0 ? Fate::blank : Fate::damaged;
-        out += done_to(std::string("lose power of WHO\n") + harm_of(fate, random), order[i]);
+        out += apply_to(std::string("lose power of WHO\n") + harm_of(fate, random), order[i]);
     }
     return out;
 }
 
-}  // namespace cli::trial
+}  // namespace lab

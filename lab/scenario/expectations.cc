@@ -24,12 +24,14 @@ double share_of(Statistic statistic) {
     return 1;
 }
 
-Measured time(double seconds) { return {seconds, time_text(seconds)}; }
-Measured count(uint64_t records) { return {static_cast<double>(records), count_text(records)}; }
-Measured sum(const Run& run, uint64_t PartitionRun::*what) {
-    return count(
+Measured measured_time(double seconds) { return {seconds, time_text(seconds)}; }
+Measured measured_count(uint64_t records) {
+    return {static_cast<double>(records), count_text(records)};
+}
+Measured measured_sum(const Run& run, uint64_t PartitionRun::*field) {
+    return measured_count(
         std::accumulate(run.partitions.begin(), run.partitions.end(), uint64_t{0},
-                        [&](uint64_t so_far, const PartitionRun& p) { return so_far + p.*what; }));
+                        [&](uint64_t so_far, const PartitionRun& p) { return so_far + p.*field; }));
 }
 
 /// The statistic over each partition's longest outage.
@@ -38,7 +40,7 @@ Measured gap(const Run& run, Statistic statistic) {
     for (const PartitionRun& partition : run.partitions)
         if (partition.sent > 0) longest.push_back(longest_outage_seconds(partition));
     if (longest.empty()) return {-1, "nothing was sent"};
-    return time(percentile(longest, share_of(statistic)));
+    return measured_time(percentile(longest, share_of(statistic)));
 }
 
 Measured latency(const Run& run, Statistic statistic) {
@@ -51,28 +53,28 @@ Measured latency(const Run& run, Statistic statistic) {
 
 Measured recovery(const Run& run, Statistic statistic) {
     std::vector<double> all;
-    for (const Around& fault : run.faults) {
+    for (const FaultImpact& fault : run.faults) {
         if (fault.recovered_seconds < 0)
             return {-1, "not all replicas came back in sync after `" + fault.fault + "`"};
         all.push_back(fault.recovered_seconds);
     }
     if (all.empty()) return {-1, "there was no fault"};
-    return time(percentile(all, share_of(statistic)));
+    return measured_time(percentile(all, share_of(statistic)));
 }
 
 Measured measured(const Expectation& expectation, const Run& run) {
     switch (expectation.measure) {
         case Measure::lost:
             if (run.lost < 0) return {-1, "not all records could be read"};
-            return count(static_cast<uint64_t>(run.lost));
+            return measured_count(static_cast<uint64_t>(run.lost));
         case Measure::anomalies:
-            return count(run.anomaly_count);
+            return measured_count(run.anomaly_count);
         case Measure::refused:
-            return sum(run, &PartitionRun::refused);
+            return measured_sum(run, &PartitionRun::refused);
         case Measure::in_doubt:
-            return sum(run, &PartitionRun::in_doubt);
+            return measured_sum(run, &PartitionRun::in_doubt);
         case Measure::acknowledged:
-            return sum(run, &PartitionRun::acknowledged);
+            return measured_sum(run, &PartitionRun::acknowledged);
         case Measure::gap:
             return gap(run, expectation.statistic);
         case Measure::latency:
@@ -101,8 +103,8 @@ bool holds(double value, Compare compare, double limit) {
 
 }  // namespace
 
-std::vector<Expected> judge_expectations(const Scenario& scenario, const Run& run) {
-    std::vector<Expected> out;
+std::vector<ExpectationResult> judge_expectations(const Scenario& scenario, const Run& run) {
+    std::vector<ExpectationResult> out;
     for (const Expectation& one : scenario.expectations) {
         const Measured found = measured(one, run);
         out.push_back(

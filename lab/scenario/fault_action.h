@@ -6,7 +6,7 @@
 namespace lab {
 
 /// An action on brokers that injects a fault or undoes one.
-enum class Deed : uint8_t {
+enum class FaultAction : uint8_t {
     start,
     stop,  // a clean shutdown
     kill,
@@ -26,7 +26,7 @@ enum class Deed : uint8_t {
     fill_metadata,    // no space for the cluster's metadata
     move_clock,       // by seconds, which may be negative; 0 resets it
     drop_requests,    // packets to its controller listener
-    drop_answers,     // packets from that listener
+    drop_responses,   // packets from that listener
     free_network,     // undoes both
     large_requests,   // more than the broker has memory for
     silence,          // killed; packets to its ports are dropped until it starts
@@ -53,7 +53,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 30> deed_names{
+inline constexpr std::array<std::string_view, 30> action_names{
     "start",          "stop",         "kill",
     "pause",          "resume",       "cut",
     "join",           "slow-disk",    "fail-disk",

@@ -10,12 +10,12 @@
 namespace lab {
 namespace {
 
-constexpr double seconds_of_a_day = 24 * 3600;
-constexpr double usual_wait_seconds = 60;
+constexpr double seconds_per_day = 24 * 3600;
+constexpr double default_wait_seconds = 60;
 
 struct Setting {
     int Scenario::*member;
-    int most;
+    int max;
 };
 constexpr std::array settings{
     Phrase<Setting>{"brokers", {&Scenario::brokers, 100}},
@@ -35,9 +35,9 @@ constexpr std::array switches{
 constexpr std::array acks{Phrase<bool>{"all", true}, Phrase<bool>{"1", false}};
 
 /// The actions that `with` can define a command for.
-constexpr auto deeds = [] {
-    std::array<Phrase<Deed>, deed_names.size()> out{};
-    for (size_t i = 0; i < out.size(); ++i) out[i] = {deed_names[i], static_cast<Deed>(i)};
+constexpr auto actions = [] {
+    std::array<Phrase<FaultAction>, action_names.size()> out{};
+    for (size_t i = 0; i < out.size(); ++i) out[i] = {action_names[i], static_cast<FaultAction>(i)};
     return out;
 }();
 
@@ -59,7 +59,7 @@ constexpr std::array verbs{
     Phrase<Verb>{"set ahead clock of", Verb::clock_ahead},
     Phrase<Verb>{"set back clock of", Verb::clock_behind},
     Phrase<Verb>{"drop requests to", Verb::drop_requests},
-    Phrase<Verb>{"drop answers of", Verb::drop_answers},
+    Phrase<Verb>{"drop answers of", Verb::drop_responses},
     Phrase<Verb>{"send large requests to", Verb::large_requests},
     Phrase<Verb>{"silence", Verb::silence},
     Phrase<Verb>{"back up disk of", Verb::back_up_disk},
@@ -88,14 +88,14 @@ constexpr std::array damages{
     Phrase<Damage>{"remove file of", Damage::remove_file},
 };
 
-constexpr std::array whom{
-    Phrase<Who::Kind>{"leader", Who::Kind::leader},
-    Phrase<Who::Kind>{"follower", Who::Kind::follower},
-    Phrase<Who::Kind>{"controller", Who::Kind::controller},
-    Phrase<Who::Kind>{"broker", Who::Kind::broker},
-    Phrase<Who::Kind>{"zone", Who::Kind::zone},
-    Phrase<Who::Kind>{"all", Who::Kind::all},
-    Phrase<Who::Kind>{"it", Who::Kind::same},
+constexpr std::array selector_kinds{
+    Phrase<BrokerSelector::Kind>{"leader", BrokerSelector::Kind::leader},
+    Phrase<BrokerSelector::Kind>{"follower", BrokerSelector::Kind::follower},
+    Phrase<BrokerSelector::Kind>{"controller", BrokerSelector::Kind::controller},
+    Phrase<BrokerSelector::Kind>{"broker", BrokerSelector::Kind::broker},
+    Phrase<BrokerSelector::Kind>{"zone", BrokerSelector::Kind::zone},
+    Phrase<BrokerSelector::Kind>{"all", BrokerSelector::Kind::all},
+    Phrase<BrokerSelector::Kind>{"it", BrokerSelector::Kind::same},
 };
 
 constexpr std::array measures{
@@ -127,11 +127,11 @@ bool is_time(Measure m) {
     return m == Measure::gap || m == Measure::latency || m == Measure::recovery;
 }
 
-std::vector<std::string_view> beginnings(bool settings_too) {
+std::vector<std::string_view> line_starts(bool with_settings) {
     std::vector<std::string_view> out = texts(verbs);
     for (const std::string_view text : texts(damages)) out.push_back(text);
     out.emplace_back("expect");
-    if (settings_too) {
+    if (with_settings) {
         for (const std::string_view text : texts(settings)) out.push_back(text);
         for (const std::string_view text : texts(switches)) out.push_back(text);
         out.emplace_back("option");
@@ -141,58 +141,59 @@ std::vector<std::string_view> beginnings(bool settings_too) {
     return out;
 }
 
-base::Result<uint64_t> whole_number(Words& words, std::string_view what, uint64_t least,
-                                    uint64_t most) {
-    const std::string range = std::to_string(least) + " to " + std::to_string(most);
+base::Result<uint64_t> parse_number(Words& words, std::string_view what, uint64_t min,
+                                    uint64_t max) {
+    const std::string range = std::to_string(min) + " to " + std::to_string(max);
     if (words.empty())
         return base::invalid("after `" + words.taken() + "` a number is missing, from " + range);
     const std::string word = words.take();
     uint64_t value = 0;
     const auto [stop, error] = std::from_chars(word.data(), word.data() + word.size(), value);
-    if (error != std::errc{} || stop != word.data() + word.size() || value < least || value > most)
+    if (error != std::errc{} || stop != word.data() + word.size() || value < min || value > max)
         return base::invalid("`" + word + "` is no number of " + std::string(what) + " from " +
                              range);
     return value;
 }
 
-base::Result<double> seconds(Words& words, int most_days = 7) {
+base::Result<double> parse_seconds(Words& words, int max_days = 7) {
     if (words.empty())
         return base::invalid("after `" + words.taken() +
                              "` a time is missing, such as 500ms, 10s or 2m");
     const auto value = words.take_seconds();
     if (!value)
         return base::invalid("`" + words.take() + "` is no time; write it as 500ms, 10s or 2m");
-    if (*value > most_days * seconds_of_a_day)
-        return base::invalid("the time is longer than " + std::to_string(most_days) + " days");
+    if (*value > max_days * seconds_per_day)
+        return base::invalid("the time is longer than " + std::to_string(max_days) + " days");
     return *value;
 }
 
 /// "80 MB" or "4 MB/s", with `unit` in lower case.
-base::Result<int> megabytes(Words& words, std::string_view unit) {
+base::Result<int> parse_megabytes(Words& words, std::string_view unit) {
     constexpr uint64_t max_megabytes = 1000;  // librdkafka's queue holds no more
-    ASSIGN_OR_RETURN(const uint64_t value, whole_number(words, "megabytes", 1, max_megabytes));
+    ASSIGN_OR_RETURN(const uint64_t value, parse_number(words, "megabytes", 1, max_megabytes));
     if (!words.take(unit)) return base::invalid(words.unknown("unit", {unit}));
     return static_cast<int>(value);
 }
 
 /// Fails unless the line has ended.
-base::Status end(Words& words) {
+base::Status expect_end(Words& words) {
     if (words.empty()) return base::ok();
     const std::string before = words.taken();
     return base::invalid("`" + words.take() + "` is unexpected: the line can end after `" + before +
                          "`");
 }
 
-base::Result<Who> who(Words& words) {
-    const auto* kind = words.take_one(whom);
-    if (kind == nullptr) return base::invalid(words.unknown("broker", texts(whom)));
-    Who out{.kind = kind->value};
-    if (out.kind == Who::Kind::broker) {
-        ASSIGN_OR_RETURN(out.id, whole_number(words, "a broker", 0, INT32_MAX));
-    } else if (out.kind == Who::Kind::zone || (out.kind == Who::Kind::leader && words.take("of"))) {
+base::Result<BrokerSelector> parse_selector(Words& words) {
+    const auto* kind = words.take_one(selector_kinds);
+    if (kind == nullptr) return base::invalid(words.unknown("broker", texts(selector_kinds)));
+    BrokerSelector out{.kind = kind->value};
+    if (out.kind == BrokerSelector::Kind::broker) {
+        ASSIGN_OR_RETURN(out.id, parse_number(words, "a broker", 0, INT32_MAX));
+    } else if (out.kind == BrokerSelector::Kind::zone ||
+               (out.kind == BrokerSelector::Kind::leader && words.take("of"))) {
         if (words.empty())
             return base::invalid("after `" + words.taken() + "` a name is missing, such as " +
-                                 (out.kind == Who::Kind::zone ? "b" : "lab-0"));
+                                 (out.kind == BrokerSelector::Kind::zone ? "b" : "lab-0"));
         out.name = words.take();
     }
     return out;
@@ -213,20 +214,20 @@ class Parser {
     base::Status statement(Words& words);
     base::Status command(std::string_view text);
     base::Status acks_setting(Words& words);
-    base::Status setting(Words& words, const Phrase<Setting>& which);
+    base::Status setting(Words& words, const Phrase<Setting>& phrase);
     base::Status broker_option();
-    base::Status said_once(std::string_view setting);
+    base::Status check_first_use(std::string_view setting);
     base::Status instruction(Words& words, Instruction one);
     base::Status details(Words& words, Instruction& to) const;
     base::Status expectation(Words& words);
-    base::Status fit_together();
-    void failed(int line, const base::Status& why);
+    base::Status reconcile_settings();
+    void failed(int line, const base::Status& failure);
 
     Scenario out_;
     std::string text_;  // the current line
     int line_ = 0;
-    bool is_about_ = true;        // a comment here belongs to the scenario's description
-    std::set<std::string> said_;  // the settings seen so far
+    bool is_about_ = true;                 // a comment here belongs to the scenario's description
+    std::set<std::string> seen_settings_;  // the settings seen so far
     std::string failures_;
 };
 
@@ -237,7 +238,7 @@ std::string_view trimmed(std::string_view text) {
 }
 
 /// Returns where the comment starts. In an option's value, # starts one only after whitespace.
-size_t comment_in(std::string_view text) {
+size_t comment_start(std::string_view text) {
     size_t hash = text.find('#');
     if (!Words(text).take("option")) return hash;
     while (hash != std::string_view::npos && hash > 0 && text[hash - 1] != ' ' &&
@@ -246,9 +247,9 @@ size_t comment_in(std::string_view text) {
     return hash;
 }
 
-void Parser::failed(int line, const base::Status& why) {
+void Parser::failed(int line, const base::Status& failure) {
     failures_ += (failures_.empty() ? "line " : "\nline ") + std::to_string(line) + ": " +
-                 base::message(why);
+                 base::message(failure);
 }
 
 void Parser::comment(std::string_view text) {
@@ -263,7 +264,7 @@ void Parser::line(std::string_view text) {
         if (const base::Status status = command(text); !status.ok()) failed(line_, status);
         return;
     }
-    const size_t hash = comment_in(text);
+    const size_t hash = comment_start(text);
     const std::string_view before = trimmed(text.substr(0, hash));
     const bool comments = before.empty() && hash != std::string_view::npos;
     if (comments && is_about_) comment(text.substr(hash));
@@ -279,17 +280,17 @@ void Parser::line(std::string_view text) {
 base::Status Parser::statement(Words& words) {
     if (words.take("expect")) return expectation(words);
     if (words.take("acks")) return acks_setting(words);
-    if (const auto* which = words.take_one(settings)) return setting(words, *which);
+    if (const auto* phrase = words.take_one(settings)) return setting(words, *phrase);
     if (words.take("option")) return broker_option();
-    if (const auto* which = words.take_one(switches)) {
-        RETURN_IF_ERROR(said_once(which->text));
-        out_.*which->value = true;
-        return end(words);
+    if (const auto* phrase = words.take_one(switches)) {
+        RETURN_IF_ERROR(check_first_use(phrase->text));
+        out_.*phrase->value = true;
+        return expect_end(words);
     }
     if (const auto* verb = words.take_one(verbs)) return instruction(words, {.verb = verb->value});
     if (const auto* damage = words.take_one(damages))
         return instruction(words, {.verb = Verb::damage_disk, .damage = damage->value});
-    return base::invalid(words.unknown("step", beginnings(out_.instructions.empty())));
+    return base::invalid(words.unknown("step", line_starts(out_.instructions.empty())));
 }
 
 /// The rest of the line is a verbatim shell command.
@@ -297,41 +298,41 @@ base::Status Parser::command(std::string_view text) {
     const size_t colon = text.find(':');
     Words words(text.substr(0, colon));
     words.take("with");
-    const auto* deed = words.take_one(deeds);
-    if (deed == nullptr) return base::invalid(words.unknown("deed", texts(deeds)));
-    RETURN_IF_ERROR(end(words));
-    const std::string name(deed->text);
+    const auto* action = words.take_one(actions);
+    if (action == nullptr) return base::invalid(words.unknown("deed", texts(actions)));
+    RETURN_IF_ERROR(expect_end(words));
+    const std::string name(action->text);
     const std::string_view rest =
         colon == std::string_view::npos ? "" : trimmed(text.substr(colon + 1));
     if (rest.empty()) return base::invalid("say how: `with " + name + ": COMMAND`");
-    RETURN_IF_ERROR(said_once("with " + name));
+    RETURN_IF_ERROR(check_first_use("with " + name));
     out_.commands.emplace(name, rest);
     return base::ok();
 }
 
 /// A setting applies to the whole run, so it must appear once, before the first step.
-base::Status Parser::said_once(std::string_view setting) {
+base::Status Parser::check_first_use(std::string_view setting) {
     const std::string name(setting);
     if (!out_.instructions.empty())
         return base::invalid("`" + name + "` is for the whole run: say it before the first step");
-    if (!said_.insert(name).second) return base::invalid("`" + name + "` was said before");
+    if (!seen_settings_.insert(name).second) return base::invalid("`" + name + "` was said before");
     return base::ok();
 }
 
 base::Status Parser::acks_setting(Words& words) {
-    RETURN_IF_ERROR(said_once("acks"));
+    RETURN_IF_ERROR(check_first_use("acks"));
     const auto* kind = words.take_one(acks);
     if (kind == nullptr) return base::invalid(words.unknown("kind of acks", texts(acks)));
     out_.acks_all = kind->value;
-    return end(words);
+    return expect_end(words);
 }
 
-base::Status Parser::setting(Words& words, const Phrase<Setting>& which) {
-    RETURN_IF_ERROR(said_once(which.text));
+base::Status Parser::setting(Words& words, const Phrase<Setting>& phrase) {
+    RETURN_IF_ERROR(check_first_use(phrase.text));
     ASSIGN_OR_RETURN(const uint64_t value,
-                     whole_number(words, which.text, 1, static_cast<uint64_t>(which.value.most)));
-    out_.*which.value.member = static_cast<int>(value);
-    return end(words);
+                     parse_number(words, phrase.text, 1, static_cast<uint64_t>(phrase.value.max)));
+    out_.*phrase.value.member = static_cast<int>(value);
+    return expect_end(words);
 }
 
 /// "option KEY=VALUE"
@@ -350,7 +351,7 @@ base::Status Parser::instruction(Words& words, Instruction one) {
     one.text = text_;
     one.line = line_;
     RETURN_IF_ERROR(details(words, one));
-    RETURN_IF_ERROR(end(words));
+    RETURN_IF_ERROR(expect_end(words));
     out_.instructions.push_back(std::move(one));
     return base::ok();
 }
@@ -358,49 +359,49 @@ base::Status Parser::instruction(Words& words, Instruction one) {
 base::Status Parser::details(Words& words, Instruction& to) const {
     if (to.verb == Verb::heal) return base::ok();
     if (to.verb == Verb::load) {
-        ASSIGN_OR_RETURN(to.seconds, seconds(words));
+        ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
         return base::ok();
     }
     if (to.verb >= Verb::wait_in_sync) {
-        to.seconds = usual_wait_seconds;
+        to.seconds = default_wait_seconds;
         if (words.take("at most")) {
-            ASSIGN_OR_RETURN(to.seconds, seconds(words));
+            ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
         }
         return base::ok();
     }
     if (to.verb == Verb::send_bulk || to.verb == Verb::send_imitations) {
-        to.who.kind = Who::Kind::all;
+        to.selector.kind = BrokerSelector::Kind::all;
         if (to.verb == Verb::send_imitations) return base::ok();
-        ASSIGN_OR_RETURN(to.megabytes, megabytes(words, "mb"));
+        ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words, "mb"));
         return base::ok();
     }
-    ASSIGN_OR_RETURN(to.who, who(words));
+    ASSIGN_OR_RETURN(to.selector, parse_selector(words));
     const bool first = std::ranges::none_of(out_.instructions, [](const Instruction& before) {
         return before.verb != Verb::load && before.verb < Verb::heal;
     });
-    if (to.who.kind == Who::Kind::same && first)
+    if (to.selector.kind == BrokerSelector::Kind::same && first)
         return base::invalid("`it` is the broker of the last fault, and there was none yet");
     if (to.verb == Verb::cut) {
-        to.other.kind = Who::Kind::all;
+        to.other.kind = BrokerSelector::Kind::all;
         if (words.take("from")) {
-            ASSIGN_OR_RETURN(to.other, who(words));
+            ASSIGN_OR_RETURN(to.other, parse_selector(words));
         }
     }
     if (to.verb == Verb::slow_disk) {
         if (!words.take("to")) return base::invalid(words.unknown("time of a sync", {"to 500ms"}));
-        ASSIGN_OR_RETURN(to.seconds, seconds(words));
+        ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
     }
     if (to.verb == Verb::slow_network) {
         if (!words.take("to")) return base::invalid(words.unknown("bandwidth", {"to 4 MB/s"}));
-        ASSIGN_OR_RETURN(to.megabytes, megabytes(words, "mb/s"));
+        ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words, "mb/s"));
     }
     if (to.verb == Verb::clock_ahead || to.verb == Verb::clock_behind) {
         if (!words.take("by")) return base::invalid(words.unknown("time", {"by 240h"}));
-        constexpr int most_days = 3650;
-        ASSIGN_OR_RETURN(to.seconds, seconds(words, most_days));
+        constexpr int max_days = 3650;
+        ASSIGN_OR_RETURN(to.seconds, parse_seconds(words, max_days));
     }
     if (to.verb == Verb::pause && words.take("for")) {
-        ASSIGN_OR_RETURN(to.seconds, seconds(words));
+        ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
     }
     return base::ok();
 }
@@ -421,20 +422,20 @@ base::Status Parser::expectation(Words& words) {
     if (compare == nullptr) return base::invalid(words.unknown("comparison", texts(comparisons)));
     one.compare = compare->value;
     if (is_time(one.measure)) {
-        ASSIGN_OR_RETURN(one.value, seconds(words));
+        ASSIGN_OR_RETURN(one.value, parse_seconds(words));
     } else {
-        ASSIGN_OR_RETURN(const uint64_t value, whole_number(words, "records", 0, 1ULL << 53));
+        ASSIGN_OR_RETURN(const uint64_t value, parse_number(words, "records", 0, 1ULL << 53));
         one.value = static_cast<double>(value);
     }
-    RETURN_IF_ERROR(end(words));
+    RETURN_IF_ERROR(expect_end(words));
     out_.expectations.push_back(std::move(one));
     return base::ok();
 }
 
 /// Caps the default replicas and min ISR at what is possible, and checks the settings' consistency.
-base::Status Parser::fit_together() {
-    if (!said_.contains("replicas")) out_.replicas = std::min(out_.replicas, out_.brokers);
-    if (!said_.contains("min isr")) out_.min_isr = std::min(out_.min_isr, out_.replicas);
+base::Status Parser::reconcile_settings() {
+    if (!seen_settings_.contains("replicas")) out_.replicas = std::min(out_.replicas, out_.brokers);
+    if (!seen_settings_.contains("min isr")) out_.min_isr = std::min(out_.min_isr, out_.replicas);
     if (out_.replicas > out_.brokers)
         return base::invalid(std::to_string(out_.replicas) +
                              " replicas need as many brokers, not " + std::to_string(out_.brokers));
@@ -456,7 +457,7 @@ base::Result<Scenario> Parser::run() && {
         rest.remove_prefix(std::min(end + 1, rest.size()));
     }
     if (failures_.empty())
-        if (const base::Status status = fit_together(); !status.ok())
+        if (const base::Status status = reconcile_settings(); !status.ok())
             failed(std::max(line_, 1), status);
     if (!failures_.empty()) return base::invalid(failures_);
     return std::move(out_);

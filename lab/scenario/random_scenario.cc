@@ -10,7 +10,7 @@
 #include "lab/scenario/compound_faults.h"
 #include "lab/scenario/scenario.h"
 
-namespace cli::trial {
+namespace lab {
 namespace {
 
 /// The requirements for picking a fault at random. They are not checked for a fault that the user
@@ -26,56 +26,58 @@ enum Need : uint8_t {
     majority = 64,       // without any one broker, the others have a quorum and all records
 };
 
-struct Fault {
+struct FaultRecipe {
     std::string_view name;
     const char* lines;  // WHO is the placeholder for a randomly chosen broker
     unsigned needs = nothing;
-    bool lasts = true;       // until it is healed
-    bool may_hurry = false;  // the next fault may start before the cluster has recovered
+    bool lasts = true;               // until it is healed
+    bool may_skip_recovery = false;  // the next fault may start before the cluster has recovered
     bool may_hit_all = false;
     /// Instead of `lines`: all brokers lose power and one has this fate; or this many faults
     /// overlap.
     std::optional<Fate> fate{};
     int overlapping = 0;
 };
-constexpr Fault power_loss_with(std::string_view name, Fate fate) {
+constexpr FaultRecipe power_loss_with(std::string_view name, Fate fate) {
     return {.name = name, .lines = "", .needs = own_brokers | majority, .fate = fate};
 }
-constexpr Fault several_at_once(std::string_view name, int count) {
+constexpr FaultRecipe several_at_once(std::string_view name, int count) {
     return {.name = name, .lines = "", .needs = own_brokers | majority, .overlapping = count};
 }
-constexpr std::array faults_known{
-    Fault{"kill", "kill WHO", nothing, true, true},
-    Fault{"kill-controller", "kill the controller", controllers, true, true},
-    Fault{"stop", "stop WHO", nothing, true, true},
-    Fault{"restart", "restart WHO", nothing, false},
-    Fault{"restart-all", "restart all", nothing, false},
-    Fault{"pause", "pause WHO", pauses, true, true},
-    Fault{"pause-controller", "pause the controller", pauses | controllers, true, true},
-    Fault{"short-pause", "pause WHO for 1s", own_brokers, false, true},
-    Fault{"cut", "cut WHO from all", own_brokers, true, true},
-    Fault{"reassign", "reassign a partition of WHO", nothing, false, true},
+constexpr std::array known_faults{
+    FaultRecipe{"kill", "kill WHO", nothing, true, true},
+    FaultRecipe{"kill-controller", "kill the controller", controllers, true, true},
+    FaultRecipe{"stop", "stop WHO", nothing, true, true},
+    FaultRecipe{"restart", "restart WHO", nothing, false},
+    FaultRecipe{"restart-all", "restart all", nothing, false},
+    FaultRecipe{"pause", "pause WHO", pauses, true, true},
+    FaultRecipe{"pause-controller", "pause the controller", pauses | controllers, true, true},
+    FaultRecipe{"short-pause", "pause WHO for 1s", own_brokers, false, true},
+    FaultRecipe{"cut", "cut WHO from all", own_brokers, true, true},
+    FaultRecipe{"reassign", "reassign a partition of WHO", nothing, false, true},
     // These become observable before they affect the cluster, so a load step follows.
-    Fault{"drop-requests", "drop requests to WHO\nload 3s", own_brokers | own_network, true, true},
-    Fault{"drop-answers", "drop answers of WHO\nload 3s", own_brokers | own_network, true, true},
-    Fault{"fill-disk", "fill the disk of WHO\nload 3s", own_brokers, true, true},
-    Fault{"slow-disk", "slow the disk of WHO to 500ms\nload 3s", own_brokers, true, true},
-    Fault{"fail-disk", "fail the disk of WHO", own_brokers, true, true},
+    FaultRecipe{"drop-requests", "drop requests to WHO\nload 3s", own_brokers | own_network, true,
+                true},
+    FaultRecipe{"drop-answers", "drop answers of WHO\nload 3s", own_brokers | own_network, true,
+                true},
+    FaultRecipe{"fill-disk", "fill the disk of WHO\nload 3s", own_brokers, true, true},
+    FaultRecipe{"slow-disk", "slow the disk of WHO to 500ms\nload 3s", own_brokers, true, true},
+    FaultRecipe{"fail-disk", "fail the disk of WHO", own_brokers, true, true},
     // Slow syncs leave a lot of data unsynced.
-    Fault{"lose-power", "slow the disk of WHO to 1500ms\nload 2s\nlose power of it", own_brokers,
-          true, true},
-    Fault{"lose-power-of-all", "slow the disk of all to 1500ms\nload 2s\nlose power of all",
-          own_brokers, true, true},
-    Fault{"lose-disk", "lose the disk of WHO", own_brokers | other_replicas},
-    Fault{"damage-log", "damage a log of WHO", own_brokers | other_replicas | all_records},
-    Fault{"damage-metadata", "damage the metadata of WHO", own_brokers | other_replicas},
-    Fault{"fill-metadata", "fill the metadata disk of WHO\nload 3s", own_brokers},
-    Fault{"clock-ahead", "set ahead the clock of WHO by 240h\nload 3s", own_brokers | all_records,
-          true, true, true},
-    Fault{"clock-behind", "set back the clock of WHO by 240h\nload 3s", own_brokers | all_records,
-          true, true, true},
-    Fault{"large-requests", "send large requests to WHO", own_brokers, false, true},
-    Fault{"silence", "silence WHO\nload 3s", own_brokers, true, true},
+    FaultRecipe{"lose-power", "slow the disk of WHO to 1500ms\nload 2s\nlose power of it",
+                own_brokers, true, true},
+    FaultRecipe{"lose-power-of-all", "slow the disk of all to 1500ms\nload 2s\nlose power of all",
+                own_brokers, true, true},
+    FaultRecipe{"lose-disk", "lose the disk of WHO", own_brokers | other_replicas},
+    FaultRecipe{"damage-log", "damage a log of WHO", own_brokers | other_replicas | all_records},
+    FaultRecipe{"damage-metadata", "damage the metadata of WHO", own_brokers | other_replicas},
+    FaultRecipe{"fill-metadata", "fill the metadata disk of WHO\nload 3s", own_brokers},
+    FaultRecipe{"clock-ahead", "set ahead the clock of WHO by 240h\nload 3s",
+                own_brokers | all_records, true, true, true},
+    FaultRecipe{"clock-behind", "set back the clock of WHO by 240h\nload 3s",
+                own_brokers | all_records, true, true, true},
+    FaultRecipe{"large-requests", "send large requests to WHO", own_brokers, false, true},
+    FaultRecipe{"silence", "silence WHO\nload 3s", own_brokers, true, true},
     power_loss_with("power-loss-one-late", Fate::late),
     power_loss_with("power-loss-one-dark", Fate::dark),
     power_loss_with("power-loss-one-blank", Fate::blank),
@@ -84,58 +86,60 @@ constexpr std::array faults_known{
     several_at_once("two-at-once", 2),
     several_at_once("three-at-once", 3),
     // This lasts longer than a producer's request timeout, after which it resends.
-    Fault{"slow-network",
-          "wait until in sync, at most 2m\nslow the network of all to 4 MB/s\nsend a bulk of 80 MB",
-          own_brokers | own_network | other_replicas, false},
+    FaultRecipe{
+        "slow-network",
+        "wait until in sync, at most 2m\nslow the network of all to 4 MB/s\nsend a bulk of 80 MB",
+        own_brokers | own_network | other_replicas, false},
     // The bytes that recovery finds past the journal's end differ from crash to crash.
-    Fault{"imitations",
-          "send imitations\nsend imitations\n"
-          "lose power of all\nheal\nwait until flowing, at most 2m\n"
-          "lose power of all\nheal\nwait until flowing, at most 2m\n"
-          "lose power of all",
-          own_brokers},
+    FaultRecipe{"imitations",
+                "send imitations\nsend imitations\n"
+                "lose power of all\nheal\nwait until flowing, at most 2m\n"
+                "lose power of all\nheal\nwait until flowing, at most 2m\n"
+                "lose power of all",
+                own_brokers},
 };
 constexpr std::string_view any_fault = "random";
-constexpr std::array<const char*, 3> whom_to_hit{"the leader", "a follower", "the controller"};
+constexpr std::array<const char*, 3> selectors_to_hit{"the leader", "a follower", "the controller"};
 
-base::Result<Fault> find(const std::string& name) {
-    const auto found = std::ranges::find(faults_known, name, &Fault::name);
-    if (found != faults_known.end()) return *found;
+base::Result<FaultRecipe> find_recipe(const std::string& name) {
+    const auto found = std::ranges::find(known_faults, name, &FaultRecipe::name);
+    if (found != known_faults.end()) return *found;
     std::string names(any_fault);
-    for (const Fault& one : faults_known) names += ", " + std::string(one.name);
+    for (const FaultRecipe& one : known_faults) names += ", " + std::string(one.name);
     return base::invalid("there is no fault '" + name + "'\nThere are: " + names + ".");
 }
 
 /// The requirements that the cluster and the settings don't meet.
-unsigned missing(const Draw& draw, const lab::Scenario& settings) {
+unsigned unmet_needs(const RandomScenarioOptions& options, const Scenario& settings) {
     unsigned out = nothing;
-    if (draw.is_foreign) out |= own_brokers;
-    if (!draw.drops_packets) out |= own_network;
+    if (options.is_external) out |= own_brokers;
+    if (!options.drops_packets) out |= own_network;
     if (settings.replicas == 1) out |= other_replicas;
     if (settings.replicas < 3 || 2 * settings.min_isr <= settings.replicas ||
         settings.min_isr == settings.replicas)
         out |= majority;
     if (settings.retention > 0) out |= all_records;
-    if (!draw.pauses) out |= pauses;
-    if (!draw.controller_is_broker) out |= controllers;
+    if (!options.pauses) out |= pauses;
+    if (!options.controller_is_broker) out |= controllers;
     return out;
 }
 
 /// An unsupported fault that the user did not name keeps its slot and does nothing, so that a seed
 /// yields the same other faults.
-struct Turn {
-    Fault fault;
+struct Slot {
+    FaultRecipe fault;
     bool is_possible = true;
 };
-base::Result<std::vector<Turn>> turns_of(const Draw& draw, const lab::Scenario& settings) {
-    std::vector<Turn> out;
-    for (const std::string& name : draw.faults) {
+base::Result<std::vector<Slot>> slots_of(const RandomScenarioOptions& options,
+                                         const Scenario& settings) {
+    std::vector<Slot> out;
+    for (const std::string& name : options.faults) {
         if (name == any_fault) {
-            for (const Fault& one : faults_known)
-                out.push_back({one, (one.needs & missing(draw, settings)) == 0});
+            for (const FaultRecipe& one : known_faults)
+                out.push_back({one, (one.needs & unmet_needs(options, settings)) == 0});
             continue;
         }
-        ASSIGN_OR_RETURN(const Fault fault, find(name));
+        ASSIGN_OR_RETURN(const FaultRecipe fault, find_recipe(name));
         out.push_back({fault});
     }
     return out;
@@ -143,41 +147,46 @@ base::Result<std::vector<Turn>> turns_of(const Draw& draw, const lab::Scenario& 
 
 /// The fault with load around it, up to the recovery. With local brokers the next fault may start
 /// as soon as every partition has a leader; an external cluster's users need a full recovery.
-std::string lines_of(const Fault& fault, const Draw& draw, int brokers, std::mt19937_64& random) {
-    const char* who = whom_to_hit[random() % whom_to_hit.size()];
-    if (who == whom_to_hit.back() && !draw.controller_is_broker) who = whom_to_hit.front();
-    if (fault.may_hit_all && random() % 3 == 0) who = "all";
+std::string lines_of(const FaultRecipe& fault, const RandomScenarioOptions& options, int brokers,
+                     std::mt19937_64& random) {
+    const char* selector = selectors_to_hit[random() % selectors_to_hit.size()];
+    if (selector == selectors_to_hit.back() && !options.controller_is_broker)
+        selector = selectors_to_hit.front();
+    if (fault.may_hit_all && random() % 3 == 0) selector = "all";
     const uint64_t away_ms = 500 * (random() % 9);
-    const bool hurries = random() % 4 == 0 && fault.may_hurry && !draw.is_foreign;
+    const bool skips_recovery =
+        random() % 4 == 0 && fault.may_skip_recovery && !options.is_external;
     std::string out = "load 1s\n";
-    if (fault.fate) out += draw_power_loss(*fault.fate, brokers, random);
-    else if (fault.overlapping > 0) out += draw_overlapping(fault.overlapping, brokers, random);
-    else out += absl::StrReplaceAll(fault.lines, {{"WHO", who}}) + "\n";
+    if (fault.fate) out += random_power_loss(*fault.fate, brokers, random);
+    else if (fault.overlapping > 0)
+        out += random_overlapping_faults(fault.overlapping, brokers, random);
+    else out += absl::StrReplaceAll(fault.lines, {{"WHO", selector}}) + "\n";
     if (fault.lasts) out += "load " + std::to_string(away_ms) + "ms\n";
     out += "heal\n";
-    return out + (hurries ? "wait until led, at most 2m\n"
-                          : "wait until in sync, at most 2m\nwait until flowing, at most 2m\n");
+    return out + (skips_recovery
+                      ? "wait until led, at most 2m\n"
+                      : "wait until in sync, at most 2m\nwait until flowing, at most 2m\n");
 }
 
 }  // namespace
 
-base::Result<std::string> draw_scenario(const Draw& draw) {
-    constexpr double seconds_of_each = 5;  // a lower bound, so that there are enough faults
+base::Result<std::string> random_scenario(const RandomScenarioOptions& options) {
+    constexpr double seconds_per_fault = 5;  // a lower bound, so that there are enough faults
     std::string out = "# Faults that were drawn, one after the other.\n";
-    for (const std::string& one : draw.settings) out += one + "\n";
-    ASSIGN_OR_RETURN(const lab::Scenario settings, lab::parse_scenario("drawn", out + "load 1s\n"));
-    ASSIGN_OR_RETURN(std::vector<Turn> turns, turns_of(draw, settings));
-    std::mt19937_64 random(draw.seed);
-    std::ranges::shuffle(turns, random);
-    const auto wanted = static_cast<size_t>(draw.minutes * 60 / seconds_of_each);
-    const size_t count = draw.minutes > 0 ? std::max<size_t>(wanted, 1) : turns.size();
+    for (const std::string& one : options.settings) out += one + "\n";
+    ASSIGN_OR_RETURN(const Scenario settings, parse_scenario("drawn", out + "load 1s\n"));
+    ASSIGN_OR_RETURN(std::vector<Slot> slots, slots_of(options, settings));
+    std::mt19937_64 random(options.seed);
+    std::ranges::shuffle(slots, random);
+    const auto needed = static_cast<size_t>(options.minutes * 60 / seconds_per_fault);
+    const size_t count = options.minutes > 0 ? std::max<size_t>(needed, 1) : slots.size();
     out += "wait until flowing, at most 2m\n";
     for (size_t i = 0; i < count; ++i) {
-        const Turn& turn = turns[i < turns.size() ? i : random() % turns.size()];
-        const std::string lines = lines_of(turn.fault, draw, settings.brokers, random);
-        if (turn.is_possible) out += lines;
+        const Slot& slot = slots[i < slots.size() ? i : random() % slots.size()];
+        const std::string lines = lines_of(slot.fault, options, settings.brokers, random);
+        if (slot.is_possible) out += lines;
     }
     return out + "load 2s\nexpect lost = 0\n";
 }
 
-}  // namespace cli::trial
+}  // namespace lab

@@ -13,7 +13,7 @@
 namespace lab {
 
 /// Selects the brokers that a fault hits: by id, or by their role at the time of the fault.
-struct Who {
+struct BrokerSelector {
     enum class Kind : uint8_t {
         broker,      // `id`
         leader,      // of the most partitions, or of the partition `name`
@@ -46,7 +46,7 @@ enum class Verb : uint8_t {
     clock_ahead,      // the wall clock, by `seconds`
     clock_behind,
     drop_requests,   // packets to its controller listener
-    drop_answers,    // packets from that listener
+    drop_responses,  // packets from that listener
     large_requests,  // more at once than it has memory for
     silence,         // dies like a machine: no connection is closed or refused
     back_up_disk,
@@ -66,7 +66,7 @@ enum class Verb : uint8_t {
 
 struct Instruction {
     Verb verb = Verb::load;
-    Who who, other;
+    BrokerSelector selector, other;
     double seconds = 0;
     int megabytes = 0;
     Damage damage = Damage::flip_tail;
@@ -133,6 +133,6 @@ const std::vector<ReadyScenario>& ready_scenarios();
 
 /// Evaluates the scenario's expectations against the run. The promises that always hold (no loss,
 /// no other anomaly) are checked separately, and need no line.
-std::vector<Expected> judge_expectations(const Scenario&, const Run&);
+std::vector<ExpectationResult> judge_expectations(const Scenario&, const Run&);
 
 }  // namespace lab

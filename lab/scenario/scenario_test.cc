@@ -14,7 +14,7 @@ Scenario parsed(std::string_view text) {
     return scenario.ok() ? *std::move(scenario) : Scenario{};
 }
 
-std::string refusal(std::string_view text) {
+std::string parse_error(std::string_view text) {
     const auto scenario = parse_scenario("a test", text);
     EXPECT_FALSE(scenario.ok()) << text;
     return base::message(scenario.status());
@@ -43,7 +43,7 @@ constexpr std::string_view sample =
     "expect p50 latency <= 20ms\n"
     "expect in doubt at most 100\n";
 
-TEST(Scenario, ReadsWhatALineSays) {
+TEST(Scenario, ParsesEachKindOfLine) {
     const Scenario s = parsed(sample);
     EXPECT_EQ(s.name, "a test");
     EXPECT_EQ(s.about, "A broker dies. Another one sees it.");
@@ -59,12 +59,12 @@ TEST(Scenario, ReadsWhatALineSays) {
     EXPECT_EQ(s.instructions[0].text, "load 1.5s");
     EXPECT_EQ(s.instructions[0].line, 11);
     EXPECT_EQ(s.instructions[1].verb, Verb::kill);
-    EXPECT_EQ(s.instructions[1].who.kind, Who::Kind::leader);
-    EXPECT_EQ(s.instructions[1].who.name, "Lab-0") << "names keep their case";
-    EXPECT_EQ(s.instructions[2].who.name, "B");
-    EXPECT_EQ(s.instructions[2].other.kind, Who::Kind::controller);
-    EXPECT_EQ(s.instructions[3].who.kind, Who::Kind::same);
-    EXPECT_EQ(s.instructions[3].other.kind, Who::Kind::all);
+    EXPECT_EQ(s.instructions[1].selector.kind, BrokerSelector::Kind::leader);
+    EXPECT_EQ(s.instructions[1].selector.name, "Lab-0") << "names keep their case";
+    EXPECT_EQ(s.instructions[2].selector.name, "B");
+    EXPECT_EQ(s.instructions[2].other.kind, BrokerSelector::Kind::controller);
+    EXPECT_EQ(s.instructions[3].selector.kind, BrokerSelector::Kind::same);
+    EXPECT_EQ(s.instructions[3].other.kind, BrokerSelector::Kind::all);
     EXPECT_EQ(s.instructions[4].verb, Verb::slow_disk);
     EXPECT_EQ(s.instructions[4].seconds, 0.5);
     EXPECT_EQ(s.instructions[5].seconds, 120);
@@ -101,44 +101,45 @@ TEST(Scenario, IsTheSameHoweverItWasSaved) {
     EXPECT_EQ(parsed(plain).replicas, 2) << "no more than there are brokers";
 }
 
-TEST(Scenario, ARefusalSaysWhatIsPossibleThere) {
-    EXPECT_EQ(refusal("load 10s\n\n\nkil leader\n"),
+TEST(Scenario, AnErrorNamesTheValidChoices) {
+    EXPECT_EQ(parse_error("load 10s\n\n\nkil leader\n"),
               "line 4: there is no step `kil`; did you mean `kill`?");
-    EXPECT_EQ(refusal("kill laeder\n"),
+    EXPECT_EQ(parse_error("kill laeder\n"),
               "line 1: there is no broker `laeder`; did you mean `leader`?");
-    EXPECT_EQ(refusal("kill\n"),
+    EXPECT_EQ(parse_error("kill\n"),
               "line 1: after `kill` a broker is missing: `leader`, `follower`, `controller`, "
               "`broker`, `zone`, `all` or `it`");
-    EXPECT_EQ(refusal("fill leader\n"),
+    EXPECT_EQ(parse_error("fill leader\n"),
               "line 1: there is no step `fill leader`; did you mean `fill disk of`?");
-    EXPECT_THAT(refusal("sleep 10s\n"), HasSubstr("there is no step `sleep`; say `load`, `kill`"));
-    EXPECT_EQ(refusal("load 10\n"), "line 1: `10` is no time; write it as 500ms, 10s or 2m");
-    EXPECT_EQ(refusal("load 10s now\n"),
+    EXPECT_THAT(parse_error("sleep 10s\n"),
+                HasSubstr("there is no step `sleep`; say `load`, `kill`"));
+    EXPECT_EQ(parse_error("load 10\n"), "line 1: `10` is no time; write it as 500ms, 10s or 2m");
+    EXPECT_EQ(parse_error("load 10s now\n"),
               "line 1: `now` is unexpected: the line can end after `load 10s`");
-    EXPECT_EQ(refusal("brokers none\nload 1s\n"),
+    EXPECT_EQ(parse_error("brokers none\nload 1s\n"),
               "line 1: `none` is no number of brokers from 1 to 100");
-    EXPECT_EQ(refusal("expect gap 1s\n"),
+    EXPECT_EQ(parse_error("expect gap 1s\n"),
               "line 1: there is no comparison `1s`; say `<`, `<=`, `=`, `>=`, `>`, `at most` or "
               "`at least`");
-    EXPECT_THAT(refusal("expect lost p99 = 0\n"), HasSubstr("gap, latency and recovery only"));
+    EXPECT_THAT(parse_error("expect lost p99 = 0\n"), HasSubstr("gap, latency and recovery only"));
 }
 
-TEST(Scenario, EveryWrongLineIsTold) {
-    EXPECT_EQ(refusal("load 1,5s\nheal\nstpo all\n"),
+TEST(Scenario, ReportsEveryInvalidLine) {
+    EXPECT_EQ(parse_error("load 1,5s\nheal\nstpo all\n"),
               "line 1: `1,5s` is no time; write it as 500ms, 10s or 2m\n"
               "line 3: there is no step `stpo`; did you mean `stop`?");
 }
 
-TEST(Scenario, ReadsWhatTheLoadAndTheBrokersAreLike) {
+TEST(Scenario, ParsesLoadAndBrokerSettings) {
     const Scenario s = parsed(
         "transactions\nChurn\nno ends\nsecure\nretention 500000\n"
         "option log.dirs=/a b=c#d  # one\noption x=\nload 1s\n");
     EXPECT_TRUE(s.transactions && s.churn && s.no_ends && s.secure);
     EXPECT_EQ(s.retention, 500'000);
     EXPECT_EQ(s.options, (std::vector<std::string>{"log.dirs=/a b=c#d", "x="}));
-    EXPECT_EQ(refusal("churn\nchurn\nload 1s\n"), "line 2: `churn` was said before");
-    EXPECT_EQ(refusal("option x\nload 1s\n"), "line 1: say which: `option KEY=VALUE`");
-    EXPECT_THAT(refusal("acks 1\ntransactions\nload 1s\n"), HasSubstr("need `acks all`"));
+    EXPECT_EQ(parse_error("churn\nchurn\nload 1s\n"), "line 2: `churn` was said before");
+    EXPECT_EQ(parse_error("option x\nload 1s\n"), "line 1: say which: `option KEY=VALUE`");
+    EXPECT_THAT(parse_error("acks 1\ntransactions\nload 1s\n"), HasSubstr("need `acks all`"));
 }
 
 TEST(Scenario, ReadsHowLongAFaultLasts) {
@@ -151,27 +152,27 @@ TEST(Scenario, ReadsHowLongAFaultLasts) {
     EXPECT_EQ(s.instructions[2].verb, Verb::clock_ahead);
     EXPECT_EQ(s.instructions[2].seconds, 864'000);
     EXPECT_EQ(s.instructions[3].verb, Verb::clock_behind);
-    EXPECT_THAT(refusal("set back the clock of all\n"), HasSubstr("by 240h"));
+    EXPECT_THAT(parse_error("set back the clock of all\n"), HasSubstr("by 240h"));
 }
 
 TEST(Scenario, ACommandStaysAsItIs) {
     const Scenario s = parsed("with kill: ssh {host} 'a: B'  # 1\nWITH slow-disk : x\nload 1s\n");
     EXPECT_EQ(s.commands.at("kill"), "ssh {host} 'a: B'  # 1");
     EXPECT_EQ(s.commands.at("slow-disk"), "x");
-    EXPECT_EQ(refusal("with kil: x\n"), "line 1: there is no deed `kil`; did you mean `kill`?");
-    EXPECT_EQ(refusal("with kill\n"), "line 1: say how: `with kill: COMMAND`");
-    EXPECT_EQ(refusal("with kill: a\nwith kill: b\n"), "line 2: `with kill` was said before");
+    EXPECT_EQ(parse_error("with kil: x\n"), "line 1: there is no deed `kil`; did you mean `kill`?");
+    EXPECT_EQ(parse_error("with kill\n"), "line 1: say how: `with kill: COMMAND`");
+    EXPECT_EQ(parse_error("with kill: a\nwith kill: b\n"), "line 2: `with kill` was said before");
 }
 
-TEST(Scenario, WhatMakesNoSenseIsRefused) {
-    EXPECT_THAT(refusal(""), HasSubstr("begin with `load 10s`"));
-    EXPECT_THAT(refusal("load 1s\nrate 5\n"), HasSubstr("say it before the first step"));
-    EXPECT_THAT(refusal("Rate 5\nrate 6\nload 1s\n"), HasSubstr("`rate` was said before"));
-    EXPECT_THAT(refusal("replicas 5\nload 1s\n"), HasSubstr("5 replicas need as many brokers"));
-    EXPECT_THAT(refusal("min isr 4\nload 1s\n"), HasSubstr("needs as many replicas, not 3"));
-    EXPECT_THAT(refusal("load 1s\nheal\nkill it\n"), HasSubstr("there was none yet"));
-    EXPECT_THAT(refusal("load 999999h\n"), HasSubstr("longer than 7 days"));
-    EXPECT_THAT(refusal(std::string_view("load\0 1s", 8)), HasSubstr("no text"));
+TEST(Scenario, RejectsInconsistentScenarios) {
+    EXPECT_THAT(parse_error(""), HasSubstr("begin with `load 10s`"));
+    EXPECT_THAT(parse_error("load 1s\nrate 5\n"), HasSubstr("say it before the first step"));
+    EXPECT_THAT(parse_error("Rate 5\nrate 6\nload 1s\n"), HasSubstr("`rate` was said before"));
+    EXPECT_THAT(parse_error("replicas 5\nload 1s\n"), HasSubstr("5 replicas need as many brokers"));
+    EXPECT_THAT(parse_error("min isr 4\nload 1s\n"), HasSubstr("needs as many replicas, not 3"));
+    EXPECT_THAT(parse_error("load 1s\nheal\nkill it\n"), HasSubstr("there was none yet"));
+    EXPECT_THAT(parse_error("load 999999h\n"), HasSubstr("longer than 7 days"));
+    EXPECT_THAT(parse_error(std::string_view("load\0 1s", 8)), HasSubstr("no text"));
 }
 
 TEST(Scenario, ReadsDamageAndAmounts) {
@@ -182,15 +183,15 @@ TEST(Scenario, ReadsDamageAndAmounts) {
     ASSERT_EQ(s.instructions.size(), 5U);
     EXPECT_EQ(s.instructions[0].verb, Verb::damage_disk);
     EXPECT_EQ(s.instructions[0].damage, Damage::zero_journal);
-    EXPECT_EQ(s.instructions[0].who.id, 1);
+    EXPECT_EQ(s.instructions[0].selector.id, 1);
     EXPECT_EQ(s.instructions[1].verb, Verb::start);
     EXPECT_EQ(s.instructions[2].megabytes, 4);
     EXPECT_EQ(s.instructions[3].megabytes, 80);
-    EXPECT_THAT(refusal("send a bulk of 80 GB"), HasSubstr("no unit `GB`"));
-    EXPECT_THAT(refusal("slow the network of all"), HasSubstr("to 4 MB/s"));
+    EXPECT_THAT(parse_error("send a bulk of 80 GB"), HasSubstr("no unit `GB`"));
+    EXPECT_THAT(parse_error("slow the network of all"), HasSubstr("to 4 MB/s"));
 }
 
-TEST(Scenario, TheReadyOnesAreInOrder) {
+TEST(Scenario, TheBuiltInScenariosAreValid) {
     EXPECT_EQ(ready_scenarios().size(), 9U);
     for (const ReadyScenario& ready : ready_scenarios()) {
         const Scenario s = parsed(ready.text);
@@ -207,7 +208,7 @@ Run run_with(std::vector<std::vector<Outage>> outages) {
     return run;
 }
 
-Expected judged(std::string_view expectation, const Run& run) {
+ExpectationResult judged(std::string_view expectation, const Run& run) {
     return judge_expectations(parsed("load 1s\n" + std::string(expectation)), run).at(0);
 }
 
@@ -219,14 +220,14 @@ TEST(Expectations, AGapIsAPartitionsLongestOutage) {
     EXPECT_TRUE(judged("expect longest gap <= 3s", run).met);
 }
 
-TEST(Expectations, CountsAreOfAllPartitions) {
+TEST(Expectations, CountsCoverAllPartitions) {
     const lab::Run run = run_with({{}, {}});
     EXPECT_TRUE(judged("expect acknowledged = 180", run).met);
     EXPECT_FALSE(judged("expect acknowledged > 180", run).met);
     EXPECT_TRUE(judged("expect lost = 0", run).met);
 }
 
-TEST(Expectations, WhatWasNotMeasuredIsMissed) {
+TEST(Expectations, AnUnmeasuredExpectationIsMissed) {
     lab::Run run;
     EXPECT_FALSE(judged("expect gap < 1s", run).met);
     EXPECT_FALSE(judged("expect latency p99 < 1s", run).met);

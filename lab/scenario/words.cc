@@ -27,14 +27,14 @@ constexpr std::array units{Unit{"ms", 0.001}, Unit{"s", 1},       Unit{"sec", 1}
                            Unit{"min", 60},   Unit{"minute", 60}, Unit{"minutes", 60},
                            Unit{"h", 3600},   Unit{"hour", 3600}, Unit{"hours", 3600}};
 
-std::string ticked(std::string_view text) { return "`" + std::string(text) + "`"; }
+std::string backticked(std::string_view text) { return "`" + std::string(text) + "`"; }
 
 /// "`a`, `b` or `c`"
 std::string listed(const std::vector<std::string_view>& possible) {
     std::string out;
     for (size_t i = 0; i < possible.size(); ++i) {
         if (i > 0) out += i + 1 == possible.size() ? " or " : ", ";
-        out += ticked(possible[i]);
+        out += backticked(possible[i]);
     }
     return out;
 }
@@ -109,27 +109,28 @@ std::string Words::taken() const { return joined(0, next_); }
 std::string Words::unknown(std::string_view what,
                            const std::vector<std::string_view>& possible) const {
     if (empty())
-        return "after " + ticked(taken()) + " a " + std::string(what) +
+        return "after " + backticked(taken()) + " a " + std::string(what) +
                " is missing: " + listed(possible);
     size_t first = next_;
     while (first + 1 < all_.size() && is_article(lower_[first])) ++first;
     std::string_view nearest;
     std::string wrong = all_[first];
-    size_t fewest = SIZE_MAX;
+    size_t min_distance = SIZE_MAX;
     for (const std::string_view phrase : possible) {
         const size_t words = 1 + static_cast<size_t>(std::ranges::count(phrase, ' '));
         const std::string here = absl::AsciiStrToLower(joined(first, first + words));
         // "fill leader" is closer to "fill disk of" than to "kill".
-        const size_t slips =
+        const size_t distance =
             phrase.starts_with(lower_[first] + " ") ? 0 : base::edit_distance(here, phrase);
         // With more than a third of the letters wrong, a suggestion would be a guess.
-        if (slips >= fewest || slips > std::max<size_t>(1, phrase.size() / 3)) continue;
-        fewest = slips;
+        if (distance >= min_distance || distance > std::max<size_t>(1, phrase.size() / 3)) continue;
+        min_distance = distance;
         nearest = phrase;
         wrong = joined(first, first + words);
     }
-    return "there is no " + std::string(what) + " " + ticked(wrong) + "; " +
-           (nearest.empty() ? "say " + listed(possible) : "did you mean " + ticked(nearest) + "?");
+    return "there is no " + std::string(what) + " " + backticked(wrong) + "; " +
+           (nearest.empty() ? "say " + listed(possible)
+                            : "did you mean " + backticked(nearest) + "?");
 }
 
 }  // namespace lab

@@ -30,7 +30,7 @@ F next(const char* name) {
 }
 
 struct Offset {
-    std::atomic<int64_t> wanted, added;
+    std::atomic<int64_t> requested, applied;
 };
 
 Offset* offset() {
@@ -57,17 +57,17 @@ int read_clock(clockid_t clock, timespec* time) {
     static const auto read = next<int (*)(clockid_t, timespec*)>("clock_gettime");
     const int result = read(clock, time);
     if (result != 0 || !is_wall(clock) || offset() == nullptr) return result;
-    const int64_t ns = offset()->wanted.load(std::memory_order_relaxed);
+    const int64_t ns = offset()->requested.load(std::memory_order_relaxed);
     add(*time, ns);
-    if (offset()->added.load(std::memory_order_relaxed) != ns)
-        offset()->added.store(ns, std::memory_order_relaxed);
+    if (offset()->applied.load(std::memory_order_relaxed) != ns)
+        offset()->applied.store(ns, std::memory_order_relaxed);
     return result;
 }
 
 /// Converts a deadline to the kernel's clock.
-timespec put_back(const timespec& until) {
+timespec to_kernel_time(const timespec& until) {
     timespec out = until;
-    if (offset() != nullptr) add(out, -offset()->wanted.load(std::memory_order_relaxed));
+    if (offset() != nullptr) add(out, -offset()->requested.load(std::memory_order_relaxed));
     if (out.tv_sec < 0) out = {};
     return out;
 }
@@ -103,7 +103,7 @@ int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
     }();
     // The condition variable hides its clock, so infer it: no machine has been up for 30 years.
     constexpr time_t longest_uptime = 1'000'000'000;
-    const timespec moment = until->tv_sec < longest_uptime ? *until : put_back(*until);
+    const timespec moment = until->tv_sec < longest_uptime ? *until : to_kernel_time(*until);
     return wait(condition, mutex, &moment);
 }
 
@@ -111,7 +111,7 @@ int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, cl
                            const timespec* until) {
     using Wait = int (*)(pthread_cond_t*, pthread_mutex_t*, clockid_t, const timespec*);
     static const auto wait = next<Wait>("pthread_cond_clockwait");
-    const timespec moment = is_wall(clock) ? put_back(*until) : *until;
+    const timespec moment = is_wall(clock) ? to_kernel_time(*until) : *until;
     return wait(condition, mutex, clock, &moment);
 }
 
@@ -124,7 +124,7 @@ long syscall(long number, ...) noexcept {
     va_end(arguments);
     static const auto call = next<long (*)(long, ...)>("syscall");
     if (number == SYS_futex && (a[1] & FUTEX_CLOCK_REALTIME) != 0 && a[3] != 0) {
-        const timespec moment = put_back(*reinterpret_cast<const timespec*>(a[3]));
+        const timespec moment = to_kernel_time(*reinterpret_cast<const timespec*>(a[3]));
         return call(number, a[0], a[1], a[2], &moment, a[4], a[5]);
     }
     return call(number, a[0], a[1], a[2], a[3], a[4], a[5]);

@@ -103,7 +103,7 @@ Fault fault() {
 }
 
 /// Sleeps if syncs are slow. Returns true if the sync must fail.
-bool fault_of_sync(unsigned long inode) {
+bool apply_sync_fault(unsigned long inode) {
     const Fault now = fault();
     if (now.is("fail")) {
         note("F %lu\n", inode);
@@ -129,7 +129,7 @@ bool is_on_full_disk(const char* path, const Fault& now) {
 }
 
 /// Whether the file can't grow because of a simulated full disk. Sets errno if so.
-bool finds_no_space(int file) {
+bool cannot_grow(int file) {
     const Fault now = fault();
     if (!now.is("full") && !now.is("no-space")) return false;
     const int before = errno;
@@ -148,7 +148,7 @@ bool finds_no_space(int file) {
 }
 
 /// Whether nothing can be created at `path` because of a simulated full disk. Sets errno if so.
-bool finds_no_room(const char* path) {
+bool cannot_create(const char* path) {
     const Fault now = fault();
     if (!now.is("no-space") || !is_on_full_disk(path, now)) return false;
     note("F 0\n");
@@ -158,7 +158,7 @@ bool finds_no_room(const char* path) {
 
 /// Calls statvfs() or statvfs64(), and reports no free space on a simulated full disk.
 template <class Space>
-int told_space(const char* path, Space* space, const char* name) {
+int report_space(const char* path, Space* space, const char* name) {
     const int result = next<int (*)(const char*, Space*)>(name)(path, space);
     char inside[PATH_MAX];
     std::snprintf(inside, sizeof inside, "%s/", path);
@@ -172,7 +172,7 @@ int synced(int file, const char* name) {
     if (notes() < 0) return next<Sync>(name)(file);
     struct stat status {};
     const bool known = fstat(file, &status) == 0;
-    if (known && fault_of_sync(status.st_ino)) {
+    if (known && apply_sync_fault(status.st_ino)) {
         errno = EIO;
         return -1;
     }
@@ -183,13 +183,13 @@ int synced(int file, const char* name) {
     return result;
 }
 
-struct Known {
+struct FileInfo {
     unsigned long inode;
     long size;  // -1: a directory
 };
 
 /// Lists all files and directories under a folder.
-void look_through(const std::string& folder, std::vector<Known>& found) {
+void list_tree(const std::string& folder, std::vector<FileInfo>& found) {
     DIR* const here = opendir(folder.c_str());
     if (here == nullptr) return;
     struct stat status {};
@@ -198,7 +198,7 @@ void look_through(const std::string& folder, std::vector<Known>& found) {
         const std::string name = entry->d_name;
         if (name == "." || name == ".." || fstatat(dirfd(here), name.c_str(), &status, 0) != 0)
             continue;
-        if (S_ISDIR(status.st_mode)) look_through(folder + "/" + name, found);
+        if (S_ISDIR(status.st_mode)) list_tree(folder + "/" + name, found);
         else found.push_back({status.st_ino, status.st_size});
     }
     closedir(here);
@@ -210,16 +210,16 @@ int synced_all(int file) {
     const char* const kept = std::getenv("DISK_SHIM_KEPT");
     if (notes() < 0 || kept == nullptr) return next<Sync>("syncfs")(file);
     struct stat status {};
-    if (fstat(file, &status) == 0 && fault_of_sync(status.st_ino)) {
+    if (fstat(file, &status) == 0 && apply_sync_fault(status.st_ino)) {
         errno = EIO;
         return -1;
     }
-    std::vector<Known> found;
+    std::vector<FileInfo> found;
     const std::string folder = kept;
-    look_through(folder.substr(0, folder.rfind('/')), found);
+    list_tree(folder.substr(0, folder.rfind('/')), found);
     const int result = next<Sync>("syncfs")(file);
     if (result != 0) return result;
-    for (const Known& one : found) {
+    for (const FileInfo& one : found) {
         if (one.size < 0) note("D %lu\n", one.inode);
         else note("S %lu %ld\n", one.inode, one.size);
     }
@@ -240,7 +240,7 @@ int opened(const char* path, int flags, Open open) {
     const int before = errno;
     const bool is_new = notes() >= 0 && (flags & O_CREAT) != 0 && access(path, F_OK) != 0;
     errno = before;
-    if (is_new && finds_no_room(path)) return -1;
+    if (is_new && cannot_create(path)) return -1;
     const int file = open();
     struct stat status {};
     if (file >= 0 && is_new && fstat(file, &status) == 0) note("C %lu %s\n", status.st_ino, path);
@@ -263,15 +263,15 @@ extern "C" {
 
 ssize_t write(int file, const void* bytes, size_t size) {
     static const auto append = next<ssize_t (*)(int, const void*, size_t)>("write");
-    return finds_no_space(file) ? -1 : append(file, bytes, size);
+    return cannot_grow(file) ? -1 : append(file, bytes, size);
 }
 ssize_t pwrite(int file, const void* bytes, size_t size, off_t at) {
     static const auto put = next<ssize_t (*)(int, const void*, size_t, off_t)>("pwrite");
-    return finds_no_space(file) ? -1 : put(file, bytes, size, at);
+    return cannot_grow(file) ? -1 : put(file, bytes, size, at);
 }
 ssize_t pwritev(int file, const iovec* parts, int count, off_t at) {
     static const auto put = next<ssize_t (*)(int, const iovec*, int, off_t)>("pwritev");
-    return finds_no_space(file) ? -1 : put(file, parts, count, at);
+    return cannot_grow(file) ? -1 : put(file, parts, count, at);
 }
 int fsync(int file) { return synced(file, "fsync"); }
 int fdatasync(int file) { return synced(file, "fdatasync"); }
@@ -291,13 +291,13 @@ int open64(const char* path, int flags, ...) {
     });
 }
 int mkdir(const char* path, mode_t mode) noexcept {
-    return finds_no_room(path) ? -1 : next<int (*)(const char*, mode_t)>("mkdir")(path, mode);
+    return cannot_create(path) ? -1 : next<int (*)(const char*, mode_t)>("mkdir")(path, mode);
 }
 int statvfs(const char* path, struct statvfs* space) noexcept {
-    return told_space(path, space, "statvfs");
+    return report_space(path, space, "statvfs");
 }
 int statvfs64(const char* path, struct statvfs64* space) noexcept {
-    return told_space(path, space, "statvfs64");
+    return report_space(path, space, "statvfs64");
 }
 int rename(const char* from, const char* to) noexcept {
     keep(to);

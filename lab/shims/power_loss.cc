@@ -22,7 +22,7 @@ uint64_t inode_of(const fs::path& path) {
 }
 
 /// A change of a directory that may be undone.
-struct Change {
+struct DirectoryChange {
     enum class Kind : uint8_t { made, renamed, removed };
     uint64_t number = 0;  // in the order of the notes
     Kind kind = Kind::made;
@@ -32,11 +32,11 @@ struct Change {
 };
 
 /// The parsed notes: which data is durable, and which changes can be undone.
-class Notes {
+class DiskNotes {
   public:
-    explicit Notes(const std::string& path) {
+    explicit DiskNotes(const std::string& path) {
         std::ifstream in(path);
-        for (std::string line; std::getline(in, line);) take(line);
+        for (std::string line; std::getline(in, line);) parse_line(line);
     }
 
     uint64_t synced(const fs::path& file) const {
@@ -44,17 +44,17 @@ class Notes {
         return found == synced_.end() ? 0 : found->second;
     }
     /// In the order in which they were made.
-    std::vector<Change> changes_below(const std::string& directory) const {
-        std::vector<Change> out;
+    std::vector<DirectoryChange> changes_below(const std::string& directory) const {
+        std::vector<DirectoryChange> out;
         for (const auto& [parent, changes] : entries_)
-            for (const Change& one : changes)
+            for (const DirectoryChange& one : changes)
                 if (one.path.string().starts_with(directory + "/")) out.push_back(one);
-        std::ranges::sort(out, {}, &Change::number);
+        std::ranges::sort(out, {}, &DirectoryChange::number);
         return out;
     }
 
   private:
-    void take(const std::string& line) {
+    void parse_line(const std::string& line) {
         ++number_;
         std::istringstream words(line);
         char kind = 0;
@@ -72,7 +72,7 @@ class Notes {
             synced_[inode] = 0;
             std::string path;
             std::getline(words, path);
-            add({.kind = Change::Kind::made, .path = path});
+            add({.kind = DirectoryChange::Kind::made, .path = path});
         } else if (kind == 'K' || kind == 'R') {
             // Two absolute paths.
             const size_t second = line.find(" /", 3);
@@ -80,22 +80,26 @@ class Notes {
             const fs::path from = line.substr(2, second - 2);
             const fs::path to = line.substr(second + 1);
             if (kind == 'K') kept_[to] = from;
-            else add({.kind = Change::Kind::renamed, .path = to, .from = from, .kept = taken(to)});
+            else
+                add({.kind = DirectoryChange::Kind::renamed,
+                     .path = to,
+                     .from = from,
+                     .kept = take_kept(to)});
         } else if (kind == 'U') {
             const fs::path path = line.substr(2);
-            add({.kind = Change::Kind::removed, .path = path, .kept = taken(path)});
+            add({.kind = DirectoryChange::Kind::removed, .path = path, .kept = take_kept(path)});
         }
     }
 
-    fs::path taken(const fs::path& path) {
+    fs::path take_kept(const fs::path& path) {
         const auto node = kept_.extract(path);
         return node.empty() ? fs::path() : node.mapped();
     }
 
-    void add(Change change) {
+    void add(DirectoryChange change) {
         const fs::path parent = change.path.parent_path();
-        std::error_code gone;
-        if (!fs::is_directory(parent, gone)) return;
+        std::error_code ignored;
+        if (!fs::is_directory(parent, ignored)) return;
         change.number = number_;
         directories_[inode_of(parent)] = parent;
         entries_[parent].push_back(std::move(change));
@@ -105,26 +109,26 @@ class Notes {
     std::map<uint64_t, uint64_t> synced_;       // bytes, by inode
     std::map<uint64_t, fs::path> directories_;  // by inode
     std::map<fs::path, fs::path> kept_;
-    std::map<fs::path, std::vector<Change>> entries_;  // by directory
+    std::map<fs::path, std::vector<DirectoryChange>> entries_;  // by directory
 };
 
-void undo(const Change& change) {
-    std::error_code gone;  // later changes may have removed the file
+void undo(const DirectoryChange& change) {
+    std::error_code ignored;  // later changes may have removed the file
     const auto restore = [&] {
-        if (!change.kept.empty() && !fs::exists(change.path, gone))
-            fs::create_hard_link(change.kept, change.path, gone);
+        if (!change.kept.empty() && !fs::exists(change.path, ignored))
+            fs::create_hard_link(change.kept, change.path, ignored);
     };
-    if (change.kind == Change::Kind::made) {
-        fs::remove(change.path, gone);
-    } else if (change.kind == Change::Kind::removed) {
+    if (change.kind == DirectoryChange::Kind::made) {
+        fs::remove(change.path, ignored);
+    } else if (change.kind == DirectoryChange::Kind::removed) {
         restore();
-    } else if (fs::exists(change.path, gone)) {
-        fs::rename(change.path, change.from, gone);
+    } else if (fs::exists(change.path, ignored)) {
+        fs::rename(change.path, change.from, ignored);
         restore();
     }
 }
 
-base::Status check_is_there(const std::string& path) {
+base::Status check_exists(const std::string& path) {
     std::error_code error;
     return fs::exists(path, error) ? base::ok() : base::not_found("there is no " + path);
 }
@@ -165,16 +169,16 @@ std::vector<fs::path> files_below(const fs::path& directory) {
 base::Result<PowerLoss> lose_power(const std::string& notes_path, const std::string& directory,
                                    uint64_t seed) {
     // Without the notes nothing would count as synced, and everything would be lost.
-    RETURN_IF_ERROR(check_is_there(notes_path));
-    RETURN_IF_ERROR(check_is_there(directory));
+    RETURN_IF_ERROR(check_exists(notes_path));
+    RETURN_IF_ERROR(check_exists(directory));
     std::mt19937_64 random(seed);
-    const Notes notes(notes_path);
-    const std::vector<Change> changes = notes.changes_below(directory);
+    const DiskNotes notes(notes_path);
+    const std::vector<DirectoryChange> changes = notes.changes_below(directory);
     PowerLoss out;
     out.entries = random() % (changes.size() + 1);
     for (size_t i = 0; i < out.entries; ++i) undo(changes[changes.size() - 1 - i]);
-    std::error_code gone;
-    fs::remove_all(fs::path(directory) / kept_folder, gone);
+    std::error_code ignored;
+    fs::remove_all(fs::path(directory) / kept_folder, ignored);
     for (const fs::path& file : files_below(directory)) {
         ASSIGN_OR_RETURN(const uint64_t bytes, tear(file, notes.synced(file), random));
         out.bytes += bytes;
@@ -184,7 +188,7 @@ base::Result<PowerLoss> lose_power(const std::string& notes_path, const std::str
 }
 
 base::Status note_all_safe(const std::string& notes_path, const std::string& directory) {
-    RETURN_IF_ERROR(check_is_there(directory));
+    RETURN_IF_ERROR(check_exists(directory));
     std::ofstream out(notes_path, std::ios::app);
     out << "D " << inode_of(directory) << "\n";
     for (const auto& entry : fs::recursive_directory_iterator(directory)) {

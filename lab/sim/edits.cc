@@ -4,14 +4,14 @@
 
 namespace lab::sim {
 
-Event* one_of(Events& events, Random& random, const Which& fits) {
+Event* one_of(Events& events, Random& random, const Which& matches) {
     std::vector<Event*> found;
     for (Event& e : events)
-        if (fits(e)) found.push_back(&e);
+        if (matches(e)) found.push_back(&e);
     return found.empty() ? nullptr : found[random() % found.size()];
 }
 
-void drop(Events& events, const Which& which) { std::erase_if(events, which); }
+void drop(Events& events, const Which& matches) { std::erase_if(events, matches); }
 
 void drain_there(Events& events, Event at) {
     const auto next = std::ranges::find_if(events, [&](const Event& e) {

@@ -19,8 +19,8 @@ inline bool is(const Event& e, Op op, Phase phase = Phase::ok) {
 inline bool is_read(const Event& e) { return e.op == Op::poll || e.op == Op::drain; }
 
 /// A random event that matches, or null if none does.
-Event* one_of(Events& events, Random& random, const Which& fits);
-void drop(Events& events, const Which& which);
+Event* one_of(Events& events, Random& random, const Which& matches);
+void drop(Events& events, const Which& matches);
 /// Makes the final reader receive `at` at `at.offset` of `at.partition`.
 void drain_there(Events& events, Event at);
 

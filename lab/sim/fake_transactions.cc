@@ -30,7 +30,7 @@ class Run {
 
     std::vector<Event> all() {
         names();
-        for (uint32_t p = 0; p < partitions; ++p) tell(Op::assign, consumer, p).offset = 0;
+        for (uint32_t p = 0; p < partitions; ++p) emit(Op::assign, consumer, p).offset = 0;
         for (int i = 0; i < steps; ++i) step();
         settle();
         compact();
@@ -46,7 +46,7 @@ class Run {
 
     uint32_t below(uint32_t n) { return static_cast<uint32_t>(random_() % n); }
 
-    Event& tell(Op op, uint32_t process, uint32_t partition, Phase phase = Phase::ok) {
+    Event& emit(Op op, uint32_t process, uint32_t partition, Phase phase = Phase::ok) {
         now_ += 1 + below(1000);
         events_.push_back({.time_ns = now_,
                            .op = op,
@@ -57,13 +57,13 @@ class Run {
     }
     void names() {
         for (uint32_t p = 0; p < partitions; ++p) {
-            Event& e = tell(Op::name_partition, 0, p);
+            Event& e = emit(Op::name_partition, 0, p);
             e.name = "topic/" + std::to_string(p);
             e.flags = p == keys ? flag::compacted : uint8_t{0};
         }
         for (uint32_t i = 0; i <= last_reader; ++i) {
             const bool transactional = i >= first_producer && i <= transformer;
-            Event& e = tell(Op::name_process, i, 0);
+            Event& e = emit(Op::name_process, i, 0);
             e.name = "process-" + std::to_string(i);
             e.group = i == transformer ? group : 0;
             if (i < consumer) e.flags = flag::idempotent;
@@ -105,7 +105,7 @@ class Run {
         record.value = {process, counters_[process]++};
         logs_[p].push_back(record);
         for (const Phase phase : {Phase::invoke, Phase::ok}) {
-            Event& e = tell(Op::send, process, p, phase);
+            Event& e = emit(Op::send, process, p, phase);
             e.value = record.value;
             e.hash = record.key;
             e.flags = record.deletes ? flag::deletes : uint8_t{0};
@@ -127,18 +127,18 @@ class Run {
         const bool aborted_on_purpose = fate < 2;
         const bool in_doubt = fate == 2 || fate == 3;
         const bool commits = fate > 2;
-        if (!aborted_on_purpose) tell_commit(process, open, Phase::invoke);
+        if (!aborted_on_purpose) emit_commit(process, open, Phase::invoke);
         std::set<uint32_t> marked;
         for (const auto& [p, offset] : open.records) {
             logs_[p][offset].state = commits ? State::visible : State::hidden;
             marked.insert(p);
         }
         for (const uint32_t p : marked) logs_[p].push_back({.state = State::hidden});
-        if (!aborted_on_purpose) tell_commit(process, open, in_doubt ? Phase::info : Phase::ok);
+        if (!aborted_on_purpose) emit_commit(process, open, in_doubt ? Phase::info : Phase::ok);
         return commits;
     }
-    void tell_commit(uint32_t process, const Open& open, Phase phase) {
-        Event& e = tell(Op::commit_values, process, 0, phase);
+    void emit_commit(uint32_t process, const Open& open, Phase phase) {
+        Event& e = emit(Op::commit_values, process, 0, phase);
         e.value = {process, open.first};
         e.until = static_cast<int64_t>(open.first + open.records.size());
     }
@@ -147,20 +147,20 @@ class Run {
     void transform() {
         const base::Offset from = transformed_;
         const base::Offset until = std::min<base::Offset>(end_of(input), from + 1 + below(3));
-        tell(Op::assign, transformer, input).offset = from;
+        emit(Op::assign, transformer, input).offset = from;
         for (base::Offset offset = from; offset < until; ++offset) {
             read(Op::poll, transformer, input, offset);
-            Event& e = tell(Op::made_of, transformer, input);
+            Event& e = emit(Op::made_of, transformer, input);
             e.offset = offset;
             e.value = {transformer, counters_[transformer]};
             send_in_transaction(transformer);
         }
         if (until == from) return;
-        tell(Op::commit, transformer, input, Phase::invoke).offset = until;
+        emit(Op::commit, transformer, input, Phase::invoke).offset = until;
         const bool committed = end(transformer);
         if (committed) transformed_ = until;
-        const bool told = committed && events_.back().phase == Phase::ok;
-        tell(Op::commit, transformer, input, told ? Phase::ok : Phase::info).offset = until;
+        const bool acknowledged = committed && events_.back().phase == Phase::ok;
+        emit(Op::commit, transformer, input, acknowledged ? Phase::ok : Phase::info).offset = until;
     }
 
     void write_key() {
@@ -178,13 +178,13 @@ class Run {
         return std::ranges::find(logs_[p], State::open, &Record::state) - logs_[p].begin();
     }
     void list_stable_end(uint32_t p) {
-        tell(Op::list_stable_end, consumer, p, Phase::invoke);
-        tell(Op::list_stable_end, consumer, p).offset = stable_end_of(p);
+        emit(Op::list_stable_end, consumer, p, Phase::invoke);
+        emit(Op::list_stable_end, consumer, p).offset = stable_end_of(p);
     }
     void read(Op op, uint32_t process, uint32_t p, base::Offset offset) {
         const Record& record = logs_[p][static_cast<size_t>(offset)];
         if (record.state != State::visible) return;
-        Event& e = tell(op, process, p);
+        Event& e = emit(op, process, p);
         e.offset = offset;
         e.hash = record.key;
         if (record.deletes) e.flags = flag::deletes;
@@ -201,7 +201,7 @@ class Run {
         while (transformed_ < end_of(input)) transform();
         for (uint32_t p = 0; p < partitions; ++p) {
             while (read_[p] < end_of(p)) poll(p);
-            tell(Op::finished, consumer, p).offset = end_of(p);
+            emit(Op::finished, consumer, p).offset = end_of(p);
             list_stable_end(p);
         }
     }
@@ -216,9 +216,9 @@ class Run {
     }
     void drain() {
         for (uint32_t p = 0; p < partitions; ++p) {
-            tell(Op::assign, last_reader, p).offset = 0;
+            emit(Op::assign, last_reader, p).offset = 0;
             for (base::Offset at = 0; at < end_of(p); ++at) read(Op::drain, last_reader, p, at);
-            Event& e = tell(Op::drained, last_reader, p);
+            Event& e = emit(Op::drained, last_reader, p);
             e.offset = 0;
             e.until = end_of(p);
         }

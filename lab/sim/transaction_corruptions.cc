@@ -22,10 +22,10 @@ void hide(Events& events, const Event& commit) {
 }
 
 /// A random transaction that is known to be committed, by a process that matches.
-Event* committed(Events& events, Random& random, bool (*fits)(uint32_t), int64_t least_size = 1) {
+Event* committed(Events& events, Random& random, bool (*matches)(uint32_t), int64_t min_size = 1) {
     return one_of(events, random, [&](const Event& e) {
-        return is(e, Op::commit_values) && fits(e.process) &&
-               e.until - static_cast<int64_t>(e.value.counter) >= least_size;
+        return is(e, Op::commit_values) && matches(e.process) &&
+               e.until - static_cast<int64_t>(e.value.counter) >= min_size;
     });
 }
 
@@ -92,14 +92,14 @@ bool leave_a_transaction_open(Events& events, Random& random) {
     return true;
 }
 
-bool tell_an_old_stable_end(Events& events, Random& random) {
+bool report_an_old_stable_end(Events& events, Random& random) {
     const int64_t finished =
         std::ranges::find_if(events, [](const Event& e) { return is(e, Op::finished); })->time_ns;
-    Event* const told = one_of(events, random, [&](const Event& e) {
+    Event* const listed = one_of(events, random, [&](const Event& e) {
         return is(e, Op::list_stable_end) && e.time_ns > finished && e.offset > 0;
     });
-    if (told == nullptr) return false;
-    told->offset = 0;
+    if (listed == nullptr) return false;
+    listed->offset = 0;
     return true;
 }
 
@@ -120,11 +120,11 @@ bool commit_records_without_offsets(Events& events, Random& random) {
     std::set<uint64_t> visible;
     for (const Event& e : events)
         if (e.op == Op::drain && e.value.producer == transformer) visible.insert(e.value.counter);
-    const Which fits = [&](const Event& e) {
+    const Which matches = [&](const Event& e) {
         return e.op == Op::made_of && visible.contains(e.value.counter);
     };
-    Event* const one = one_of(events, random, fits);
-    const Event* const other = one_of(events, random, fits);
+    Event* const one = one_of(events, random, matches);
+    const Event* const other = one_of(events, random, matches);
     if (one == nullptr || one == other) return false;
     one->offset = other->offset;
     return true;
@@ -190,7 +190,7 @@ const std::vector<Corruption>& transaction_corruptions() {
          A::hanging_transaction,
          leave_a_transaction_open,
          {A::input_lost}},
-        {"tell an old stable end", A::last_stable_offset_regress, tell_an_old_stable_end, {}},
+        {"tell an old stable end", A::last_stable_offset_regress, report_an_old_stable_end, {}},
         {"commit offsets without records", A::input_lost, commit_offsets_without_records, {}},
         {"commit records without offsets",
          A::input_doubled,
