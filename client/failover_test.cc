@@ -16,7 +16,7 @@ class FailoverTest : public testing::TestWithParam<Isolation> {
     void SetUp() override { fake.create("orders"); }
     void isolate() { fake.isolate(0, GetParam()); }
 
-    /// By another client, which does not know broker 0.
+    /// Produces through another client, which does not know broker 0.
     void append(const char* value) {
         moldau::Producer(moldau::Cluster(fake.address(1)))
             .deliver("orders", {.value = value})
@@ -39,7 +39,7 @@ class FailoverTest : public testing::TestWithParam<Isolation> {
         while (fake.joins() < 2) poll(consumer);
         append("c");
         poll_until(consumer, 3);
-        // Until it has learned its new generation.
+        // Commits fail until it has learned its new generation.
         while (!consumer.commit()) poll(consumer);
         EXPECT_THAT(values, ElementsAre("a", "b", "c"));
         EXPECT_EQ(fake.committed("readers", "orders"), 3);
@@ -47,7 +47,7 @@ class FailoverTest : public testing::TestWithParam<Isolation> {
 
     FakeCluster fake{3};
     const moldau::Cluster cluster{fake.address(0)};
-    std::vector<std::string> values;  // that were read
+    std::vector<std::string> values;  // consumed so far
 };
 
 TEST_P(FailoverTest, AProducerMovesToTheNewLeader) {
@@ -98,7 +98,7 @@ INSTANTIATE_TEST_SUITE_P(, FailoverTest, testing::Values(Isolation::cut_off, Iso
                              return test.param == Isolation::frozen ? "Frozen" : "CutOff";
                          });
 
-/// A frozen one needs no test of this kind: its connection fails gRPC's keep-alive.
+/// A frozen broker needs no such test: its connection fails gRPC's keep-alive.
 class CutOffTest : public FailoverTest {};
 
 TEST_P(CutOffTest, AMemberLeavesABootstrapAddressThatIsAnotherNameOfTheBroker) {

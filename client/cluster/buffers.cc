@@ -15,8 +15,8 @@ grpc::ByteBuffer buffer_of(base::View head, std::shared_ptr<const void> owner, b
     if (payload.empty()) return {slices, 1};
     // gRPC only reads it.
     auto* bytes = const_cast<std::byte*>(payload.data());
-    const auto let_go = [](void* kept) { delete static_cast<Owner*>(kept); };
-    slices[1] = grpc::Slice(bytes, payload.size(), let_go, new Owner(std::move(owner)));
+    const auto release = [](void* kept) { delete static_cast<Owner*>(kept); };
+    slices[1] = grpc::Slice(bytes, payload.size(), release, new Owner(std::move(owner)));
     return {slices, 2};
 }
 
@@ -27,7 +27,7 @@ base::Bytes Received::whole() const {
 }
 
 Received received(const grpc::ByteBuffer& buffer) {
-    // Where they are at last: a short slice has its bytes in itself.
+    // Take views only of the stored slices: a short slice holds its bytes inline.
     const auto slices = std::make_shared<std::vector<grpc::Slice>>();
     Received out;
     if (buffer.Length() == 0 || !buffer.Dump(slices.get()).ok()) return out;

@@ -12,12 +12,12 @@ class Status;
 
 namespace client {
 
-/// A message for gRPC: `head` is copied, and `payload` is not, but kept by its owner until it has
-/// left.
+/// Builds a gRPC message. `head` is copied. `payload` is not: `owner` keeps it alive until it is
+/// sent.
 grpc::ByteBuffer buffer_of(base::View head, std::shared_ptr<const void> owner = nullptr,
                            base::View payload = {});
 
-/// A message where gRPC has received it: in pieces, one after the other.
+/// A received message, as the sequence of slices that gRPC delivered.
 struct Received {
     std::shared_ptr<const void> memory;
     std::vector<base::View> pieces;

@@ -5,13 +5,13 @@
 
 namespace client {
 
-/// A clock that never goes back.
+/// The monotonic clock.
 base::InstantMs monotonic_ms();
-/// A duration as it can be reckoned with: whoever says max() means "for ever", which is a year.
+/// Clamps a duration to between zero and one year, so that max() is safe in arithmetic.
 std::chrono::milliseconds bounded(std::chrono::milliseconds);
-/// So long from now.
+/// The instant that lies this far in the future.
 base::InstantMs monotonic_after(std::chrono::milliseconds);
-/// For who waits.
+/// Converts an instant for wait_until().
 std::chrono::steady_clock::time_point time_point_of(base::InstantMs);
 
 }  // namespace client

@@ -19,7 +19,7 @@ namespace {
 
 using kafka::ErrorCode;
 
-constexpr std::chrono::seconds kPatience{30};
+constexpr std::chrono::seconds kAdminTimeout{30};
 
 template <class Value>
 Value value_of(base::Result<Value> value) {
@@ -29,11 +29,11 @@ Value value_of(base::Result<Value> value) {
     return *std::move(value);
 }
 
-identity::KeyText text_in(const std::string& path) {
+identity::KeyText read_key_file(const std::string& path) {
     return {.name = path, .bytes = value_of(base::read_user_file(path))};
 }
 
-/// gRPC itself would take any files, and fail each connection without a reason.
+/// Validates the files first: gRPC accepts anything, then fails each connection without a reason.
 std::shared_ptr<grpc::ChannelCredentials> credentials_of(const Tls& tls) {
     if (tls.ca.empty() || tls.certificate.empty() || tls.key.empty())
         throw client::error("moldau::Tls",
@@ -41,40 +41,41 @@ std::shared_ptr<grpc::ChannelCredentials> credentials_of(const Tls& tls) {
                              "ca, certificate and key each need a file: brokers refuse clients "
                              "without a certificate"});
     client::note_use_of_grpc();
-    const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
-    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(since_1970).count();
-    const identity::KeyText own[] = {text_in(tls.certificate), text_in(tls.key)};
+    const auto since_epoch = std::chrono::system_clock::now().time_since_epoch();
+    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(since_epoch).count();
+    const identity::KeyText identity_files[] = {read_key_file(tls.certificate),
+                                                read_key_file(tls.key)};
     identity::KeyPasswords passwords;
     if (!tls.password.empty()) passwords.key = tls.password;
-    const auto client = value_of(identity::read_identity(own, passwords, now));
-    const auto trusted = value_of(identity::read_trusted(text_in(tls.ca), std::nullopt, now));
+    const auto client = value_of(identity::read_identity(identity_files, passwords, now));
+    const auto trusted = value_of(identity::read_trusted(read_key_file(tls.ca), std::nullopt, now));
     return grpc::SslCredentials({.pem_root_certs = identity::to_pem(trusted),
                                  .pem_private_key = identity::to_pem(*client.key),
                                  .pem_cert_chain = identity::to_pem(client.chain)});
 }
 
-/// In a process that fork() has made they can't be closed, as no thread of gRPC's is left.
+/// Leaks the connections in a forked child, which has no gRPC threads to close them.
 void close(client::Links* links) {
     if (!client::forked()) delete links;
 }
 
 std::shared_ptr<client::Links> links_to(const std::string& brokers, const Tls* tls) {
     client::Addresses addresses(brokers);
-    if (const auto fault = addresses.fault())
-        throw client::error("the cluster's address", {ErrorCode::invalid_config, *fault});
+    if (const auto problem = addresses.validation_error())
+        throw client::error("the cluster's address", {ErrorCode::invalid_config, *problem});
     auto credentials = tls == nullptr ? nullptr : credentials_of(*tls);
     return {new client::Links(std::move(addresses), std::move(credentials)), close};
 }
 
-/// Whether the change was made; not if it fails with that error, which says that it is so already.
-bool change(const std::shared_ptr<client::Links>& links, client::Question question,
-            ErrorCode made_before) {
+/// Returns false if the request fails with `already_done`, which means that no change was needed.
+bool change(const std::shared_ptr<client::Links>& links, client::Request request,
+            ErrorCode already_done) {
     try {
-        client::ask(links, std::move(question), client::read_change,
-                    client::monotonic_after(kPatience));
+        client::call_and_wait(links, std::move(request), client::read_status_reply,
+                              client::monotonic_after(kAdminTimeout));
         return true;
     } catch (const Error& e) {
-        if (e.code() != static_cast<int>(made_before)) throw;
+        if (e.code() != static_cast<int>(already_done)) throw;
         return false;
     }
 }
@@ -87,19 +88,19 @@ Cluster::Cluster(const std::string& brokers, const Tls& tls) : links_(links_to(b
 
 bool Cluster::create_topic(std::string_view name, const TopicOptions& options) const {
     return change(links_,
-                  {.task = "new topic " + std::string(name),
+                  {.operation = "new topic " + std::string(name),
                    .method = client::method::create_topic,
-                   .request = client::create_request(name, options.partitions, options.replicas,
-                                                     options.configs)},
+                   .body = client::create_request(name, options.partitions, options.replicas,
+                                                  options.configs)},
                   ErrorCode::topic_already_exists);
 }
 
 bool Cluster::delete_topic(std::string_view name) const {
     return change(links_,
-                  {.task = "deletion of topic " + std::string(name),
+                  {.operation = "deletion of topic " + std::string(name),
                    .method = client::method::delete_topic,
-                   .request = client::delete_request(name),
-                   .new_topic_patience = {}},
+                   .body = client::delete_request(name),
+                   .new_topic_timeout = {}},
                   ErrorCode::unknown_topic_or_partition);
 }
 

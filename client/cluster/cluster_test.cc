@@ -25,7 +25,7 @@ using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-/// A file with that text, for as long as this lives.
+/// A temporary file with that content.
 class KeyFile {
   public:
     explicit KeyFile(const std::string& text) {
@@ -38,7 +38,7 @@ class KeyFile {
     std::string path = testing::TempDir() + "keyXXXXXX";
 };
 
-std::string why_refused(const std::string& brokers, const moldau::Tls& tls) {
+std::string construction_error(const std::string& brokers, const moldau::Tls& tls) {
     try {
         const moldau::Cluster cluster(brokers, tls);
     } catch (const moldau::Error& e) {
@@ -47,7 +47,7 @@ std::string why_refused(const std::string& brokers, const moldau::Tls& tls) {
     return {};
 }
 
-TEST(ClusterTest, OneAddressThatAnswersIsEnough) {
+TEST(ClusterTest, OneReachableAddressIsEnough) {
     const io::SilentPort dead;
     FakeCluster fake;
     const moldau::Cluster cluster(dead.text() + "," + fake.addresses());
@@ -57,7 +57,7 @@ TEST(ClusterTest, OneAddressThatAnswersIsEnough) {
     EXPECT_THAT(fake.values("orders"), ElementsAre("a"));
 }
 
-TEST(ClusterTest, WhereNobodyAnswersThatIsToldInTime) {
+TEST(ClusterTest, AnUnreachableClusterIsReportedAfterMaxBlock) {
     const io::SilentPort dead;
     const moldau::Cluster cluster(dead.text());
     moldau::Producer producer(cluster, {.max_block = milliseconds(50)});
@@ -70,34 +70,34 @@ TEST(ClusterTest, WhereNobodyAnswersThatIsToldInTime) {
     }
 }
 
-TEST(ClusterTest, AQuestionThatIsGivenUpSaysNothingOfItsBroker) {
+TEST(ClusterTest, ACancelledCallDoesNotCountAgainstItsBroker) {
     io::SilentPort silent;
     silent.start_listening();
     const io::SilentPort other;
     const auto links =
         std::make_shared<Links>(Addresses(silent.text() + "," + other.text()), nullptr);
-    ASSERT_EQ(links->to(-1).address, silent.text());
+    ASSERT_EQ(links->link_for(-1).address, silent.text());
     std::promise<void> ended;
-    const auto call = links->ask(method::metadata, {}, std::chrono::minutes(1),
-                                 [&](const auto&) { ended.set_value(); });
+    const auto call = links->send(method::metadata, {}, std::chrono::minutes(1),
+                                  [&](const auto&) { ended.set_value(); });
     call->cancel();
     ended.get_future().wait();
-    EXPECT_EQ(links->to(-1).address, silent.text());
+    EXPECT_EQ(links->link_for(-1).address, silent.text());
 }
 
-/// However short that was: at the end of its patience, a commit has little time left.
-TEST(ClusterTest, WhatIsNotAnsweredInTimeMayBeDoneLate) {
+/// Even after a very short attempt: a commit close to its deadline has little time left.
+TEST(ClusterTest, ARequestThatTimesOutMayBeAppliedLate) {
     io::SilentPort silent;
     silent.start_listening();
-    Asking asking(
-        std::make_shared<Links>(Addresses(silent.text()), nullptr), std::make_shared<Bell>(),
-        {.task = "commit()", .method = method::offset_commit},
+    RetryingCall call(
+        std::make_shared<Links>(Addresses(silent.text()), nullptr), std::make_shared<Notifier>(),
+        {.operation = "commit()", .method = method::offset_commit},
         [](base::View) { return kafka::Error(); }, monotonic_after(milliseconds(20)));
-    EXPECT_THROW(asking.wait(), moldau::Error);
-    EXPECT_TRUE(asking.lingers());
+    EXPECT_THROW(call.wait(), moldau::Error);
+    EXPECT_TRUE(call.may_apply_late());
 }
 
-TEST(ClusterTest, TopicsAreMadeOnceAndDeletedOnce) {
+TEST(ClusterTest, TopicsAreCreatedOnceAndDeletedOnce) {
     FakeCluster fake;
     const moldau::Cluster cluster(fake.addresses());
     EXPECT_TRUE(cluster.create_topic("orders", {.partitions = 3}));
@@ -109,27 +109,29 @@ TEST(ClusterTest, TopicsAreMadeOnceAndDeletedOnce) {
     EXPECT_FALSE(cluster.delete_topic("orders"));
 }
 
-TEST(ClusterTest, AKeyThatCanNotBeUsedIsNamedBeforeAnyConnection) {
+TEST(ClusterTest, AnUnusableKeyIsReportedBeforeConnecting) {
     const auto pair =
         identity::make_pair({.from = -3650 * identity::kDay, .to = 3650 * identity::kDay});
     const auto old =
         identity::make_pair({.from = -3650 * identity::kDay, .to = -3600 * identity::kDay});
     const KeyFile certificate(identity::to_pem(pair.certificate)), key(identity::to_pem(*pair.key));
-    const KeyFile expired(identity::to_pem(old.certificate)), its_key(identity::to_pem(*old.key));
-    const KeyFile nonsense("nonsense");
+    const KeyFile expired(identity::to_pem(old.certificate)),
+        expired_key(identity::to_pem(*old.key));
+    const KeyFile garbage("nonsense");
     const moldau::Tls good{certificate.path, certificate.path, key.path};
-    EXPECT_EQ(why_refused("a:1", good), "");
+    EXPECT_EQ(construction_error("a:1", good), "");
 
-    EXPECT_THAT(why_refused("a:1", {certificate.path, "", ""}), HasSubstr("each need a file"));
-    EXPECT_THAT(why_refused("a:1", {"/missing.pem", certificate.path, key.path}),
+    EXPECT_THAT(construction_error("a:1", {certificate.path, "", ""}),
+                HasSubstr("each need a file"));
+    EXPECT_THAT(construction_error("a:1", {"/missing.pem", certificate.path, key.path}),
                 HasSubstr("/missing.pem"));
-    EXPECT_THAT(why_refused("a:1", {certificate.path, certificate.path, nonsense.path}),
-                HasSubstr(nonsense.path));
-    EXPECT_THAT(why_refused("a:1", {certificate.path, expired.path, its_key.path}),
+    EXPECT_THAT(construction_error("a:1", {certificate.path, certificate.path, garbage.path}),
+                HasSubstr(garbage.path));
+    EXPECT_THAT(construction_error("a:1", {certificate.path, expired.path, expired_key.path}),
                 AllOf(HasSubstr(expired.path), HasSubstr("expired")));
-    EXPECT_THAT(why_refused("a:1", {certificate.path, certificate.path, its_key.path}),
+    EXPECT_THAT(construction_error("a:1", {certificate.path, certificate.path, expired_key.path}),
                 HasSubstr("different pairs"));
-    EXPECT_THAT(why_refused("a", good), HasSubstr("HOST:PORT"));
+    EXPECT_THAT(construction_error("a", good), HasSubstr("HOST:PORT"));
 }
 
 }  // namespace

@@ -4,7 +4,7 @@ namespace client {
 
 namespace {
 
-std::string_view advice(kafka::ErrorCode code) {
+std::string_view usual_remedy(kafka::ErrorCode code) {
     using kafka::ErrorCode;
     switch (code) {
         case ErrorCode::unknown_topic_or_partition:
@@ -39,12 +39,14 @@ std::string_view advice(kafka::ErrorCode code) {
 
 }  // namespace
 
-moldau::Error error(const std::string& what, const kafka::Error& why, std::string_view todo) {
-    std::string text = what + ": " + std::string(kafka::name(why.code));
-    if (!why.message.empty() && why.message != kafka::name(why.code)) text += ", " + why.message;
-    if (todo.empty()) todo = advice(why.code);
-    if (!todo.empty()) text += ". To do: " + std::string(todo);
-    return {static_cast<int>(why.code), text};
+moldau::Error error(const std::string& subject, const kafka::Error& cause,
+                    std::string_view remedy) {
+    std::string text = subject + ": " + std::string(kafka::name(cause.code));
+    if (!cause.message.empty() && cause.message != kafka::name(cause.code))
+        text += ", " + cause.message;
+    if (remedy.empty()) remedy = usual_remedy(cause.code);
+    if (!remedy.empty()) text += ". To do: " + std::string(remedy);
+    return {static_cast<int>(cause.code), text};
 }
 
 }  // namespace client

@@ -7,12 +7,13 @@
 
 namespace client {
 
-/// What to do if there is the topic, but not the partition.
-inline constexpr std::string_view kOtherPartition =
+/// The remedy when the topic exists but the partition does not.
+inline constexpr std::string_view kChooseAnotherPartition =
     "choose another partition, or give the topic more of them";
 
-/// `what`: what could not be done. The text tells that, why, and what to do: `todo`, or else what
-/// mostly helps with that code.
-moldau::Error error(const std::string& what, const kafka::Error& why, std::string_view todo = {});
+/// Builds an error whose message has the subject that failed, the cause and a remedy. An empty
+/// `remedy` selects the usual one for the error code.
+moldau::Error error(const std::string& subject, const kafka::Error& cause,
+                    std::string_view remedy = {});
 
 }  // namespace client

@@ -16,7 +16,7 @@ using kafka::ErrorCode;
 using Held = FakeCluster::Held;
 
 template <class Reply>
-grpc::Status answer(Reply& reply, ErrorCode code = ErrorCode::none) {
+grpc::Status respond(Reply& reply, ErrorCode code = ErrorCode::none) {
     reply.set_error_code(static_cast<int32_t>(code));
     return grpc::Status::OK;
 }
@@ -41,11 +41,11 @@ class FakeBroker final : public v1::Broker::Service {
         for (const auto& name : request->topics()) {
             auto& row = *reply->add_topics();
             row.set_name(name);
-            if (request->allow_auto_topic_creation()) state_.make(name, 1);
+            if (request->allow_auto_topic_creation()) state_.create_topic(name, 1);
             const auto topic = state_.topics.find(name);
             if (topic == state_.topics.end()) {
-                ++state_.missed;
-                answer(row, ErrorCode::unknown_topic_or_partition);
+                ++state_.unknown_lookups;
+                respond(row, ErrorCode::unknown_topic_or_partition);
                 continue;
             }
             row.set_topic_id(topic->second.id);
@@ -68,7 +68,7 @@ class FakeBroker final : public v1::Broker::Service {
             if (request.bundle().empty() && !produce(*context, request, reply)) return kBroken;
             for (const auto& one : request.bundle())
                 if (!produce(*context, one, *reply.add_bundle())) return kBroken;
-            state_.note_bundle(request, reply, first);
+            state_.record_bundle(request, reply, first);
             stream->Write(reply);
         }
         return grpc::Status::OK;
@@ -77,8 +77,8 @@ class FakeBroker final : public v1::Broker::Service {
     grpc::Status FetchStream(grpc::ServerContext* context, const v1::FetchStreamRequest* request,
                              grpc::ServerWriter<v1::FetchReply>* stream) override {
         std::unique_lock lock(state_.mutex);
-        const int cuts = state_.cuts;
-        state_.asked_bytes = request->max_bytes();
+        const int disconnects = state_.disconnects;
+        state_.fetch_max_bytes = request->max_bytes();
         auto next = std::max<int64_t>(0, request->offset());
         do {
             if (hangs(lock, *context)) break;
@@ -86,9 +86,9 @@ class FakeBroker final : public v1::Broker::Service {
             const auto* partition = state_.find(request->topic_id(), request->partition());
             if (partition == nullptr) {
                 const bool has_others = state_.find(request->topic_id(), 0) != nullptr;
-                state_.missed += has_others ? 1 : 0;
-                answer(reply, has_others ? ErrorCode::unknown_topic_or_partition
-                                         : ErrorCode::unknown_topic_id);
+                state_.unknown_lookups += has_others ? 1 : 0;
+                respond(reply, has_others ? ErrorCode::unknown_topic_or_partition
+                                          : ErrorCode::unknown_topic_id);
                 reply.set_next_offset(next);
                 stream->Write(reply);
                 return grpc::Status::OK;
@@ -104,7 +104,7 @@ class FakeBroker final : public v1::Broker::Service {
             lock.unlock();
             stream->Write(reply);
             lock.lock();
-        } while (wait(lock, *context, cuts));
+        } while (wait(lock, *context, disconnects));
         return kBroken;
     }
 
@@ -121,9 +121,9 @@ class FakeBroker final : public v1::Broker::Service {
     grpc::Status InitProducerId(grpc::ServerContext*, const v1::InitProducerIdRequest* request,
                                 v1::InitProducerIdReply* reply) override {
         const std::scoped_lock lock(state_.mutex);
-        constexpr int most_timeout_ms = 900'000;
-        if (request->transaction_timeout_ms() > most_timeout_ms)
-            return answer(*reply, ErrorCode::invalid_transaction_timeout);
+        constexpr int max_timeout_ms = 900'000;
+        if (request->transaction_timeout_ms() > max_timeout_ms)
+            return respond(*reply, ErrorCode::invalid_transaction_timeout);
         reply->set_producer_id(++state_.next_id);
         if (request->transactional_id().empty()) return grpc::Status::OK;
         auto& producer = state_.transactional[request->transactional_id()];
@@ -144,11 +144,11 @@ class FakeBroker final : public v1::Broker::Service {
         if (request->producer_epoch() == producer.epoch)
             state_.end_transaction(producer, request->commit());
         else if (request->producer_epoch() != producer.last_epoch)
-            return answer(*reply, ErrorCode::producer_fenced);
+            return respond(*reply, ErrorCode::producer_fenced);
         else if (request->commit() != producer.committed)
-            return answer(*reply, request->commit() ? ErrorCode::producer_fenced
-                                                    : ErrorCode::invalid_txn_state);
-        if (std::exchange(state_.end_lost, false)) return kBroken;
+            return respond(*reply, request->commit() ? ErrorCode::producer_fenced
+                                                     : ErrorCode::invalid_txn_state);
+        if (std::exchange(state_.drop_end_txn_response, false)) return kBroken;
         reply->set_producer_id(producer.id);
         reply->set_producer_epoch(producer.epoch);
         return grpc::Status::OK;
@@ -159,14 +159,14 @@ class FakeBroker final : public v1::Broker::Service {
         std::unique_lock lock(state_.mutex);
         if (hangs(lock, *context)) return kBroken;
         if (std::exchange(state_.commit_delayed, false)) {
-            state_.late_commit = *request;
+            state_.delayed_commit = *request;
             lock.unlock();
             std::this_thread::sleep_for(std::chrono::milliseconds(200));
             return kBroken;
         }
-        if (state_.refusals.second > 0) {
-            --state_.refusals.second;
-            return answer(*reply->add_offsets(), state_.refusals.first);
+        if (state_.rejections.second > 0) {
+            --state_.rejections.second;
+            return respond(*reply->add_offsets(), state_.rejections.first);
         }
         state_.commit(*request, *reply);
         return grpc::Status::OK;
@@ -176,22 +176,22 @@ class FakeBroker final : public v1::Broker::Service {
                              v1::OffsetFetchReply* reply) override {
         const std::scoped_lock lock(state_.mutex);
         for (const auto& row : request->partitions()) {
-            auto& told = *reply->add_offsets();
-            told.set_topic(row.topic());
-            told.set_partition(row.partition());
-            told.set_offset(
+            auto& result = *reply->add_offsets();
+            result.set_topic(row.topic());
+            result.set_partition(row.partition());
+            result.set_offset(
                 state_.groups.offset(request->group_id(), row.topic(), row.partition()));
         }
         return grpc::Status::OK;
     }
 
-    /// The group has one member at a time, which gets all partitions; of a missing topic the first,
-    /// as from one that does not know yet that it was deleted.
+    /// The group has one member at a time, which gets all partitions. For a missing topic it gets
+    /// partition 0, as from a coordinator that has not seen the deletion yet.
     grpc::Status JoinGroup(grpc::ServerContext* context, const v1::JoinGroupRequest* request,
                            grpc::ServerWriter<v1::JoinGroupReply>* stream) override {
         std::unique_lock lock(state_.mutex);
-        const int cuts = state_.cuts;
-        const int generation = state_.groups.divide(request->group_id());
+        const int disconnects = state_.disconnects;
+        const int generation = state_.groups.rebalance(request->group_id());
         ++state_.joins;
         v1::JoinGroupReply reply;
         reply.set_member_id("member");
@@ -207,7 +207,7 @@ class FakeBroker final : public v1::Broker::Service {
             }
         }
         stream->Write(reply);
-        while (wait(lock, *context, cuts) && !hangs(lock, *context)) {
+        while (wait(lock, *context, disconnects) && !hangs(lock, *context)) {
             const bool newest = state_.groups.generation(request->group_id()) == generation;
             if (newest || reply.revoked()) continue;
             reply.set_revoked(true);
@@ -219,36 +219,36 @@ class FakeBroker final : public v1::Broker::Service {
     grpc::Status LeaveGroup(grpc::ServerContext* context, const v1::LeaveGroupRequest* request,
                             v1::LeaveGroupReply* reply) override {
         const std::scoped_lock lock(state_.mutex);
-        if (state_.old) return Service::LeaveGroup(context, request, reply);
+        if (state_.is_old_release) return Service::LeaveGroup(context, request, reply);
         state_.groups.leave(*request);
-        return answer(*reply);
+        return respond(*reply);
     }
 
     grpc::Status CreateTopic(grpc::ServerContext*, const v1::CreateTopicRequest* request,
                              v1::CreateTopicReply* reply) override {
         const std::scoped_lock lock(state_.mutex);
         if (state_.topics.contains(request->name()))
-            return answer(*reply, ErrorCode::topic_already_exists);
-        state_.make(request->name(), std::max(1, request->partitions()));
-        return answer(*reply);
+            return respond(*reply, ErrorCode::topic_already_exists);
+        state_.create_topic(request->name(), std::max(1, request->partitions()));
+        return respond(*reply);
     }
 
     grpc::Status DeleteTopic(grpc::ServerContext*, const v1::DeleteTopicRequest* request,
                              v1::DeleteTopicReply* reply) override {
         const std::scoped_lock lock(state_.mutex);
         const bool known = state_.topics.erase(request->name()) > 0;
-        return answer(*reply, known ? ErrorCode::none : ErrorCode::unknown_topic_or_partition);
+        return respond(*reply, known ? ErrorCode::none : ErrorCode::unknown_topic_or_partition);
     }
 
   private:
-    /// Waits for a change; false: the call is over.
+    /// Waits for a state change. Returns false if the call has ended.
     bool wait(std::unique_lock<std::mutex>& lock, const grpc::ServerContext& context,
-              int cuts_before) {
+              int disconnects_before) {
         state_.changed.wait_for(lock, std::chrono::milliseconds(10));
-        return !context.IsCancelled() && state_.cuts == cuts_before;
+        return !context.IsCancelled() && state_.disconnects == disconnects_before;
     }
 
-    /// If this broker is isolated, waits until the client has given up.
+    /// If this broker is isolated, blocks until the client cancels the call, and returns true.
     bool hangs(std::unique_lock<std::mutex>& lock, const grpc::ServerContext& context) {
         if (state_.isolated != id_) return false;
         while (!context.IsCancelled()) state_.changed.wait_for(lock, std::chrono::milliseconds(10));
@@ -256,11 +256,11 @@ class FakeBroker final : public v1::Broker::Service {
         return true;
     }
 
-    /// False: the connection breaks instead.
+    /// Returns false if the connection should break instead.
     bool produce(const grpc::ServerContext& context, const v1::ProduceRequest& request,
                  v1::ProduceReply& reply) {
         std::unique_lock lock(state_.mutex);
-        const int cuts = state_.cuts;
+        const int disconnects = state_.disconnects;
         if (hangs(lock, context)) return false;
         FakePartition* partition = nullptr;
         while (true) {
@@ -268,20 +268,20 @@ class FakeBroker final : public v1::Broker::Service {
             const bool held = state_.held == Held::all || (state_.held == Held::without_leader &&
                                                            partition && partition->leader < 0);
             if (!held) break;
-            if (!wait(lock, context, cuts)) return false;
+            if (!wait(lock, context, disconnects)) return false;
         }
         reply.mutable_leader()->set_id(partition == nullptr ? -1 : partition->leader);
         reply.set_base_offset(-1);
-        if (partition == nullptr) return answer(reply, ErrorCode::unknown_topic_id).ok();
-        if (state_.refusals.second > 0) {
-            --state_.refusals.second;
-            return answer(reply, state_.refusals.first).ok();
+        if (partition == nullptr) return respond(reply, ErrorCode::unknown_topic_id).ok();
+        if (state_.rejections.second > 0) {
+            --state_.rejections.second;
+            return respond(reply, state_.rejections.first).ok();
         }
         int64_t offset = -1;
-        answer(reply, state_.append(*partition, request, offset));
+        respond(reply, state_.append(*partition, request, offset));
         reply.set_base_offset(offset);
-        if (state_.answers_to_lose == 0) return true;
-        --state_.answers_to_lose;
+        if (state_.responses_to_drop == 0) return true;
+        --state_.responses_to_drop;
         return false;
     }
 

@@ -28,12 +28,12 @@ struct FakeTopic {
 struct FakeProducer {
     int64_t id = 0;
     int epoch = 0;
-    int last_epoch = -1;  // that has ended a transaction
+    int last_epoch = -1;  // the last epoch that ended a transaction
     bool committed = false;
-    FakeGroups::Offsets offsets;  // that wait for the end
+    FakeGroups::Offsets offsets;  // pending until the transaction ends
 };
 
-/// What the brokers of a FakeCluster share.
+/// The state that all brokers of a FakeCluster share.
 struct FakeState {
     using Held = FakeCluster::Held;
     using ErrorCode = kafka::ErrorCode;
@@ -45,25 +45,25 @@ struct FakeState {
     std::map<std::string, FakeProducer> transactional;
     FakeGroups groups;
     int64_t next_id = 1000;
-    int32_t asked_bytes = 0;
-    int missed = 0;
+    int32_t fetch_max_bytes = 0;
+    int unknown_lookups = 0;
     int largest_bundle = 0;
-    int answers_to_lose = 0;
-    std::pair<ErrorCode, int> refusals{ErrorCode::none, 0};
+    int responses_to_drop = 0;
+    std::pair<ErrorCode, int> rejections{ErrorCode::none, 0};
     Held held = Held::none;
-    bool end_lost = false;
-    bool commit_delayed = false;  // the next one
-    moldau::broker::v1::OffsetCommitRequest late_commit;
-    bool old = false;  // of a release without LeaveGroup
-    int cuts = 0;
-    int isolated = -1;  // a broker
+    bool drop_end_txn_response = false;
+    bool commit_delayed = false;  // applies to the next commit
+    moldau::broker::v1::OffsetCommitRequest delayed_commit;
+    bool is_old_release = false;  // without LeaveGroup and bundles
+    int disconnects = 0;
+    int isolated = -1;  // a broker id
     bool frozen = false;
     int timed_out = 0;
     int joins = 0;
     size_t max_batch_bytes = std::numeric_limits<size_t>::max();
     int too_large = 0;
 
-    void make(const std::string& name, int partitions) {
+    void create_topic(const std::string& name, int partitions) {
         auto& topic = topics[name];
         if (topic.id.empty()) {
             topic.id.resize(16);
@@ -83,7 +83,7 @@ struct FakeState {
             for (auto& partition : topic.partitions)
                 partition->end_transaction(producer.id, producer.epoch, commit);
         if (commit)
-            for (const auto& [place, offset] : producer.offsets) groups.offsets()[place] = offset;
+            for (const auto& [key, offset] : producer.offsets) groups.offsets()[key] = offset;
         producer.offsets.clear();
         producer.last_epoch = producer.epoch++;
         producer.committed = commit;
@@ -99,11 +99,11 @@ struct FakeState {
         groups.commit(request, has_partition,
                       of.empty() ? groups.offsets() : transactional[of].offsets, reply);
     }
-    void note_bundle(const moldau::broker::v1::ProduceRequest& request,
-                     moldau::broker::v1::ProduceReply& reply, bool first) {
+    void record_bundle(const moldau::broker::v1::ProduceRequest& request,
+                       moldau::broker::v1::ProduceReply& reply, bool first) {
         const std::scoped_lock lock(mutex);
         largest_bundle = std::max(largest_bundle, request.bundle_size());
-        reply.set_takes_bundles(first && !old);
+        reply.set_takes_bundles(first && !is_old_release);
     }
 
     ErrorCode append(FakePartition& partition, const moldau::broker::v1::ProduceRequest& request,
@@ -121,7 +121,7 @@ struct FakeState {
     }
 };
 
-/// One broker's answers. `state` outlives it.
+/// One broker's gRPC service. `state` must outlive it.
 std::unique_ptr<grpc::Service> fake_broker(FakeState& state, int id);
 
 }  // namespace client

@@ -11,7 +11,7 @@ namespace client {
 
 struct FakeCluster::State : FakeState {
     std::vector<std::unique_ptr<grpc::Service>> services;
-    std::vector<std::unique_ptr<grpc::Server>> servers;  // the first to go
+    std::vector<std::unique_ptr<grpc::Server>> servers;  // destroyed first
 };
 
 FakeCluster::FakeCluster(int brokers) : state_(std::make_unique<State>()) {
@@ -42,7 +42,7 @@ std::string FakeCluster::address(int broker) const {
 
 void FakeCluster::create(const std::string& topic, int partitions) {
     const std::scoped_lock lock(state_->mutex);
-    state_->make(topic, partitions);
+    state_->create_topic(topic, partitions);
 }
 
 void FakeCluster::remove(const std::string& topic) {
@@ -53,12 +53,12 @@ void FakeCluster::remove(const std::string& topic) {
 
 void FakeCluster::grow(const std::string& topic, int partitions) { create(topic, partitions); }
 
-void FakeCluster::lag(const std::string& topic, int partitions) {
+void FakeCluster::set_known_partitions(const std::string& topic, int partitions) {
     const std::scoped_lock lock(state_->mutex);
     state_->topics[topic].partitions.resize(static_cast<size_t>(partitions));
 }
 
-void FakeCluster::lead(const std::string& topic, int partition, int broker) {
+void FakeCluster::set_leader(const std::string& topic, int partition, int broker) {
     const std::scoped_lock lock(state_->mutex);
     state_->topics[topic].partitions.at(static_cast<size_t>(partition))->leader = broker;
 }
@@ -79,9 +79,9 @@ void FakeCluster::expire(const std::string& group) {
     state_->groups.expire(group);
 }
 
-int32_t FakeCluster::asked_bytes() const {
+int32_t FakeCluster::fetch_max_bytes() const {
     const std::scoped_lock lock(state_->mutex);
-    return state_->asked_bytes;
+    return state_->fetch_max_bytes;
 }
 
 int FakeCluster::largest_bundle() const {
@@ -89,19 +89,19 @@ int FakeCluster::largest_bundle() const {
     return state_->largest_bundle;
 }
 
-int FakeCluster::missed() const {
+int FakeCluster::unknown_lookups() const {
     const std::scoped_lock lock(state_->mutex);
-    return state_->missed;
+    return state_->unknown_lookups;
 }
 
-void FakeCluster::lose_answers(int count) {
+void FakeCluster::drop_responses(int count) {
     const std::scoped_lock lock(state_->mutex);
-    state_->answers_to_lose = count;
+    state_->responses_to_drop = count;
 }
 
-void FakeCluster::refuse(kafka::ErrorCode code, int count) {
+void FakeCluster::reject(kafka::ErrorCode code, int count) {
     const std::scoped_lock lock(state_->mutex);
-    state_->refusals = {code, count};
+    state_->rejections = {code, count};
 }
 
 void FakeCluster::hold(Held held) {
@@ -110,9 +110,9 @@ void FakeCluster::hold(Held held) {
     state_->changed.notify_all();
 }
 
-void FakeCluster::lose_end() {
+void FakeCluster::drop_end_txn_response() {
     const std::scoped_lock lock(state_->mutex);
-    state_->end_lost = true;
+    state_->drop_end_txn_response = true;
 }
 
 void FakeCluster::delay_commit() {
@@ -120,38 +120,38 @@ void FakeCluster::delay_commit() {
     state_->commit_delayed = true;
 }
 
-void FakeCluster::carry_out_commit() {
+void FakeCluster::apply_delayed_commit() {
     const std::scoped_lock lock(state_->mutex);
-    moldau::broker::v1::OffsetCommitReply nobody;
-    state_->commit(state_->late_commit, nobody);
+    moldau::broker::v1::OffsetCommitReply ignored;
+    state_->commit(state_->delayed_commit, ignored);
 }
 
-int FakeCluster::left() const {
+int FakeCluster::leaves() const {
     const std::scoped_lock lock(state_->mutex);
-    return state_->groups.left();
+    return state_->groups.leaves();
 }
 
-void FakeCluster::age() {
+void FakeCluster::downgrade() {
     const std::scoped_lock lock(state_->mutex);
-    state_->old = true;
+    state_->is_old_release = true;
 }
 
 void FakeCluster::rebalance(const std::string& group) {
     const std::scoped_lock lock(state_->mutex);
-    state_->groups.divide(group);
+    state_->groups.rebalance(group);
     state_->changed.notify_all();
 }
 
-void FakeCluster::cut() {
+void FakeCluster::disconnect_consumers() {
     const std::scoped_lock lock(state_->mutex);
-    ++state_->cuts;
+    ++state_->disconnects;
     state_->changed.notify_all();
 }
 
-void FakeCluster::isolate(int broker, Isolation how) {
+void FakeCluster::isolate(int broker, Isolation isolation) {
     const std::scoped_lock lock(state_->mutex);
     state_->isolated = broker;
-    state_->frozen = how == Isolation::frozen;
+    state_->frozen = isolation == Isolation::frozen;
     const auto successor = (broker + 1) % static_cast<int>(state_->addresses.size());
     for (auto& [name, topic] : state_->topics)
         for (auto& partition : topic.partitions)

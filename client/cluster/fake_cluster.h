@@ -1,5 +1,5 @@
 #pragma once
-// A cluster in this process, for tests of the client.
+// An in-process cluster for the client's tests.
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -9,71 +9,71 @@
 
 namespace client {
 
-/// Brokers that keep records in memory, check sequences and epochs as real ones do, and fail as
-/// they are told. Each takes any request. From any thread.
+/// Brokers that keep records in memory, check sequences and epochs like real ones, and fail on
+/// command. Every broker serves every request. Thread-safe.
 class FakeCluster {
   public:
     explicit FakeCluster(int brokers = 1);
     ~FakeCluster();
 
-    /// Of all brokers, as a Cluster takes them.
+    /// The bootstrap list of all brokers.
     std::string addresses() const;
     std::string address(int broker) const;
 
-    /// Topics that producers ask for are made with one partition.
+    /// Topics that a producer requests are created automatically, with one partition.
     void create(const std::string& topic, int partitions = 1);
     void remove(const std::string& topic);
     void grow(const std::string& topic, int partitions);
-    /// Brokers know of only so many, as one does that lags behind.
-    void lag(const std::string& topic, int partitions);
-    /// -1: nobody leads it.
-    void lead(const std::string& topic, int partition, int broker);
+    /// Brokers report only this many partitions, as if their metadata were stale.
+    void set_known_partitions(const std::string& topic, int partitions);
+    /// Broker -1: no leader.
+    void set_leader(const std::string& topic, int partition, int broker);
 
-    /// What a reader of committed records finds, from the oldest on.
+    /// The values that a read_committed consumer sees, oldest first.
     std::vector<std::string> values(const std::string& topic, int partition = 0) const;
-    /// Where a group is; -1: nowhere.
+    /// A group's committed offset; -1: none.
     int64_t committed(const std::string& group, const std::string& topic, int partition = 0) const;
-    /// It is nowhere any more, as after offsets.retention.minutes.
+    /// Deletes a group's offsets, as after offsets.retention.minutes.
     void expire(const std::string& group);
     /// The max_bytes of the last FetchStream.
-    int32_t asked_bytes() const;
-    /// How often a topic was asked for that is missing, or a partition that its topic lacks.
-    int missed() const;
-    /// The most requests that have come in one bundle.
+    int32_t fetch_max_bytes() const;
+    /// The number of requests for a topic or partition that does not exist.
+    int unknown_lookups() const;
+    /// The largest number of requests in one bundle so far.
     int largest_bundle() const;
 
-    /// So many of the next batches are appended, but their connection breaks before the answer.
-    void lose_answers(int count);
-    /// So many of the next batches or commits are refused.
-    void refuse(kafka::ErrorCode, int count = 1);
-    /// Batches are neither appended nor answered: all, or those for partitions without a leader.
+    /// Appends the next `count` batches, but breaks the connection before each response.
+    void drop_responses(int count);
+    /// Rejects the next `count` batches or commits.
+    void reject(kafka::ErrorCode, int count = 1);
+    /// Which batches are held: neither appended nor acknowledged.
     enum class Held : uint8_t { none, all, without_leader };
     void hold(Held);
-    /// The next EndTransaction is carried out, but its answer is an error that passes.
-    void lose_end();
-    /// The next OffsetCommit reaches a broker that hangs: its connection breaks after a while, and
-    /// it is carried out by carry_out_commit().
+    /// Applies the next EndTransaction, but responds with a retriable error.
+    void drop_end_txn_response();
+    /// The next OffsetCommit reaches a hung broker: its connection breaks after a while, and the
+    /// commit takes effect in apply_delayed_commit().
     void delay_commit();
-    void carry_out_commit();
-    /// The group gives its partitions to others, and then back.
+    void apply_delayed_commit();
+    /// The group assigns its partitions to other members, and then back.
     void rebalance(const std::string& group);
-    /// How often members have said that they leave.
-    int left() const;
-    /// From now on brokers are of a release that can't be told so, and takes no bundles.
-    void age();
+    /// The number of LeaveGroup requests.
+    int leaves() const;
+    /// From now on the brokers act like a release without LeaveGroup and bundles.
+    void downgrade();
     /// Breaks the connections of consumers.
-    void cut();
-    /// The broker keeps its connections but serves no request, and the others omit it and lead its
-    /// partitions. One that is cut off still answers Metadata, with itself as every leader.
+    void disconnect_consumers();
+    /// The broker keeps its connections but serves no request; the others omit it and lead its
+    /// partitions. A cut-off broker still serves Metadata, with itself as every leader.
     enum class Isolation : uint8_t { cut_off, frozen };
     void isolate(int broker, Isolation);
     /// How many requests an isolated broker has held until their deadline.
     int timed_out() const;
-    /// How often members have joined a group.
+    /// The number of JoinGroup calls.
     int joins() const;
-    /// As max.message.bytes, for all topics.
+    /// Sets max.message.bytes for all topics.
     void limit_batches(size_t max_bytes);
-    /// How many batches were above that limit.
+    /// How many batches exceeded that limit.
     int too_large() const;
 
   private:

@@ -6,19 +6,19 @@ namespace client {
 
 namespace {
 
-std::string place_of(const std::string& topic, int partition) {
+std::string partition_name(const std::string& topic, int partition) {
     return topic + "-" + std::to_string(partition);
 }
 
 }  // namespace
 
 void FakeGroups::leave(const moldau::broker::v1::LeaveGroupRequest& request) {
-    divide(request.group_id());
-    ++left_;
+    rebalance(request.group_id());
+    ++leaves_;
 }
 
 void FakeGroups::commit(const moldau::broker::v1::OffsetCommitRequest& request,
-                        const HasPartition& has_partition, Offsets& kept,
+                        const HasPartition& has_partition, Offsets& store,
                         moldau::broker::v1::OffsetCommitReply& reply) {
     const auto& group = request.group_id();
     const bool stale =
@@ -28,11 +28,11 @@ void FakeGroups::commit(const moldau::broker::v1::OffsetCommitRequest& request,
         if (stale) code = kafka::ErrorCode::illegal_generation;
         else if (!has_partition(row.topic(), row.partition()))
             code = kafka::ErrorCode::unknown_topic_or_partition;
-        else kept[{group, place_of(row.topic(), row.partition())}] = row.offset();
-        auto& told = *reply.add_offsets();
-        told.set_topic(row.topic());
-        told.set_partition(row.partition());
-        told.set_error_code(static_cast<int32_t>(code));
+        else store[{group, partition_name(row.topic(), row.partition())}] = row.offset();
+        auto& result = *reply.add_offsets();
+        result.set_topic(row.topic());
+        result.set_partition(row.partition());
+        result.set_error_code(static_cast<int32_t>(code));
     }
 }
 
@@ -42,7 +42,7 @@ void FakeGroups::expire(const std::string& group) {
 
 int64_t FakeGroups::offset(const std::string& group, const std::string& topic,
                            int partition) const {
-    const auto found = offsets_.find({group, place_of(topic, partition)});
+    const auto found = offsets_.find({group, partition_name(topic, partition)});
     return found == offsets_.end() ? -1 : found->second;
 }
 

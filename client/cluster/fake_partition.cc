@@ -74,8 +74,8 @@ std::vector<std::string> FakePartition::values() const {
     std::vector<std::string> out;
     for (int64_t from = 0; const auto* stored = next(from); from = stored->next) {
         const kafka::BatchView batch(base::as_bytes(stored->bytes));
-        const auto unpacked = kafka::decompress(*batch.codec(), batch.records(), 64 << 20);
-        kafka::RecordReader records(batch, unpacked->bytes());
+        const auto decompressed = kafka::decompress(*batch.codec(), batch.records(), 64 << 20);
+        kafka::RecordReader records(batch, decompressed->bytes());
         while (records.next()) out.emplace_back(base::as_text(*records.record().value));
     }
     return out;

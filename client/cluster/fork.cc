@@ -11,13 +11,13 @@ namespace client {
 namespace {
 
 std::atomic<bool> grpc_in_use{false};
-std::atomic<bool> made_by_fork{false};
+std::atomic<bool> is_forked_child{false};
 
-void note_fork() { made_by_fork.store(grpc_in_use.load()); }
+void on_fork_in_child() { is_forked_child.store(grpc_in_use.load()); }
 
 }  // namespace
 
-bool forked() { return made_by_fork.load(std::memory_order_relaxed); }
+bool forked() { return is_forked_child.load(std::memory_order_relaxed); }
 
 void note_use_of_grpc() {
     if (forked())
@@ -26,7 +26,7 @@ void note_use_of_grpc() {
             {kafka::ErrorCode::invalid_request,
              "fork() has made this process after gRPC was in use, and gRPC does not work in "
              "it; fork() before the first use, or call exec()"});
-    if (!grpc_in_use.exchange(true)) pthread_atfork(nullptr, nullptr, note_fork);
+    if (!grpc_in_use.exchange(true)) pthread_atfork(nullptr, nullptr, on_fork_in_child);
 }
 
 }  // namespace client

@@ -2,12 +2,12 @@
 
 namespace client {
 
-/// gRPC's threads and ours don't come along into a process that fork() makes, and what they had
-/// locked stays locked there. So nothing that was in use before may be used in it, or taken down.
+/// A forked child has neither gRPC's threads nor ours, and any locks that they held stay locked.
+/// Objects that were in use before the fork must therefore be neither used nor destroyed in it.
 
-/// Whether this is such a process.
+/// Whether this process was forked after gRPC was first used.
 bool forked();
-/// To be called before gRPC is used. Throws moldau::Error in such a process.
+/// Call before each use of gRPC. Throws moldau::Error if forked().
 void note_use_of_grpc();
 
 }  // namespace client

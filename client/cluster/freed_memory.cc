@@ -5,10 +5,11 @@
 namespace client {
 
 void keep_freed_memory() {
-    // It goes by the largest block of at most 32 MiB that was freed. This one is never written to.
-    constexpr size_t most = (32 << 20) - (64 << 10);
+    // glibc raises its thresholds to the largest freed block of up to 32 MiB. This block's pages
+    // are never touched.
+    constexpr size_t max_block_bytes = (32 << 20) - (64 << 10);
     static const bool done = [] {
-        void* volatile block = std::malloc(most);
+        void* volatile block = std::malloc(max_block_bytes);
         std::free(block);
         return true;
     }();

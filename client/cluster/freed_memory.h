@@ -2,9 +2,9 @@
 
 namespace client {
 
-/// Has glibc keep up to 64 MB that this process frees, for what is allocated next. Otherwise the
-/// memory of each message that gRPC receives comes from the kernel and goes back to it, which takes
-/// a consumer as long as all the rest. Programs that tune their allocator keep what they chose.
+/// Makes glibc retain up to 64 MB of freed memory for reuse. Otherwise the memory of every received
+/// message is mapped and unmapped, which costs a consumer as much as all its other work. Programs
+/// that tune their allocator keep their settings.
 void keep_freed_memory();
 
 }  // namespace client

@@ -25,10 +25,10 @@ namespace client {
 
 namespace {
 
-/// Brokers take 256 calls of one connection, and let the next one wait.
-constexpr long kMostUsers = 128;
-// A reply holds one batch at least, whatever its size.
-constexpr int kMostMessageBytes = 128 << 20;
+/// Brokers serve 256 concurrent calls per connection, and queue the rest.
+constexpr long kMaxCallsPerChannel = 128;
+// A reply holds at least one batch, whatever its size.
+constexpr int kMaxMessageBytes = 128 << 20;
 constexpr std::chrono::seconds kProbeTimeout{10};
 
 std::shared_ptr<grpc::Channel> connect(
@@ -41,21 +41,21 @@ std::shared_ptr<grpc::Channel> connect(
     arguments.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
     arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
     arguments.SetInt(GRPC_ARG_HTTP2_MAX_FRAME_SIZE, transport::bulk_frame_bytes);
-    // A broker that hangs is noticed after five seconds.
+    // Detects a hung broker after five seconds.
     arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, 2000);
     arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 3000);
     arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 100);
     arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
-    arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 3000);  // to connect
-    // A name server that is silent would have the calls wait for two minutes.
+    arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 3000);  // the connect timeout
+    // By default an unresponsive name server blocks calls for two minutes.
     arguments.SetInt(GRPC_ARG_DNS_ARES_QUERY_TIMEOUT_MS, 3000);
-    arguments.SetMaxReceiveMessageSize(kMostMessageBytes);
+    arguments.SetMaxReceiveMessageSize(kMaxMessageBytes);
     arguments.SetMaxSendMessageSize(-1);
     return grpc::CreateCustomChannel(
         address, credentials ? credentials : grpc::InsecureChannelCredentials(), arguments);
 }
 
-class Asked final : public Call {
+class PendingCall final : public Call {
   public:
     void cancel() override {
         cancelled = true;
@@ -76,31 +76,31 @@ std::shared_ptr<Call> start_call(
     const Link& link, const char* method, const base::Bytes& request,
     std::chrono::milliseconds timeout,
     std::function<void(base::Result<base::Bytes>, bool cancelled)> done) {
-    const auto asked = std::make_shared<Asked>();
-    asked->to = link.address;
-    asked->context.set_deadline(std::chrono::system_clock::now() + timeout);
-    asked->request = buffer_of(request);
-    auto answered = [asked, done = std::move(done)](const grpc::Status& how) {
-        const auto status = status_of(how);
-        if (status.ok()) done(received(asked->reply).whole(), asked->cancelled);
-        else done(status, asked->cancelled);
+    const auto call = std::make_shared<PendingCall>();
+    call->to = link.address;
+    call->context.set_deadline(std::chrono::system_clock::now() + timeout);
+    call->request = buffer_of(request);
+    auto on_done = [call, done = std::move(done)](const grpc::Status& grpc_status) {
+        const auto status = status_of(grpc_status);
+        if (status.ok()) done(received(call->reply).whole(), call->cancelled);
+        else done(status, call->cancelled);
     };
     grpc::GenericStub(link.channel)
-        .UnaryCall(&asked->context, method, {}, &asked->request, &asked->reply,
-                   std::move(answered));
-    return asked;
+        .UnaryCall(&call->context, method, {}, &call->request, &call->reply, std::move(on_done));
+    return call;
 }
 
-/// gRPC ends its threads with the last channel, and frees memory twice if that goes in one of them:
-/// a call that has just ended may be the last to hold it. So one, which leads nowhere, stays.
+/// gRPC stops its threads when the last channel is destroyed, and frees memory twice if that
+/// happens on one of those threads, as when a finished call holds the last reference. So one
+/// unconnected channel is kept forever.
 void keep_threads() {
     struct Kept {
         const std::shared_ptr<grpc::Channel> channel = grpc::CreateChannel("", nullptr);
-        Asked call;
+        PendingCall call;
     };
     static Kept* const kept = [] {
         auto* const out = new Kept;
-        Asked& call = out->call;
+        PendingCall& call = out->call;
         call.request = buffer_of({});
         grpc::GenericStub(out->channel)
             .UnaryCall(&call.context, "/", {}, &call.request, &call.reply, [](const auto&) {});
@@ -120,11 +120,11 @@ void prepare_grpc() {
 Links::Links(Addresses addresses, std::shared_ptr<grpc::ChannelCredentials> credentials)
     : credentials_(std::move(credentials)), addresses_(std::move(addresses)) {}
 
-Link Links::to(int32_t broker) {
+Link Links::link_for(int32_t broker) {
     prepare_grpc();
     const std::scoped_lock lock(mutex_);
     const auto now = monotonic_ms();
-    return link_to(addresses(now).of(broker, now));
+    return link_to(addresses(now).address_for(broker, now));
 }
 
 Addresses& Links::addresses(base::InstantMs now) {
@@ -134,53 +134,53 @@ Addresses& Links::addresses(base::InstantMs now) {
 
 Link Links::link_to(const std::string& address) {
     auto& channel = channels_[address];
-    if (channel == nullptr || channel.use_count() > kMostUsers)
+    if (channel == nullptr || channel.use_count() > kMaxCallsPerChannel)
         channel = connect(address, credentials_);
     return {address, channel};
 }
 
-bool Links::detour(int32_t broker, const std::string& address) {
+bool Links::is_detour(int32_t broker, const std::string& address) {
     const std::scoped_lock lock(mutex_);
     const auto now = monotonic_ms();
-    return addresses(now).detour(broker, address, now);
+    return addresses(now).is_detour(broker, address, now);
 }
 
-void Links::learn(const std::map<int32_t, std::string>& brokers) {
+void Links::update_brokers(const std::map<int32_t, std::string>& brokers) {
     const std::scoped_lock lock(mutex_);
-    addresses_.learn(brokers);
+    addresses_.update_brokers(brokers);
     liveness_.identify(brokers);
 }
 
-void Links::ended(const std::string& address, const base::Status& status) {
+void Links::record_result(const std::string& address, const base::Status& status) {
     const std::scoped_lock lock(mutex_);
-    if (worth_another_try(status)) addresses_.failed(address, monotonic_ms());
-    else addresses_.answered(address);
+    if (is_retriable(status)) addresses_.failed(address, monotonic_ms());
+    else addresses_.responded(address);
 }
 
-void Links::turn() {
+void Links::rotate() {
     const std::scoped_lock lock(mutex_);
-    addresses_.turn();
+    addresses_.rotate();
 }
 
-bool Links::reached() {
+bool Links::has_reached_any() {
     const std::scoped_lock lock(mutex_);
-    return addresses_.reached();
+    return addresses_.has_reached_any();
 }
 
-std::shared_ptr<Call> Links::ask(const char* method, const base::Bytes& request,
-                                 std::chrono::milliseconds within, Done done) {
-    const auto link = to(-1);
-    return start_call(link, method, request, within,
+std::shared_ptr<Call> Links::send(const char* method, const base::Bytes& request,
+                                  std::chrono::milliseconds timeout, Done done) {
+    const auto link = link_for(-1);
+    return start_call(link, method, request, timeout,
                       [self = shared_from_this(), address = link.address, done = std::move(done)](
                           base::Result<base::Bytes> response, bool cancelled) {
-                          if (!cancelled) self->ended(address, response.status());
+                          if (!cancelled) self->record_result(address, response.status());
                           done(std::move(response));
                       });
 }
 
 Links::NextProbe Links::next_probe(base::InstantMs interval_ms, base::InstantMs now) {
     const std::scoped_lock lock(mutex_);
-    if (addresses_.single()) return {.next_at = now + Liveness::overdue_ms};
+    if (addresses_.is_single_broker()) return {.next_at = now + Liveness::overdue_ms};
     if (const auto due_at = liveness_.due_at(interval_ms); now < due_at) return {.next_at = due_at};
     return {.address = liveness_.start_probe(addresses_.all(), now), .next_at = now + interval_ms};
 }
@@ -190,7 +190,7 @@ std::shared_ptr<Call> Links::probe(const std::string& address, std::function<voi
     std::unique_lock lock(mutex_);
     const auto link = link_to(address);
     lock.unlock();
-    // A request without topics is answered with the brokers alone.
+    // A request without topics returns only the brokers.
     return start_call(link, method::metadata, {}, kProbeTimeout,
                       [self = shared_from_this(), address, done = std::move(done)](
                           const base::Result<base::Bytes>& response, bool cancelled) {
@@ -210,8 +210,9 @@ void Links::probed(const std::string& address, const base::Result<base::Bytes>& 
     const auto metadata =
         response.ok() ? read_metadata(*response) : base::Result<Metadata>(response.status());
     if (!metadata.ok()) return liveness_.failed(address, now);
-    addresses_.answered(address);
-    if (liveness_.answered(address, metadata->brokers, now)) addresses_.learn(metadata->brokers);
+    addresses_.responded(address);
+    if (liveness_.responded(address, metadata->brokers, now))
+        addresses_.update_brokers(metadata->brokers);
 }
 
 std::set<std::string> Links::isolated() {
@@ -219,14 +220,14 @@ std::set<std::string> Links::isolated() {
     return liveness_.isolated(monotonic_ms());
 }
 
-bool worth_another_try(const base::Status& status) {
+bool is_retriable(const base::Status& status) {
     switch (status.code()) {
         case absl::StatusCode::kUnavailable:
         case absl::StatusCode::kDeadlineExceeded:
         case absl::StatusCode::kResourceExhausted:
         case absl::StatusCode::kCancelled:
         case absl::StatusCode::kAborted:
-        case absl::StatusCode::kInternal:  // as gRPC calls a connection that broke in a message
+        case absl::StatusCode::kInternal:  // gRPC's code for a connection lost mid-message
         case absl::StatusCode::kUnknown:
             return true;
         default:
@@ -236,7 +237,7 @@ bool worth_another_try(const base::Status& status) {
 
 kafka::Error error_of(const base::Status& status) {
     using kafka::ErrorCode;
-    if (status.ok() || worth_another_try(status))
+    if (status.ok() || is_retriable(status))
         return {ErrorCode::network_exception, base::message(status)};
     switch (status.code()) {
         case absl::StatusCode::kPermissionDenied:

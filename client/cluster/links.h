@@ -28,51 +28,50 @@ struct Link {
     std::shared_ptr<grpc::Channel> channel;
 };
 
-/// A question that a broker has not answered yet.
+/// A request in flight.
 class Call {
   public:
     virtual ~Call() = default;
-    /// Has it answered soon, with an error.
+    /// Makes the call complete soon, with an error.
     virtual void cancel() = 0;
     virtual const std::string& address() const = 0;
 };
 
-/// The connections to a cluster, which are opened when they are used. From any thread.
+/// The connections to a cluster, opened on first use. Thread-safe.
 class Links : public std::enable_shared_from_this<Links> {
   public:
-    /// `credentials`: null: in the clear.
+    /// Null `credentials` select plaintext.
     Links(Addresses addresses, std::shared_ptr<grpc::ChannelCredentials> credentials);
 
-    /// To that broker, or to one that passes on what is for it; -1: to any.
-    Link to(int32_t broker);
-    /// Whether that broker can be reached itself, and not only over the one at `address`.
-    bool detour(int32_t broker, const std::string& address);
-    void learn(const std::map<int32_t, std::string>& brokers);
-    /// What became of a call. After one that did not reach its broker, others are taken for a
-    /// while.
-    void ended(const std::string& address, const base::Status&);
-    /// Has another broker asked next: the answer was of no use.
-    void turn();
-    /// Whether any broker has ever answered.
-    bool reached();
+    /// A connection to that broker, or to one that forwards to it; -1: to any broker.
+    Link link_for(int32_t broker);
+    /// Whether `address` leads to another broker although this one is directly reachable.
+    bool is_detour(int32_t broker, const std::string& address);
+    void update_brokers(const std::map<int32_t, std::string>& brokers);
+    /// Records how a call ended. An address that could not be reached is avoided for a while.
+    void record_result(const std::string& address, const base::Status&);
+    /// Prefers another broker for the next request, after a response with a retriable error.
+    void rotate();
+    /// Whether any broker has ever responded.
+    bool has_reached_any();
 
-    /// Asks any broker, once. `done` is called once, on a thread of gRPC's.
+    /// Sends a request to any broker, without retries. `done` is called once, on a gRPC thread.
     using Done = std::function<void(base::Result<base::Bytes>)>;
-    std::shared_ptr<Call> ask(const char* method, const base::Bytes& request,
-                              std::chrono::milliseconds within, Done done);
+    std::shared_ptr<Call> send(const char* method, const base::Bytes& request,
+                               std::chrono::milliseconds timeout, Done done);
 
     // For Watchdog.
     struct NextProbe {
-        std::optional<std::string> address;  // to be given to probe() now
+        std::optional<std::string> address;  // pass it to probe() now
         base::InstantMs next_at = 0;
     };
     NextProbe next_probe(base::InstantMs interval_ms, base::InstantMs now);
-    /// `done` is called once, on a thread of gRPC's, with whether any address is isolated.
+    /// `done` is called once, on a gRPC thread, with whether any address is isolated.
     std::shared_ptr<Call> probe(const std::string& address, std::function<void(bool)> done);
     std::set<std::string> isolated();
 
   private:
-    // Under the mutex.
+    // These require mutex_.
     Link link_to(const std::string& address);
     Addresses& addresses(base::InstantMs now);
     void probed(const std::string& address, const base::Result<base::Bytes>& response,
@@ -85,9 +84,9 @@ class Links : public std::enable_shared_from_this<Links> {
     std::map<std::string, std::shared_ptr<grpc::Channel>> channels_;
 };
 
-/// Another broker, or another moment, may do better.
-bool worth_another_try(const base::Status&);
-/// How a call failed, in Kafka's words. network_exception: it can be tried again.
+/// Whether the call may succeed later or at another broker.
+bool is_retriable(const base::Status&);
+/// Maps a failed call to a Kafka error; a retriable status becomes network_exception.
 kafka::Error error_of(const base::Status&);
 
 }  // namespace client

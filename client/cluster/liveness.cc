@@ -7,7 +7,7 @@ namespace client {
 
 namespace {
 
-/// A client that has stopped probing must not avoid a broker that is long back.
+/// A client that has stopped probing must not keep avoiding a broker that has long recovered.
 constexpr base::InstantMs kViewLifetimeMs = 5000;
 constexpr base::InstantMs kProbeBackoffMs = 5000;
 
@@ -39,8 +39,8 @@ std::optional<std::string> Liveness::start_probe(const std::set<std::string>& ad
     return *next;
 }
 
-bool Liveness::answered(const std::string& address, const std::map<int32_t, std::string>& brokers,
-                        base::InstantMs now) {
+bool Liveness::responded(const std::string& address, const std::map<int32_t, std::string>& brokers,
+                         base::InstantMs now) {
     auto& peer = peers_[address];
     peer.probing = false;
     identify(brokers);

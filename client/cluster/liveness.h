@@ -10,13 +10,13 @@
 namespace client {
 
 /// Finds brokers that are frozen or cut off from their cluster. Such a broker keeps its connections
-/// open and, if it answers at all, names itself as the leader. But the controller fences it within
+/// open and, if it responds at all, names itself as the leader. But the controller fences it within
 /// seconds, and from then on the other brokers omit it from their metadata. So the client probes
-/// one address after the other for its list of brokers. Pure.
+/// each address in turn for its list of brokers. Pure.
 class Liveness {
   public:
-    /// Between two probes: while a request is overdue, and while a consumer reads, which can't
-    /// distinguish a quiet partition from a lost leader.
+    /// Probe intervals. Urgent: while a request is overdue. Routine: while a consumer polls, since
+    /// it can't distinguish an idle partition from a lost leader.
     static constexpr base::InstantMs urgent_interval_ms = 100, routine_interval_ms = 250;
     /// A request is overdue after this, which is well below broker.session.timeout.ms.
     static constexpr base::InstantMs overdue_ms = 1000;
@@ -26,13 +26,13 @@ class Liveness {
 
     /// When the next probe is due.
     base::InstantMs due_at(base::InstantMs interval_ms) const { return probed_at_ + interval_ms; }
-    /// Picks the next of `addresses` in turn, if one can be probed. It is not picked again before
-    /// its probe has ended by one of the three functions below.
+    /// Picks the next of `addresses`, round robin, if any can be probed. The address is not picked
+    /// again until one of the three functions below ends its probe.
     std::optional<std::string> start_probe(const std::set<std::string>& addresses,
                                            base::InstantMs now);
     /// False if the response was ignored, because its sender is isolated.
-    bool answered(const std::string& address, const std::map<int32_t, std::string>& brokers,
-                  base::InstantMs now);
+    bool responded(const std::string& address, const std::map<int32_t, std::string>& brokers,
+                   base::InstantMs now);
     void failed(const std::string& address, base::InstantMs now);
     void cancelled(const std::string& address);
 

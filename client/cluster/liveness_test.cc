@@ -16,7 +16,7 @@ class LivenessTest : public testing::Test {
     void lists(const std::string& address, const std::set<int32_t>& ids) {
         now += 100;
         ASSERT_EQ(liveness.start_probe({address}, now), address);
-        liveness.answered(address, brokers(ids), now);
+        liveness.responded(address, brokers(ids), now);
     }
     static std::map<int32_t, std::string> brokers(const std::set<int32_t>& ids) {
         std::map<int32_t, std::string> out;
@@ -42,7 +42,7 @@ TEST_F(LivenessTest, ABrokerIsIsolatedUntilTheOthersListItAgain) {
 TEST_F(LivenessTest, TheResponseOfAnIsolatedBrokerIsIgnored) {
     ASSERT_EQ(liveness.start_probe({"a"}, now), "a");
     lists("b", {1, 2});
-    EXPECT_FALSE(liveness.answered("a", brokers({0, 1}), now));
+    EXPECT_FALSE(liveness.responded("a", brokers({0, 1}), now));
     EXPECT_THAT(isolated(), ElementsAre("a"));
 }
 

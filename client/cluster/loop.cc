@@ -8,13 +8,13 @@ namespace client {
 
 namespace {
 
-thread_local const Loop* loop_of_this_thread = nullptr;
+thread_local const Loop* current_loop = nullptr;
 
 }  // namespace
 
-Loop::Loop(Round round) : round_(std::move(round)), thread_([this] { run(); }) {}
+Loop::Loop(Tick tick) : tick_(std::move(tick)), thread_([this] { run(); }) {}
 
-bool Loop::here() const { return loop_of_this_thread == this; }
+bool Loop::on_loop_thread() const { return current_loop == this; }
 
 void Loop::post(base::Function<void()> task) {
     {
@@ -23,7 +23,7 @@ void Loop::post(base::Function<void()> task) {
         posted_.push_back(std::move(task));
         woken_ = true;
     }
-    woken_up_.notify_one();
+    wakeup_.notify_one();
 }
 
 void Loop::wake() {
@@ -32,7 +32,7 @@ void Loop::wake() {
         const std::scoped_lock lock(mutex_);
         woken_ = true;
     }
-    woken_up_.notify_one();
+    wakeup_.notify_one();
 }
 
 void Loop::stop() {
@@ -40,25 +40,26 @@ void Loop::stop() {
         const std::scoped_lock lock(mutex_);
         stopped_ = true;
     }
-    woken_up_.notify_one();
+    wakeup_.notify_one();
     if (thread_.joinable()) thread_.join();
 }
 
 void Loop::run() {
-    loop_of_this_thread = this;
+    current_loop = this;
     std::vector<base::Function<void()>> tasks;
-    base::InstantMs until = 0;
+    base::InstantMs next_tick_at = 0;
     while (true) {
         {
             std::unique_lock lock(mutex_);
-            woken_up_.wait_until(lock, time_point_of(until), [this] { return woken_ || stopped_; });
+            wakeup_.wait_until(lock, time_point_of(next_tick_at),
+                               [this] { return woken_ || stopped_; });
             if (stopped_) return;
             woken_ = false;
             tasks.swap(posted_);
         }
         for (auto& task : tasks) task();
         tasks.clear();
-        until = round_();
+        next_tick_at = tick_();
     }
 }
 

@@ -10,29 +10,29 @@
 
 namespace client {
 
-/// A thread that runs what is posted to it, and after that its round.
+/// A thread that runs posted tasks, followed by its tick function.
 class Loop {
   public:
-    /// Returns when it has to run again at the latest.
-    using Round = base::Function<base::InstantMs()>;
-    explicit Loop(Round round);
+    /// Returns the latest time at which it must run again.
+    using Tick = base::Function<base::InstantMs()>;
+    explicit Loop(Tick tick);
     ~Loop() { stop(); }
 
-    /// From any thread. What comes after stop() is dropped.
+    /// Thread-safe. Tasks posted after stop() are dropped.
     void post(base::Function<void()> task);
-    /// Has the round run soon. Cheap if it is about to already. From any thread; what the round is
-    /// to see was written under a mutex that it takes.
+    /// Schedules a tick; cheap if one is already pending. Thread-safe. State that the tick must see
+    /// must have been written under a mutex that the tick locks.
     void wake();
-    bool here() const;
-    /// Ends the thread. Not from it.
+    bool on_loop_thread() const;
+    /// Joins the thread. Must not be called from it.
     void stop();
 
   private:
     void run();
 
-    Round round_;
+    Tick tick_;
     std::mutex mutex_;
-    std::condition_variable woken_up_;
+    std::condition_variable wakeup_;
     std::atomic<bool> woken_{true};
     bool stopped_ = false;
     std::vector<base::Function<void()>> posted_;

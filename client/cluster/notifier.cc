@@ -4,20 +4,20 @@
 
 namespace client {
 
-void Bell::ring() {
+void Notifier::notify() {
     const std::scoped_lock lock(mutex_);
-    ++rings_;
-    rung_.notify_all();
+    ++count_;
+    changed_.notify_all();
 }
 
-uint64_t Bell::rings() const {
+uint64_t Notifier::count() const {
     const std::scoped_lock lock(mutex_);
-    return rings_;
+    return count_;
 }
 
-void Bell::wait(uint64_t rings, base::InstantMs until) {
+void Notifier::wait(uint64_t seen, base::InstantMs deadline) {
     std::unique_lock lock(mutex_);
-    rung_.wait_until(lock, time_point_of(until), [&] { return rings_ > rings; });
+    changed_.wait_until(lock, time_point_of(deadline), [&] { return count_ > seen; });
 }
 
 }  // namespace client

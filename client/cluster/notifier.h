@@ -7,19 +7,19 @@
 
 namespace client {
 
-/// Rings when something has come of what one thread waits for: an answer, or a message of a stream.
-class Bell {
+/// Wakes a thread that waits for a response or a stream message.
+class Notifier {
   public:
-    void ring();
-    /// How often it has rung.
-    uint64_t rings() const;
-    /// Waits until it has rung more often than that, or until that time.
-    void wait(uint64_t rings, base::InstantMs until);
+    void notify();
+    /// The number of notifications so far.
+    uint64_t count() const;
+    /// Blocks until count() exceeds `seen`, or until the deadline.
+    void wait(uint64_t seen, base::InstantMs deadline);
 
   private:
     mutable std::mutex mutex_;
-    std::condition_variable rung_;
-    uint64_t rings_ = 0;
+    std::condition_variable changed_;
+    uint64_t count_ = 0;
 };
 
 }  // namespace client

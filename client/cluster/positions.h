@@ -5,19 +5,19 @@
 
 namespace client {
 
-/// How a transaction has ended. Unknown: the cluster can't be asked.
+/// How a transaction ended. `unknown`: the coordinator could not confirm the result.
 enum class Outcome : uint8_t { committed, aborted, unknown };
 
-/// A consumer as a transaction sees it, which commits what was read together with what was written.
+/// A consumer's interface to a transaction, which commits its offsets with the produced records.
 class Positions {
   public:
     virtual ~Positions() = default;
-    /// From now on they are committed by a transaction alone. Throws if they can't be.
+    /// From now on only the transaction commits offsets. Throws if that is not possible.
     virtual void begin() = 0;
-    /// Those that have changed. Throws if others have been given partitions of which records were
-    /// returned: they read these again.
-    virtual GroupPositions changed() = 0;
-    /// Unless they were committed, the consumer goes back to where it was after the last commit.
+    /// The positions that changed since the last commit. Throws if partitions with returned records
+    /// were reassigned, because their new owners read those records again.
+    virtual GroupPositions uncommitted() = 0;
+    /// Unless the transaction committed, rewinds the consumer to its last commit.
     virtual void end(Outcome) = 0;
 };
 

@@ -9,7 +9,7 @@
 
 namespace client {
 
-/// The record in the types of the public headers. Its list of headers is kept in `headers`.
+/// Converts a record to the public type. `headers` provides the storage for its header list.
 inline moldau::Record view_of(const kafka::Record& record, std::vector<moldau::Header>& headers) {
     const auto text_of = [](const std::optional<base::View>& bytes) {
         return bytes ? std::optional(base::as_text(*bytes)) : std::nullopt;

@@ -12,118 +12,120 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// After that another broker is asked.
-constexpr milliseconds kAnswerPatience{10'000};
-constexpr milliseconds kFirstRetry{10}, kSlowestRetry{500};
-/// One that has gone, or stops, shows that sooner.
-constexpr base::InstantMs kQuickRefusal = 100;
-/// The bell rings with each answer, so this is for nothing but safety.
-constexpr base::InstantMs kLongestWait = 1000;
+/// After this, the request goes to another broker.
+constexpr milliseconds kAttemptTimeout{10'000};
+constexpr milliseconds kInitialRetryBackoff{10}, kMaxRetryBackoff{500};
+/// A broker that is down or shutting down fails a call faster than this.
+constexpr base::InstantMs kFastFailureMs = 100;
+/// Only a safety net: every response triggers a notification.
+constexpr base::InstantMs kMaxWaitMs = 1000;
 
 }  // namespace
 
-/// Written by a thread of gRPC's, perhaps after all others have lost interest.
-class Asking::Reply {
+/// Written by a gRPC thread, possibly after the RetryingCall is gone.
+class RetryingCall::Reply {
   public:
-    void put(base::Result<base::Bytes> answer) {
+    void put(base::Result<base::Bytes> result) {
         const std::scoped_lock lock(mutex_);
-        answer_ = std::move(answer);
+        result_ = std::move(result);
     }
-    std::optional<base::Result<base::Bytes>> answer() const {
+    std::optional<base::Result<base::Bytes>> get() const {
         const std::scoped_lock lock(mutex_);
-        return answer_;
+        return result_;
     }
 
   private:
     mutable std::mutex mutex_;
-    std::optional<base::Result<base::Bytes>> answer_;
+    std::optional<base::Result<base::Bytes>> result_;
 };
 
-Asking::Asking(std::shared_ptr<Links> links, std::shared_ptr<Bell> bell, Question question,
-               Read read, base::InstantMs until)
+RetryingCall::RetryingCall(std::shared_ptr<Links> links, std::shared_ptr<Notifier> notifier,
+                           Request request, Parser parse, base::InstantMs deadline)
     : links_(std::move(links)),
-      bell_(std::move(bell)),
-      question_(std::move(question)),
-      read_(std::move(read)),
-      began_(monotonic_ms()),
-      until_(until),
-      watch_at_(began_ + Liveness::overdue_ms),
-      watchdog_(links_, [bell = bell_] { bell->ring(); }),
-      pause_(kFirstRetry) {}
+      notifier_(std::move(notifier)),
+      request_(std::move(request)),
+      parse_(std::move(parse)),
+      started_at_(monotonic_ms()),
+      deadline_(deadline),
+      probe_at_(started_at_ + Liveness::overdue_ms),
+      watchdog_(links_, [notifier = notifier_] { notifier->notify(); }),
+      backoff_(kInitialRetryBackoff) {}
 
-Asking::~Asking() {
+RetryingCall::~RetryingCall() {
     if (reply_ == nullptr) return;
     call_->cancel();
     while (true) {
-        const auto rings = bell_->rings();
-        if (reply_->answer()) return;
-        bell_->wait(rings, monotonic_ms() + kLongestWait);
+        const auto seen = notifier_->count();
+        if (reply_->get()) return;
+        notifier_->wait(seen, monotonic_ms() + kMaxWaitMs);
     }
 }
 
-void Asking::ask(base::InstantMs now) {
+void RetryingCall::send(base::InstantMs now) {
     const auto reply = std::make_shared<Reply>();
-    const auto within = std::clamp(milliseconds(until_ - now), milliseconds(0), kAnswerPatience);
-    call_ = links_->ask(question_.method, question_.request, within,
-                        [reply, bell = bell_](base::Result<base::Bytes> answer) {
-                            reply->put(std::move(answer));
-                            bell->ring();
-                        });
+    const auto timeout =
+        std::clamp(milliseconds(deadline_ - now), milliseconds(0), kAttemptTimeout);
+    call_ = links_->send(request_.method, request_.body, timeout,
+                         [reply, notifier = notifier_](base::Result<base::Bytes> result) {
+                             reply->put(std::move(result));
+                             notifier->notify();
+                         });
     reply_ = reply;
-    asked_at_ = now;
+    sent_at_ = now;
 }
 
-/// An overdue request leaves an isolated broker, which would hold it until its timeout.
-void Asking::watch(base::InstantMs now) {
-    if (now - began_ < Liveness::overdue_ms) return;
-    watch_at_ = watchdog_.probe(Liveness::urgent_interval_ms, now);
+/// Cancels an overdue attempt at an isolated broker, which would hold it until its timeout.
+void RetryingCall::cancel_if_isolated(base::InstantMs now) {
+    if (now - started_at_ < Liveness::overdue_ms) return;
+    probe_at_ = watchdog_.probe(Liveness::urgent_interval_ms, now);
     watchdog_.refresh();
-    if (reply_ != nullptr && now - asked_at_ >= Liveness::overdue_ms &&
+    if (reply_ != nullptr && now - sent_at_ >= Liveness::overdue_ms &&
         watchdog_.is_isolated(call_->address()))
         call_->cancel();
 }
 
-bool Asking::answered(base::InstantMs now) {
-    watch(now);
+bool RetryingCall::poll(base::InstantMs now) {
+    cancel_if_isolated(now);
     if (reply_ == nullptr) {
-        if (now >= next_at_) ask(now);
+        if (now >= retry_at_) send(now);
         return false;
     }
-    const auto answer = reply_->answer();
-    if (!answer) return false;
+    const auto result = reply_->get();
+    if (!result) return false;
     reply_.reset();
-    // The last try may be given less time than that.
+    // The last attempt's deadline may be shorter than kFastFailureMs.
     const bool silent =
-        absl::IsDeadlineExceeded(answer->status()) || now - asked_at_ > kQuickRefusal;
-    if (!answer->ok() && !transport::never_sent(answer->status()) && silent) lingers_ = true;
-    const auto why = answer->ok() ? read_(**answer) : error_of(answer->status());
-    if (why.code == kafka::ErrorCode::none) return true;
-    // That the time is over says less than what it was spent with.
-    if (!last_ || !absl::IsDeadlineExceeded(answer->status())) last_ = why;
-    ask_again(why, now);
+        absl::IsDeadlineExceeded(result->status()) || now - sent_at_ > kFastFailureMs;
+    if (!result->ok() && !transport::never_sent(result->status()) && silent) may_apply_late_ = true;
+    const auto cause = result->ok() ? parse_(**result) : error_of(result->status());
+    if (cause.code == kafka::ErrorCode::none) return true;
+    // An earlier error is more informative than a timeout.
+    if (!last_error_ || !absl::IsDeadlineExceeded(result->status())) last_error_ = cause;
+    schedule_retry(cause, now);
     return false;
 }
 
-void Asking::ask_again(const kafka::Error& why, base::InstantMs now) {
-    const bool unknown = why.code == kafka::ErrorCode::unknown_topic_or_partition;
-    const auto until =
-        unknown ? std::min(until_, began_ + question_.new_topic_patience.count()) : until_;
-    next_at_ = now + pause_.count();
-    pause_ = std::min(pause_ * 2, kSlowestRetry);
-    if (!kafka::retriable(why.code) || next_at_ >= until) throw error(question_.task, *last_);
-    links_->turn();
+void RetryingCall::schedule_retry(const kafka::Error& cause, base::InstantMs now) {
+    const bool unknown = cause.code == kafka::ErrorCode::unknown_topic_or_partition;
+    const auto deadline =
+        unknown ? std::min(deadline_, started_at_ + request_.new_topic_timeout.count()) : deadline_;
+    retry_at_ = now + backoff_.count();
+    backoff_ = std::min(backoff_ * 2, kMaxRetryBackoff);
+    if (!kafka::retriable(cause.code) || retry_at_ >= deadline)
+        throw error(request_.operation, *last_error_);
+    links_->rotate();
 }
 
-base::InstantMs Asking::look_at(base::InstantMs now) const {
-    return std::min(watch_at_, reply_ == nullptr ? next_at_ : now + kLongestWait);
+base::InstantMs RetryingCall::next_poll_at(base::InstantMs now) const {
+    return std::min(probe_at_, reply_ == nullptr ? retry_at_ : now + kMaxWaitMs);
 }
 
-void Asking::wait() {
+void RetryingCall::wait() {
     while (true) {
-        const auto rings = bell_->rings();
+        const auto seen = notifier_->count();
         const auto now = monotonic_ms();
-        if (answered(now)) return;
-        bell_->wait(rings, look_at(now));
+        if (poll(now)) return;
+        notifier_->wait(seen, next_poll_at(now));
     }
 }
 

@@ -17,77 +17,78 @@
 
 namespace client {
 
-struct Question {
-    std::string task;  // what can't be done without an answer, as errors call it
+struct Request {
+    std::string operation;  // names the request in error messages
     const char* method;
-    base::Bytes request;
-    /// A topic that was just made may be unknown to other brokers for a moment.
-    std::chrono::milliseconds new_topic_patience{2000};
+    base::Bytes body;
+    /// Other brokers may not know a newly created topic for this long.
+    std::chrono::milliseconds new_topic_timeout{2000};
 };
 
-/// A question that is put to one broker after another, until an answer has no error that passes by
-/// itself, or the time is over. For one thread, which looks for the answer: when `bell` has rung,
-/// and at look_at().
-class Asking {
+/// Sends a request to one broker after another until it succeeds, fails with an error that is not
+/// retriable, or reaches its deadline. Owned by one thread, which calls poll() after each
+/// notification and at next_poll_at().
+class RetryingCall {
   public:
-    /// Takes over what an answer has; or says why it has nothing.
-    using Read = std::function<kafka::Error(base::View)>;
-    Asking(std::shared_ptr<Links>, std::shared_ptr<Bell> bell, Question, Read,
-           base::InstantMs until);
-    /// Waits for gRPC to let go of it, which is soon.
-    ~Asking();
-    Asking(const Asking&) = delete;
+    /// Parses and stores a response, or returns its error.
+    using Parser = std::function<kafka::Error(base::View)>;
+    RetryingCall(std::shared_ptr<Links>, std::shared_ptr<Notifier> notifier, Request, Parser,
+                 base::InstantMs deadline);
+    /// Cancels the call and waits briefly for gRPC to release it.
+    ~RetryingCall();
+    RetryingCall(const RetryingCall&) = delete;
 
-    /// Whether it is answered. Throws moldau::Error, with what could not be done and why, if it
-    /// was refused or the time is over.
-    bool answered(base::InstantMs now);
-    base::InstantMs look_at(base::InstantMs now) const;
-    /// Whether a broker that hangs may have it still, and do what it says much later.
-    bool lingers() const { return lingers_; }
-    /// Returns once it is answered, or throws.
+    /// Returns whether the request has succeeded. Throws moldau::Error, with the operation and the
+    /// cause, if it was rejected or timed out.
+    bool poll(base::InstantMs now);
+    base::InstantMs next_poll_at(base::InstantMs now) const;
+    /// Whether a hung broker may still hold an attempt and apply it much later.
+    bool may_apply_late() const { return may_apply_late_; }
+    /// Blocks until the request succeeds, or throws.
     void wait();
 
   private:
     class Reply;
-    void ask(base::InstantMs now);
-    void watch(base::InstantMs now);
-    void ask_again(const kafka::Error& why, base::InstantMs now);
+    void send(base::InstantMs now);
+    void cancel_if_isolated(base::InstantMs now);
+    void schedule_retry(const kafka::Error& cause, base::InstantMs now);
 
     const std::shared_ptr<Links> links_;
-    const std::shared_ptr<Bell> bell_;
-    const Question question_;
-    const Read read_;
-    const base::InstantMs began_;
-    const base::InstantMs until_;
-    std::shared_ptr<Reply> reply_;  // null: none is waited for
+    const std::shared_ptr<Notifier> notifier_;
+    const Request request_;
+    const Parser parse_;
+    const base::InstantMs started_at_;
+    const base::InstantMs deadline_;
+    std::shared_ptr<Reply> reply_;  // null: no attempt is in flight
     std::shared_ptr<Call> call_;
-    base::InstantMs asked_at_ = 0;
-    base::InstantMs next_at_ = 0;
-    base::InstantMs watch_at_;
+    base::InstantMs sent_at_ = 0;
+    base::InstantMs retry_at_ = 0;
+    base::InstantMs probe_at_;
     Watchdog watchdog_;
-    std::chrono::milliseconds pause_;
-    std::optional<kafka::Error> last_;  // why there was no answer
-    bool lingers_ = false;
+    std::chrono::milliseconds backoff_;
+    std::optional<kafka::Error> last_error_;
+    bool may_apply_late_ = false;
 };
 
-/// For an Asking: reads an answer into `out`, which must stay where it is.
-template <class Answer>
-Asking::Read into(Answer& out, base::Result<Answer> (*read)(base::View)) {
-    return [&out, read](base::View reply) -> kafka::Error {
-        auto answer = read(reply);
-        if (!answer.ok()) return error_of(answer.status());
-        auto why = first_error(*answer);
-        if (why.code == kafka::ErrorCode::none) out = *std::move(answer);
-        return why;
+/// A Parser that stores the response in `out`, which must outlive the call.
+template <class Response>
+RetryingCall::Parser parse_into(Response& out, base::Result<Response> (*parse)(base::View)) {
+    return [&out, parse](base::View reply) -> kafka::Error {
+        auto result = parse(reply);
+        if (!result.ok()) return error_of(result.status());
+        auto cause = first_error(*result);
+        if (cause.code == kafka::ErrorCode::none) out = *std::move(result);
+        return cause;
     };
 }
 
-/// Asks, and waits for the answer. Throws as an Asking does.
-template <class Answer>
-Answer ask(std::shared_ptr<Links> links, Question question,
-           base::Result<Answer> (*read)(base::View), base::InstantMs until) {
-    Answer out;
-    Asking(std::move(links), std::make_shared<Bell>(), std::move(question), into(out, read), until)
+/// Sends a request and blocks for its response. Throws as RetryingCall does.
+template <class Response>
+Response call_and_wait(std::shared_ptr<Links> links, Request request,
+                       base::Result<Response> (*parse)(base::View), base::InstantMs deadline) {
+    Response out;
+    RetryingCall(std::move(links), std::make_shared<Notifier>(), std::move(request),
+                 parse_into(out, parse), deadline)
         .wait();
     return out;
 }

@@ -6,22 +6,22 @@
 
 namespace client {
 
-/// The id of the topic that has a name now. One that is deleted and made again has another: what
-/// was for the first is not for the second. Pure.
+/// The current id of a topic name. A topic that is deleted and recreated gets a new id, and state
+/// of the old one does not carry over. Pure.
 class TopicId {
   public:
-    /// False if that one was deleted before: the broker that tells of it lags behind.
-    bool learn(const base::Uuid& told) {
-        if (std::ranges::find(former_, told) != former_.end()) return false;
-        if (told != now_ && !now_.is_zero()) former_.push_back(now_);
-        now_ = told;
+    /// Returns false for the id of a deleted topic, which comes from a broker with stale metadata.
+    bool update(const base::Uuid& id) {
+        if (std::ranges::find(previous_, id) != previous_.end()) return false;
+        if (id != current_ && !current_.is_zero()) previous_.push_back(current_);
+        current_ = id;
         return true;
     }
-    const base::Uuid& now() const { return now_; }
+    const base::Uuid& current() const { return current_; }
 
   private:
-    base::Uuid now_;  // zero: none is known
-    std::vector<base::Uuid> former_;
+    base::Uuid current_;  // zero: unknown
+    std::vector<base::Uuid> previous_;
 };
 
 }  // namespace client

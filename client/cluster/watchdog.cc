@@ -13,7 +13,7 @@ Watchdog::Watchdog(std::shared_ptr<Links> links, std::function<void()> wake)
 Watchdog::~Watchdog() {
     for (const auto& probe : probes_)
         if (const auto call = probe.lock()) call->cancel();
-    while (finished_->rings() < started_) finished_->wait(started_ - 1, monotonic_ms() + 1000);
+    while (finished_->count() < started_) finished_->wait(started_ - 1, monotonic_ms() + 1000);
 }
 
 base::InstantMs Watchdog::probe(base::InstantMs interval_ms, base::InstantMs now) {
@@ -23,7 +23,7 @@ base::InstantMs Watchdog::probe(base::InstantMs interval_ms, base::InstantMs now
     probes_.push_back(
         links_->probe(*address, [wake = wake_, finished = finished_](bool any_isolated) {
             if (any_isolated) wake();
-            finished->ring();
+            finished->notify();
         }));
     ++started_;
     return next_at;

@@ -12,10 +12,10 @@
 namespace client {
 
 /// Sends the probes that Liveness schedules, on behalf of a producer, consumer or request that
-/// waits for the cluster. All watchdogs of a cluster share one schedule. For one thread.
+/// waits for the cluster. All watchdogs of a cluster share one schedule. Not thread-safe.
 class Watchdog {
   public:
-    /// `wake` is called on a thread of gRPC's after a probe, while any broker is isolated.
+    /// `wake` is called on a gRPC thread after a probe, while any broker is isolated.
     Watchdog(std::shared_ptr<Links>, std::function<void()> wake);
     /// Cancels its probes and waits for them: gRPC must not call back while the program exits.
     ~Watchdog();
@@ -23,14 +23,14 @@ class Watchdog {
 
     /// Sends a probe if one is due. Returns when to call it again.
     base::InstantMs probe(base::InstantMs interval_ms, base::InstantMs now);
-    /// Updates what is_isolated() returns. True if another address is isolated now.
+    /// Updates the result of is_isolated(). Returns true if an address has become isolated.
     bool refresh();
     bool is_isolated(const std::string& address) const { return isolated_.contains(address); }
 
   private:
     const std::shared_ptr<Links> links_;
     const std::function<void()> wake_;
-    const std::shared_ptr<Bell> finished_ = std::make_shared<Bell>();  // rings once a probe
+    const std::shared_ptr<Notifier> finished_ = std::make_shared<Notifier>();  // once per probe
     uint64_t started_ = 0;
     std::vector<std::weak_ptr<Call>> probes_;
     std::set<std::string> isolated_;

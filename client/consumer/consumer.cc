@@ -36,7 +36,7 @@ Consumer::Consumer(const Cluster& cluster, const ConsumerOptions& options)
     : reader_(std::make_unique<client::Reader>(cluster.links(), options)) {}
 
 Consumer::~Consumer() {
-    // gRPC would never tell that its calls have ended.
+    // Leak the reader in a forked child, where its gRPC calls would never complete.
     if (client::forked()) static_cast<void>(reader_.release());
 }
 
@@ -71,8 +71,9 @@ void Consumer::seek(std::string_view topic, int32_t partition, int64_t offset) {
 
 void Consumer::seek(std::string_view topic, std::chrono::system_clock::time_point time) {
     client::note_use_of_grpc();
-    const auto since_1970 = time.time_since_epoch();
-    reader_->seek(topic, std::chrono::duration_cast<std::chrono::milliseconds>(since_1970).count());
+    const auto since_epoch = time.time_since_epoch();
+    reader_->seek(topic,
+                  std::chrono::duration_cast<std::chrono::milliseconds>(since_epoch).count());
 }
 
 bool Consumer::commit() {

@@ -11,7 +11,7 @@
 #include "moldau/error.h"
 #include "moldau/producer.h"
 
-/// Whole consumers, against a broker in this process.
+/// End-to-end tests of the consumer against an in-process broker.
 namespace client {
 namespace {
 
@@ -19,7 +19,7 @@ using std::chrono::milliseconds;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::ThrowsMessage;
-using Read = std::vector<std::string>;
+using Values = std::vector<std::string>;
 
 class ConsumerTest : public testing::Test {
   protected:
@@ -28,14 +28,14 @@ class ConsumerTest : public testing::Test {
         for (const char* value : values) producer.send("orders", {.value = value});
         producer.flush();
     }
-    /// The next so many values.
-    static Read read(moldau::Consumer& consumer, size_t count) {
-        Read out;
+    /// The next `count` values.
+    static Values read(moldau::Consumer& consumer, size_t count) {
+        Values out;
         while (out.size() < count)
             for (const auto& record : consumer.poll()) out.emplace_back(*record.value);
         return out;
     }
-    /// One in the group "readers" that has read so many records.
+    /// A member of the group "readers" that has read `count` records.
     std::unique_ptr<moldau::Consumer> member(size_t count) {
         auto out = std::make_unique<moldau::Consumer>(cluster,
                                                       moldau::ConsumerOptions{.group = "readers"});
@@ -43,7 +43,7 @@ class ConsumerTest : public testing::Test {
         read(*out, count);
         return out;
     }
-    /// The same with a record of each.
+    /// A member that has read one record from each of two partitions.
     std::unique_ptr<moldau::Consumer> member_of_two_partitions() {
         fake.create("orders", 2);
         moldau::Producer producer(cluster);
@@ -56,18 +56,18 @@ class ConsumerTest : public testing::Test {
     const moldau::Cluster cluster{fake.addresses()};
 };
 
-TEST_F(ConsumerTest, GoesOnWhereItWasWhenItsConnectionBreaks) {
+TEST_F(ConsumerTest, ResumesAtItsPositionAfterADisconnect) {
     send({"a", "b"});
     moldau::Consumer consumer(cluster);
     consumer.assign("orders");
     EXPECT_THAT(read(consumer, 2), ElementsAre("a", "b"));
-    fake.cut();
+    fake.disconnect_consumers();
     send({"c"});
     EXPECT_THAT(read(consumer, 1), ElementsAre("c"));
     EXPECT_EQ(consumer.position("orders", 0), 3);
 }
 
-TEST_F(ConsumerTest, ReadsAllOfATopicThatIsMadeAgain) {
+TEST_F(ConsumerTest, ReadsARecreatedTopicFromTheBeginning) {
     send({"a", "b", "c"});
     moldau::Consumer consumer(cluster);
     consumer.assign("orders");
@@ -78,7 +78,7 @@ TEST_F(ConsumerTest, ReadsAllOfATopicThatIsMadeAgain) {
     EXPECT_THAT(read(consumer, 4), ElementsAre("d", "e", "f", "g"));
 }
 
-TEST_F(ConsumerTest, DropsPartitionsThatATopicLacksWhenItIsMadeAgain) {
+TEST_F(ConsumerTest, DropsPartitionsThatARecreatedTopicLacks) {
     fake.create("orders", 3);
     moldau::Consumer consumer(cluster), assigned_again(cluster);
     consumer.assign("orders");
@@ -93,12 +93,12 @@ TEST_F(ConsumerTest, DropsPartitionsThatATopicLacksWhenItIsMadeAgain) {
     }
 }
 
-TEST_F(ConsumerTest, KeepsAPartitionThatBrokersDoNotKnowAndTellsOfItInTheEnd) {
+TEST_F(ConsumerTest, KeepsAnUnknownPartitionAndEventuallyReportsIt) {
     fake.create("orders", 2);
     moldau::Consumer consumer(cluster);
     consumer.assign("orders");
-    fake.lag("orders", 1);
-    consumer.assign("orders", 0, moldau::oldest);  // asks for the topic once more
+    fake.set_known_partitions("orders", 1);
+    consumer.assign("orders", 0, moldau::oldest);  // fetches the metadata again
     consumer.poll(milliseconds(0));
     ASSERT_EQ(consumer.position("orders", 1), moldau::oldest);
     const auto poll_on = [&] {
@@ -107,7 +107,7 @@ TEST_F(ConsumerTest, KeepsAPartitionThatBrokersDoNotKnowAndTellsOfItInTheEnd) {
     EXPECT_THAT(poll_on, ThrowsMessage<moldau::Error>(HasSubstr("To do: choose another")));
 }
 
-TEST_F(ConsumerTest, CommitKeepsWhereItHasSoughtTo) {
+TEST_F(ConsumerTest, CommitStoresThePositionOfASeek) {
     send({"a", "b", "c"});
     moldau::Consumer consumer(cluster, {.group = "readers"});
     consumer.assign("orders");
@@ -122,9 +122,9 @@ TEST_F(ConsumerTest, CommitKeepsWhereItHasSoughtTo) {
     EXPECT_THAT(read(consumer, 3), ElementsAre("a", "b", "c"));
 }
 
-TEST_F(ConsumerTest, CommitTellsLaterWhereItIsInAPartitionThatABrokerDidNotKnow) {
+TEST_F(ConsumerTest, CommitRetriesAPartitionThatABrokerDidNotKnow) {
     const auto consumer = member_of_two_partitions();
-    fake.lag("orders", 1);
+    fake.set_known_partitions("orders", 1);
     EXPECT_TRUE(consumer->commit());
     EXPECT_EQ(fake.committed("readers", "orders", 0), 1);
     EXPECT_EQ(fake.committed("readers", "orders", 1), -1);
@@ -136,7 +136,7 @@ TEST_F(ConsumerTest, CommitTellsLaterWhereItIsInAPartitionThatABrokerDidNotKnow)
     EXPECT_EQ(fake.committed("readers", "orders", 1), 1);
 }
 
-TEST_F(ConsumerTest, APositionInATopicThatIsGoneIsNoneInTheNextOfThatName) {
+TEST_F(ConsumerTest, APositionInADeletedTopicIsNotCommittedToItsSuccessor) {
     send({"a"});
     const auto consumer = member(1);
     fake.remove("orders");
@@ -147,7 +147,7 @@ TEST_F(ConsumerTest, APositionInATopicThatIsGoneIsNoneInTheNextOfThatName) {
     EXPECT_THAT(read(*consumer, 1), ElementsAre("b"));
 }
 
-TEST_F(ConsumerTest, CommitTellsIfOthersWereGivenThePartitions) {
+TEST_F(ConsumerTest, CommitReportsARebalance) {
     send({"a", "b", "c"});
     const auto consumer = member(3);
     fake.rebalance("readers");
@@ -157,7 +157,7 @@ TEST_F(ConsumerTest, CommitTellsIfOthersWereGivenThePartitions) {
     EXPECT_EQ(fake.committed("readers", "orders"), 3);
 }
 
-TEST_F(ConsumerTest, CommitTellsItAlsoIfPollHasNoticedIt) {
+TEST_F(ConsumerTest, CommitReportsARebalanceThatPollHasHandled) {
     send({"a", "b", "c"});
     const auto consumer = member(3);
     fake.rebalance("readers");
@@ -167,12 +167,12 @@ TEST_F(ConsumerTest, CommitTellsItAlsoIfPollHasNoticedIt) {
     EXPECT_TRUE(consumer->commit());
 }
 
-TEST_F(ConsumerTest, CommitTellsItStillAfterOneThatHasFailed) {
+TEST_F(ConsumerTest, CommitStillReportsARebalanceAfterAFailedCommit) {
     send({"a", "b", "c"});
     const auto consumer = member(3);
     fake.rebalance("readers");
     read(*consumer, 3);
-    fake.refuse(kafka::ErrorCode::group_authorization_failed);
+    fake.reject(kafka::ErrorCode::group_authorization_failed);
     EXPECT_THROW(consumer->commit(), moldau::Error);
     EXPECT_FALSE(consumer->commit());
     EXPECT_TRUE(consumer->commit());
@@ -191,7 +191,7 @@ TEST_F(ConsumerTest, CommitRenewsPositionsThatAGroupWithoutMembersWouldForget) {
     EXPECT_EQ(fake.committed("readers", "orders"), 1) << "though nothing has come";
 }
 
-TEST_F(ConsumerTest, ACommitThatIsCarriedOutLateTakesItsGroupNowhere) {
+TEST_F(ConsumerTest, ADelayedCommitDoesNotRewindTheGroup) {
     send({"a"});
     const auto consumer = member(1);
     fake.delay_commit();
@@ -199,11 +199,11 @@ TEST_F(ConsumerTest, ACommitThatIsCarriedOutLateTakesItsGroupNowhere) {
     send({"b"});
     EXPECT_THAT(read(*consumer, 1), ElementsAre("b"));
     EXPECT_TRUE(consumer->commit());
-    fake.carry_out_commit();
+    fake.apply_delayed_commit();
     EXPECT_EQ(fake.committed("readers", "orders"), 2);
 }
 
-TEST_F(ConsumerTest, SaysThatItLeavesAlsoWhileItsGroupDividesThePartitions) {
+TEST_F(ConsumerTest, LeavesItsGroupEvenDuringARebalance) {
     send({"a"});
     const auto join = [this] {
         auto consumer = member(1);
@@ -211,21 +211,21 @@ TEST_F(ConsumerTest, SaysThatItLeavesAlsoWhileItsGroupDividesThePartitions) {
         return consumer;
     };
     join().reset();
-    EXPECT_EQ(fake.left(), 1);
+    EXPECT_EQ(fake.leaves(), 1);
     const auto other = join();
     other->subscribe({});
-    EXPECT_EQ(fake.left(), 2);
-    fake.age();
+    EXPECT_EQ(fake.leaves(), 2);
+    fake.downgrade();
     join().reset();
-    EXPECT_EQ(fake.left(), 2) << "nobody understands, which is no error";
+    EXPECT_EQ(fake.leaves(), 2) << "nobody understands, which is no error";
 }
 
-TEST_F(ConsumerTest, GoesOnWhereItsGroupIsInATopicThatWasMadeAgainMeanwhile) {
+TEST_F(ConsumerTest, ResumesAtTheCommittedOffsetOfARecreatedTopic) {
     send({"a"});
     moldau::Consumer consumer(cluster, {.group = "readers"}), other(cluster, {.group = "readers"});
     consumer.subscribe({"orders"});
     read(consumer, 1);
-    consumer.subscribe({"orders"});  // has no partition until it polls
+    consumer.subscribe({"orders"});  // has no partitions until it polls
     fake.remove("orders");
     send({"b", "c"});
     other.subscribe({"orders"});
@@ -235,24 +235,24 @@ TEST_F(ConsumerTest, GoesOnWhereItsGroupIsInATopicThatWasMadeAgainMeanwhile) {
     EXPECT_THAT(read(consumer, 1), ElementsAre("d"));
 }
 
-TEST_F(ConsumerTest, LeavesItToTheGroupThatATopicIsDeleted) {
+TEST_F(ConsumerTest, AMemberDoesNotFailWhenItsTopicIsDeleted) {
     send({"a"});
     const auto consumer = member(1);
     fake.remove("orders");
-    // One look-up asks nine times at most.
-    while (fake.missed() < 10) consumer->poll(milliseconds(10));
+    // One lookup sends at most nine requests.
+    while (fake.unknown_lookups() < 10) consumer->poll(milliseconds(10));
     send({"b"});
     EXPECT_THAT(read(*consumer, 1), ElementsAre("b"));
 }
 
-TEST_F(ConsumerTest, LeavesItToTheGroupThatATopicLacksPartitionsNow) {
+TEST_F(ConsumerTest, AMemberDoesNotFailWhenARecreatedTopicIsSmaller) {
     const auto consumer = member_of_two_partitions();
     fake.remove("orders");
     fake.create("orders");
     EXPECT_TRUE(consumer->commit()) << "of the other partition";
     EXPECT_EQ(fake.committed("readers", "orders", 0), 1);
-    // Whoever has chosen the partition is told by then.
-    while (fake.missed() < 8) consumer->poll(milliseconds(10));
+    // After this many failures, a consumer that used assign() would throw.
+    while (fake.unknown_lookups() < 8) consumer->poll(milliseconds(10));
     send({"b"});
     EXPECT_THAT(read(*consumer, 1), ElementsAre("b"));
 }
@@ -263,20 +263,20 @@ TEST_F(ConsumerTest, ManyPartitionsShareTheBuffer) {
     moldau::Consumer consumer(cluster, {.buffer_bytes = 16 << 20});
     consumer.assign("orders");
     read(consumer, 1);
-    EXPECT_EQ(fake.asked_bytes(), (16 << 20) / 2 / 16);
+    EXPECT_EQ(fake.fetch_max_bytes(), (16 << 20) / 2 / 16);
 }
 
-TEST_F(ConsumerTest, GetsOnWithAnySizes) {
+TEST_F(ConsumerTest, MakesProgressWithAnyBufferSizes) {
     send({"a"});
     for (const size_t size : {size_t{0}, std::numeric_limits<size_t>::max()}) {
         moldau::Consumer consumer(cluster, {.fetch_bytes = size, .buffer_bytes = size});
         consumer.assign("orders");
         EXPECT_THAT(read(consumer, 1), ElementsAre("a"));
-        EXPECT_GT(fake.asked_bytes(), 0);
+        EXPECT_GT(fake.fetch_max_bytes(), 0);
     }
 }
 
-TEST_F(ConsumerTest, WhatMakesNoSenseIsRefusedAtOnce) {
+TEST_F(ConsumerTest, InvalidCallsAreRejectedImmediately) {
     fake.create("orders");
     moldau::Consumer consumer(cluster, {.group = "readers"});
     EXPECT_THROW(consumer.poll(), moldau::Error) << "nothing is read";
@@ -301,7 +301,7 @@ TEST_F(ConsumerTest, ASeekAfterSubscribeTakesEffectOnceThePartitionIsAssigned) {
     consumer.subscribe({"orders"});
     consumer.seek("orders", 0, 1);
     consumer.seek("orders", 0, 2);
-    consumer.seek("orders", 7, 0);  // another member's, for all it knows
+    consumer.seek("orders", 7, 0);  // may belong to another member
     EXPECT_THAT(read(consumer, 1), ElementsAre("c"));
     EXPECT_THAT([&] { consumer.seek("orders", 7, 0); },
                 ThrowsMessage<moldau::Error>(HasSubstr("To do: go on with poll()")));
@@ -367,7 +367,7 @@ TEST_F(ConsumerTest, ProgramsLinkedAgainstTheReleasedConstructorKeepTheirOptions
     auto* const consumer = std::launder(reinterpret_cast<moldau::Consumer*>(memory));
     consumer->subscribe({"orders"});
     EXPECT_THAT(read(*consumer, 1), ElementsAre("a"));
-    EXPECT_EQ(fake.asked_bytes(), 1234);
+    EXPECT_EQ(fake.fetch_max_bytes(), 1234);
     std::destroy_at(consumer);
 }
 

@@ -12,10 +12,10 @@ namespace client {
 
 namespace {
 
-// Of one batch; as large as one that brokers take.
-constexpr size_t kMostUnpackedBytes = size_t{64} << 20;
+// Per batch; the same limit as the brokers'.
+constexpr size_t kMaxDecompressedBytes = size_t{64} << 20;
 
-/// Size and format of the batch at the front.
+/// The size and format of the first batch.
 kafka::BatchPeek peek(const Pieces& batches) {
     std::array<std::byte, kafka::batch_peek_size> front;
     if (batches.size() < front.size()) return {};
@@ -26,81 +26,81 @@ kafka::BatchPeek peek(const Pieces& batches) {
 }  // namespace
 
 void Batches::add(Header header, Pieces records) {
-    int32_t left = kafka::BatchView(header).count();
+    int32_t remaining = kafka::BatchView(header).count();
     do {
         const auto next = kafka::next_records(records);
         const Pieces part = records.take(next.size);
         auto bytes = part.in_place(next.size);
         if (!bytes) {
-            const auto copy = room(next.size);
+            const auto copy = allocate(next.size);
             part.copy(copy);
             bytes = copy;
         }
-        // Whoever reads the last ones finds what is wrong with them, or with the count.
-        const int32_t count = records.empty() ? left : next.count;
+        // The last part gets the remaining count, so that its reader detects any corruption.
+        const int32_t count = records.empty() ? remaining : next.count;
         base::store_be<int32_t>(header.data() + kafka::batch_field::count, count);
         all_.push_back({header, *bytes});
-        left -= count;
+        remaining -= count;
     } while (!records.empty());
 }
 
-base::MutableView Batches::room(size_t size) {
+base::MutableView Batches::allocate(size_t size) {
     copied_ += size;
     return {copies_.emplace_back(std::make_unique_for_overwrite<std::byte[]>(size)).get(), size};
 }
 
-base::View Batches::keep(kafka::Decompressed bytes) {
+base::View Batches::retain(kafka::Decompressed bytes) {
     const auto size = bytes.size();
-    // It may have much more memory than it fills, which the next batch can use.
+    // Copy it out of an oversized buffer, which the next batch can then reuse.
     if (bytes.room().size() > size) {
-        const auto copy = room(size);
+        const auto copy = allocate(size);
         if (size > 0) std::memcpy(copy.data(), bytes.bytes().data(), size);
         return copy;
     }
     copied_ += size;
-    return unpacked_.emplace_back(std::move(bytes)).bytes();
+    return decompressed_.emplace_back(std::move(bytes)).bytes();
 }
 
-Fetched::Fetched(std::string what, Received message, FetchReply reply, base::Offset from)
-    : what_(std::move(what)),
+Fetched::Fetched(std::string label, Received message, FetchReply reply, base::Offset from)
+    : label_(std::move(label)),
       message_(std::move(message)),
       reply_(std::move(reply)),
       from_(from),
-      rest_(reply_.batches),
+      remaining_(reply_.batches),
       aborted_(std::span<const AbortedTransaction>(reply_.aborted)),
       position_(from) {}
 
-Batches Fetched::next(size_t most_copied) {
+Batches Fetched::next(size_t max_copied_bytes) {
     using Found = kafka::BatchPeek::Found;
     Batches out(message_.memory);
-    while (!rest_.empty() && out.copied() < most_copied) {
-        const auto found = peek(rest_);
+    while (!remaining_.empty() && out.copied() < max_copied_bytes) {
+        const auto found = peek(remaining_);
         const bool readable = found.found == Found::batch || found.found == Found::cut;
         if (!readable && out.all().empty()) fail("a batch has an unknown format");
         if (!readable) return out;
-        if (found.size == 0 || found.size > rest_.size()) {
-            rest_ = {};  // it comes whole with the next reply
+        if (found.size == 0 || found.size > remaining_.size()) {
+            remaining_ = {};  // the next reply has the complete batch
             return out;
         }
-        Pieces after = rest_;
+        Pieces after = remaining_;
         const Pieces bytes = after.take(found.size);
         Batches::Header header;
         bytes.copy(header);
         const kafka::BatchView batch(header);
-        // Asked of every batch, as it goes along with them.
+        // Call this for every batch: it tracks transactions as the batches go by.
         const bool aborted = aborted_.contains(batch);
         if (!aborted && !batch.control() && batch.next_offset() > from_) {
-            const auto damage = prepare(header, bytes, out);
-            if (!damage.empty() && out.all().empty()) fail(damage);
-            if (!damage.empty()) return out;
+            const auto problem = prepare(header, bytes, out);
+            if (!problem.empty() && out.all().empty()) fail(problem);
+            if (!problem.empty()) return out;
         }
-        rest_ = after;
+        remaining_ = after;
         position_ = batch.next_offset();
     }
     return out;
 }
 
-/// Adds the batch, or returns what is wrong with it.
+/// Verifies, decompresses and adds the batch. Returns an error message; empty on success.
 std::string Fetched::prepare(const Batches::Header& header, Pieces batch, Batches& out) const {
     const kafka::BatchView view(header);
     Pieces checked = batch;
@@ -113,21 +113,21 @@ std::string Fetched::prepare(const Batches::Header& header, Pieces batch, Batche
         out.add(header, batch);
         return {};
     }
-    auto packed = batch.in_place(batch.size());
-    if (!packed) {
-        const auto copy = out.room(batch.size());
+    auto compressed = batch.in_place(batch.size());
+    if (!compressed) {
+        const auto copy = out.allocate(batch.size());
         batch.copy(copy);
-        packed = copy;
+        compressed = copy;
     }
-    auto unpacked = kafka::decompress(*codec, *packed, kMostUnpackedBytes);
-    if (!unpacked.ok()) return base::message(unpacked.status());
-    out.add(header, out.keep(*std::move(unpacked)));
+    auto decompressed = kafka::decompress(*codec, *compressed, kMaxDecompressedBytes);
+    if (!decompressed.ok()) return base::message(decompressed.status());
+    out.add(header, out.retain(*std::move(decompressed)));
     return {};
 }
 
-void Fetched::fail(const std::string& why) const {
-    throw error(what_ + " at offset " + std::to_string(position_),
-                {kafka::ErrorCode::corrupt_message, why});
+void Fetched::fail(const std::string& cause) const {
+    throw error(label_ + " at offset " + std::to_string(position_),
+                {kafka::ErrorCode::corrupt_message, cause});
 }
 
 }  // namespace client

@@ -14,11 +14,11 @@
 
 namespace client {
 
-/// Batches whose bytes were found to be right, and unpacked, with the memory that they lie in.
+/// Verified and decompressed batches, with the memory that holds them.
 class Batches {
   public:
     using Header = std::array<std::byte, kafka::batch_header_size>;
-    struct One {
+    struct Entry {
         Header header;
         base::View records;
     };
@@ -26,50 +26,50 @@ class Batches {
     Batches() = default;
     explicit Batches(std::shared_ptr<const void> message) : message_(std::move(message)) {}
 
-    /// The records of one batch. If they don't lie in one place, they become several batches, with
-    /// the same header but for their counts; a record is copied if it lies in several pieces
-    /// itself.
+    /// Adds the records of one batch. If they are not contiguous, they become several batches whose
+    /// headers differ only in the count. A record is copied only if it spans pieces itself.
     void add(Header header, Pieces records);
-    const std::vector<One>& all() const { return all_; }
-    /// Memory that is kept with them.
-    base::MutableView room(size_t size);
-    base::View keep(kafka::Decompressed);
-    /// How much of it there is.
+    const std::vector<Entry>& all() const { return all_; }
+    /// Allocates memory that lives as long as this object.
+    base::MutableView allocate(size_t size);
+    base::View retain(kafka::Decompressed);
+    /// The total size of that memory.
     size_t copied() const { return copied_; }
 
   private:
-    std::vector<One> all_;
+    std::vector<Entry> all_;
     std::shared_ptr<const void> message_;
     std::vector<std::unique_ptr<std::byte[]>> copies_;
-    std::vector<kafka::Decompressed> unpacked_;
+    std::vector<kafka::Decompressed> decompressed_;
     size_t copied_ = 0;
 };
 
-/// The batches of a reply that no one was given yet. They are read where gRPC has received them;
-/// copied is only what lies in several pieces there: a record, or a batch that is compressed. Pure.
+/// The batches of a fetch reply that have not been returned yet. They are read in place from gRPC's
+/// slices; only a record or compressed batch that spans slices is copied. Pure.
 class Fetched {
   public:
-    /// `reply` was read from `message`. `what`: as errors call its partition. Batches that end
-    /// before `from` are passed over.
-    Fetched(std::string what, Received message, FetchReply reply, base::Offset from);
+    /// `reply` was parsed from `message`. `label` names the partition in errors. Batches that end
+    /// before `from` are skipped.
+    Fetched(std::string label, Received message, FetchReply reply, base::Offset from);
     Fetched(const Fetched&) = delete;
 
-    /// The next ones with records for a consumer: all that are left, unless so many bytes had to
-    /// be copied for them. Throws moldau::Error at one that is damaged; those before it come first.
-    Batches next(size_t most_copied);
-    bool empty() const { return rest_.empty(); }
-    /// Where to go on behind what next() has returned.
-    base::Offset position() const { return rest_.empty() ? reply_.next_offset : position_; }
+    /// Returns the remaining batches that a consumer should see, stopping early once
+    /// `max_copied_bytes` were copied. Throws moldau::Error at a corrupt batch, but only after
+    /// returning the batches before it.
+    Batches next(size_t max_copied_bytes);
+    bool empty() const { return remaining_.empty(); }
+    /// The offset that follows the batches returned by next().
+    base::Offset position() const { return remaining_.empty() ? reply_.next_offset : position_; }
 
   private:
     std::string prepare(const Batches::Header& header, Pieces batch, Batches& out) const;
-    [[noreturn]] void fail(const std::string& why) const;
+    [[noreturn]] void fail(const std::string& cause) const;
 
-    const std::string what_;
+    const std::string label_;
     const Received message_;
     const FetchReply reply_;
     const base::Offset from_;
-    Pieces rest_;
+    Pieces remaining_;
     kafka::AbortedBatches<AbortedTransaction> aborted_;
     base::Offset position_;
 };

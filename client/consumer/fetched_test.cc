@@ -12,47 +12,48 @@ namespace client {
 namespace {
 
 using Offsets = std::vector<int64_t>;
-constexpr size_t kAny = 1 << 20;
+constexpr size_t kUnlimited = 1 << 20;
 
-struct Kind {
+struct BatchOptions {
     int64_t producer = -1;
     int16_t attributes = 0;
     kafka::Codec codec = kafka::Codec::none;
 };
 
-/// Batches as a log holds them, each of three records.
+/// Batches as a log stores them, with three records each.
 class Log {
   public:
-    void add(const Kind& kind = {}) {
+    void add(const BatchOptions& options = {}) {
         Batch batch(1000);
         for (const char* value : {"a", "b", "c"})
             EXPECT_TRUE(batch.records.add({.value = value + std::to_string(end_)}, 7));
-        pack(batch, kind.codec);
-        const auto header = header_of(batch, {.producer = {.id = kind.producer, .epoch = 0}});
+        compress(batch, options.codec);
+        const auto header = header_of(batch, {.producer = {.id = options.producer, .epoch = 0}});
         const auto payload = batch.payload();
         const size_t at = bytes_.size();
         bytes_.insert(bytes_.end(), header.begin(), header.end());
         bytes_.insert(bytes_.end(), payload.begin(), payload.end());
         kafka::BatchEditor editor(base::MutableView(bytes_).subspan(at));
         editor.set_base_offset(end_);
-        editor.set_attributes(static_cast<int16_t>(editor.view().attributes() | kind.attributes));
+        editor.set_attributes(
+            static_cast<int16_t>(editor.view().attributes() | options.attributes));
         editor.update_crc();
         end_ += 3;
     }
-    void damage(size_t at) { bytes_[at] ^= std::byte{1}; }
-    /// Gives the first record of the batch that begins there an offset before it, and a new
+    void corrupt(size_t at) { bytes_[at] ^= std::byte{1}; }
+    /// Gives the first record of the batch at `at` a negative offset delta, and updates the
     /// checksum.
     void misplace_record(size_t at) {
-        constexpr size_t of_delta = 3;  // behind length, attributes and time
-        damage(at + kafka::batch_header_size + of_delta);
+        constexpr size_t offset_delta_at = 3;  // after length, attributes and timestamp
+        corrupt(at + kafka::batch_header_size + offset_delta_at);
         auto batch = base::MutableView(bytes_).subspan(at);
         const auto size = kafka::peek_batch(base::View(batch).first(kafka::batch_peek_size)).size;
         kafka::BatchEditor(batch.first(size)).update_crc();
     }
     size_t size() const { return bytes_.size(); }
 
-    /// A reply that has it all, received in pieces of that size.
-    std::unique_ptr<Fetched> fetched(base::Offset from, size_t piece = kAny,
+    /// A reply with the whole log, received in pieces of that size.
+    std::unique_ptr<Fetched> fetched(base::Offset from, size_t piece = kUnlimited,
                                      std::vector<AbortedTransaction> aborted = {}) const {
         const auto memory = std::make_shared<base::Bytes>(bytes_);
         Received message{.memory = memory, .pieces = {}};
@@ -79,10 +80,10 @@ Offsets offsets_in(Batches batches, base::Offset from) {
     return out;
 }
 
-/// What a consumer that has asked for offsets from there on is shown.
+/// The offsets that a consumer sees when it starts at `from`.
 Offsets offsets(const Log& log, base::Offset from, std::vector<AbortedTransaction> aborted = {}) {
-    const auto fetched = log.fetched(from, kAny, std::move(aborted));
-    auto out = offsets_in(fetched->next(kAny), from);
+    const auto fetched = log.fetched(from, kUnlimited, std::move(aborted));
+    auto out = offsets_in(fetched->next(kUnlimited), from);
     EXPECT_TRUE(fetched->empty());
     return out;
 }
@@ -90,7 +91,7 @@ Offsets offsets(const Log& log, base::Offset from, std::vector<AbortedTransactio
 constexpr int16_t kTransactional = kafka::batch_attribute::transactional;
 constexpr int16_t kMarker = kTransactional | kafka::batch_attribute::control;
 
-TEST(FetchedTest, BeginsWithTheRecordThatWasAskedFor) {
+TEST(FetchedTest, StartsAtTheRequestedOffset) {
     Log log;
     log.add();
     log.add({.codec = kafka::Codec::lz4});
@@ -99,7 +100,7 @@ TEST(FetchedTest, BeginsWithTheRecordThatWasAskedFor) {
     EXPECT_EQ(offsets(log, -2).size(), 6u) << "the oldest";
 }
 
-TEST(FetchedTest, PassesOverMarkersAndAbortedTransactions) {
+TEST(FetchedTest, SkipsMarkersAndAbortedTransactions) {
     Log log;
     log.add({.producer = 1, .attributes = kTransactional});
     log.add({.producer = 2, .attributes = kTransactional});
@@ -109,26 +110,26 @@ TEST(FetchedTest, PassesOverMarkersAndAbortedTransactions) {
     EXPECT_EQ(offsets(log, 0, aborted), (Offsets{3, 4, 5, 9, 10, 11}));
 }
 
-TEST(FetchedTest, OnlyRecordsThatLieInSeveralPiecesAreCopied) {
+TEST(FetchedTest, OnlyRecordsThatSpanPiecesAreCopied) {
     Log log;
     for (int i = 0; i < 3; ++i) log.add();
     const size_t batch = log.size() / 3;
     const size_t record = (batch - kafka::batch_header_size) / 3;
-    EXPECT_EQ(log.fetched(0)->next(kAny).copied(), 0u);
-    EXPECT_EQ(log.fetched(0, batch)->next(kAny).copied(), 0u);
-    EXPECT_EQ(log.fetched(0, batch - record)->next(kAny).copied(), 0u) << "cut between two";
-    EXPECT_EQ(log.fetched(0, batch - 1)->next(kAny).copied(), 3 * record);
+    EXPECT_EQ(log.fetched(0)->next(kUnlimited).copied(), 0u);
+    EXPECT_EQ(log.fetched(0, batch)->next(kUnlimited).copied(), 0u);
+    EXPECT_EQ(log.fetched(0, batch - record)->next(kUnlimited).copied(), 0u) << "cut between two";
+    EXPECT_EQ(log.fetched(0, batch - 1)->next(kUnlimited).copied(), 3 * record);
     for (size_t piece = 1; piece < log.size(); ++piece)
-        EXPECT_EQ(offsets_in(log.fetched(0, piece)->next(kAny), 0).size(), 9u) << piece;
+        EXPECT_EQ(offsets_in(log.fetched(0, piece)->next(kUnlimited), 0).size(), 9u) << piece;
 }
 
-TEST(FetchedTest, ARecordThatMakesNoSenseIsToldOnce) {
+TEST(FetchedTest, AMalformedRecordIsReportedOnce) {
     Log log;
     log.add();
     log.misplace_record(0);
     log.add();
     for (size_t piece = 1; piece <= log.size(); ++piece) {
-        RecordCursor cursor("orders", 0, 3, log.fetched(0, piece)->next(kAny));
+        RecordCursor cursor("orders", 0, 3, log.fetched(0, piece)->next(kUnlimited));
         EXPECT_THROW(cursor.next(), moldau::Error) << piece;
         const auto* record = cursor.next();
         ASSERT_NE(record, nullptr) << piece;
@@ -136,52 +137,52 @@ TEST(FetchedTest, ARecordThatMakesNoSenseIsToldOnce) {
     }
 }
 
-TEST(FetchedTest, WhatComesInPiecesIsReadAsItWas) {
+TEST(FetchedTest, RecordsAreIntactAtAnyPieceSize) {
     Log log;
     log.add();
     log.add({.codec = kafka::Codec::lz4});
     for (size_t piece = 1; piece < log.size(); ++piece) {
-        RecordCursor cursor("orders", 0, 0, log.fetched(0, piece)->next(kAny));
+        RecordCursor cursor("orders", 0, 0, log.fetched(0, piece)->next(kUnlimited));
         std::string values;
         while (const auto* record = cursor.next()) values += *record->value;
         EXPECT_EQ(values, "a0b0c0a3b3c3") << piece;
     }
 }
 
-/// A Records is valid as a whole, so what was unpacked for one batch stays beside the next.
+/// All views of a Records stay valid together, so decompressed batches must not share a buffer.
 TEST(FetchedTest, ViewsStayValidAcrossCompressedBatches) {
     Log log;
     for (int i = 0; i < 3; ++i) log.add({.codec = kafka::Codec::zstd});
-    RecordCursor cursor("orders", 0, 0, log.fetched(0)->next(kAny));
+    RecordCursor cursor("orders", 0, 0, log.fetched(0)->next(kUnlimited));
     std::vector<std::string_view> values;
     while (const auto* record = cursor.next()) values.push_back(*record->value);
     EXPECT_EQ(values, (std::vector<std::string_view>{"a0", "b0", "c0", "a3", "b3", "c3", "a6", "b6",
                                                      "c6"}));
 }
 
-TEST(FetchedTest, WhatIsCopiedIsBounded) {
+TEST(FetchedTest, CopiedBytesAreBounded) {
     Log log;
     for (int i = 0; i < 3; ++i) log.add({.codec = kafka::Codec::gzip});
     const auto fetched = log.fetched(0);
     EXPECT_EQ(offsets_in(fetched->next(1), 0), (Offsets{0, 1, 2}));
     EXPECT_EQ(fetched->position(), 3);
     EXPECT_FALSE(fetched->empty());
-    EXPECT_EQ(offsets_in(fetched->next(kAny), 3), (Offsets{3, 4, 5, 6, 7, 8}));
+    EXPECT_EQ(offsets_in(fetched->next(kUnlimited), 3), (Offsets{3, 4, 5, 6, 7, 8}));
     EXPECT_EQ(fetched->position(), 9);
 }
 
-TEST(FetchedTest, WhatIsBeforeADamagedBatchIsReadAndNothingIsPassedOver) {
+TEST(FetchedTest, ReadsUpToACorruptBatchAndDoesNotSkipIt) {
     Log log;
     log.add();
     const size_t good = log.size();
     log.add();
     log.add();
-    log.damage(good + kafka::batch_header_size);
+    log.corrupt(good + kafka::batch_header_size);
     const auto fetched = log.fetched(0);
-    EXPECT_EQ(offsets_in(fetched->next(kAny), 0), (Offsets{0, 1, 2}));
+    EXPECT_EQ(offsets_in(fetched->next(kUnlimited), 0), (Offsets{0, 1, 2}));
     EXPECT_EQ(fetched->position(), 3);
     try {
-        fetched->next(kAny);
+        fetched->next(kUnlimited);
         FAIL() << "it was read";
     } catch (const moldau::Error& e) {
         EXPECT_EQ(e.code(), 2);

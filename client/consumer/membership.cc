@@ -12,14 +12,14 @@ namespace client {
 
 namespace {
 
-/// If no broker has ever answered by then, the address may be wrong, which should be known.
-constexpr base::InstantMs kFirstAnswerPatience = 30'000;
-/// Whoever closes a consumer waits for it.
-constexpr std::chrono::seconds kLeavePatience{3};
-/// A broker that shuts down in order is omitted by the others too, and ends the call by itself. To
-/// cancel the call before that would make it leave the group.
+/// If no broker has responded by then, report an error: the address may be wrong.
+constexpr base::InstantMs kFirstResponseTimeoutMs = 30'000;
+/// Short, because closing a consumer blocks on it.
+constexpr std::chrono::seconds kLeaveTimeout{3};
+/// A broker in a controlled shutdown is omitted by the others too, but ends the call itself.
+/// Cancelling the call before that would remove the member from the group.
 constexpr base::InstantMs kIsolationGraceMs = 2000;
-/// How long a member reads on while it reconnects. Its session may expire after that.
+/// How long a member keeps reading while it reconnects. Its session may expire after that.
 constexpr base::InstantMs kResumeTimeoutMs = 5000;
 
 }  // namespace
@@ -33,19 +33,19 @@ void Membership::subscribe(std::vector<std::string> topics) {
     topics_ = std::move(topics);
 }
 
-/// The end of the call says nothing while the partitions are about to be divided again: then the
-/// others wait for this member.
+/// Sends LeaveGroup, because ending the call is not enough during a rebalance: the other members
+/// would keep waiting for this one.
 void Membership::leave() {
     pause(0);
     if (member_.id.empty()) return;
     try {
-        ask(links_,
-            {.task = "the end of a membership",
-             .method = method::leave_group,
-             .request = leave_request(group_, member_.id)},
-            read_change, monotonic_after(kLeavePatience));
+        call_and_wait(links_,
+                      {.operation = "the end of a membership",
+                       .method = method::leave_group,
+                       .body = leave_request(group_, member_.id)},
+                      read_status_reply, monotonic_after(kLeaveTimeout));
     } catch (const moldau::Error&) {
-        // They notice it by themselves after ten seconds.
+        // The coordinator removes the member anyway after ten seconds.
     }
     member_ = {};
 }
@@ -62,12 +62,12 @@ void Membership::drop_assignment() {
     resume_by_.reset();
 }
 
-/// Joins again through another broker, and keeps its assignment for a moment.
-Membership::News Membership::reconnect(base::InstantMs at, base::InstantMs now) {
+/// Rejoins through another broker, keeping the assignment for kResumeTimeoutMs.
+Membership::Event Membership::reconnect(base::InstantMs at, base::InstantMs now) {
     streams_.close(stream_);
     join_at_ = at;
     if (assigned_ && !resume_by_) resume_by_ = now + kResumeTimeoutMs;
-    return News::none;
+    return Event::none;
 }
 
 /// Whether its broker is isolated, so that the member's heartbeats don't reach the coordinator.
@@ -77,41 +77,41 @@ bool Membership::must_move(base::InstantMs now) {
     return isolated_since_ && now - *isolated_since_ >= kIsolationGraceMs;
 }
 
-Membership::News Membership::follow(base::InstantMs now) {
-    if (refusal_) throw *std::exchange(refusal_, std::nullopt);
-    if (!subscribed()) return News::none;
-    const auto news = receive(now);
-    if (news != News::none || !resume_by_ || now < *resume_by_) return news;
+Membership::Event Membership::poll(base::InstantMs now) {
+    if (error_) throw *std::exchange(error_, std::nullopt);
+    if (!subscribed()) return Event::none;
+    const auto event = receive(now);
+    if (event != Event::none || !resume_by_ || now < *resume_by_) return event;
     drop_assignment();
-    return News::lost;
+    return Event::lost;
 }
 
-Membership::News Membership::receive(base::InstantMs now) {
+Membership::Event Membership::receive(base::InstantMs now) {
     if (stream_ == nullptr) {
-        if (now < join_at_) return News::none;
-        if (since_ == 0) since_ = now;
-        const auto link = links_->to(-1);
+        if (now < join_at_) return Event::none;
+        if (connecting_since_ == 0) connecting_since_ = now;
+        const auto link = links_->link_for(-1);
         address_ = link.address;
         isolated_since_.reset();
         stream_ = streams_.open(link, method::join_group, join_request(group_, topics_, member_));
     }
     if (const auto message = stream_->take()) {
         const auto reply = read_join_reply(message->whole());
-        if (reply.ok()) return take(*reply, now);
-        return take({.error = error_of(reply.status())}, now);
+        if (reply.ok()) return handle_reply(*reply, now);
+        return handle_reply({.error = error_of(reply.status())}, now);
     }
-    if (const auto how = stream_->ended()) return failed(*how, now);
-    return must_move(now) ? reconnect(now + length_of_pause(0), now) : News::none;
+    if (const auto status = stream_->ended()) return handle_failure(*status, now);
+    return must_move(now) ? reconnect(now + retry_backoff_ms(0), now) : Event::none;
 }
 
-Membership::News Membership::take(const JoinReply& reply, base::InstantMs now) {
-    links_->ended(address_, base::ok());
+Membership::Event Membership::handle_reply(const JoinReply& reply, base::InstantMs now) {
+    links_->record_result(address_, base::ok());
     if (reply.error.code != kafka::ErrorCode::none) {
-        refusal_ = error("group " + group_, reply.error);
-        pause(now + length_of_pause(failures_++));
-        return News::lost;
+        error_ = error("group " + group_, reply.error);
+        pause(now + retry_backoff_ms(failures_++));
+        return Event::lost;
     }
-    // Every generation has its own assignment, and this member has missed none.
+    // Every generation has its own assignment: resume only if this member has missed none.
     const bool resumed = resume_by_ && reply.member.id == member_.id &&
                          reply.member.generation >= member_.generation &&
                          reply.member.generation <= member_.generation + 1;
@@ -119,24 +119,25 @@ Membership::News Membership::take(const JoinReply& reply, base::InstantMs now) {
     failures_ = 0;
     if (reply.revoked) {
         pause(now);
-        return News::lost;
+        return Event::lost;
     }
     partitions_ = reply.partitions;
     assigned_ = true;
     resume_by_.reset();
-    return resumed ? News::resumed : News::assigned;
+    return resumed ? Event::resumed : Event::assigned;
 }
 
-Membership::News Membership::failed(const base::Status& how, base::InstantMs now) {
-    links_->ended(address_, how);
-    const auto retry_at = now + length_of_pause(failures_++);
-    const auto why = error_of(how);
-    const bool unreachable = !links_->reached() && now - since_ > kFirstAnswerPatience;
-    if (kafka::retriable(why.code) && !unreachable) return reconnect(retry_at, now);
+Membership::Event Membership::handle_failure(const base::Status& status, base::InstantMs now) {
+    links_->record_result(address_, status);
+    const auto retry_at = now + retry_backoff_ms(failures_++);
+    const auto cause = error_of(status);
+    const bool unreachable =
+        !links_->has_reached_any() && now - connecting_since_ > kFirstResponseTimeoutMs;
+    if (kafka::retriable(cause.code) && !unreachable) return reconnect(retry_at, now);
     pause(retry_at);
-    refusal_ = error("group " + group_, why);
-    since_ = now;
-    return News::lost;
+    error_ = error("group " + group_, cause);
+    connecting_since_ = now;
+    return Event::lost;
 }
 
 }  // namespace client

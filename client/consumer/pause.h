@@ -5,10 +5,10 @@
 
 namespace client {
 
-/// Before a consumer's call is opened again that has failed so often in a row.
-inline base::InstantMs length_of_pause(int failures) {
-    constexpr base::InstantMs first = 10, longest = 1000;
-    return std::min(first << std::min(failures, 10), longest);
+/// The delay before a consumer reopens a call that has failed `failures` times in a row.
+inline base::InstantMs retry_backoff_ms(int failures) {
+    constexpr base::InstantMs initial_ms = 10, max_ms = 1000;
+    return std::min(initial_ms << std::min(failures, 10), max_ms);
 }
 
 }  // namespace client

@@ -12,25 +12,25 @@ namespace client {
 
 namespace {
 
-constexpr size_t kLeastFetchBytes = 64 << 10;
-// A message has other things in it, and gRPC takes 128 MiB.
-constexpr size_t kMostFetchBytes = 64 << 20;
+constexpr size_t kMinFetchBytes = 64 << 10;
+// Leaves space for the other fields within gRPC's message limit of 128 MiB.
+constexpr size_t kMaxFetchBytes = 64 << 20;
 
-/// Whether it is worth to try again. These may pass by themselves, but not for that many tries.
-bool passes_by_itself(kafka::ErrorCode code, int failures) {
-    constexpr int few_tries = 8;
-    const bool seldom = code == kafka::ErrorCode::unknown_topic_or_partition ||
-                        code == kafka::ErrorCode::corrupt_message;
-    return kafka::retriable(code) && (!seldom || failures < few_tries);
+/// Two errors may be transient but often are not, so they get only a few attempts.
+bool is_retriable_for_fetch(kafka::ErrorCode code, int failures) {
+    constexpr int max_attempts = 8;
+    const bool often_permanent = code == kafka::ErrorCode::unknown_topic_or_partition ||
+                                 code == kafka::ErrorCode::corrupt_message;
+    return kafka::retriable(code) && (!often_permanent || failures < max_attempts);
 }
 
-/// With a size that poll() gets on with.
-moldau::ConsumerOptions in_bounds(moldau::ConsumerOptions options) {
+/// Checks `start`, and clamps fetch_bytes to a size with which poll() makes progress.
+moldau::ConsumerOptions validated(moldau::ConsumerOptions options) {
     if (options.start != moldau::oldest && options.start != moldau::newest)
         throw error("ConsumerOptions::start",
                     {kafka::ErrorCode::invalid_config, "it is " + std::to_string(options.start)},
                     "set it to moldau::oldest or moldau::newest, and use seek() for an offset");
-    options.fetch_bytes = std::clamp<size_t>(options.fetch_bytes, 1, kMostFetchBytes);
+    options.fetch_bytes = std::clamp<size_t>(options.fetch_bytes, 1, kMaxFetchBytes);
     return options;
 }
 
@@ -38,46 +38,47 @@ moldau::ConsumerOptions in_bounds(moldau::ConsumerOptions options) {
 
 Reader::Reader(std::shared_ptr<Links> links, moldau::ConsumerOptions options)
     : links_(std::move(links)),
-      options_(in_bounds(std::move(options))),
-      watchdog_(links_, [bell = bell_] { bell->ring(); }),
-      streams_(bell_),
-      topics_(links_, bell_),
+      options_(validated(std::move(options))),
+      watchdog_(links_, [notifier = notifier_] { notifier->notify(); }),
+      streams_(notifier_),
+      topics_(links_, notifier_),
       membership_(links_, streams_, watchdog_, options_.group) {}
 
 Reader::~Reader() {
     for (auto& source : sources_) close(source);
 }
 
-moldau::Records Reader::poll(std::chrono::milliseconds within) {
-    if (sources_.empty() && whole_.empty() && !membership_.subscribed())
+moldau::Records Reader::poll(std::chrono::milliseconds timeout) {
+    if (sources_.empty() && whole_topics_.empty() && !membership_.subscribed())
         throw error("poll()", {kafka::ErrorCode::invalid_request,
                                "nothing is read; call subscribe() or assign() first"});
-    const auto until = monotonic_after(within);
+    const auto deadline = monotonic_after(timeout);
     while (true) {
-        const auto rings = bell_->rings();
+        const auto seen = notifier_->count();
         const auto now = monotonic_ms();
-        wake_at_ = until;
+        wake_at_ = deadline;
         wake_by(watchdog_.probe(Liveness::routine_interval_ms, now));
         watchdog_.refresh();
-        follow_group(now);
-        follow_topics(now);
+        poll_group(now);
+        poll_topics(now);
         apply_deferred();
-        locate(now);
+        fetch_positions(now);
         for (size_t i = 0; i < sources_.size(); ++i) {
-            turn_ = (turn_ + 1) % sources_.size();
-            if (auto records = next_of(sources_[turn_], now); !records.empty()) return records;
+            next_source_ = (next_source_ + 1) % sources_.size();
+            if (auto records = next_records(sources_[next_source_], now); !records.empty())
+                return records;
         }
-        if (now >= until) return {};
-        bell_->wait(rings, wake_at_);
+        if (now >= deadline) return {};
+        notifier_->wait(seen, wake_at_);
     }
 }
 
 void Reader::wake_by(base::InstantMs at) { wake_at_ = std::min(wake_at_, at); }
 
-/// Of a reply. Two for each partition wait for poll().
-size_t Reader::most_bytes() const {
+/// The max size of one reply. Two replies per partition are prefetched.
+size_t Reader::max_fetch_bytes() const {
     const size_t share = options_.buffer_bytes / 2 / sources_.size();
-    return std::min(options_.fetch_bytes, std::max(share, kLeastFetchBytes));
+    return std::min(options_.fetch_bytes, std::max(share, kMinFetchBytes));
 }
 
 bool Reader::open(Source& source, base::InstantMs now) {
@@ -87,25 +88,25 @@ bool Reader::open(Source& source, base::InstantMs now) {
     }
     const auto* topic = topics_.find(source.topic);
     if (topic == nullptr) {
-        topics_.look(source.topic);
+        topics_.refresh(source.topic);
         return false;
     }
-    // All that another topic of the same name has is new.
-    if (source.topic_id != topic->id.now() && !source.topic_id.is_zero()) {
-        source.position = source.begun_at = moldau::oldest;
-        source.moved = source.returned = false;
+    // The topic was recreated: read the new one from the beginning.
+    if (source.topic_id != topic->id.current() && !source.topic_id.is_zero()) {
+        source.position = source.rewind_offset = moldau::oldest;
+        source.dirty = source.returned = false;
     }
-    source.topic_id = topic->id.now();
-    source.missed = false;
+    source.topic_id = topic->id.current();
+    source.unknown_at_commit = false;
     const auto index = static_cast<size_t>(source.partition);
     if (source.leader < 0 && index < topic->leaders.size()) source.leader = topic->leaders[index];
-    const auto link = links_->to(source.leader);
+    const auto link = links_->link_for(source.leader);
     source.address = link.address;
     source.stream = streams_.open(link, method::fetch_stream,
                                   encode({.topic = source.topic_id,
                                           .partition = source.partition,
                                           .offset = source.position,
-                                          .most_bytes = most_bytes(),
+                                          .max_bytes = max_fetch_bytes(),
                                           .committed = !options_.read_uncommitted}));
     return true;
 }
@@ -117,28 +118,28 @@ void Reader::close(Source& source) {
 
 void Reader::pause(Source& source, base::InstantMs now) {
     close(source);
-    source.open_at = now + length_of_pause(source.failures++);
+    source.open_at = now + retry_backoff_ms(source.failures++);
     wake_by(source.open_at);
 }
 
-/// Records that have come of that partition; none: there are none yet.
-moldau::Records Reader::next_of(Source& source, base::InstantMs now) {
-    if (!source.located || (source.stream == nullptr && !open(source, now))) return {};
+/// The received records of that partition; empty if there are none yet.
+moldau::Records Reader::next_records(Source& source, base::InstantMs now) {
+    if (!source.has_position || (source.stream == nullptr && !open(source, now))) return {};
     while (source.fetched != nullptr || receive(source, now)) {
-        auto records = take(source, now);
+        auto records = take_records(source, now);
         if (!records.empty()) return records;
     }
     return {};
 }
 
-/// The next reply; false: there is none yet.
+/// Takes the next reply off the stream. Returns false if there is none yet.
 bool Reader::receive(Source& source, base::InstantMs now) {
     if (source.stream == nullptr) return false;
     auto message = source.stream->take();
     if (!message) {
-        if (const auto how = source.stream->ended()) {
-            links_->ended(source.address, *how);
-            refused(source, error_of(*how), now);
+        if (const auto status = source.stream->ended()) {
+            links_->record_result(source.address, *status);
+            handle_fetch_error(source, error_of(*status), now);
         } else if (watchdog_.is_isolated(source.address)) {
             // Its stream stays open and silent. Any other broker forwards to the new leader.
             source.leader = -1;
@@ -146,11 +147,11 @@ bool Reader::receive(Source& source, base::InstantMs now) {
         }
         return false;
     }
-    links_->ended(source.address, base::ok());
+    links_->record_result(source.address, base::ok());
     auto reply = read_fetch_reply(Pieces(message->pieces));
-    const auto why = reply.ok() ? reply->error : error_of(reply.status());
-    if (why.code != kafka::ErrorCode::none) {
-        refused(source, why, now);
+    const auto cause = reply.ok() ? reply->error : error_of(reply.status());
+    if (cause.code != kafka::ErrorCode::none) {
+        handle_fetch_error(source, cause, now);
         return false;
     }
     source.leader = reply->leader;
@@ -161,41 +162,41 @@ bool Reader::receive(Source& source, base::InstantMs now) {
     return true;
 }
 
-/// Throws if it is not to be had by waiting.
-void Reader::refused(Source& source, const kafka::Error& why, base::InstantMs now) {
-    // It may have been deleted, and made again with another id.
-    if (why.code == kafka::ErrorCode::unknown_topic_id ||
-        why.code == kafka::ErrorCode::unknown_topic_or_partition)
-        topics_.look(source.topic);
+/// Schedules a retry, and throws if the error is not retriable.
+void Reader::handle_fetch_error(Source& source, const kafka::Error& cause, base::InstantMs now) {
+    // The topic may have been deleted and recreated with another id.
+    if (cause.code == kafka::ErrorCode::unknown_topic_id ||
+        cause.code == kafka::ErrorCode::unknown_topic_or_partition)
+        topics_.refresh(source.topic);
     source.leader = -1;
     pause(source, now);
-    if (passes_by_itself(why.code, source.failures)) return;
-    // It was asked for by the topic's id: a topic that is missing has another code. This one was
-    // made again with fewer partitions, which the group is about to divide.
-    const bool no_partition = why.code == kafka::ErrorCode::unknown_topic_or_partition;
+    if (is_retriable_for_fetch(cause.code, source.failures)) return;
+    // Fetches use the topic id, so a missing topic would be unknown_topic_id. This topic was
+    // recreated with fewer partitions, and the group is about to rebalance.
+    const bool no_partition = cause.code == kafka::ErrorCode::unknown_topic_or_partition;
     if (no_partition && membership_.subscribed()) return;
     throw error("partition " + source.topic + "-" + std::to_string(source.partition) +
                     " at offset " + std::to_string(source.position),
-                why, no_partition ? kOtherPartition : std::string_view());
+                cause, no_partition ? kChooseAnotherPartition : std::string_view());
 }
 
-/// Records of the reply that is in work.
-moldau::Records Reader::take(Source& source, base::InstantMs now) {
+/// Returns the next records of the current reply.
+moldau::Records Reader::take_records(Source& source, base::InstantMs now) {
     const auto from = source.position;
     Batches batches;
     try {
         batches = source.fetched->next(options_.fetch_bytes);
     } catch (const moldau::Error&) {
-        pause(source, now);  // and then it is fetched once more
+        pause(source, now);  // the next stream fetches it again
         throw;
     }
     const auto next = source.fetched->position();
-    source.moved = source.moved || next != from;
+    source.dirty = source.dirty || next != from;
     source.position = next;
     if (source.fetched->empty()) {
         source.fetched.reset();
-        // Another broker passes on what it gets from the leader, until that can be reached.
-        if (links_->detour(source.leader, source.address)) {
+        // Stop reading through a forwarding broker once the leader is reachable.
+        if (links_->is_detour(source.leader, source.address)) {
             close(source);
             wake_by(now);
         }

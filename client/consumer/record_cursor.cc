@@ -18,9 +18,9 @@ const moldau::Record* RecordCursor::next() {
             return &record_;
         }
         if (reader_ && !reader_->ok()) {
-            const std::string why(std::exchange(reader_, std::nullopt)->error());
+            const std::string cause(std::exchange(reader_, std::nullopt)->error());
             throw error("records of " + topic_ + "-" + std::to_string(partition_),
-                        {kafka::ErrorCode::corrupt_message, why});
+                        {kafka::ErrorCode::corrupt_message, cause});
         }
         if (next_batch_ == batches_.all().size()) return nullptr;
         const auto& batch = batches_.all()[next_batch_++];

@@ -11,15 +11,16 @@
 
 namespace client {
 
-/// Goes through the records of batches, where they are.
+/// Iterates over the records of batches, in place.
 class RecordCursor {
   public:
-    /// Records before `from` are passed over.
+    /// Records before `from` are skipped.
     RecordCursor(std::string topic, int32_t partition, base::Offset from, Batches batches);
     RecordCursor(const RecordCursor&) = delete;
 
-    /// The next record, valid until the next call; what it views stays. Null: there are no more.
-    /// Throws moldau::Error where one makes no sense, and goes on with a later one.
+    /// Returns the next record, or null at the end. The Record is valid until the next call; the
+    /// bytes that it views live as long as the cursor. Throws moldau::Error at a malformed record,
+    /// after which the next call continues with the next batch.
     const moldau::Record* next();
     const std::string& topic() const { return topic_; }
     int32_t partition() const { return partition_; }
@@ -30,7 +31,7 @@ class RecordCursor {
     const base::Offset from_;
     const Batches batches_;
     size_t next_batch_ = 0;
-    std::optional<kafka::RecordReader> reader_;  // of the batch in work
+    std::optional<kafka::RecordReader> reader_;  // of the current batch
     moldau::Record record_;
     std::vector<moldau::Header> headers_;
 };

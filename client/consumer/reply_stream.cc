@@ -16,15 +16,14 @@ namespace client {
 
 namespace {
 
-constexpr size_t kMostAhead = 2;
+constexpr size_t kMaxPrefetchedReplies = 2;
 
-/// The hold keeps gRPC from OnDone while no read is under way, as the next one may be begun by who
-/// takes a reply.
+/// The hold delays OnDone while no read is pending, because take() may start the next read.
 class ReplyCall final : public ReplyStream,
                         public grpc::ClientBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer> {
   public:
-    ReplyCall(Link link, std::shared_ptr<Bell> bell)
-        : link_(std::move(link)), bell_(std::move(bell)) {}
+    ReplyCall(Link link, std::shared_ptr<Notifier> notifier)
+        : link_(std::move(link)), notifier_(std::move(notifier)) {}
 
     void start(std::shared_ptr<ReplyCall> self, const char* method, const base::Bytes& request) {
         self_ = std::move(self);
@@ -57,7 +56,7 @@ class ReplyCall final : public ReplyStream,
         const std::scoped_lock lock(mutex_);
         closed_ = true;
         arrived_.clear();
-        if (!reading_) let_go();
+        if (!reading_) release();
     }
 
     void OnReadDone(bool ok) override {
@@ -65,36 +64,36 @@ class ReplyCall final : public ReplyStream,
             const std::scoped_lock lock(mutex_);
             reading_ = false;
             if (!ok || closed_) {
-                let_go();
+                release();
             } else {
                 arrived_.emplace_back().Swap(&incoming_);
                 read();
             }
         }
-        bell_->ring();
+        notifier_->notify();
     }
-    void OnDone(const grpc::Status& how) override {
+    void OnDone(const grpc::Status& grpc_status) override {
         std::shared_ptr<ReplyCall> self;
         {
             const std::scoped_lock lock(mutex_);
-            ended_ = status_of(how);
+            ended_ = status_of(grpc_status);
             self.swap(self_);
         }
-        bell_->ring();
+        notifier_->notify();
     }
 
   private:
     void read() {
-        if (reading_ || released_ || closed_ || arrived_.size() >= kMostAhead) return;
+        if (reading_ || released_ || closed_ || arrived_.size() >= kMaxPrefetchedReplies) return;
         reading_ = true;
         StartRead(&incoming_);
     }
-    void let_go() {
+    void release() {
         if (!std::exchange(released_, true)) RemoveHold();
     }
 
     const Link link_;
-    const std::shared_ptr<Bell> bell_;
+    const std::shared_ptr<Notifier> notifier_;
     grpc::ClientContext context_;
     grpc::ByteBuffer request_;
     grpc::ByteBuffer incoming_;
@@ -112,9 +111,9 @@ class ReplyCall final : public ReplyStream,
 
 ReplyStreams::~ReplyStreams() {
     while (true) {
-        const auto rings = bell_->rings();
+        const auto seen = notifier_->count();
         if (all_ended()) return;
-        bell_->wait(rings, monotonic_ms() + 1000);
+        notifier_->wait(seen, monotonic_ms() + 1000);
     }
 }
 
@@ -126,7 +125,7 @@ bool ReplyStreams::all_ended() {
 std::shared_ptr<ReplyStream> ReplyStreams::open(const Link& link, const char* method,
                                                 const base::Bytes& request) {
     all_ended();
-    const auto call = std::make_shared<ReplyCall>(link, bell_);
+    const auto call = std::make_shared<ReplyCall>(link, notifier_);
     call->start(call, method, request);
     return call;
 }

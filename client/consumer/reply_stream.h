@@ -11,36 +11,36 @@
 
 namespace client {
 
-/// The replies of a call that has many, of which two are read ahead. From any thread.
+/// A server-streaming call that prefetches two replies. Thread-safe.
 class ReplyStream {
   public:
     virtual ~ReplyStream() = default;
-    /// The next reply; nothing: none has come yet.
+    /// The next reply, if one has arrived.
     virtual std::optional<Received> take() = 0;
-    /// How it has ended; nothing: it goes on, or there are replies left to take.
+    /// The final status, once the call has ended and all its replies were taken.
     virtual std::optional<base::Status> ended() const = 0;
-    /// Ends it soon. Replies that have come are forgotten.
+    /// Cancels the call and discards buffered replies.
     virtual void close() = 0;
 };
 
-/// Opens such calls, and keeps those that were closed until they have ended: gRPC is not to call
-/// while the program ends. For one thread.
+/// Opens reply streams, and keeps closed ones until they have ended: gRPC must not call back while
+/// the program exits. Not thread-safe.
 class ReplyStreams {
   public:
-    /// `bell` rings whenever something has come.
-    explicit ReplyStreams(std::shared_ptr<Bell> bell) : bell_(std::move(bell)) {}
-    /// Waits until all have ended, which is soon. None may be open.
+    /// `notifier` fires whenever a reply arrives or a stream ends.
+    explicit ReplyStreams(std::shared_ptr<Notifier> notifier) : notifier_(std::move(notifier)) {}
+    /// Waits briefly for all streams to end. All must have been closed.
     ~ReplyStreams();
     ReplyStreams(const ReplyStreams&) = delete;
 
     std::shared_ptr<ReplyStream> open(const Link&, const char* method, const base::Bytes& request);
-    /// Null from then on.
+    /// Closes the stream and resets the pointer.
     void close(std::shared_ptr<ReplyStream>&);
 
   private:
     bool all_ended();
 
-    const std::shared_ptr<Bell> bell_;
+    const std::shared_ptr<Notifier> notifier_;
     std::vector<std::shared_ptr<ReplyStream>> closed_;
 };
 

@@ -11,43 +11,43 @@ namespace client {
 
 namespace {
 
-constexpr std::chrono::seconds kTopicPatience{30};
-/// How long a topic that was just created may be unknown to another broker, as a rule.
+constexpr std::chrono::seconds kMetadataTimeout{30};
+/// How long other brokers typically take to learn of a new topic.
 constexpr std::chrono::milliseconds kMetadataLag{200};
 
-Question question_of(const std::string& name) {
-    return {.task = "topic " + name,
+Request topic_request(const std::string& name) {
+    return {.operation = "topic " + name,
             .method = method::metadata,
-            .request = metadata_request(name, false)};
+            .body = metadata_request(name, false)};
 }
 
 }  // namespace
 
-Topics::Topics(std::shared_ptr<Links> links, std::shared_ptr<Bell> bell)
-    : links_(std::move(links)), bell_(std::move(bell)) {}
+Topics::Topics(std::shared_ptr<Links> links, std::shared_ptr<Notifier> notifier)
+    : links_(std::move(links)), notifier_(std::move(notifier)) {}
 
-const Topics::Topic& Topics::learn(const std::string& name, const Metadata& found) {
-    links_->learn(found.brokers);
+const Topics::Topic& Topics::update(const std::string& name, const Metadata& found) {
+    links_->update_brokers(found.brokers);
     auto& topic = topics_[name];
-    const bool other = topic.id.now() != found.id;
-    // Of one topic they only get more: who tells of fewer lags behind.
-    if (topic.id.learn(found.id) && (other || found.leaders.size() >= topic.leaders.size()))
+    const bool recreated = topic.id.current() != found.id;
+    // A topic never loses partitions, so a response with fewer is stale.
+    if (topic.id.update(found.id) && (recreated || found.leaders.size() >= topic.leaders.size()))
         topic.leaders = found.leaders;
-    topic.asked_at = monotonic_ms();
+    topic.updated_at = monotonic_ms();
     return topic;
 }
 
 const Topics::Topic& Topics::get(const std::string& name) {
-    return learn(name, client::ask(links_, question_of(name), read_metadata,
-                                   monotonic_after(kTopicPatience)));
+    return update(name, client::call_and_wait(links_, topic_request(name), read_metadata,
+                                              monotonic_after(kMetadataTimeout)));
 }
 
 const Topics::Topic* Topics::get_if_exists(const std::string& name) {
-    auto question = question_of(name);
-    question.new_topic_patience = kMetadataLag;
+    auto request = topic_request(name);
+    request.new_topic_timeout = kMetadataLag;
     try {
-        return &learn(name, client::ask(links_, std::move(question), read_metadata,
-                                        monotonic_after(kTopicPatience)));
+        return &update(name, client::call_and_wait(links_, std::move(request), read_metadata,
+                                                   monotonic_after(kMetadataTimeout)));
     } catch (const moldau::Error& e) {
         if (e.code() != moldau::Error::unknown_topic_or_partition) throw;
         return nullptr;
@@ -56,46 +56,46 @@ const Topics::Topic* Topics::get_if_exists(const std::string& name) {
 
 const Topics::Topic* Topics::find(const std::string& name) const {
     const auto known = topics_.find(name);
-    return known == topics_.end() || known->second.asked_at == 0 ? nullptr : &known->second;
+    return known == topics_.end() || known->second.updated_at == 0 ? nullptr : &known->second;
 }
 
-void Topics::look(const std::string& name) {
-    auto& looking = looking_[name];
-    if (looking.asking != nullptr) return;
-    looking.asking = std::make_unique<Asking>(links_, bell_, question_of(name),
-                                              into(looking.found, read_metadata),
-                                              monotonic_after(kTopicPatience));
-    looking.asking->answered(monotonic_ms());  // not yet, but it is asked now
+void Topics::refresh(const std::string& name) {
+    auto& lookup = lookups_[name];
+    if (lookup.call != nullptr) return;
+    lookup.call = std::make_unique<RetryingCall>(links_, notifier_, topic_request(name),
+                                                 parse_into(lookup.found, read_metadata),
+                                                 monotonic_after(kMetadataTimeout));
+    lookup.call->poll(monotonic_ms());  // sends the first attempt
 }
 
-void Topics::forget() {
-    looking_.clear();
-    for (auto& [name, topic] : topics_) topic.asked_at = 0;
+void Topics::invalidate() {
+    lookups_.clear();
+    for (auto& [name, topic] : topics_) topic.updated_at = 0;
 }
 
-void Topics::forget(const std::string& name) {
-    looking_.erase(name);
-    if (const auto known = topics_.find(name); known != topics_.end()) known->second.asked_at = 0;
+void Topics::invalidate(const std::string& name) {
+    lookups_.erase(name);
+    if (const auto known = topics_.find(name); known != topics_.end()) known->second.updated_at = 0;
 }
 
-base::InstantMs Topics::follow(base::InstantMs now, bool may_lack) {
-    base::InstantMs again = now + 1000;
-    for (auto at = looking_.begin(); at != looking_.end();) {
-        const auto looking = at++;
-        const auto name = looking->first;
+base::InstantMs Topics::poll(base::InstantMs now, bool allow_missing) {
+    base::InstantMs wake_at = now + 1000;
+    for (auto at = lookups_.begin(); at != lookups_.end();) {
+        const auto lookup = at++;
+        const auto name = lookup->first;
         try {
-            if (looking->second.asking->answered(now)) {
-                learn(name, looking->second.found);
-                looking_.erase(looking);
+            if (lookup->second.call->poll(now)) {
+                update(name, lookup->second.found);
+                lookups_.erase(lookup);
             } else {
-                again = std::min(again, looking->second.asking->look_at(now));
+                wake_at = std::min(wake_at, lookup->second.call->next_poll_at(now));
             }
         } catch (const moldau::Error& e) {
-            looking_.erase(looking);
-            if (!may_lack || e.code() != moldau::Error::unknown_topic_or_partition) throw;
+            lookups_.erase(lookup);
+            if (!allow_missing || e.code() != moldau::Error::unknown_topic_or_partition) throw;
         }
     }
-    return again;
+    return wake_at;
 }
 
 }  // namespace client

@@ -11,43 +11,43 @@
 
 namespace client {
 
-/// What a consumer knows of the topics that it reads. For one thread.
+/// A consumer's cache of topic metadata. Not thread-safe.
 class Topics {
   public:
     struct Topic {
         TopicId id;
-        std::vector<int32_t> leaders;  // of its partitions; -1: none
-        base::InstantMs asked_at = 0;  // 0: not since forget()
+        std::vector<int32_t> leaders;    // by partition; -1: none
+        base::InstantMs updated_at = 0;  // 0: invalidated
     };
 
-    Topics(std::shared_ptr<Links>, std::shared_ptr<Bell>);
+    Topics(std::shared_ptr<Links>, std::shared_ptr<Notifier>);
 
-    /// Asks for it, and waits. Throws if there is none.
+    /// Fetches the topic's metadata, blocking. Throws if the topic does not exist.
     const Topic& get(const std::string& name);
-    /// The same, but null if there is none.
+    /// Like get(), but returns null if the topic does not exist.
     const Topic* get_if_exists(const std::string& name);
-    /// Null: it is not known. Then, and if what is known is no longer true, look() asks for it.
+    /// Null if the topic is not cached. refresh() starts a lookup of a missing or stale entry.
     const Topic* find(const std::string& name) const;
-    void look(const std::string& name);
-    /// None is known until it is asked for again: a name may have another topic by then.
-    void forget();
-    /// The same for one of them.
-    void forget(const std::string& name);
-    /// Takes over what has been answered. Throws if there is no such topic any more, unless
-    /// `may_lack` them. Returns when to call it again at the latest, if the bell does not ring.
-    base::InstantMs follow(base::InstantMs now, bool may_lack);
+    void refresh(const std::string& name);
+    /// Invalidates all entries, since a name may belong to a new topic by now.
+    void invalidate();
+    /// Invalidates one entry.
+    void invalidate(const std::string& name);
+    /// Applies completed lookups. Throws if a topic no longer exists, unless `allow_missing`.
+    /// Returns when to call it again in the absence of notifications.
+    base::InstantMs poll(base::InstantMs now, bool allow_missing);
 
   private:
-    struct Looking {
+    struct Lookup {
         Metadata found;
-        std::unique_ptr<Asking> asking;
+        std::unique_ptr<RetryingCall> call;
     };
-    const Topic& learn(const std::string& name, const Metadata&);
+    const Topic& update(const std::string& name, const Metadata&);
 
     const std::shared_ptr<Links> links_;
-    const std::shared_ptr<Bell> bell_;
+    const std::shared_ptr<Notifier> notifier_;
     std::map<std::string, Topic> topics_;
-    std::map<std::string, Looking> looking_;
+    std::map<std::string, Lookup> lookups_;
 };
 
 }  // namespace client

@@ -24,10 +24,10 @@ std::vector<BatchPtr> split(Batch& batch, size_t max_bytes) {
             .key = record.key, .value = record.value, .headers = record.headers};
         if (out.empty() || out.back()->records.count() == max_count ||
             !out.back()->records.add(message, record.timestamp_ms)) {
-            const size_t capacity = std::max(max_bytes, RecordBuffer::most_bytes(message));
+            const size_t capacity = std::max(max_bytes, RecordBuffer::max_encoded_size(message));
             auto& piece = *out.emplace_back(std::make_shared<Batch>(capacity));
-            piece.cut = batch.cut;
-            piece.begun = batch.begun;
+            piece.flush_id = batch.flush_id;
+            piece.created_at = batch.created_at;
             CHECK(piece.records.add(message, record.timestamp_ms)) << "no room for a record";
         }
         if (report != reports.end() && report->first == reader.index())
@@ -38,14 +38,14 @@ std::vector<BatchPtr> split(Batch& batch, size_t max_bytes) {
     return out;
 }
 
-void pack(Batch& batch, kafka::Codec codec) {
+void compress(Batch& batch, kafka::Codec codec) {
     if (codec == kafka::Codec::none) return;
-    kafka::compress({.codec = codec, .level = {}}, batch.records.bytes(), batch.packed);
+    kafka::compress({.codec = codec, .level = {}}, batch.records.bytes(), batch.compressed);
     batch.codec = codec;
 }
 
 std::array<std::byte, kafka::batch_header_size> header_of(const Batch& batch,
-                                                          const Numbers& numbers) {
+                                                          const ProducerState& producer_state) {
     namespace field = kafka::batch_field;
     std::array<std::byte, kafka::batch_header_size> out{};
     const auto put = [&out]<class I>(size_t at, I v) { base::store_be(out.data() + at, v); };
@@ -55,14 +55,14 @@ std::array<std::byte, kafka::batch_header_size> header_of(const Batch& batch,
     put(field::leader_epoch, int32_t{-1});
     put(field::magic, kafka::batch_magic);
     const int16_t transactional =
-        numbers.transactional ? kafka::batch_attribute::transactional : int16_t{0};
+        producer_state.transactional ? kafka::batch_attribute::transactional : int16_t{0};
     put(field::attributes, static_cast<int16_t>(static_cast<int16_t>(batch.codec) | transactional));
     put(field::last_offset_delta, batch.records.count() - 1);
     put(field::base_timestamp, batch.records.base_timestamp());
     put(field::max_timestamp, batch.records.max_timestamp());
-    put(field::producer_id, numbers.producer.id);
-    put(field::producer_epoch, numbers.producer.epoch);
-    put(field::base_sequence, numbers.sequence);
+    put(field::producer_id, producer_state.producer.id);
+    put(field::producer_epoch, producer_state.producer.epoch);
+    put(field::base_sequence, producer_state.sequence);
     put(field::count, batch.records.count());
     const auto checked = base::View(out).subspan(field::attributes);
     put(field::crc, base::crc32c_extend(base::crc32c(checked), payload));

@@ -14,26 +14,26 @@
 
 namespace client {
 
-/// The records that leave for a partition together. Filled by whoever sends, and of the sender's
-/// thread once it is closed.
+/// Records that are sent to a partition together. Filled by the threads that call send(), and owned
+/// by the sender's loop once it is closed.
 struct Batch {
     explicit Batch(size_t capacity) : records(capacity) {}
 
     RecordBuffer records;
-    base::Bytes packed;  // the records once they are compressed
+    base::Bytes compressed;  // the records, after compress()
     kafka::Codec codec = kafka::Codec::none;
-    std::vector<std::pair<int32_t, moldau::Report>> reports;  // by the index of the record
-    uint64_t cut = 0;                                         // see Outbox::cut()
-    base::InstantMs begun = 0;                                // when the first record came
+    std::vector<std::pair<int32_t, moldau::Report>> reports;  // by record index
+    uint64_t flush_id = 0;                                    // see Outbox::start_flush()
+    base::InstantMs created_at = 0;                           // when the first record was added
 
-    /// What follows the batch's header.
+    /// The bytes that follow the batch header.
     base::View payload() const {
-        return codec == kafka::Codec::none ? records.bytes() : base::View(packed);
+        return codec == kafka::Codec::none ? records.bytes() : base::View(compressed);
     }
 };
 using BatchPtr = std::shared_ptr<Batch>;
 
-/// What brokers know an idempotent producer by.
+/// The producer id and epoch of an idempotent producer.
 struct Identity {
     int64_t id = -1;
     int16_t epoch = -1;
@@ -41,22 +41,22 @@ struct Identity {
     bool operator==(const Identity&) const = default;
 };
 
-/// What a batch is numbered with.
-struct Numbers {
+/// The header fields by which a leader orders and deduplicates a batch.
+struct ProducerState {
     Identity producer;
     int32_t sequence = -1;  // of the first record
     bool transactional = false;
 
-    bool operator==(const Numbers&) const = default;
+    bool operator==(const ProducerState&) const = default;
 };
 
-/// Lays the records out in two or more batches of `max_bytes` at most, in order; a larger record
-/// is alone in its batch. The reports move along. The batch has two records at least.
+/// Splits a batch of at least two records, in order, into two or more batches of at most
+/// `max_bytes`. A larger record gets a batch to itself. Reports move with their records.
 std::vector<BatchPtr> split(Batch&, size_t max_bytes);
-/// Compresses the records. Once, before the batch leaves first.
-void pack(Batch&, kafka::Codec);
-/// All that comes before payload(). Apart from it, as a batch may leave again with other numbers
-/// while gRPC has the last one still.
-std::array<std::byte, kafka::batch_header_size> header_of(const Batch&, const Numbers&);
+/// Compresses the records. Called once, before the first attempt.
+void compress(Batch&, kafka::Codec);
+/// The header that precedes payload(). It is separate because a retry may use another producer
+/// state while gRPC still holds the previous attempt.
+std::array<std::byte, kafka::batch_header_size> header_of(const Batch&, const ProducerState&);
 
 }  // namespace client

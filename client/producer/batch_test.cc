@@ -13,9 +13,9 @@ namespace {
 
 using std::string_view_literals::operator""sv;
 
-/// As it arrives.
-base::Bytes whole(const Batch& batch, const Numbers& numbers) {
-    const auto header = header_of(batch, numbers);
+/// The batch as a broker receives it.
+base::Bytes whole(const Batch& batch, const ProducerState& producer_state) {
+    const auto header = header_of(batch, producer_state);
     const auto payload = batch.payload();
     base::Bytes out(header.begin(), header.end());
     out.insert(out.end(), payload.begin(), payload.end());
@@ -31,7 +31,7 @@ TEST(BatchTest, ASplitKeepsRecordsAndReports) {
     ASSERT_TRUE(batch.records.add({.value = large}, 5001));
     batch.reports.emplace_back(1, [](const moldau::Delivery&) {});
     batch.reports.emplace_back(3, [](const moldau::Delivery&) {});
-    pack(batch, kafka::Codec::lz4);
+    compress(batch, kafka::Codec::lz4);
 
     const auto pieces = split(batch, 100);
     ASSERT_EQ(pieces.size(), 3u);
@@ -53,7 +53,7 @@ std::string headers_of(const moldau::Message& message) {
     return out;
 }
 
-TEST(MessageTest, HeadersMayStandInBraces) {
+TEST(MessageTest, HeadersMayBeABracedList) {
     const std::string id = "7";
     EXPECT_EQ(headers_of({.headers = {{"a", "1"}}}), "a=1;");
     EXPECT_EQ(headers_of({.headers = {{"a", "1"}, {"id", id}}}), "a=1;id=7;");
@@ -72,7 +72,7 @@ TEST(MessageTest, HeadersMayBeWhateverASpanAccepts) {
     EXPECT_EQ(headers_of({.headers = {{{"a", "1"}, {"b", "2"}}}}), "a=1;b=2;");
 }
 
-TEST(BatchTest, ABatchIsWhatBrokersRead) {
+TEST(BatchTest, BrokersCanParseABatch) {
     Batch batch(1000);
     const moldau::Header headers[] = {{"a", "1"sv}, {"b", std::nullopt}};
     ASSERT_TRUE(batch.records.add({.key = "k", .value = "v", .headers = headers}, 1000));
@@ -107,7 +107,7 @@ TEST(BatchTest, ABatchIsWhatBrokersRead) {
     EXPECT_TRUE(records.ok()) << records.error();
 }
 
-TEST(BatchTest, ABatchSaysThatItBelongsToATransaction) {
+TEST(BatchTest, ATransactionalBatchIsFlagged) {
     Batch batch(1000);
     ASSERT_TRUE(batch.records.add({.value = "v"}, 1));
     for (const bool transactional : {false, true}) {
@@ -118,32 +118,32 @@ TEST(BatchTest, ABatchSaysThatItBelongsToATransaction) {
     }
 }
 
-TEST(BatchTest, EachCodecIsNamedAndUnpacks) {
+TEST(BatchTest, EachCodecRoundTrips) {
     using kafka::Codec;
     for (const auto codec : {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd}) {
         Batch batch(10'000);
         while (batch.records.add({.value = "the same again and again"}, 1)) continue;
-        pack(batch, codec);
+        compress(batch, codec);
         const auto bytes = whole(batch, {});
         base::View in(bytes);
         const auto read = kafka::take_batch(in);
         ASSERT_TRUE(read && read->crc_ok());
         EXPECT_EQ(read->codec(), codec);
-        const auto unpacked = kafka::decompress(codec, read->records(), 1 << 20);
-        ASSERT_TRUE(unpacked.ok()) << unpacked.status();
-        EXPECT_TRUE(base::equal(unpacked->bytes(), batch.records.bytes()));
+        const auto decompressed = kafka::decompress(codec, read->records(), 1 << 20);
+        ASSERT_TRUE(decompressed.ok()) << decompressed.status();
+        EXPECT_TRUE(base::equal(decompressed->bytes(), batch.records.bytes()));
     }
 }
 
 TEST(BatchTest, ARecordThatDoesNotFitChangesNothing) {
     const moldau::Message message{.key = "key", .value = "value"};
-    const size_t most = RecordBuffer::most_bytes(message);
-    RecordBuffer records(2 * most);
+    const size_t max_size = RecordBuffer::max_encoded_size(message);
+    RecordBuffer records(2 * max_size);
     ASSERT_TRUE(records.add(message, 1));
     ASSERT_TRUE(records.add(message, 1));
     const auto size = records.size();
-    EXPECT_LE(size, 2 * most);
-    EXPECT_FALSE(records.add({.value = std::string(2 * most, 'x')}, 1));
+    EXPECT_LE(size, 2 * max_size);
+    EXPECT_FALSE(records.add({.value = std::string(2 * max_size, 'x')}, 1));
     EXPECT_EQ(records.size(), size);
     EXPECT_EQ(records.count(), 2);
 }

@@ -13,7 +13,7 @@ namespace {
 
 using kafka::ErrorCode;
 
-/// The coordinator knows a later epoch of the id, or another producer.
+/// The coordinator knows a later epoch or another producer for the transactional id.
 bool is_fenced(int code) {
     for (const auto one : {ErrorCode::producer_fenced, ErrorCode::invalid_producer_epoch,
                            ErrorCode::invalid_producer_id_mapping})
@@ -21,46 +21,46 @@ bool is_fenced(int code) {
     return false;
 }
 
-Identity identity_in(const ProducerId& given) { return {.id = given.id, .epoch = given.epoch}; }
+Identity identity_in(const ProducerId& reply) { return {.id = reply.id, .epoch = reply.epoch}; }
 
 }  // namespace
 
 Coordinator::Coordinator(std::shared_ptr<Links> links, const moldau::ProducerOptions& options)
     : links_(std::move(links)),
       id_(options.transactional_id),
-      commit_patience_(options.delivery_timeout),
-      abort_patience_(options.max_block) {
-    // One that does not fit is refused, as is any that long.
-    constexpr int64_t most = std::numeric_limits<int32_t>::max();
-    const auto timeout =
-        static_cast<int32_t>(std::min<int64_t>(options.transaction_timeout.count(), most));
-    producer_ = identity_in(ask(links_,
-                                {.task = "transactional_id " + id_,
-                                 .method = method::init_producer_id,
-                                 .request = producer_request(id_, timeout)},
-                                read_producer_id, monotonic_after(options.max_block)));
+      commit_timeout_(options.delivery_timeout),
+      abort_timeout_(options.max_block) {
+    // Saturate, so that the coordinator rejects an oversized timeout instead of seeing it wrap.
+    constexpr int64_t max_timeout_ms = std::numeric_limits<int32_t>::max();
+    const auto timeout = static_cast<int32_t>(
+        std::min<int64_t>(options.transaction_timeout.count(), max_timeout_ms));
+    producer_ = identity_in(call_and_wait(links_,
+                                          {.operation = "transactional_id " + id_,
+                                           .method = method::init_producer_id,
+                                           .body = producer_request(id_, timeout)},
+                                          read_producer_id, monotonic_after(options.max_block)));
 }
 
-TransactionOf Coordinator::transaction() const { return {id_, producer_.id, producer_.epoch}; }
+TransactionRef Coordinator::transaction() const { return {id_, producer_.id, producer_.epoch}; }
 
 Identity Coordinator::begin() {
     if (fenced_) throw *fenced_;
-    if (in_doubt_) end_for_certain();
+    if (in_doubt_) abort_or_resolve();
     return producer_;
 }
 
 void Coordinator::add(const GroupPositions& positions) {
     in_doubt_ = true;
-    ask(links_,
-        {.task = "positions of group " + positions.group + " in the transaction",
-         .method = method::offset_commit,
-         .request = encode(positions, transaction())},
-        read_commit_reply, monotonic_after(commit_patience_));
+    call_and_wait(links_,
+                  {.operation = "positions of group " + positions.group + " in the transaction",
+                   .method = method::offset_commit,
+                   .body = encode(positions, transaction())},
+                  read_commit_reply, monotonic_after(commit_timeout_));
 }
 
 void Coordinator::commit() {
     try {
-        end(true, commit_patience_);
+        end(true, commit_timeout_);
     } catch (const moldau::Error& e) {
         if (!is_fenced(e.code())) throw;
         throw error("commit()", {ErrorCode::invalid_txn_state,
@@ -73,16 +73,16 @@ void Coordinator::commit() {
 
 Outcome Coordinator::abort() {
     try {
-        return end_for_certain();
+        return abort_or_resolve();
     } catch (const moldau::Error&) {
-        return Outcome::unknown;  // begin() tells why
+        return Outcome::unknown;  // the next begin() throws the cause
     }
 }
 
-/// Aborts it, unless the coordinator has heard a commit whose answer was lost.
-Outcome Coordinator::end_for_certain() {
+/// Aborts the transaction, unless the coordinator has received a commit whose response was lost.
+Outcome Coordinator::abort_or_resolve() {
     try {
-        end(false, abort_patience_);
+        end(false, abort_timeout_);
         return Outcome::aborted;
     } catch (const moldau::Error& e) {
         if (is_fenced(e.code()))
@@ -93,17 +93,18 @@ Outcome Coordinator::end_for_certain() {
         if (fenced_) throw *fenced_;
         if (e.code() != static_cast<int>(ErrorCode::invalid_txn_state)) throw;
     }
-    end(true, abort_patience_);
+    end(true, abort_timeout_);
     return Outcome::committed;
 }
 
-void Coordinator::end(bool commit, std::chrono::milliseconds within) {
+void Coordinator::end(bool commit, std::chrono::milliseconds timeout) {
     in_doubt_ = true;
-    producer_ = identity_in(ask(links_,
-                                {.task = commit ? "commit()" : "the end of the transaction",
-                                 .method = method::end_transaction,
-                                 .request = end_request(transaction(), commit)},
-                                read_producer_id, monotonic_after(within)));
+    producer_ =
+        identity_in(call_and_wait(links_,
+                                  {.operation = commit ? "commit()" : "the end of the transaction",
+                                   .method = method::end_transaction,
+                                   .body = end_request(transaction(), commit)},
+                                  read_producer_id, monotonic_after(timeout)));
     in_doubt_ = false;
 }
 

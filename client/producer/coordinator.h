@@ -11,37 +11,37 @@
 
 namespace client {
 
-/// What a producer tells the coordinator of its transactions, of which there is one at a time. For
-/// the thread that has it. All wait for the answer, and throw moldau::Error.
+/// A producer's client for its transaction coordinator. Used by the thread that owns the current
+/// transaction. Methods block for the response and throw moldau::Error.
 class Coordinator {
   public:
-    /// Takes the transactional id over: whatever producer had it before can do nothing more, and
-    /// its transaction is aborted.
+    /// Acquires the transactional id, which fences its previous producer and aborts that producer's
+    /// transaction.
     Coordinator(std::shared_ptr<Links>, const moldau::ProducerOptions&);
 
-    /// What the batches of the next transaction have. Throws if the last one can't be ended, or if
-    /// another producer has taken the id over.
+    /// Returns the id and epoch for the next transaction's batches. Throws if the previous
+    /// transaction can't be ended, or if this producer is fenced.
     Identity begin();
-    /// Whether it may know of a transaction that has not ended.
+    /// Whether the coordinator may know of a transaction that has not ended.
     bool in_doubt() const { return in_doubt_; }
     /// Adds the positions to the transaction.
     void add(const GroupPositions&);
     void commit();
-    /// Has the transaction aborted. It may have been committed, if only the answer was lost.
+    /// Aborts the transaction. The outcome may be `committed` if a commit's response was lost.
     Outcome abort();
 
   private:
-    TransactionOf transaction() const;
-    void end(bool commit, std::chrono::milliseconds within);
-    Outcome end_for_certain();
+    TransactionRef transaction() const;
+    void end(bool commit, std::chrono::milliseconds timeout);
+    Outcome abort_or_resolve();
 
     const std::shared_ptr<Links> links_;
     const std::string id_;
-    const std::chrono::milliseconds commit_patience_;
-    const std::chrono::milliseconds abort_patience_;
+    const std::chrono::milliseconds commit_timeout_;
+    const std::chrono::milliseconds abort_timeout_;
     Identity producer_;
     bool in_doubt_ = false;
-    std::optional<moldau::Error> fenced_;  // by another producer, for ever
+    std::optional<moldau::Error> fenced_;  // permanent
 };
 
 }  // namespace client

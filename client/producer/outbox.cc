@@ -15,32 +15,32 @@ namespace {
 
 using kafka::ErrorCode;
 
-// Brokers take messages up to 20 MiB.
-constexpr size_t kMostRecordBytes = 16 << 20;
-constexpr size_t kLeastBatchBytes = 16 << 10;
-constexpr std::chrono::milliseconds kMostOfReport{2000};
-/// After a report has waited for a topic without success, others don't for so long.
-constexpr base::InstantMs kRestOfReports = 10'000;
+// Brokers accept messages of up to 20 MiB.
+constexpr size_t kMaxRecordBytes = 16 << 20;
+constexpr size_t kMinBatchBytes = 16 << 10;
+constexpr std::chrono::milliseconds kMaxBlockInReport{2000};
+/// After a report has timed out waiting for a topic, other reports fail fast for this long.
+constexpr base::InstantMs kReportLookupBackoffMs = 10'000;
 
 base::TimestampMs wall_ms() {
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
-/// Records without a key fill a batch, or what of it leaves before, and then one of the next
-/// partition that has a leader.
-size_t in_turn(Topic& topic) {
-    if (!std::exchange(topic.turn_over, false) && topic.turn < topic.count &&
-        topic.partitions[topic.turn]->open != nullptr)
-        return topic.turn;
+/// Records without a key stick to one partition until its batch is full or sent, and then move to
+/// the next partition that has a leader.
+size_t sticky_partition(Topic& topic) {
+    if (!std::exchange(topic.sticky_batch_full, false) && topic.sticky_index < topic.count &&
+        topic.partitions[topic.sticky_index]->open != nullptr)
+        return topic.sticky_index;
     for (size_t i = 0; i < topic.count; ++i) {
-        topic.turn = (topic.turn + 1) % topic.count;
-        if (topic.partitions[topic.turn]->leader >= 0) break;
+        topic.sticky_index = (topic.sticky_index + 1) % topic.count;
+        if (topic.partitions[topic.sticky_index]->leader >= 0) break;
     }
-    return topic.turn;
+    return topic.sticky_index;
 }
 
-void refuse_below_minus_one(std::string_view topic, const moldau::Message& message) {
+void validate_message(std::string_view topic, const moldau::Message& message) {
     if (message.partition < -1)
         throw error(
             "record for " + std::string(topic),
@@ -55,111 +55,114 @@ void refuse_below_minus_one(std::string_view topic, const moldau::Message& messa
 
 }  // namespace
 
-struct Outbox::Patience {
+struct Outbox::Deadline {
     base::InstantMs end() {
-        if (until < 0) until = monotonic_after(most);
+        if (until < 0) until = monotonic_after(timeout);
         return until;
     }
-    const std::chrono::milliseconds most;
-    const bool waits;
+    const std::chrono::milliseconds timeout;
+    const bool may_block;
     base::InstantMs until = -1;
 };
 
 Outbox::Outbox(std::shared_ptr<Links> links, const moldau::ProducerOptions& options)
     : links_(std::move(links)),
       options_(options),
-      gate_(options.transactional_id.empty() ? Gate::open : Gate::no_transaction) {}
+      state_(options.transactional_id.empty() ? State::open : State::no_transaction) {}
 
-void Outbox::close(Gate gate) {
+void Outbox::close(State state) {
     const std::scoped_lock lock(mutex_);
-    gate_ = gate;
+    state_ = state;
 }
 
-void Outbox::refuse_if_closed(std::string_view topic) const {
-    if (gate_ == Gate::open) return;
+void Outbox::check_open(std::string_view topic) const {
+    if (state_ == State::open) return;
     throw error("record for " + std::string(topic),
                 {ErrorCode::invalid_txn_state,
-                 gate_ == Gate::closing
+                 state_ == State::closing
                      ? "the producer is being closed"
                      : "the producer has a transactional_id, and no moldau::Transaction is open"});
 }
 
 bool Outbox::put(std::string_view name, const moldau::Message& message, moldau::Report&& report,
-                 bool waits) {
-    refuse_below_minus_one(name, message);
-    if (RecordBuffer::most_bytes(message) > kMostRecordBytes)
+                 bool may_block) {
+    validate_message(name, message);
+    if (RecordBuffer::max_encoded_size(message) > kMaxRecordBytes)
         throw error("record for " + std::string(name),
                     {ErrorCode::message_too_large, "it has more than 16 MiB"});
-    // Whatever a report waits for, all partitions do.
-    Patience patience{waits ? options_.max_block : std::min(options_.max_block, kMostOfReport),
-                      waits};
+    // A report that blocks stalls all partitions.
+    Deadline deadline{
+        may_block ? options_.max_block : std::min(options_.max_block, kMaxBlockInReport),
+        may_block};
     Lock lock(mutex_);
-    refuse_if_closed(name);
-    auto& topic = topic_of(name, lock, patience);
-    auto& partition = choose(topic, message, lock, patience);
-    wait_for_room(lock, patience);
-    refuse_if_closed(name);  // once more, as it may have waited
+    check_open(name);
+    auto& topic = topic_of(name, lock, deadline);
+    auto& partition = choose_partition(topic, message, lock, deadline);
+    wait_for_space(lock, deadline);
+    check_open(name);  // again, since the lock may have been released
     return add(partition, message, report);
 }
 
-/// Without a cluster all records fail together: if each report waited, they would take for ever.
-Metadata Outbox::ask_for(const std::string& topic, Patience& patience) {
-    const std::string task = "topic " + topic;
-    if (!patience.waits) {
+/// In an outage all records fail together, and a wait in each report would add up without bound.
+Metadata Outbox::fetch_metadata(const std::string& topic, Deadline& deadline) {
+    const std::string operation = "topic " + topic;
+    if (!deadline.may_block) {
         std::erase_if(not_found_,
                       [now = monotonic_ms()](const auto& row) { return row.second <= now; });
         if (not_found_.contains(topic))
-            throw error(task, {ErrorCode::request_timed_out,
-                               "a report has just waited for it without success"});
+            throw error(operation, {ErrorCode::request_timed_out,
+                                    "a report has just waited for it without success"});
     }
     try {
-        return ask(
-            links_,
-            {.task = task, .method = method::metadata, .request = metadata_request(topic, true)},
-            read_metadata, patience.end());
-    } catch (const moldau::Error& why) {
-        const bool has_waited = kafka::retriable(static_cast<ErrorCode>(why.code()));
-        if (!patience.waits && has_waited) not_found_[topic] = monotonic_ms() + kRestOfReports;
+        return call_and_wait(links_,
+                             {.operation = operation,
+                              .method = method::metadata,
+                              .body = metadata_request(topic, true)},
+                             read_metadata, deadline.end());
+    } catch (const moldau::Error& cause) {
+        const bool has_waited = kafka::retriable(static_cast<ErrorCode>(cause.code()));
+        if (!deadline.may_block && has_waited)
+            not_found_[topic] = monotonic_ms() + kReportLookupBackoffMs;
         throw;
     }
 }
 
-/// Unlocks while it asks for one that is new here.
-Topic& Outbox::topic_of(std::string_view name, Lock& lock, Patience& patience) {
+/// Releases the lock while it fetches the metadata of a new topic.
+Topic& Outbox::topic_of(std::string_view name, Lock& lock, Deadline& deadline) {
     if (const auto known = topics_.find(name); known != topics_.end()) return *known->second;
     lock.unlock();
-    const auto found = ask_for(std::string(name), patience);
-    links_->learn(found.brokers);
+    const auto found = fetch_metadata(std::string(name), deadline);
+    links_->update_brokers(found.brokers);
     const auto now = monotonic_ms();
     lock.lock();
     auto& topic = topics_[std::string(name)];
     if (topic == nullptr) {
         topic = std::make_unique<Topic>(std::string(name), now);
-        take_over(*topic, found);
+        apply_metadata(*topic, found);
     }
     return *topic;
 }
 
-/// Unlocks while it asks whether the topic has got more partitions.
-void Outbox::look_again(Topic& topic, Lock& lock, Patience& patience) {
+/// Releases the lock while it checks for new partitions.
+void Outbox::refresh_metadata(Topic& topic, Lock& lock, Deadline& deadline) {
     lock.unlock();
-    const auto found = ask_for(topic.name, patience);
+    const auto found = fetch_metadata(topic.name, deadline);
     lock.lock();
-    take_over(topic, found);
+    apply_metadata(topic, found);
 }
 
-void Outbox::learn(Topic& topic, const Metadata& found) {
-    links_->learn(found.brokers);
+void Outbox::update_metadata(Topic& topic, const Metadata& found) {
+    links_->update_brokers(found.brokers);
     const std::scoped_lock lock(mutex_);
-    if (!found.leaders.empty()) take_over(topic, found);
+    if (!found.leaders.empty()) apply_metadata(topic, found);
 }
 
-void Outbox::take_over(Topic& topic, const Metadata& found) {
-    const auto before = topic.id.now();
-    if (!topic.id.learn(found.id)) return;
-    // Of one topic they only get more: who tells of fewer lags behind.
-    const bool other = topic.id.now() != before;
-    topic.count = other ? found.leaders.size() : std::max(topic.count, found.leaders.size());
+void Outbox::apply_metadata(Topic& topic, const Metadata& found) {
+    const auto before = topic.id.current();
+    if (!topic.id.update(found.id)) return;
+    // A topic never loses partitions, so a response with fewer is stale.
+    const bool recreated = topic.id.current() != before;
+    topic.count = recreated ? found.leaders.size() : std::max(topic.count, found.leaders.size());
     while (topic.partitions.size() < topic.count) {
         const auto index = static_cast<int32_t>(topic.partitions.size());
         topic.partitions.push_back(
@@ -170,87 +173,87 @@ void Outbox::take_over(Topic& topic, const Metadata& found) {
         topic.partitions[i]->leader = found.leaders[i];
 }
 
-void Outbox::wait_for_room(Lock& lock, Patience& patience) {
-    const auto room = [this] { return buffered_ == 0 || buffered_ < options_.buffer_bytes; };
-    // What runs on the loop, a report, would wait for itself.
-    if (room() || !patience.waits) return;
-    if (!done_.wait_until(lock, time_point_of(patience.end()), room))
+void Outbox::wait_for_space(Lock& lock, Deadline& deadline) {
+    const auto has_space = [this] { return buffered_ == 0 || buffered_ < options_.buffer_bytes; };
+    // A report runs on the loop, and would wait for itself.
+    if (has_space() || !deadline.may_block) return;
+    if (!done_.wait_until(lock, time_point_of(deadline.end()), has_space))
         throw error(
             "the producer's buffer is full",
             {ErrorCode::request_timed_out, "the cluster has taken nothing for " +
                                                std::to_string(options_.max_block.count()) + " ms"});
 }
 
-/// Unlocks while the user's function says where a record goes.
-Partition& Outbox::choose(Topic& topic, const moldau::Message& message, Lock& lock,
-                          Patience& patience) {
+/// Releases the lock while the user's partitioner runs.
+Partition& Outbox::choose_partition(Topic& topic, const moldau::Message& message, Lock& lock,
+                                    Deadline& deadline) {
     int64_t index = message.partition;
     if (index < 0 && options_.partitioner) {
         const auto count = static_cast<int32_t>(topic.count);
         lock.unlock();
         index = options_.partitioner(message, count);
         lock.lock();
-        if (index < 0) index = count;  // there is none, either
+        if (index < 0) index = count;  // fail as out of range
     } else if (index < 0) {
         return *topic.partitions[message.key ? static_cast<size_t>(kafka::partition_of_key(
                                                    base::as_bytes(*message.key),
                                                    static_cast<int32_t>(topic.count)))
-                                             : in_turn(topic)];
+                                             : sticky_partition(topic)];
     }
-    if (index >= static_cast<int64_t>(topic.count)) look_again(topic, lock, patience);
+    if (index >= static_cast<int64_t>(topic.count)) refresh_metadata(topic, lock, deadline);
     if (index >= static_cast<int64_t>(topic.count))
         throw error("record for " + topic.name,
                     {ErrorCode::unknown_topic_or_partition, "there is no partition " +
                                                                 std::to_string(index) + " of " +
                                                                 std::to_string(topic.count)},
-                    kOtherPartition);
+                    kChooseAnotherPartition);
     return *topic.partitions[static_cast<size_t>(index)];
 }
 
-/// Of a new batch. One for each partition leaves half of the buffer to those under way.
+/// The capacity of a new batch. One per partition leaves half the buffer for batches in flight.
 size_t Outbox::batch_bytes(const Topic& topic) const {
     const size_t share = options_.buffer_bytes / 2 / partitions_;
-    return std::min({options_.batch_bytes, std::max(share, kLeastBatchBytes), kMostRecordBytes,
+    return std::min({options_.batch_bytes, std::max(share, kMinBatchBytes), kMaxRecordBytes,
                      topic.max_batch_bytes});
 }
 
-/// Whether the loop has to look at it. It looks again at a batch that may not leave yet by itself.
+/// Returns whether to wake the loop. The loop revisits a lingering batch without being woken.
 bool Outbox::add(Partition& to, const moldau::Message& message, moldau::Report& report) {
     const auto timestamp = message.timestamp_ms < 0 ? wall_ms() : message.timestamp_ms;
     const auto close = [&] {
         to.closed.push_back(std::exchange(to.open, nullptr));
-        to.topic.turn_over = true;
+        to.topic.sticky_batch_full = true;
     };
-    // flush() waits for what came before it, and for nothing else.
-    if (to.open != nullptr && to.open->cut != cut_) close();
+    // flush() waits only for the records sent before it.
+    if (to.open != nullptr && to.open->flush_id != flush_id_) close();
     size_t before = to.open != nullptr ? to.open->records.size() : 0;
-    const bool begins = to.open == nullptr || !to.open->records.add(message, timestamp);
-    if (begins) {
+    const bool starts_batch = to.open == nullptr || !to.open->records.add(message, timestamp);
+    if (starts_batch) {
         if (to.open != nullptr) close();
         before = 0;
         to.open = std::make_shared<Batch>(
-            std::max(batch_bytes(to.topic), RecordBuffer::most_bytes(message)));
-        to.open->cut = cut_;
-        to.open->begun = monotonic_ms();
-        ++unfinished_[cut_];
+            std::max(batch_bytes(to.topic), RecordBuffer::max_encoded_size(message)));
+        to.open->flush_id = flush_id_;
+        to.open->created_at = monotonic_ms();
+        ++unfinished_[flush_id_];
         CHECK(to.open->records.add(message, timestamp)) << "no room for a record in its own batch";
     }
     if (report) to.open->reports.emplace_back(to.open->records.count() - 1, std::move(report));
     buffered_ += to.open->records.size() - before;
     transaction_used_ = true;
     if (!std::exchange(to.busy, true)) busy_.push_back(&to);
-    return begins || buffered_ >= options_.buffer_bytes;
+    return starts_batch || buffered_ >= options_.buffer_bytes;
 }
 
-uint64_t Outbox::cut() {
+uint64_t Outbox::start_flush() {
     const std::scoped_lock lock(mutex_);
-    return cut_++;
+    return flush_id_++;
 }
 
-bool Outbox::wait(uint64_t cut, base::InstantMs until) {
+bool Outbox::wait(uint64_t flush_id, base::InstantMs until) {
     Lock lock(mutex_);
     return done_.wait_until(lock, time_point_of(until), [&] {
-        return unfinished_.empty() || unfinished_.begin()->first > cut;
+        return unfinished_.empty() || unfinished_.begin()->first > flush_id;
     });
 }
 
@@ -289,37 +292,37 @@ void Outbox::begin_transaction(const Identity& producer) {
     failures_ = {};
     transaction_failure_.reset();
     transaction_used_ = false;
-    gate_ = Gate::open;
+    state_ = State::open;
 }
 
 std::vector<Partition*> Outbox::collect(base::InstantMs now, base::InstantMs& wake_at) {
     const std::scoped_lock lock(mutex_);
     std::erase_if(busy_, [&](Partition* partition) {
-        const auto& id = partition->topic.id.now();
-        if (partition->topic_id != id && !partition->topic_id.is_zero())
-            partition->lane.begin_anew();
+        const auto& id = partition->topic.id.current();
+        if (partition->topic_id != id && !partition->topic_id.is_zero()) partition->queue.reset();
         partition->topic_id = id;
-        for (auto& batch : partition->closed) partition->lane.add(std::move(batch));
+        for (auto& batch : partition->closed) partition->queue.add(std::move(batch));
         partition->closed.clear();
-        if (partition->open != nullptr && due(*partition, now, wake_at))
-            partition->lane.add(std::exchange(partition->open, nullptr));
-        partition->busy = partition->open != nullptr || !partition->lane.empty();
+        if (partition->open != nullptr && is_ready(*partition, now, wake_at))
+            partition->queue.add(std::exchange(partition->open, nullptr));
+        partition->busy = partition->open != nullptr || !partition->queue.empty();
         return !partition->busy;
     });
     return busy_;
 }
 
-bool Outbox::due(const Partition& partition, base::InstantMs now, base::InstantMs& wake_at) const {
-    // Whatever lingers is to have time to arrive.
+bool Outbox::is_ready(const Partition& partition, base::InstantMs now,
+                      base::InstantMs& wake_at) const {
+    // Leave a lingering batch enough time to be delivered.
     const auto linger = std::min(options_.linger, options_.delivery_timeout / 2).count();
     const Batch& batch = *partition.open;
-    const auto age = now - batch.begun;
-    if (batch.cut != cut_ || age >= options_.delivery_timeout.count()) return true;
-    wake_at = std::min(wake_at, batch.begun + options_.delivery_timeout.count());
-    // It is filled meanwhile.
-    if (!partition.lane.wants_more()) return false;
+    const auto age = now - batch.created_at;
+    if (batch.flush_id != flush_id_ || age >= options_.delivery_timeout.count()) return true;
+    wake_at = std::min(wake_at, batch.created_at + options_.delivery_timeout.count());
+    // The batch keeps filling in the meantime.
+    if (!partition.queue.wants_more()) return false;
     if (age >= linger || buffered_ >= options_.buffer_bytes) return true;
-    wake_at = std::min(wake_at, batch.begun + linger);
+    wake_at = std::min(wake_at, batch.created_at + linger);
     return false;
 }
 
@@ -330,15 +333,15 @@ std::vector<BatchPtr> Outbox::split(Topic& topic, Batch& batch) {
     lock.unlock();
     auto pieces = client::split(batch, max_bytes);
     lock.lock();
-    unfinished_[batch.cut] += pieces.size() - 1;
+    unfinished_[batch.flush_id] += pieces.size() - 1;
     for (const auto& piece : pieces) buffered_ += piece->records.size();
     buffered_ -= batch.records.size();
     return pieces;
 }
 
 void Outbox::finish(const Partition& partition, Batch& batch, base::Offset base_offset,
-                    const moldau::Error* why) {
-    // gRPC may hold the batch for longer than the producer lives, but not what is the user's.
+                    const moldau::Error* cause) {
+    // gRPC may hold the batch beyond the producer's lifetime, but must not hold user callbacks.
     auto reports = std::exchange(batch.reports, {});
     const size_t unreported = static_cast<size_t>(batch.records.count()) - reports.size();
     std::exception_ptr thrown;
@@ -347,7 +350,7 @@ void Outbox::finish(const Partition& partition, Batch& batch, base::Offset base_
             report({.topic = partition.topic.name,
                     .partition = partition.index,
                     .offset = base_offset < 0 ? -1 : base_offset + index,
-                    .error = why});
+                    .error = cause});
         } catch (...) {
             if (thrown == nullptr) thrown = std::current_exception();
         }
@@ -355,14 +358,14 @@ void Outbox::finish(const Partition& partition, Batch& batch, base::Offset base_
     reports.clear();
     const std::scoped_lock lock(mutex_);
     if (failures_.thrown == nullptr) failures_.thrown = thrown;
-    if (why != nullptr && unreported > 0) {
+    if (cause != nullptr && unreported > 0) {
         failures_.records += unreported;
-        if (!failures_.first) failures_.first = *why;
+        if (!failures_.first) failures_.first = *cause;
     }
-    if (why != nullptr && !transaction_failure_) transaction_failure_ = *why;
+    if (cause != nullptr && !transaction_failure_) transaction_failure_ = *cause;
     buffered_ -= batch.records.size();
-    const auto left = unfinished_.find(batch.cut);
-    if (--left->second == 0) unfinished_.erase(left);
+    const auto remaining = unfinished_.find(batch.flush_id);
+    if (--remaining->second == 0) unfinished_.erase(remaining);
     done_.notify_all();
 }
 

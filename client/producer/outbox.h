@@ -17,90 +17,89 @@
 
 namespace client {
 
-/// The records of a producer that have not arrived. They are laid out by the threads that send
-/// them, under one mutex, and leave by the sender's loop. No function of the user's is called under
-/// the mutex.
+/// A producer's unacknowledged records. The threads that call send() encode them into batches under
+/// one mutex, and the sender's loop sends them. User callbacks never run under the mutex.
 class Outbox {
   public:
     Outbox(std::shared_ptr<Links>, const moldau::ProducerOptions&);
 
-    /// Whether records are taken, or why not.
-    enum class Gate : uint8_t { open, no_transaction, closing };
-    void close(Gate);
-    /// Opens it for records that leave with that id and epoch, and forgets what was before.
+    /// Whether records are accepted, or why not.
+    enum class State : uint8_t { open, no_transaction, closing };
+    void close(State);
+    /// Accepts records for a transaction with that id and epoch, and clears earlier failures.
     void begin_transaction(const Identity&);
-    /// Of the transaction to which those belong that collect() has returned.
+    /// The id and epoch of the transaction that the batches from collect() belong to.
     Identity producer() const;
 
-    // For threads that send.
+    // For the threads that call send().
 
-    /// Returns whether the loop has to look at it. Throws what send() does. `waits`: for room, and
-    /// for as long as the options allow until a topic is known; else, on the loop, for two seconds
-    /// at most.
-    bool put(std::string_view topic, const moldau::Message&, moldau::Report&&, bool waits);
-    /// What was sent up to now leaves soon, and is waited for by the number that this returns.
-    uint64_t cut();
-    /// False: the time is over first.
-    bool wait(uint64_t cut, base::InstantMs until);
-    /// What flush() throws.
+    /// Adds a record, and returns whether to wake the loop. Throws as send() does. With `may_block`
+    /// it waits up to max_block for buffer space and metadata. Without, as on the loop, it waits
+    /// only for metadata, for at most two seconds.
+    bool put(std::string_view topic, const moldau::Message&, moldau::Report&&, bool may_block);
+    /// Makes all records so far ready to send. Returns the id to pass to wait().
+    uint64_t start_flush();
+    /// Returns false on timeout.
+    bool wait(uint64_t flush_id, base::InstantMs until);
+    /// Throws the failures that flush() must report.
     void throw_failures();
-    /// Why a record of the transaction has failed; nothing: none has.
+    /// The first failure of a record in the current transaction, if any.
     std::optional<moldau::Error> transaction_failure() const;
-    /// Whether any record was sent in it.
+    /// Whether any record was sent in the current transaction.
     bool transaction_used() const;
 
     // For the loop.
 
-    /// Takes over what is closed, and what is open if it is to leave. Returns the partitions that
-    /// have anything to do; `wake_at` is lowered to when there is more.
+    /// Moves closed batches, and open ones that are ready, to their send queues. Returns the
+    /// partitions with pending work, and lowers `wake_at` to when the next batch becomes ready.
     std::vector<Partition*> collect(base::InstantMs now, base::InstantMs& wake_at);
-    /// Tells the reports what has become of a batch. `base_offset` -1: it is not known.
-    void finish(const Partition&, Batch&, base::Offset base_offset, const moldau::Error* why);
+    /// Runs a finished batch's reports and frees its buffer space. `base_offset` -1: unknown.
+    void finish(const Partition&, Batch&, base::Offset base_offset, const moldau::Error* cause);
     /// Splits a batch that was rejected as too large; the topic's later batches are smaller.
     std::vector<BatchPtr> split(Topic&, Batch&);
-    void learn(Topic&, const Metadata&);
+    void update_metadata(Topic&, const Metadata&);
 
   private:
-    /// What flush() is to tell.
+    /// Failures for flush() to report.
     struct Failures {
         size_t records = 0;  // without a report
         std::optional<moldau::Error> first;
         std::exception_ptr thrown;  // by a report
     };
-    /// Max_block, from when something has to be waited for.
-    struct Patience;
+    /// A timeout that starts with the first wait.
+    struct Deadline;
     using Lock = std::unique_lock<std::mutex>;
 
-    Metadata ask_for(const std::string& topic, Patience&);
-    Topic& topic_of(std::string_view name, Lock&, Patience&);
-    void look_again(Topic&, Lock&, Patience&);
-    void wait_for_room(Lock&, Patience&);
-    Partition& choose(Topic&, const moldau::Message&, Lock&, Patience&);
-    void take_over(Topic&, const Metadata&);
-    void refuse_if_closed(std::string_view topic) const;
+    Metadata fetch_metadata(const std::string& topic, Deadline&);
+    Topic& topic_of(std::string_view name, Lock&, Deadline&);
+    void refresh_metadata(Topic&, Lock&, Deadline&);
+    void wait_for_space(Lock&, Deadline&);
+    Partition& choose_partition(Topic&, const moldau::Message&, Lock&, Deadline&);
+    void apply_metadata(Topic&, const Metadata&);
+    void check_open(std::string_view topic) const;
     bool add(Partition&, const moldau::Message&, moldau::Report&);
-    bool due(const Partition&, base::InstantMs now, base::InstantMs& wake_at) const;
+    bool is_ready(const Partition&, base::InstantMs now, base::InstantMs& wake_at) const;
     size_t batch_bytes(const Topic&) const;
 
     const std::shared_ptr<Links> links_;
     const moldau::ProducerOptions options_;
-    /// Of the loop, which runs the reports: topics for which one has waited without success, and
-    /// until when others don't.
+    /// Used only by reports, on the loop: topics whose lookup timed out, and until when further
+    /// lookups fail fast.
     std::map<std::string, base::InstantMs> not_found_;
 
     mutable std::mutex mutex_;
-    std::condition_variable done_;  // a batch is
+    std::condition_variable done_;  // notified when a batch finishes
     std::map<std::string, std::unique_ptr<Topic>, std::less<>> topics_;
-    size_t partitions_ = 0;  // of all of them
+    size_t partitions_ = 0;  // across all topics
     std::vector<Partition*> busy_;
     size_t buffered_ = 0;                    // bytes
-    uint64_t cut_ = 0;                       // the next one; batches carry the number
-    std::map<uint64_t, size_t> unfinished_;  // batches by that number
+    uint64_t flush_id_ = 0;                  // of the next flush; stored in new batches
+    std::map<uint64_t, size_t> unfinished_;  // batch counts by flush id
     Failures failures_;
     std::optional<moldau::Error> transaction_failure_;
     bool transaction_used_ = false;
     Identity producer_;
-    Gate gate_;
+    State state_;
 };
 
 }  // namespace client

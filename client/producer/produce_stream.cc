@@ -18,26 +18,26 @@ namespace client {
 
 namespace {
 
-/// To copy so much into a bundle costs less than a message of its own.
-constexpr size_t kMostBundledPayload = 16 << 10;
-constexpr size_t kMostBundleBytes = 256 << 10;
-/// Behind so many unanswered messages small requests gather. A busy broker reads one message at a
-/// time: more of them would only wait there, one by one.
-constexpr size_t kMostUnanswered = 4;
+/// Up to this size, copying a payload into a bundle is cheaper than a separate message.
+constexpr size_t kMaxBundledPayloadBytes = 16 << 10;
+constexpr size_t kMaxBundleBytes = 256 << 10;
+/// With this many messages in flight, small requests accumulate into a bundle. A busy broker reads
+/// one message at a time, so more messages would only queue there.
+constexpr size_t kMaxInFlightMessages = 4;
 
-struct Request {
+struct QueuedRequest {
     base::Bytes head;
     std::shared_ptr<const void> owner;
     base::View payload;
 
-    bool small() const { return payload.size() <= kMostBundledPayload; }
-    /// Any other fills a message.
-    size_t share_of_bundle() const { return small() ? payload.size() : kMostBundleBytes; }
+    bool is_small() const { return payload.size() <= kMaxBundledPayloadBytes; }
+    /// A large request fills a message by itself.
+    size_t share_of_bundle() const { return is_small() ? payload.size() : kMaxBundleBytes; }
 };
 
-/// What has come is posted to the loop. What waits to leave follows what has left on gRPC's thread:
-/// over the loop, the connection would be idle after each batch. The hold keeps gRPC from OnDone,
-/// after which nothing may be begun, until a read has told the loop that the call is over.
+/// Replies are posted to the loop. Queued writes start directly on gRPC's thread, since a trip
+/// through the loop would idle the connection after each batch. No operation may start after
+/// OnDone, so the hold delays it until a failed read has shown the loop that the call has ended.
 class ProduceCall final : public ProduceStream,
                           public grpc::ClientBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer> {
   public:
@@ -63,10 +63,11 @@ class ProduceCall final : public ProduceStream,
         const std::scoped_lock lock(mutex_);
         bundles_ = true;
     }
-    void answered(size_t requests) override {
+    void acknowledge(size_t requests) override {
         const std::scoped_lock lock(mutex_);
-        answered_ += requests;
-        while (!unanswered_.empty() && unanswered_.front() <= answered_) unanswered_.pop_front();
+        acknowledged_ += requests;
+        while (!unacknowledged_.empty() && unacknowledged_.front() <= acknowledged_)
+            unacknowledged_.pop_front();
         write();
     }
     void cancel() override { context_.TryCancel(); }
@@ -77,12 +78,12 @@ class ProduceCall final : public ProduceStream,
     void OnWriteDone(bool ok) override {
         outgoing_.Clear();
         const std::scoped_lock lock(mutex_);
-        writing_ = !ok;  // then nothing more may be written
+        writing_ = !ok;  // no write may follow a failed one
         write();
     }
-    void OnDone(const grpc::Status& how) override {
-        const auto loop = loop_;  // this may be gone before post() has returned
-        loop->post([this, status = status_of(how)] { done(status); });
+    void OnDone(const grpc::Status& grpc_status) override {
+        const auto loop = loop_;  // this object may be destroyed before post() returns
+        loop->post([this, status = status_of(grpc_status)] { done(status); });
     }
 
   private:
@@ -90,7 +91,7 @@ class ProduceCall final : public ProduceStream,
         if (!ok) {
             {
                 const std::scoped_lock lock(mutex_);
-                over_ = true;
+                finished_ = true;
             }
             return RemoveHold();
         }
@@ -99,38 +100,39 @@ class ProduceCall final : public ProduceStream,
         StartRead(&reply_);
         events_.replied(reply);
     }
-    /// Under the mutex, as all up to done().
+    /// Requires mutex_, as do the following functions up to but excluding done().
     void write() {
-        if (writing_ || over_ || waiting_.empty() || gathers()) return;
+        if (writing_ || finished_ || waiting_.empty() || should_accumulate()) return;
         writing_ = true;
         auto message = may_bundle(0) && may_bundle(1) ? take_bundle() : take_one();
-        unanswered_.push_back(taken_);
+        unacknowledged_.push_back(taken_);
         outgoing_.Swap(&message);
         StartWrite(&outgoing_);
     }
-    bool gathers() const {
-        return unanswered_.size() >= kMostUnanswered && bundles_ &&
-               waiting_.size() < most_bundled && waiting_bytes_ < kMostBundleBytes;
+    bool should_accumulate() const {
+        return unacknowledged_.size() >= kMaxInFlightMessages && bundles_ &&
+               waiting_.size() < max_bundle_requests && waiting_bytes_ < kMaxBundleBytes;
     }
     bool may_bundle(size_t index) const {
-        return bundles_ && index < waiting_.size() && waiting_[index].small();
+        return bundles_ && index < waiting_.size() && waiting_[index].is_small();
     }
-    Request take() {
-        Request first = std::move(waiting_.front());
+    QueuedRequest take() {
+        QueuedRequest first = std::move(waiting_.front());
         waiting_.pop_front();
         waiting_bytes_ -= first.share_of_bundle();
         ++taken_;
         return first;
     }
     grpc::ByteBuffer take_one() {
-        Request first = take();
+        QueuedRequest first = take();
         return buffer_of(first.head, std::move(first.owner), first.payload);
     }
     grpc::ByteBuffer take_bundle() {
         const auto bundle = std::make_shared<base::Bytes>();
         for (size_t count = 0;
-             count < most_bundled && bundle->size() < kMostBundleBytes && may_bundle(0); ++count) {
-            const Request next = take();
+             count < max_bundle_requests && bundle->size() < kMaxBundleBytes && may_bundle(0);
+             ++count) {
+            const QueuedRequest next = take();
             add_to_bundle(*bundle, next.head, next.payload);
         }
         return buffer_of({}, bundle, *bundle);
@@ -145,16 +147,16 @@ class ProduceCall final : public ProduceStream,
     const ProduceStreamEvents events_;
     grpc::ClientContext context_;
     grpc::ByteBuffer reply_;
-    grpc::ByteBuffer outgoing_;  // of who writes
+    grpc::ByteBuffer outgoing_;  // owned by the pending write
 
     std::mutex mutex_;
-    std::deque<Request> waiting_;
-    size_t waiting_bytes_ = 0;           // as share_of_bundle() counts them
-    uint64_t taken_ = 0, answered_ = 0;  // requests
-    std::deque<uint64_t> unanswered_;    // for each message, how many were taken up to its end
+    std::deque<QueuedRequest> waiting_;
+    size_t waiting_bytes_ = 0;               // as share_of_bundle() counts them
+    uint64_t taken_ = 0, acknowledged_ = 0;  // requests
+    std::deque<uint64_t> unacknowledged_;    // per message: taken_ after its last request
     bool bundles_ = false;
     bool writing_ = false;
-    bool over_ = false;
+    bool finished_ = false;
 
     std::shared_ptr<ProduceCall> self_;
 };

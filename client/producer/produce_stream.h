@@ -9,24 +9,24 @@
 
 namespace client {
 
-/// Requests to one broker, of which many may be under way. On the loop.
+/// A pipelined stream of produce requests to one broker. Used on the loop.
 class ProduceStream {
   public:
     virtual ~ProduceStream() = default;
-    /// The payload is kept by its owner until it has left.
+    /// `owner` keeps the payload alive until it is sent.
     virtual void send(base::Bytes head, std::shared_ptr<const void> owner, base::View payload) = 0;
-    /// From now on short requests that wait for their turn leave together.
+    /// From now on, small queued requests may be sent together in a bundle.
     virtual void allow_bundles() = 0;
-    /// So many more requests have their reply, for which others may have waited.
-    virtual void answered(size_t requests) = 0;
+    /// Records that this many more requests have their replies, which may unblock queued ones.
+    virtual void acknowledge(size_t requests) = 0;
     virtual void cancel() = 0;
 };
 
 struct ProduceStreamEvents {
-    std::function<void(base::View reply)> replied;   // in the order of the requests
-    std::function<void(const base::Status&)> ended;  // once, and nothing after it
+    std::function<void(base::View reply)> replied;   // in request order
+    std::function<void(const base::Status&)> ended;  // called once, last
 };
-/// Keeps itself until it has ended, for which the loop must run.
+/// The stream keeps itself alive until it has ended, which requires the loop to be running.
 std::shared_ptr<ProduceStream> open_produce_stream(std::shared_ptr<Loop>, const Link&,
                                                    ProduceStreamEvents);
 

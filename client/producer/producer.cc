@@ -12,10 +12,10 @@ Producer::Producer(const Cluster& cluster, const ProducerOptions& options)
     : sender_(std::make_unique<client::Sender>(cluster.links(), options)) {}
 
 Producer::~Producer() {
-    // Its threads are not here, and would never say that they are done.
+    // Leak the sender in a forked child, where its threads don't exist and would never finish.
     if (client::forked()) static_cast<void>(sender_.release());
-    // What belongs to a report had the last reference: there it would wait for itself.
-    else if (sender_->here())
+    // A report held the last reference. Destroying the sender on its own loop would deadlock.
+    else if (sender_->on_loop_thread())
         std::thread([](std::unique_ptr<client::Sender> sender) { sender.reset(); },
                     std::move(sender_))
             .detach();
@@ -40,6 +40,6 @@ std::future<Position> Producer::deliver(std::string_view topic, const Message& m
     return position;
 }
 
-void Producer::flush(std::chrono::milliseconds within) { sender_->flush(within); }
+void Producer::flush(std::chrono::milliseconds timeout) { sender_->flush(timeout); }
 
 }  // namespace moldau

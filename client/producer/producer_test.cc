@@ -14,7 +14,7 @@
 #include "client/cluster/fake_cluster.h"
 #include "client/producer/outbox.h"
 
-/// Whole producers, against brokers in this process.
+/// End-to-end tests of the producer against in-process brokers.
 namespace client {
 namespace {
 
@@ -32,8 +32,8 @@ class ProducerTest : public testing::Test {
     const moldau::Cluster cluster{fake.addresses()};
 };
 
-/// What it throws; empty: nothing.
-std::string error_of_call(const std::function<void()>& call) {
+/// The message of the exception that `call` throws; empty if it throws none.
+std::string thrown_message(const std::function<void()>& call) {
     try {
         call();
     } catch (const std::exception& e) {
@@ -42,12 +42,12 @@ std::string error_of_call(const std::function<void()>& call) {
     return {};
 }
 
-TEST_F(ProducerTest, RecordsArriveOnceAndInTheirOrderThoughAnswersAreLost) {
+TEST_F(ProducerTest, RecordsAreWrittenOnceAndInOrderDespiteLostResponses) {
     fake.create("orders");
     moldau::Producer producer(cluster, {.batch_bytes = 200});
     Values sent;
     for (int i = 0; i < 300; ++i) {
-        if (i % 100 == 50) fake.lose_answers(1);
+        if (i % 100 == 50) fake.drop_responses(1);
         sent.push_back(std::to_string(i));
         producer.send("orders", {.value = sent.back()});
     }
@@ -69,7 +69,7 @@ TEST_F(ProducerTest, BatchesAboveTheTopicsLimitAreSplit) {
         }
         producer.flush();
     };
-    fake.lose_answers(3);
+    fake.drop_responses(3);
     send_and_flush();
     const int rejected = fake.too_large();
     send_and_flush();
@@ -83,20 +83,21 @@ TEST_F(ProducerTest, ARecordAboveTheTopicsLimitFailsAlone) {
     moldau::Producer producer(cluster, {.linger = std::chrono::minutes(1)});
     for (const auto& value : Values{"a", std::string(3000, 'x'), "b"})
         producer.send("orders", {.value = value});
-    EXPECT_THAT(error_of_call([&] { producer.flush(); }),
+    EXPECT_THAT(thrown_message([&] { producer.flush(); }),
                 AllOf(HasSubstr("1 records have not"), HasSubstr("max.message.bytes")));
     EXPECT_THAT(fake.values("orders"), ElementsAre("a", "b"));
 }
 
-/// Rounds of a record for each of many partitions; each must get all of its own, once and in order.
+/// Sends rounds of one record to each of many partitions, and checks that each partition gets its
+/// records once and in order.
 void send_to_many(FakeCluster& fake, const moldau::Cluster& cluster) {
     constexpr int partitions = 1200;
     fake.create("wide", partitions);
-    // They linger until flush(), so that all leave in one round.
+    // The records linger until flush(), so that all are sent in one tick.
     moldau::Producer producer(cluster, {.linger = std::chrono::minutes(1)});
     const Values sent{"first", "second", "with a lost answer", "last"};
     for (const auto& value : sent) {
-        if (value == sent[2]) fake.lose_answers(1);
+        if (value == sent[2]) fake.drop_responses(1);
         for (int partition = 0; partition < partitions; ++partition)
             producer.send("wide", {.value = value, .partition = partition});
         producer.flush();
@@ -105,13 +106,13 @@ void send_to_many(FakeCluster& fake, const moldau::Cluster& cluster) {
         ASSERT_EQ(fake.values("wide", partition), sent) << partition;
 }
 
-TEST_F(ProducerTest, SmallBatchesOfManyPartitionsLeaveInBundles) {
+TEST_F(ProducerTest, SmallBatchesOfManyPartitionsAreBundled) {
     send_to_many(fake, cluster);
     EXPECT_GT(fake.largest_bundle(), 1);
     EXPECT_LE(fake.largest_bundle(), 256);
 }
 
-TEST_F(ProducerTest, SmallBatchesGatherWhileABrokerIsBehind) {
+TEST_F(ProducerTest, SmallBatchesAccumulateWhileABrokerIsBehind) {
     constexpr int partitions = 200;
     fake.create("wide", partitions);
     moldau::Producer producer(cluster);
@@ -120,7 +121,7 @@ TEST_F(ProducerTest, SmallBatchesGatherWhileABrokerIsBehind) {
     fake.hold(FakeCluster::Held::all);
     for (int partition = 0; partition < partitions; ++partition) {
         producer.send("wide", {.value = "a", .partition = partition});
-        std::this_thread::sleep_for(milliseconds(1));  // in which it could leave alone
+        std::this_thread::sleep_for(milliseconds(1));  // time enough to be sent alone
     }
     fake.hold(FakeCluster::Held::none);
     producer.flush();
@@ -128,12 +129,12 @@ TEST_F(ProducerTest, SmallBatchesGatherWhileABrokerIsBehind) {
 }
 
 TEST_F(ProducerTest, AnOlderBrokerIsSentNoBundles) {
-    fake.age();
+    fake.downgrade();
     send_to_many(fake, cluster);
     EXPECT_EQ(fake.largest_bundle(), 0);
 }
 
-TEST_F(ProducerTest, ATopicThatIsMadeAgainGetsAllThatIsSentToIt) {
+TEST_F(ProducerTest, ARecreatedTopicGetsAllLaterRecords) {
     fake.create("orders");
     moldau::Producer producer(cluster, {.batch_bytes = 200});
     producer.send("orders", {.value = "for the first"});
@@ -149,7 +150,7 @@ TEST_F(ProducerTest, ATopicThatIsMadeAgainGetsAllThatIsSentToIt) {
     EXPECT_EQ(fake.values("orders"), sent);
 }
 
-TEST_F(ProducerTest, APartitionThatWasAddedIsKnownOnceItIsAskedFor) {
+TEST_F(ProducerTest, ANewPartitionIsDiscoveredOnFirstUse) {
     fake.create("orders");
     moldau::Producer producer(cluster);
     producer.send("orders", {.value = "a"});
@@ -157,19 +158,20 @@ TEST_F(ProducerTest, APartitionThatWasAddedIsKnownOnceItIsAskedFor) {
     producer.send("orders", {.value = "b", .partition = 2});
     producer.flush();
     EXPECT_THAT(fake.values("orders", 2), ElementsAre("b"));
-    EXPECT_THAT(error_of_call([&] { producer.send("orders", {.value = "c", .partition = 3}); }),
+    EXPECT_THAT(thrown_message([&] { producer.send("orders", {.value = "c", .partition = 3}); }),
                 HasSubstr("no partition 3 of 3. To do: choose another"));
 }
 
 TEST_F(ProducerTest, OnlyMinusOneLeavesPartitionAndTimeToTheProducer) {
     moldau::Producer producer(cluster);
-    EXPECT_THAT(error_of_call([&] { producer.send("orders", {.value = "a", .partition = -2}); }),
+    EXPECT_THAT(thrown_message([&] { producer.send("orders", {.value = "a", .partition = -2}); }),
                 HasSubstr("partition is -2"));
-    EXPECT_THAT(error_of_call([&] { producer.send("orders", {.value = "a", .timestamp_ms = -2}); }),
-                HasSubstr("before 1970"));
+    EXPECT_THAT(
+        thrown_message([&] { producer.send("orders", {.value = "a", .timestamp_ms = -2}); }),
+        HasSubstr("before 1970"));
 }
 
-// As for programs that are compiled with -Wextra.
+// As in programs compiled with -Wextra.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic error "-Wmissing-field-initializers"
 TEST_F(ProducerTest, MessagesNameOnlyTheFieldsThatTheyNeed) {
@@ -182,25 +184,25 @@ TEST_F(ProducerTest, MessagesNameOnlyTheFieldsThatTheyNeed) {
 }
 #pragma GCC diagnostic pop
 
-TEST_F(ProducerTest, WhatAReportThrowsFlushDoes) {
+TEST_F(ProducerTest, FlushRethrowsTheExceptionOfAReport) {
     moldau::Producer producer(cluster);
     int reports = 0;
     const auto report = [&](const moldau::Delivery&) {
         if (++reports == 1) throw std::logic_error("by the first report");
     };
     for (int i = 0; i < 3; ++i) producer.send("orders", {.value = "a"}, report);
-    EXPECT_EQ(error_of_call([&] { producer.flush(); }), "by the first report");
+    EXPECT_EQ(thrown_message([&] { producer.flush(); }), "by the first report");
     EXPECT_EQ(reports, 3);
-    EXPECT_EQ(error_of_call([&] { producer.flush(); }), "") << "it was told";
+    EXPECT_EQ(thrown_message([&] { producer.flush(); }), "") << "it was told";
 }
 
 TEST_F(ProducerTest, AReportCanNotWaitForItself) {
     moldau::Producer producer(cluster);
     producer.send("orders", {.value = "a"}, [&](const moldau::Delivery&) { producer.flush(); });
-    EXPECT_THAT(error_of_call([&] { producer.flush(); }), HasSubstr("wait itself"));
+    EXPECT_THAT(thrown_message([&] { producer.flush(); }), HasSubstr("wait itself"));
 }
 
-/// As one does that has a topic for what could not be sent.
+/// For example to a dead-letter topic.
 TEST_F(ProducerTest, AReportMaySendToAnotherTopic) {
     moldau::Producer producer(cluster);
     producer.send("orders", {.value = "a"},
@@ -210,19 +212,19 @@ TEST_F(ProducerTest, AReportMaySendToAnotherTopic) {
     EXPECT_THAT(fake.values("reports"), ElementsAre("b"));
 }
 
-TEST_F(ProducerTest, OneReportWaitsForATopicThatNobodyTellsOf) {
+TEST_F(ProducerTest, OnlyOneReportWaitsForUnavailableMetadata) {
     const moldau::Cluster nowhere("127.0.0.1:1");
     Outbox outbox(nowhere.links(), {.max_block = std::chrono::hours(1)});
     const auto send_to = [&](const char* topic) {
-        return error_of_call([&] { outbox.put(topic, {.value = "a"}, nullptr, false); });
+        return thrown_message([&] { outbox.put(topic, {.value = "a"}, nullptr, false); });
     };
-    const auto is_refused_at_once = HasSubstr("a report has just waited");
-    EXPECT_THAT(send_to("reports"), AllOf(HasSubstr("topic reports"), Not(is_refused_at_once)));
-    EXPECT_THAT(send_to("reports"), is_refused_at_once);
-    EXPECT_THAT(send_to("others"), Not(is_refused_at_once));
+    const auto fails_fast = HasSubstr("a report has just waited");
+    EXPECT_THAT(send_to("reports"), AllOf(HasSubstr("topic reports"), Not(fails_fast)));
+    EXPECT_THAT(send_to("reports"), fails_fast);
+    EXPECT_THAT(send_to("others"), Not(fails_fast));
 }
 
-TEST_F(ProducerTest, WhatLingersLeavesInTimeToArrive) {
+TEST_F(ProducerTest, LingerIsCappedAtHalfTheDeliveryTimeout) {
     Outbox outbox(cluster.links(),
                   {.linger = std::chrono::hours(1), .delivery_timeout = std::chrono::minutes(2)});
     outbox.put("orders", {.value = "a"}, nullptr, true);
@@ -230,13 +232,13 @@ TEST_F(ProducerTest, WhatLingersLeavesInTimeToArrive) {
     base::InstantMs wake_at = now + 3'600'000;
     const auto busy = outbox.collect(now, wake_at);
     ASSERT_EQ(busy.size(), 1u);
-    EXPECT_TRUE(busy[0]->lane.empty());
+    EXPECT_TRUE(busy[0]->queue.empty());
     EXPECT_LE(wake_at, now + 60'000);
     outbox.collect(now + 60'000, wake_at);
-    EXPECT_FALSE(busy[0]->lane.empty());
+    EXPECT_FALSE(busy[0]->queue.empty());
 }
 
-TEST_F(ProducerTest, ARecordThatIsUnderWayFailsInTimeToo) {
+TEST_F(ProducerTest, TheDeliveryTimeoutAppliesToRecordsInFlight) {
     fake.create("orders");
     fake.hold(FakeCluster::Held::all);
     moldau::Producer producer(cluster, {.delivery_timeout = milliseconds(50)});
@@ -249,8 +251,8 @@ TEST_F(ProducerTest, ARecordThatIsUnderWayFailsInTimeToo) {
     EXPECT_EQ(reports, 1);
     fake.hold(FakeCluster::Held::none);
     auto later = producer.deliver("orders", {.value = "b"});
-    // The broker may take longer to answer for the first than this one has.
-    while (error_of_call([&] { later.get(); }) != "")
+    // The broker's response to the first record may take longer than this one's timeout.
+    while (thrown_message([&] { later.get(); }) != "")
         later = producer.deliver("orders", {.value = "b"});
     EXPECT_EQ(fake.values("orders").back(), "b");
     EXPECT_EQ(reports, 1);
@@ -259,10 +261,10 @@ TEST_F(ProducerTest, ARecordThatIsUnderWayFailsInTimeToo) {
 TEST_F(ProducerTest, AFullBufferMakesSendWaitAndThenThrow) {
     fake.create("orders");
     fake.hold(FakeCluster::Held::all);
-    // The first record waits as long for its topic to be known.
+    // max_block also limits the first record's wait for metadata.
     moldau::Producer producer(cluster, {.buffer_bytes = 1, .max_block = milliseconds(4000)});
     producer.send("orders", {.value = "a"});
-    EXPECT_THAT(error_of_call([&] { producer.send("orders", {.value = "b"}); }),
+    EXPECT_THAT(thrown_message([&] { producer.send("orders", {.value = "b"}); }),
                 HasSubstr("buffer is full"));
     fake.hold(FakeCluster::Held::none);
 }
@@ -274,7 +276,7 @@ TEST_F(ProducerTest, AReportMayHaveTheLastReference) {
     auto& sender = *producer;
     sender.send("orders", {.value = "a"}, [kept = std::move(producer)](const moldau::Delivery&) {});
     fake.hold(FakeCluster::Held::none);
-    // The producer has the other reference to the connections, until it is gone.
+    // The producer holds the other reference to the connections until it is destroyed.
     while (cluster.links().use_count() > 1) std::this_thread::yield();
     EXPECT_THAT(fake.values("orders"), ElementsAre("a"));
 }
@@ -288,7 +290,7 @@ TEST_F(ProducerTest, APartitionerMayThrowAndUseTheProducer) {
     };
     moldau::Producer producer(cluster, {.partitioner = partitioner});
     self = &producer;
-    EXPECT_EQ(error_of_call([&] { producer.send("orders", {.value = "bad"}); }),
+    EXPECT_EQ(thrown_message([&] { producer.send("orders", {.value = "bad"}); }),
               "by the partitioner");
     producer.send("orders", {.value = "twice"});
     producer.flush();
@@ -297,7 +299,7 @@ TEST_F(ProducerTest, APartitionerMayThrowAndUseTheProducer) {
 
 TEST_F(ProducerTest, APartitionWithoutALeaderHoldsUpNoOther) {
     fake.create("orders", 2);
-    fake.lead("orders", 0, -1);
+    fake.set_leader("orders", 0, -1);
     fake.hold(FakeCluster::Held::without_leader);
     moldau::Producer producer(cluster);
     producer.send("orders", {.value = "a", .partition = 0});
@@ -306,7 +308,7 @@ TEST_F(ProducerTest, APartitionWithoutALeaderHoldsUpNoOther) {
         producer.send("orders", {.value = value});
         EXPECT_EQ(fake.values("orders", 0).size(), 0u) << "without a key it goes to the other";
     }
-    fake.lead("orders", 0, 1);
+    fake.set_leader("orders", 0, 1);
     fake.hold(FakeCluster::Held::none);
     producer.flush();
     EXPECT_THAT(fake.values("orders", 0), ElementsAre("a"));
@@ -322,7 +324,7 @@ TEST_F(ProducerTest, ManyThreadsMaySendWhileBrokersFail) {
     for (int32_t t = 0; t < threads; ++t)
         running.emplace_back([&, t] {
             for (int i = 0; i < each; ++i) {
-                if (i % 100 == 0) fake.lose_answers(1);
+                if (i % 100 == 0) fake.drop_responses(1);
                 producer.send("orders", {.value = std::to_string(i), .partition = t},
                               [&](const moldau::Delivery& d) { delivered += d.error == nullptr; });
             }
@@ -335,19 +337,19 @@ TEST_F(ProducerTest, ManyThreadsMaySendWhileBrokersFail) {
     for (int t = 0; t < threads; ++t) EXPECT_EQ(fake.values("orders", t), all);
 }
 
-TEST_F(ProducerTest, AProcessMadeByForkIsToldThatItCanNotGoOn) {
+TEST_F(ProducerTest, AForkedChildCanNotUseTheProducer) {
     auto producer = std::make_unique<moldau::Producer>(cluster);
     producer->send("orders", {.value = "a"});
     producer->flush();
     const pid_t child = fork();
     if (child == 0) {
-        const auto why = error_of_call([&] { producer->send("orders", {.value = "b"}); });
-        producer.reset();  // would wait for threads that are not there
-        _exit(why.find("fork()") == std::string::npos ? 1 : 0);
+        const auto cause = thrown_message([&] { producer->send("orders", {.value = "b"}); });
+        producer.reset();  // must not wait for threads that the child lacks
+        _exit(cause.find("fork()") == std::string::npos ? 1 : 0);
     }
-    int how = -1;
-    ASSERT_EQ(waitpid(child, &how, 0), child);
-    EXPECT_EQ(how, 0);
+    int status = -1;
+    ASSERT_EQ(waitpid(child, &status, 0), child);
+    EXPECT_EQ(status, 0);
     producer->send("orders", {.value = "c"});
     producer->flush();
     EXPECT_THAT(fake.values("orders"), ElementsAre("a", "c"));

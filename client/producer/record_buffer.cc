@@ -13,9 +13,9 @@ namespace {
 
 using Text = std::optional<std::string_view>;
 
-// Of a record beside its texts: its length, attributes, two deltas and the number of headers.
-constexpr size_t kMostHeadBytes = 5 + 1 + 10 + 5 + 5;
-constexpr size_t kMostLengthBytes = 5;
+// A record's fixed overhead: length, attributes, two deltas and the header count.
+constexpr size_t kMaxOverheadBytes = 5 + 1 + 10 + 5 + 5;
+constexpr size_t kMaxLengthBytes = 5;
 
 size_t zigzag_size(int64_t v) { return base::varint_size(base::zigzag(v)); }
 
@@ -24,7 +24,7 @@ size_t text_size(const Text& text) {
     return zigzag_size(static_cast<int64_t>(text->size())) + text->size();
 }
 
-/// Writes where there is room for it.
+/// Writes without bounds checks.
 class Writer {
   public:
     explicit Writer(std::byte* at) : at_(at) {}
@@ -51,10 +51,12 @@ class Writer {
 RecordBuffer::RecordBuffer(size_t capacity)
     : memory_(std::make_unique_for_overwrite<std::byte[]>(capacity)), capacity_(capacity) {}
 
-size_t RecordBuffer::most_bytes(const moldau::Message& message) {
-    const auto most = [](const Text& text) { return kMostLengthBytes + (text ? text->size() : 0); };
-    size_t out = kMostHeadBytes + most(message.key) + most(message.value);
-    for (const auto& header : message.headers) out += most(header.key) + most(header.value);
+size_t RecordBuffer::max_encoded_size(const moldau::Message& message) {
+    const auto max_size = [](const Text& text) {
+        return kMaxLengthBytes + (text ? text->size() : 0);
+    };
+    size_t out = kMaxOverheadBytes + max_size(message.key) + max_size(message.value);
+    for (const auto& header : message.headers) out += max_size(header.key) + max_size(header.value);
     return out;
 }
 

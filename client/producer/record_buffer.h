@@ -9,14 +9,14 @@
 
 namespace client {
 
-/// The records of one batch, each laid out once, where it leaves from.
+/// The records of one batch, encoded once into the buffer from which they are sent.
 class RecordBuffer {
   public:
     explicit RecordBuffer(size_t capacity);
 
-    /// What a record takes at most.
-    static size_t most_bytes(const moldau::Message&);
-    /// False, and nothing has changed, if there is no room for it.
+    /// An upper bound on a record's encoded size.
+    static size_t max_encoded_size(const moldau::Message&);
+    /// Returns false, and changes nothing, if the record does not fit.
     bool add(const moldau::Message&, base::TimestampMs timestamp);
 
     base::View bytes() const { return {memory_.get(), size_}; }

@@ -10,14 +10,14 @@ namespace client {
 
 namespace {
 
-constexpr base::InstantMs kFirstPause = 10, kLongestPause = 500;
-/// Leaders remember a producer for longer than that.
-constexpr base::InstantMs kLongSilence = 600'000;
-/// From here on a partition is given another producer id once it needs a new epoch.
+constexpr base::InstantMs kInitialBackoffMs = 10, kMaxBackoffMs = 500;
+/// Leaders remember a producer for longer than this.
+constexpr base::InstantMs kMaxIdleMs = 600'000;
+/// From this epoch on, a new producer id is requested for the next epoch bump.
 constexpr int16_t kHighEpoch = 32'000;
 
-/// The leader has another sequence, or none, before it: for certain, it was not appended.
-bool out_of_sequence(kafka::ErrorCode code) {
+/// The leader expects another sequence or knows none, so the batch was certainly not appended.
+bool is_out_of_sequence(kafka::ErrorCode code) {
     return code == kafka::ErrorCode::out_of_order_sequence_number ||
            code == kafka::ErrorCode::unknown_producer_id;
 }
@@ -29,9 +29,11 @@ bool is_too_large(kafka::ErrorCode code) {
 
 }  // namespace
 
-std::optional<Lane::Departure> Lane::next(const Identity& newest, base::InstantMs now) {
-    if (!transactional_ && in_flight_ == 0 && now - arrived_at_ > kLongSilence) alone_ = true;
-    if (now < pause_until_ || in_flight_ >= most_now() || !numbered(newest)) return std::nullopt;
+std::optional<SendQueue::Attempt> SendQueue::next(const Identity& latest, base::InstantMs now) {
+    if (!transactional_ && in_flight_ == 0 && now - delivered_at_ > kMaxIdleMs)
+        one_at_a_time_ = true;
+    if (now < retry_at_ || in_flight_ >= in_flight_limit() || !ensure_epoch(latest))
+        return std::nullopt;
     const auto entry = std::ranges::find(entries_, false, &Entry::in_flight);
     if (entry == entries_.end()) return std::nullopt;
     if (entry->sequence < 0) {
@@ -40,56 +42,57 @@ std::optional<Lane::Departure> Lane::next(const Identity& newest, base::InstantM
     }
     entry->in_flight = true;
     ++in_flight_;
-    return Departure{entry->batch, {producer_, entry->sequence, transactional_}};
+    return Attempt{entry->batch, {producer_, entry->sequence, transactional_}};
 }
 
-/// Begins the next epoch if it is time. False: it can't yet.
-bool Lane::numbered(const Identity& newest) {
+/// Starts the next epoch if one is needed. Returns false if that is not possible yet.
+bool SendQueue::ensure_epoch(const Identity& latest) {
     const bool begins =
-        transactional_ ? producer_ != newest : epoch_over_ || id_over_ || producer_.id < 0;
+        transactional_ ? producer_ != latest : needs_epoch_bump_ || id_fenced_ || producer_.id < 0;
     if (!begins) return true;
     if (in_flight_ > 0) return false;
-    if (transactional_ || newest.id != producer_.id) {
-        producer_ = newest;
+    if (transactional_ || latest.id != producer_.id) {
+        producer_ = latest;
     } else {
-        if (id_over_ || producer_.epoch == std::numeric_limits<int16_t>::max()) return false;
+        if (id_fenced_ || producer_.epoch == std::numeric_limits<int16_t>::max()) return false;
         ++producer_.epoch;
     }
-    epoch_over_ = id_over_ = false;
+    needs_epoch_bump_ = id_fenced_ = false;
     next_sequence_ = 0;
     for (auto& entry : entries_) entry.sequence = -1;
     return true;
 }
 
-bool Lane::outgrows(const Identity& newest) const {
-    return !transactional_ && newest.id == producer_.id &&
-           (id_over_ || producer_.epoch >= kHighEpoch);
+bool SendQueue::needs_new_id(const Identity& latest) const {
+    return !transactional_ && latest.id == producer_.id &&
+           (id_fenced_ || producer_.epoch >= kHighEpoch);
 }
 
-Lane::Outcome Lane::answered(const Batch& batch, kafka::ErrorCode code, base::InstantMs now) {
+SendQueue::Outcome SendQueue::handle_response(const Batch& batch, kafka::ErrorCode code,
+                                              base::InstantMs now) {
     const auto entry = std::ranges::find_if(
         entries_, [&](const Entry& one) { return one.batch.get() == &batch && one.in_flight; });
     CHECK(entry != entries_.end()) << "an answer to a batch that is not under way";
     const bool first = entry == entries_.begin();
-    const bool given_up = entry->given_up;
+    const bool abandoned = entry->abandoned;
     entry->in_flight = false;
     --in_flight_;
     auto outcome = Outcome::delivered;
     // A duplicate was appended by an earlier attempt.
     if (code == kafka::ErrorCode::none || code == kafka::ErrorCode::duplicate_sequence_number) {
         failures_ = 0;
-        arrived_at_ = now;
-        if (first && in_flight_ == 0) alone_ = false;
+        delivered_at_ = now;
+        if (first && in_flight_ == 0) one_at_a_time_ = false;
     } else {
-        alone_ = true;
-        outcome = refused(*entry, code, first && in_flight_ == 0, now);
+        one_at_a_time_ = true;
+        outcome = handle_error(*entry, code, first && in_flight_ == 0, now);
     }
-    const bool stays = outcome == Outcome::again || outcome == Outcome::too_large;
-    if (given_up || !stays) entries_.erase(entry);
-    return given_up ? Outcome::forgotten : outcome;
+    const bool stays = outcome == Outcome::retry || outcome == Outcome::too_large;
+    if (abandoned || !stays) entries_.erase(entry);
+    return abandoned ? Outcome::abandoned : outcome;
 }
 
-void Lane::replace(const Batch& batch, const std::vector<BatchPtr>& pieces) {
+void SendQueue::replace(const Batch& batch, const std::vector<BatchPtr>& pieces) {
     auto entry =
         std::ranges::find_if(entries_, [&](const Entry& one) { return one.batch.get() == &batch; });
     CHECK(entry != entries_.end() && !entry->in_flight) << "a split of a batch that does not wait";
@@ -103,43 +106,44 @@ void Lane::replace(const Batch& batch, const std::vector<BatchPtr>& pieces) {
     }
 }
 
-/// `alone`: no other batch was before it or on its way, which could be the reason.
-Lane::Outcome Lane::refused(Entry& entry, kafka::ErrorCode code, bool alone, base::InstantMs now) {
+/// `alone`: no other batch was ahead of it or in flight, which could have caused the error.
+SendQueue::Outcome SendQueue::handle_error(Entry& entry, kafka::ErrorCode code, bool alone,
+                                           base::InstantMs now) {
     if (is_too_large(code) && entry.batch->records.count() > 1) return Outcome::too_large;
-    if (out_of_sequence(code)) {
+    if (is_out_of_sequence(code)) {
         // The whole batch may be in the log: a new epoch would append this piece a second time.
         if (alone && (transactional_ || entry.piece_in_doubt)) return Outcome::failed;
-        if (alone) epoch_over_ = true;
-        return pause(now);
+        if (alone) needs_epoch_bump_ = true;
+        return back_off(now);
     }
     entry.in_doubt = true;
-    // Whether it was appended before is not known, but those behind it need not fail as well.
-    if (code == kafka::ErrorCode::invalid_producer_epoch) id_over_ = true;
-    return kafka::retriable(code) ? pause(now) : Outcome::failed;
+    // This batch may have been appended earlier, but those after it need not fail as well.
+    if (code == kafka::ErrorCode::invalid_producer_epoch) id_fenced_ = true;
+    return kafka::retriable(code) ? back_off(now) : Outcome::failed;
 }
 
-/// What is lost together counts as one failure.
-Lane::Outcome Lane::pause(base::InstantMs now) {
-    if (now >= pause_until_)
-        pause_until_ = now + std::min(kFirstPause << std::min(failures_++, 10), kLongestPause);
-    return Outcome::again;
+/// Batches that fail together count as one failure.
+SendQueue::Outcome SendQueue::back_off(base::InstantMs now) {
+    if (now >= retry_at_)
+        retry_at_ = now + std::min(kInitialBackoffMs << std::min(failures_++, 10), kMaxBackoffMs);
+    return Outcome::retry;
 }
 
-std::vector<BatchPtr> Lane::give_up(base::InstantMs begun_by) {
+std::vector<BatchPtr> SendQueue::abandon(base::InstantMs created_by) {
     std::vector<BatchPtr> out;
     for (auto& entry : entries_) {
-        if (entry.given_up || entry.batch->begun > begun_by) continue;
-        entry.given_up = true;
+        if (entry.abandoned || entry.batch->created_at > created_by) continue;
+        entry.abandoned = true;
         out.push_back(entry.batch);
     }
-    std::erase_if(entries_, [](const Entry& one) { return one.given_up && !one.in_flight; });
+    std::erase_if(entries_, [](const Entry& one) { return one.abandoned && !one.in_flight; });
     return out;
 }
 
-std::optional<base::InstantMs> Lane::oldest() const {
-    const auto first = std::ranges::find(entries_, false, &Entry::given_up);
+std::optional<base::InstantMs> SendQueue::oldest() const {
+    const auto first = std::ranges::find(entries_, false, &Entry::abandoned);
     if (first == entries_.end()) return std::nullopt;
-    return first->batch->begun;
+    return first->batch->created_at;
 }
 
 }  // namespace client

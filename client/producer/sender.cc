@@ -16,29 +16,27 @@ namespace {
 using kafka::ErrorCode;
 using std::chrono::milliseconds;
 
-/// How long a leader may wait for the other replicas, and a broker for a leader. What takes longer
-/// is sent again, and known again; until then it holds up the answers to others, and their small
+/// How long a leader may wait for the other replicas, and a broker for a leader. After that the
+/// batch is retried and deduplicated. Until then it delays the stream's other replies and small
 /// batches.
-constexpr int32_t kReplicaPatienceMs = 5000;
-/// A broker has answered something by then, or else its connection is given up.
-constexpr base::InstantMs kReplyPatience = kReplicaPatienceMs + 10'000;
-constexpr milliseconds kAnswerTime{10'000};
-constexpr base::InstantMs kLongestRest = 1000, kIdleRest = 3'600'000;
-constexpr base::InstantMs kIdentityRetry = 200;
-constexpr base::InstantMs kLeaderRetry = 50;
-/// How often a topic in use is looked at for new partitions.
-constexpr base::InstantMs kPartitionsAge = 60'000;
-/// A round looks at every partition that has anything under way. Where these are thousands, one for
-/// each record and each reply would take all the time: so rounds are a millisecond apart for so
-/// many.
-constexpr size_t kPartitionsAMs = 250;
+constexpr int32_t kProduceTimeoutMs = 5000;
+/// A stream without any reply for this long is cancelled.
+constexpr base::InstantMs kStreamTimeoutMs = kProduceTimeoutMs + 10'000;
+constexpr milliseconds kSenderCallTimeout{10'000};
+constexpr base::InstantMs kMaxTickIntervalMs = 1000, kIdleTickIntervalMs = 3'600'000;
+constexpr base::InstantMs kIdentityRetryMs = 200;
+constexpr base::InstantMs kMetadataRetryMs = 50;
+/// How often a topic in use is checked for new partitions.
+constexpr base::InstantMs kMetadataRefreshMs = 60'000;
+/// A tick visits every active partition. With thousands of them, a tick per record and per reply
+/// would use all the CPU, so ticks are spaced by one millisecond per this many partitions.
+constexpr size_t kPartitionsPerMs = 250;
 
 std::string label(const Partition& partition) {
     return partition.topic.name + "-" + std::to_string(partition.index);
 }
 
-/// With durations that can be reckoned with.
-moldau::ProducerOptions usable(moldau::ProducerOptions options) {
+moldau::ProducerOptions with_bounded_durations(moldau::ProducerOptions options) {
     for (auto* one : {&options.linger, &options.max_block, &options.delivery_timeout,
                       &options.transaction_timeout})
         *one = bounded(*one);
@@ -49,68 +47,68 @@ moldau::ProducerOptions usable(moldau::ProducerOptions options) {
 
 Sender::Sender(std::shared_ptr<Links> links, const moldau::ProducerOptions& options)
     : links_(std::move(links)),
-      options_(usable(options)),
+      options_(with_bounded_durations(options)),
       coordinator_(options_.transactional_id.empty()
                        ? nullptr
                        : std::make_unique<Coordinator>(links_, options_)),
       outbox_(links_, options_),
       watchdog_(std::in_place, links_, [this] { loop_->wake(); }),
-      loop_(std::make_shared<Loop>([this] { return round(); })) {}
+      loop_(std::make_shared<Loop>([this] { return tick(); })) {}
 
 Sender::~Sender() {
-    outbox_.close(Outbox::Gate::closing);
+    outbox_.close(Outbox::State::closing);
     wait_for_all();
     loop_->post([this] { close(); });
     closed_.get_future().wait();
     loop_->stop();
 }
 
-/// Cancels what is out, though nobody waits for it: gRPC is not to call when this is gone.
+/// Cancels all calls in flight: gRPC must not call back after the sender is destroyed.
 void Sender::close() {
     closing_ = true;
     watchdog_.reset();
-    for (const auto& [to, stream] : streams_) stream->call->cancel();
-    for (const auto& [number, question] : questions_) question->cancel();
-    tell_if_closed();
+    for (const auto& [key, stream] : streams_) stream->call->cancel();
+    for (const auto& [id, call] : calls_) call->cancel();
+    notify_if_closed();
 }
 
-void Sender::tell_if_closed() {
-    if (closing_ && streams_.empty() && questions_.empty()) closed_.set_value();
+void Sender::notify_if_closed() {
+    if (closing_ && streams_.empty() && calls_.empty()) closed_.set_value();
 }
 
-void Sender::refuse_here(const std::string& task) const {
-    if (here())
-        throw error(task, {ErrorCode::invalid_request,
-                           "a report has called it, for which it would wait itself"});
+void Sender::reject_on_loop_thread(const std::string& operation) const {
+    if (on_loop_thread())
+        throw error(operation, {ErrorCode::invalid_request,
+                                "a report has called it, for which it would wait itself"});
 }
 
 void Sender::send(std::string_view topic, const moldau::Message& message, moldau::Report&& report) {
     if (forked()) note_use_of_grpc();
-    if (outbox_.put(topic, message, std::move(report), !here())) loop_->wake();
+    if (outbox_.put(topic, message, std::move(report), !on_loop_thread())) loop_->wake();
 }
 
-void Sender::flush(milliseconds within) {
+void Sender::flush(milliseconds timeout) {
     if (forked()) note_use_of_grpc();
-    refuse_here("flush()");
-    const auto cut = outbox_.cut();
+    reject_on_loop_thread("flush()");
+    const auto flush_id = outbox_.start_flush();
     loop_->wake();
-    const bool all = outbox_.wait(cut, monotonic_after(within));
+    const bool all = outbox_.wait(flush_id, monotonic_after(timeout));
     outbox_.throw_failures();
     if (!all)
         throw error("flush()", {ErrorCode::request_timed_out,
                                 "some records are still on their way; call it again"});
 }
 
-/// Which is when delivery_timeout is over, at the latest.
+/// Returns within delivery_timeout, when the last record expires.
 void Sender::wait_for_all() {
-    const auto cut = outbox_.cut();
+    const auto flush_id = outbox_.start_flush();
     loop_->wake();
-    outbox_.wait(cut, monotonic_after(milliseconds::max()));
+    outbox_.wait(flush_id, monotonic_after(milliseconds::max()));
 }
 
 void Sender::begin() {
     if (forked()) note_use_of_grpc();
-    refuse_here("moldau::Transaction");
+    reject_on_loop_thread("moldau::Transaction");
     if (coordinator_ == nullptr)
         throw error("moldau::Transaction",
                     {ErrorCode::invalid_txn_state,
@@ -127,60 +125,60 @@ void Sender::begin() {
 }
 
 void Sender::commit(Positions* read) {
-    refuse_here("commit()");
-    outbox_.close(Outbox::Gate::no_transaction);
+    reject_on_loop_thread("commit()");
+    outbox_.close(Outbox::State::no_transaction);
     wait_for_all();
     outbox_.throw_failures();
-    if (const auto why = outbox_.transaction_failure()) throw moldau::Error(*why);
-    const auto positions = read == nullptr ? GroupPositions() : read->changed();
+    if (const auto cause = outbox_.transaction_failure()) throw moldau::Error(*cause);
+    const auto positions = read == nullptr ? GroupPositions() : read->uncommitted();
     if (!positions.offsets.empty()) coordinator_->add(positions);
     if (!positions.offsets.empty() || outbox_.transaction_used()) coordinator_->commit();
     in_transaction_ = false;
 }
 
 Outcome Sender::abort() {
-    outbox_.close(Outbox::Gate::no_transaction);
-    give_up_all(error("record in a transaction",
+    outbox_.close(Outbox::State::no_transaction);
+    abandon_all(error("record in a transaction",
                       {ErrorCode::operation_not_attempted, "the transaction was aborted"}));
-    const bool begun = outbox_.transaction_used() || coordinator_->in_doubt();
-    const auto outcome = begun ? coordinator_->abort() : Outcome::aborted;
+    const bool started = outbox_.transaction_used() || coordinator_->in_doubt();
+    const auto outcome = started ? coordinator_->abort() : Outcome::aborted;
     in_transaction_ = false;
     return outcome;
 }
 
-void Sender::give_up_all(const moldau::Error& why) {
-    outbox_.cut();  // or batches that wait for more records would stay
-    const auto give_up = [this, why] {
+void Sender::abandon_all(const moldau::Error& cause) {
+    outbox_.start_flush();  // or lingering batches would stay
+    const auto abandon = [this, cause] {
         const auto now = monotonic_ms();
         for (auto* partition : outbox_.collect(now, wake_at_))
-            for (const auto& batch : partition->lane.give_up(now))
-                outbox_.finish(*partition, *batch, -1, &why);
+            for (const auto& batch : partition->queue.abandon(now))
+                outbox_.finish(*partition, *batch, -1, &cause);
     };
-    if (here()) return give_up();
-    // Until then, though nothing may be left: it must not meet the records of the next transaction.
+    if (on_loop_thread()) return abandon();
+    // Wait even if nothing is left: the task must not see the next transaction's records.
     std::promise<void> done;
     loop_->post([&] {
-        give_up();
+        abandon();
         done.set_value();
     });
     done.get_future().wait();
 }
 
-base::InstantMs Sender::round() {
+base::InstantMs Sender::tick() {
     const auto now = monotonic_ms();
-    if (now < next_round_at_) return next_round_at_;
-    wake_at_ = now + kLongestRest;
-    working_ = outbox_.collect(now, wake_at_);
-    next_round_at_ = now + static_cast<base::InstantMs>(working_.size() / kPartitionsAMs);
-    if (working_.empty()) return now + kIdleRest;
+    if (now < next_tick_at_) return next_tick_at_;
+    wake_at_ = now + kMaxTickIntervalMs;
+    active_ = outbox_.collect(now, wake_at_);
+    next_tick_at_ = now + static_cast<base::InstantMs>(active_.size() / kPartitionsPerMs);
+    if (active_.empty()) return now + kIdleTickIntervalMs;
     if (coordinator_ != nullptr) identity_ = outbox_.producer();
     watch_brokers(now);
-    if (identity_.id < 0) ask_identity(now);
-    for (auto* partition : working_) {
+    if (identity_.id < 0) request_identity(now);
+    for (auto* partition : active_) {
         expire(*partition, now);
-        depart(*partition, now);
-        if (now - partition->topic.asked_at > kPartitionsAge)
-            look_for_leaders(partition->topic, now);
+        send_batches(*partition, now);
+        if (now - partition->topic.refreshed_at > kMetadataRefreshMs)
+            refresh_leaders(partition->topic, now);
     }
     watch_streams(now);
     return wake_at_;
@@ -188,145 +186,145 @@ base::InstantMs Sender::round() {
 
 void Sender::expire(Partition& partition, base::InstantMs now) {
     const auto timeout = options_.delivery_timeout.count();
-    const auto oldest = partition.lane.oldest();
+    const auto oldest = partition.queue.oldest();
     if (!oldest) return;
     if (*oldest + timeout > now) {
         wake_at_ = std::min(wake_at_, *oldest + timeout);
         return;
     }
     const auto& last = partition.last_failure;
-    const auto why =
+    const auto cause =
         error("records for " + label(partition),
               {ErrorCode::request_timed_out,
                "delivery_timeout is over. They may have arrived or not. The last failure: " +
                    std::string(kafka::name(last.code)) + " " + last.message});
-    for (const auto& batch : partition.lane.give_up(now - timeout))
-        outbox_.finish(partition, *batch, -1, &why);
+    for (const auto& batch : partition.queue.abandon(now - timeout))
+        outbox_.finish(partition, *batch, -1, &cause);
 }
 
-void Sender::depart(Partition& partition, base::InstantMs now) {
+void Sender::send_batches(Partition& partition, base::InstantMs now) {
     if (identity_.id < 0) return;
-    while (const auto departure = partition.lane.next(identity_, now)) {
-        auto& batch = *departure->batch;
+    while (const auto attempt = partition.queue.next(identity_, now)) {
+        auto& batch = *attempt->batch;
         if (batch.codec == kafka::Codec::none)
-            pack(batch, static_cast<kafka::Codec>(options_.compression));
-        const auto header = header_of(batch, departure->numbers);
+            compress(batch, static_cast<kafka::Codec>(options_.compression));
+        const auto header = header_of(batch, attempt->producer_state);
         const auto payload = batch.payload();
         auto head = produce_head({.topic = partition.topic_id,
                                   .partition = partition.index,
-                                  .timeout_ms = kReplicaPatienceMs,
+                                  .timeout_ms = kProduceTimeoutMs,
                                   .transactional_id = options_.transactional_id},
                                  header.size() + payload.size());
         head.insert(head.end(), header.begin(), header.end());
-        // Those under way together have one way, so that none passes another.
-        if (partition.lane.in_flight() == 1) partition.stream = &stream_for(partition);
-        partition.stream->sent.push_back({partition, departure->batch, now});
-        partition.stream->call->send(std::move(head), departure->batch, payload);
+        // All batches in flight use the same stream, so that none overtakes another.
+        if (partition.queue.in_flight() == 1) partition.stream = &stream_for(partition);
+        partition.stream->sent.push_back({partition, attempt->batch, now});
+        partition.stream->call->send(std::move(head), attempt->batch, payload);
     }
-    if (partition.lane.outgrows(identity_)) ask_identity(now);
-    if (partition.lane.pause_until() > now)
-        wake_at_ = std::min(wake_at_, partition.lane.pause_until());
+    if (partition.queue.needs_new_id(identity_)) request_identity(now);
+    if (partition.queue.retry_at() > now) wake_at_ = std::min(wake_at_, partition.queue.retry_at());
 }
 
-/// A slow connection brings answers slowly, but it does.
+/// Cancels silent streams. A slow connection still delivers replies, so it is not affected.
 void Sender::watch_streams(base::InstantMs now) {
-    for (const auto& [to, stream] : streams_)
+    for (const auto& [key, stream] : streams_)
         if (!stream->sent.empty() &&
-            now - std::max(stream->sent.front().at, stream->heard_at) > kReplyPatience)
+            now - std::max(stream->sent.front().at, stream->last_reply_at) > kStreamTimeoutMs)
             stream->call->cancel();
 }
 
-/// While batches are overdue, looks for isolated brokers, and sends elsewhere what these hold.
+/// While batches are overdue, probes for isolated brokers and resends their batches elsewhere.
 void Sender::watch_brokers(base::InstantMs now) {
     if (!watchdog_) return;
     auto oldest = now;
-    for (const auto* partition : working_)
-        oldest = std::min(oldest, partition->lane.oldest().value_or(now));
+    for (const auto* partition : active_)
+        oldest = std::min(oldest, partition->queue.oldest().value_or(now));
     const auto overdue_at = oldest + Liveness::overdue_ms;
     wake_at_ =
         std::min(wake_at_, now < overdue_at ? overdue_at
                                             : watchdog_->probe(Liveness::urgent_interval_ms, now));
     if (watchdog_->refresh())
-        for (auto* partition : working_) partition->lane.reset_backoff();
-    for (const auto& [number, question] : questions_)
-        if (watchdog_->is_isolated(question->address())) question->cancel();
-    for (const auto& [to, stream] : streams_) {
-        if (stream->sent.empty() || !watchdog_->is_isolated(to.first)) continue;
-        // Not only when the call has ended: that waits for a write, which a frozen broker blocks.
+        for (auto* partition : active_) partition->queue.reset_backoff();
+    for (const auto& [id, call] : calls_)
+        if (watchdog_->is_isolated(call->address())) call->cancel();
+    for (const auto& [key, stream] : streams_) {
+        if (stream->sent.empty() || !watchdog_->is_isolated(key.first)) continue;
+        // Retry now: the call only ends after its pending write, which a frozen broker blocks.
         stream->broken = true;
         stream->call->cancel();
-        retry_all(*stream, {ErrorCode::network_exception, to.first + " is out of service"});
+        retry_all(*stream, {ErrorCode::network_exception, key.first + " is out of service"});
     }
 }
 
-void Sender::ask(const char* method, const base::Bytes& request,
-                 std::function<void(const base::Result<base::Bytes>&)> answered) {
-    const auto number = ++last_question_;
-    questions_[number] = links_->ask(method, request, kAnswerTime,
-                                     [this, number, answered = std::move(answered),
-                                      loop = loop_](const base::Result<base::Bytes>& reply) {
-                                         loop->post([this, number, answered, reply] {
-                                             answered(reply);
-                                             questions_.erase(number);
-                                             tell_if_closed();
-                                         });
-                                     });
+void Sender::call_async(const char* method, const base::Bytes& request,
+                        std::function<void(const base::Result<base::Bytes>&)> on_reply) {
+    const auto id = ++last_call_id_;
+    calls_[id] = links_->send(method, request, kSenderCallTimeout,
+                              [this, id, on_reply = std::move(on_reply),
+                               loop = loop_](const base::Result<base::Bytes>& reply) {
+                                  loop->post([this, id, on_reply, reply] {
+                                      on_reply(reply);
+                                      calls_.erase(id);
+                                      notify_if_closed();
+                                  });
+                              });
 }
 
-/// Not for transactions: the coordinator gives an id for those.
-void Sender::ask_identity(base::InstantMs now) {
-    if (asking_identity_ || coordinator_ != nullptr) return;
-    if (now < ask_identity_at_) {
-        wake_at_ = std::min(wake_at_, ask_identity_at_);
+/// Only for idempotent producers: a transactional one gets its id from the coordinator.
+void Sender::request_identity(base::InstantMs now) {
+    if (identity_pending_ || coordinator_ != nullptr) return;
+    if (now < identity_retry_at_) {
+        wake_at_ = std::min(wake_at_, identity_retry_at_);
         return;
     }
-    asking_identity_ = true;
-    ask_identity_at_ = now + kIdentityRetry;
-    ask(method::init_producer_id, producer_request(),
-        [this](const base::Result<base::Bytes>& reply) { took_identity(reply); });
+    identity_pending_ = true;
+    identity_retry_at_ = now + kIdentityRetryMs;
+    call_async(method::init_producer_id, producer_request(),
+               [this](const base::Result<base::Bytes>& reply) { handle_identity_reply(reply); });
 }
 
-void Sender::took_identity(const base::Result<base::Bytes>& reply) {
-    asking_identity_ = false;
+void Sender::handle_identity_reply(const base::Result<base::Bytes>& reply) {
+    identity_pending_ = false;
     const auto read =
         reply.ok() ? read_producer_id(*reply) : base::Result<ProducerId>(reply.status());
-    const auto why = read.ok() ? read->error : error_of(read.status());
-    if (why.code == ErrorCode::none) {
+    const auto cause = read.ok() ? read->error : error_of(read.status());
+    if (cause.code == ErrorCode::none) {
         identity_ = {.id = read->id, .epoch = read->epoch};
         return;
     }
-    for (auto* partition : working_) partition->last_failure = why;
-    if (kafka::retriable(why.code) || identity_.id >= 0) return;
-    const auto refused = error("the producer was given no id", why);
-    for (auto* partition : working_)
-        for (const auto& batch : partition->lane.give_up(monotonic_ms()))
-            outbox_.finish(*partition, *batch, -1, &refused);
+    for (auto* partition : active_) partition->last_failure = cause;
+    if (kafka::retriable(cause.code) || identity_.id >= 0) return;
+    const auto failure = error("the producer was given no id", cause);
+    for (auto* partition : active_)
+        for (const auto& batch : partition->queue.abandon(monotonic_ms()))
+            outbox_.finish(*partition, *batch, -1, &failure);
 }
 
-void Sender::look_for_leaders(Topic& topic, base::InstantMs now) {
-    if (topic.asking || closing_ || now < topic.asked_at + kLeaderRetry) return;
-    topic.asking = true;
-    topic.asked_at = now;
-    // As Java's client does: a topic that is gone is made again, if the brokers may do that.
-    ask(method::metadata, metadata_request(topic.name, true),
-        [this, &topic](const base::Result<base::Bytes>& reply) {
-            topic.asking = false;
-            const auto read =
-                reply.ok() ? read_metadata(*reply) : base::Result<Metadata>(reply.status());
-            if (read.ok()) outbox_.learn(topic, *read);
-        });
+void Sender::refresh_leaders(Topic& topic, base::InstantMs now) {
+    if (topic.refreshing || closing_ || now < topic.refreshed_at + kMetadataRetryMs) return;
+    topic.refreshing = true;
+    topic.refreshed_at = now;
+    // As in the Java client, this recreates a deleted topic if the brokers allow auto-creation.
+    call_async(method::metadata, metadata_request(topic.name, true),
+               [this, &topic](const base::Result<base::Bytes>& reply) {
+                   topic.refreshing = false;
+                   const auto read =
+                       reply.ok() ? read_metadata(*reply) : base::Result<Metadata>(reply.status());
+                   if (read.ok()) outbox_.update_metadata(topic, *read);
+               });
 }
 
 Stream& Sender::stream_for(const Partition& partition) {
-    const auto link = links_->to(partition.leader);
-    const bool aside = partition.leader < 0 || partition.lane.failing();
-    auto& stream = streams_[{link.address, aside}];
+    const auto link = links_->link_for(partition.leader);
+    const bool slow = partition.leader < 0 || partition.queue.is_failing();
+    auto& stream = streams_[{link.address, slow}];
     if (stream == nullptr) {
-        stream = std::make_unique<Stream>(Stream{.to = {link.address, aside}});
+        stream = std::make_unique<Stream>(Stream{.key = {link.address, slow}});
         stream->call = open_produce_stream(
             loop_, link,
-            {.replied = [this, &of = *stream](base::View reply) { replied(of, reply); },
-             .ended = [this, &of = *stream](const base::Status& status) { ended(of, status); }});
+            {.replied = [this, &self = *stream](base::View reply) { replied(self, reply); },
+             .ended = [this,
+                       &self = *stream](const base::Status& status) { ended(self, status); }});
     }
     return *stream;
 }
@@ -335,51 +333,53 @@ void Sender::replied(Stream& stream, base::View reply) {
     const auto read = read_produce_replies(reply);
     stream.broken = stream.broken || !read.ok() || stream.sent.size() < read->all.size();
     if (stream.broken) return stream.call->cancel();
-    if (stream.heard_at == 0) links_->ended(stream.to.first, base::ok());
-    stream.heard_at = monotonic_ms();
+    if (stream.last_reply_at == 0) links_->record_result(stream.key.first, base::ok());
+    stream.last_reply_at = monotonic_ms();
     if (read->takes_bundles) stream.call->allow_bundles();
-    stream.call->answered(read->all.size());
+    stream.call->acknowledge(read->all.size());
     for (const ProduceReply& one : read->all) {
         const Stream::Sent sent = std::move(stream.sent.front());
         stream.sent.pop_front();
         if (one.leader >= 0) sent.partition.leader = one.leader;
-        settle(sent, one.error, one.base_offset);
+        complete_attempt(sent, one.error, one.base_offset);
     }
 }
 
 void Sender::ended(Stream& stream, const base::Status& status) {
-    if (!closing_) links_->ended(stream.to.first, status);
-    const auto gone = streams_.extract(stream.to);
+    if (!closing_) links_->record_result(stream.key.first, status);
+    const auto gone = streams_.extract(stream.key);
     retry_all(*gone.mapped(),
               status.ok() ? kafka::Error{ErrorCode::network_exception, "the broker has stopped"}
                           : error_of(status));
-    tell_if_closed();
+    notify_if_closed();
 }
 
-/// The first that was not answered may be why; the others are sent again anyway.
-void Sender::retry_all(Stream& stream, kafka::Error why) {
+/// Only the first pending batch can have caused the error; the others are simply retried.
+void Sender::retry_all(Stream& stream, kafka::Error cause) {
     for (const auto& sent : std::exchange(stream.sent, {})) {
-        settle(sent, why, -1);
-        why.code = ErrorCode::network_exception;
+        complete_attempt(sent, cause, -1);
+        cause.code = ErrorCode::network_exception;
     }
 }
 
-void Sender::settle(const Stream::Sent& sent, const kafka::Error& why, base::Offset base_offset) {
+void Sender::complete_attempt(const Stream::Sent& sent, const kafka::Error& cause,
+                              base::Offset base_offset) {
     const auto now = monotonic_ms();
     auto& partition = sent.partition;
-    switch (partition.lane.answered(*sent.batch, why.code, now)) {
-        case Lane::Outcome::delivered:
+    switch (partition.queue.handle_response(*sent.batch, cause.code, now)) {
+        case SendQueue::Outcome::delivered:
             return outbox_.finish(partition, *sent.batch, base_offset, nullptr);
-        case Lane::Outcome::again:
-            partition.last_failure = why;
-            return look_for_leaders(partition.topic, now);
-        case Lane::Outcome::failed: {
-            const auto refused = error("records for " + label(partition), why);
-            return outbox_.finish(partition, *sent.batch, -1, &refused);
+        case SendQueue::Outcome::retry:
+            partition.last_failure = cause;
+            return refresh_leaders(partition.topic, now);
+        case SendQueue::Outcome::failed: {
+            const auto failure = error("records for " + label(partition), cause);
+            return outbox_.finish(partition, *sent.batch, -1, &failure);
         }
-        case Lane::Outcome::too_large:
-            return partition.lane.replace(*sent.batch, outbox_.split(partition.topic, *sent.batch));
-        case Lane::Outcome::forgotten:
+        case SendQueue::Outcome::too_large:
+            return partition.queue.replace(*sent.batch,
+                                           outbox_.split(partition.topic, *sent.batch));
+        case SendQueue::Outcome::abandoned:
             return;
     }
 }

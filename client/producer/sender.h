@@ -25,35 +25,35 @@
 
 namespace client {
 
-/// A connection to a broker, with what it has not answered. Answers come in the order of what was
-/// sent, so whatever may take long goes aside.
+/// A produce stream to a broker, with its batches in flight. Replies come in request order, so
+/// batches that may take long use a separate, slow stream.
 struct Stream {
     struct Sent {
         Partition& partition;
         BatchPtr batch;
         base::InstantMs at = 0;
     };
-    std::pair<std::string, bool> to;  // the address, and whether it is aside
+    std::pair<std::string, bool> key;  // the address, and whether it is the slow one
     std::shared_ptr<ProduceStream> call;
     std::deque<Sent> sent;
-    base::InstantMs heard_at = 0;
+    base::InstantMs last_reply_at = 0;
     bool broken = false;  // its replies are ignored
 };
 
-/// A producer's work: takes batches out of the outbox, and sees that they arrive. What has no other
-/// word happens on the loop.
+/// Implements Producer: takes batches from the outbox and delivers them. Everything runs on the
+/// loop unless noted otherwise.
 class Sender {
   public:
-    /// For transactions it waits until it has taken the transactional id over.
+    /// A transactional producer blocks until it has acquired its transactional id.
     Sender(std::shared_ptr<Links>, const moldau::ProducerOptions&);
     /// Waits for all records.
     ~Sender();
 
     // From any thread:
     void send(std::string_view topic, const moldau::Message&, moldau::Report&&);
-    void flush(std::chrono::milliseconds within);
-    /// Whether it is a report that asks, or what belongs to one.
-    bool here() const { return loop_->here(); }
+    void flush(std::chrono::milliseconds timeout);
+    /// True inside a report, and in the destructors of objects that a report has captured.
+    bool on_loop_thread() const { return loop_->on_loop_thread(); }
 
     // For moldau::Transaction, one at a time:
     void begin();
@@ -61,27 +61,27 @@ class Sender {
     Outcome abort();
 
   private:
-    void refuse_here(const std::string& task) const;
+    void reject_on_loop_thread(const std::string& operation) const;
     void wait_for_all();
-    void give_up_all(const moldau::Error& why);
+    void abandon_all(const moldau::Error& cause);
 
-    base::InstantMs round();
+    base::InstantMs tick();
     void expire(Partition&, base::InstantMs now);
-    void depart(Partition&, base::InstantMs now);
+    void send_batches(Partition&, base::InstantMs now);
     void watch_streams(base::InstantMs now);
     void watch_brokers(base::InstantMs now);
-    void retry_all(Stream&, kafka::Error why);
-    void ask(const char* method, const base::Bytes& request,
-             std::function<void(const base::Result<base::Bytes>&)> answered);
-    void ask_identity(base::InstantMs now);
-    void took_identity(const base::Result<base::Bytes>& reply);
-    void look_for_leaders(Topic&, base::InstantMs now);
+    void retry_all(Stream&, kafka::Error cause);
+    void call_async(const char* method, const base::Bytes& request,
+                    std::function<void(const base::Result<base::Bytes>&)> on_reply);
+    void request_identity(base::InstantMs now);
+    void handle_identity_reply(const base::Result<base::Bytes>& reply);
+    void refresh_leaders(Topic&, base::InstantMs now);
     Stream& stream_for(const Partition&);
     void replied(Stream&, base::View reply);
     void ended(Stream&, const base::Status&);
-    void settle(const Stream::Sent&, const kafka::Error&, base::Offset base_offset);
+    void complete_attempt(const Stream::Sent&, const kafka::Error&, base::Offset base_offset);
     void close();
-    void tell_if_closed();
+    void notify_if_closed();
 
     const std::shared_ptr<Links> links_;
     const moldau::ProducerOptions options_;
@@ -89,20 +89,20 @@ class Sender {
     std::atomic<bool> in_transaction_{false};
     Outbox outbox_;
 
-    std::vector<Partition*> working_;  // those that have anything to do
+    std::vector<Partition*> active_;  // partitions with pending work
     std::map<std::pair<std::string, bool>, std::unique_ptr<Stream>> streams_;
-    std::map<uint64_t, std::shared_ptr<Call>> questions_;
-    uint64_t last_question_ = 0;
+    std::map<uint64_t, std::shared_ptr<Call>> calls_;
+    uint64_t last_call_id_ = 0;
     Identity identity_;
-    bool asking_identity_ = false;
-    base::InstantMs ask_identity_at_ = 0;
+    bool identity_pending_ = false;
+    base::InstantMs identity_retry_at_ = 0;
     base::InstantMs wake_at_ = 0;
-    base::InstantMs next_round_at_ = 0;  // not before
+    base::InstantMs next_tick_at_ = 0;  // the earliest time for the next tick
     bool closing_ = false;
     std::promise<void> closed_;
-    std::optional<Watchdog> watchdog_;  // nothing: it is closing
+    std::optional<Watchdog> watchdog_;  // empty while closing
 
-    const std::shared_ptr<Loop> loop_;  // the last, as it uses all others
+    const std::shared_ptr<Loop> loop_;  // last, because it uses all other members
 };
 
 }  // namespace client

@@ -17,44 +17,45 @@ namespace client {
 struct Topic;
 struct Stream;
 
-/// What a producer has for one partition.
+/// A producer's state for one partition.
 struct Partition {
     Partition(Topic& of, int32_t at, bool transactional)
-        : topic(of), index(at), lane(transactional) {}
+        : topic(of), index(at), queue(transactional) {}
 
     Topic& topic;
     const int32_t index;
-    std::atomic<int32_t> leader{-1};  // -1: none is known
+    std::atomic<int32_t> leader{-1};  // -1: unknown
 
     // Under the outbox's mutex:
-    BatchPtr open;                 // is being filled; null: none
-    std::vector<BatchPtr> closed;  // before that
-    bool busy = false;             // it has anything to be sent, or on its way
+    BatchPtr open;                 // being filled; may be null
+    std::vector<BatchPtr> closed;  // older than `open`
+    bool busy = false;             // has batches queued or in flight
 
     // On the sender's loop:
-    Lane lane;
-    base::Uuid topic_id;       // that its batches leave for; zero: none has
-    Stream* stream = nullptr;  // that those under way have left by
+    SendQueue queue;
+    base::Uuid topic_id;       // the target of its batches; zero before the first
+    Stream* stream = nullptr;  // carries the batches in flight
     kafka::Error last_failure;
 };
 
 struct Topic {
-    Topic(std::string called, base::InstantMs now) : name(std::move(called)), asked_at(now) {}
+    Topic(std::string topic_name, base::InstantMs now)
+        : name(std::move(topic_name)), refreshed_at(now) {}
 
     const std::string name;
 
     // Under the outbox's mutex:
     TopicId id;
     std::vector<std::unique_ptr<Partition>> partitions;
-    size_t count = 0;        // of those that it has; others were of a former topic
-    size_t turn = 0;         // of the partition that gets records without a key
-    bool turn_over = false;  // it has filled a batch
+    size_t count = 0;         // current partitions; any further ones are from a deleted topic
+    size_t sticky_index = 0;  // the partition for records without a key
+    bool sticky_batch_full = false;  // time to move to the next partition
     /// Half of the smallest batch that was rejected as too large.
     size_t max_batch_bytes = std::numeric_limits<size_t>::max();
 
     // On the sender's loop:
-    bool asking = false;  // who leads it
-    base::InstantMs asked_at;
+    bool refreshing = false;  // a Metadata request is in flight
+    base::InstantMs refreshed_at;
 };
 
 }  // namespace client

@@ -7,7 +7,7 @@
 
 #include "client/cluster/fake_cluster.h"
 
-/// Whole transactions, against a broker in this process.
+/// End-to-end tests of transactions against an in-process broker.
 namespace client {
 namespace {
 
@@ -25,7 +25,7 @@ class TransactionTest : public testing::Test {
     moldau::Producer producer{cluster, {.transactional_id = "billing"}};
 };
 
-int code_of(const std::function<void()>& call) {
+int thrown_code(const std::function<void()>& call) {
     try {
         call();
     } catch (const moldau::Error& e) {
@@ -34,7 +34,7 @@ int code_of(const std::function<void()>& call) {
     return 0;
 }
 
-TEST_F(TransactionTest, OnlyWhatIsCommittedIsRead) {
+TEST_F(TransactionTest, OnlyCommittedRecordsAreVisible) {
     {
         const moldau::Transaction transaction(producer);
         producer.send("invoices", {.value = "aborted"});
@@ -53,23 +53,23 @@ TEST_F(TransactionTest, OnlyWhatIsCommittedIsRead) {
 TEST_F(TransactionTest, AProducerSendsOnlyWithinItsOneTransaction) {
     constexpr int invalid = static_cast<int>(ErrorCode::invalid_txn_state);
     const auto send = [&] { producer.send("invoices", {.value = "a"}); };
-    EXPECT_EQ(code_of(send), invalid);
+    EXPECT_EQ(thrown_code(send), invalid);
     moldau::Transaction transaction(producer);
-    EXPECT_EQ(code_of([&] { const moldau::Transaction second(producer); }), invalid);
+    EXPECT_EQ(thrown_code([&] { const moldau::Transaction second(producer); }), invalid);
     send();
     transaction.commit();
-    EXPECT_EQ(code_of([&] { transaction.commit(); }), invalid);
-    EXPECT_EQ(code_of(send), invalid);
+    EXPECT_EQ(thrown_code([&] { transaction.commit(); }), invalid);
+    EXPECT_EQ(thrown_code(send), invalid);
     moldau::Producer other(cluster);
-    EXPECT_EQ(code_of([&] { const moldau::Transaction third(other); }), invalid);
+    EXPECT_EQ(thrown_code([&] { const moldau::Transaction third(other); }), invalid);
     EXPECT_THAT(fake.values("invoices"), ElementsAre("a"));
 }
 
-TEST_F(TransactionTest, ATimeoutThatIsTooLongIsNotCutToOneThatIsNot) {
+TEST_F(TransactionTest, AnOversizedTimeoutIsRejectedAndNotTruncated) {
     constexpr milliseconds cut_to_a_second{(int64_t{1} << 32) + 1000};
     const moldau::ProducerOptions options{.transactional_id = "other",
                                           .transaction_timeout = cut_to_a_second};
-    EXPECT_EQ(code_of([&] { const moldau::Producer other(cluster, options); }),
+    EXPECT_EQ(thrown_code([&] { const moldau::Producer other(cluster, options); }),
               static_cast<int>(ErrorCode::invalid_transaction_timeout));
 }
 
@@ -91,10 +91,10 @@ TEST_F(TransactionTest, ARecordThatFailsFailsThemAll) {
         moldau::Transaction transaction(producer);
         producer.send("invoices", {.value = "a"});
         producer.flush();
-        fake.refuse(ErrorCode::message_too_large);
+        fake.reject(ErrorCode::message_too_large);
         producer.send("invoices", {.value = "b"}, [](const moldau::Delivery&) {});
         producer.flush();
-        EXPECT_EQ(code_of([&] { transaction.commit(); }),
+        EXPECT_EQ(thrown_code([&] { transaction.commit(); }),
                   static_cast<int>(ErrorCode::message_too_large));
     }
     EXPECT_THAT(fake.values("invoices"), IsEmpty());
@@ -104,7 +104,7 @@ TEST_F(TransactionTest, ARecordThatFailsFailsThemAll) {
     EXPECT_THAT(fake.values("invoices"), ElementsAre("c"));
 }
 
-TEST_F(TransactionTest, WhatHasNotLeftWhenItIsAbortedNeverDoes) {
+TEST_F(TransactionTest, AnAbortDiscardsUnsentRecords) {
     moldau::Producer slow(cluster, {.linger = std::chrono::minutes(1), .transactional_id = "slow"});
     {
         const moldau::Transaction aborted(slow);
@@ -116,33 +116,33 @@ TEST_F(TransactionTest, WhatHasNotLeftWhenItIsAbortedNeverDoes) {
     EXPECT_THAT(fake.values("invoices"), ElementsAre("b"));
 }
 
-TEST_F(TransactionTest, ACommitWhoseAnswerIsLostCountsOnce) {
+TEST_F(TransactionTest, ACommitWithALostResponseIsAppliedOnce) {
     for (const char* value : {"a", "b"}) {
         moldau::Transaction transaction(producer);
         producer.send("invoices", {.value = value});
-        fake.lose_end();
+        fake.drop_end_txn_response();
         transaction.commit();
     }
     EXPECT_THAT(fake.values("invoices"), ElementsAre("a", "b"));
 }
 
-TEST_F(TransactionTest, AnotherProducerWithTheIdEndsThisOne) {
+TEST_F(TransactionTest, AnotherProducerWithTheIdFencesThisOne) {
     {
         moldau::Transaction transaction(producer);
         producer.send("invoices", {.value = "a"});
         producer.flush();
         moldau::Producer newer(cluster, {.transactional_id = "billing"});
-        EXPECT_NE(code_of([&] { transaction.commit(); }), 0);
+        EXPECT_NE(thrown_code([&] { transaction.commit(); }), 0);
         moldau::Transaction of_newer(newer);
         newer.send("invoices", {.value = "b"});
         of_newer.commit();
     }
-    EXPECT_EQ(code_of([&] { const moldau::Transaction again(producer); }),
+    EXPECT_EQ(thrown_code([&] { const moldau::Transaction again(producer); }),
               static_cast<int>(ErrorCode::producer_fenced));
     EXPECT_THAT(fake.values("invoices"), ElementsAre("b"));
 }
 
-/// Whatever fails: the program, an answer, or the consumer's place in its group.
+/// Despite application failures, lost responses and rebalances.
 TEST_F(TransactionTest, EachRecordThatIsReadIsProcessedOnce) {
     moldau::Producer orders(cluster);
     moldau::Consumer consumer(cluster, {.group = "billing"});
@@ -162,7 +162,7 @@ TEST_F(TransactionTest, EachRecordThatIsReadIsProcessedOnce) {
                 if (records.empty()) continue;
                 for (const auto& order : records) producer.send("invoices", {.value = order.value});
                 if (++round % 3 == 0) throw std::runtime_error("the program fails");
-                if (round % 4 == 0) fake.lose_end();
+                if (round % 4 == 0) fake.drop_end_txn_response();
                 if (round % 5 == 0) fake.rebalance("billing");
                 transaction.commit();
             } catch (const std::runtime_error&) {

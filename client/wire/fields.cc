@@ -4,14 +4,14 @@ namespace client {
 
 namespace {
 
-// How a value is written, in the lowest bits of its tag.
+// Wire types, in the lowest bits of a tag.
 constexpr uint64_t kVarint = 0, kEightBytes = 1, kBytes = 2, kFourBytes = 5;
 
 }  // namespace
 
 bool Fields::next() {
-    if (!ok_ || rest_.empty()) return false;
-    const auto tag = take_varint(rest_);
+    if (!ok_ || remaining_.empty()) return false;
+    const auto tag = take_varint(remaining_);
     if (!tag || *tag > UINT32_MAX) return fail();
     number_ = static_cast<uint32_t>(*tag >> 3);
     value_ = 0;
@@ -23,7 +23,7 @@ bool Fields::next() {
             return skip(4);
         case kVarint:
         case kBytes: {
-            const auto value = take_varint(rest_);
+            const auto value = take_varint(remaining_);
             if (!value) return fail();
             value_ = *value;
             return (*tag & 7) == kVarint || skip(value_);
@@ -34,8 +34,8 @@ bool Fields::next() {
 }
 
 bool Fields::skip(size_t size) {
-    if (size > rest_.size()) return fail();
-    content_ = rest_.take(size);
+    if (size > remaining_.size()) return fail();
+    content_ = remaining_.take(size);
     return true;
 }
 

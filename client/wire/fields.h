@@ -7,23 +7,23 @@
 #include "base/pieces.h"
 #include "base/varint.h"
 
-/// Protocol Buffers' encoding, read and written in place. Their own library registers every .proto
-/// file once a process: with its code in here, no program could have stubs of its own beside.
+/// Reads and writes the Protocol Buffers encoding in place. libprotobuf registers each .proto file
+/// once per process, so generated code in this library would clash with a program's own stubs.
 namespace client {
 
-/// Goes through the fields of a message. What nobody asks for is passed over.
+/// Iterates over the fields of a message. Callers ignore the fields that they don't know.
 class Fields {
   public:
-    explicit Fields(base::Pieces message) : rest_(message) {}
+    explicit Fields(base::Pieces message) : remaining_(message) {}
 
-    /// Moves to the next field; false at the end and at the first fault.
+    /// Advances to the next field. Returns false at the end, or at the first malformed field.
     bool next();
     uint32_t number() const { return number_; }
     int64_t value() const { return static_cast<int64_t>(value_); }
-    int32_t small() const { return static_cast<int32_t>(value_); }
-    /// Of strings, bytes and messages, where they are.
+    int32_t int32() const { return static_cast<int32_t>(value_); }
+    /// The content of a string, bytes or message field, in place.
     const base::Pieces& content() const { return content_; }
-    /// The same in one place; valid until next().
+    /// The content as contiguous bytes; valid until next().
     base::View bytes() const { return content_.whole(joined_); }
     std::string text() const { return std::string(base::as_text(bytes())); }
     bool ok() const { return ok_; }
@@ -32,16 +32,16 @@ class Fields {
     bool fail() { return ok_ = false; }
     bool skip(size_t size);
 
-    base::Pieces rest_;
+    base::Pieces remaining_;
     uint32_t number_ = 0;
     uint64_t value_ = 0;
     base::Pieces content_;
-    mutable base::Bytes joined_;  // the content if it lies in several places
+    mutable base::Bytes joined_;  // a copy of the content if it spans pieces
     bool ok_ = true;
 };
 
 void put_field(base::Bytes& out, uint32_t number, int64_t value);
-/// Only tag and length: `size` bytes are to follow.
+/// Writes only the tag and length; `size` bytes must follow.
 void put_bytes_head(base::Bytes& out, uint32_t number, size_t size);
 void put_field(base::Bytes& out, uint32_t number, base::View bytes);
 void put_field(base::Bytes& out, uint32_t number, std::string_view text);

@@ -13,14 +13,14 @@ namespace {
 base::Status unreadable() { return base::data_loss("the broker's reply can't be read"); }
 
 kafka::ErrorCode code_in(const Fields& fields) {
-    return static_cast<kafka::ErrorCode>(fields.small());
+    return static_cast<kafka::ErrorCode>(fields.int32());
 }
 
-/// Goes through all fields, each of which `take` may look at.
-template <class Take>
-bool each_field(const Pieces& message, Take take) {
+/// Calls `visit` for each field. Returns false if the message is malformed.
+template <class Visit>
+bool each_field(const Pieces& message, Visit visit) {
     Fields fields(message);
-    while (fields.next()) take(fields);
+    while (fields.next()) visit(fields);
     return fields.ok();
 }
 
@@ -40,84 +40,84 @@ base::Uuid uuid_in(base::View bytes) {
 }
 
 int32_t leader_in(base::View message) {
-    int32_t id = 0;  // which is not written
-    const bool good = each_field(message, [&](const Fields& f) {
-        if (f.number() == 1) id = f.small();
+    int32_t id = 0;  // proto3 omits a zero
+    const bool valid = each_field(message, [&](const Fields& f) {
+        if (f.number() == 1) id = f.int32();
     });
-    return good ? id : -1;
+    return valid ? id : -1;
 }
 
-/// False if it can't be read.
-bool take_broker(base::View message, Metadata& out) {
+/// This and the following parsers return false if the message is malformed.
+bool parse_broker(base::View message, Metadata& out) {
     int32_t id = 0;
     std::string address;
-    const bool good = each_field(message, [&](const Fields& f) {
-        if (f.number() == 1) id = f.small();
+    const bool valid = each_field(message, [&](const Fields& f) {
+        if (f.number() == 1) id = f.int32();
         if (f.number() == 2) address = f.text();
     });
     out.brokers[id] = address;
-    return good;
+    return valid;
 }
 
-bool take_partition(base::View message, Metadata& out) {
-    // A topic has no more; whoever says so is no broker.
-    constexpr size_t most_partitions = 1'000'000;
+bool parse_partition(base::View message, Metadata& out) {
+    // Bounds the allocation. No real broker reports more.
+    constexpr size_t max_partitions = 1'000'000;
     size_t index = 0;
     int32_t leader = -1;
-    const bool good = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const Fields& f) {
         if (f.number() == 1) index = static_cast<size_t>(f.value());
         if (f.number() == 2) leader = leader_in(f.bytes());
     });
-    if (!good || index >= most_partitions) return false;
+    if (!valid || index >= max_partitions) return false;
     if (index >= out.leaders.size()) out.leaders.resize(index + 1, -1);
     out.leaders[index] = leader;
     return true;
 }
 
-bool take_topic(base::View message, Metadata& out) {
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
+bool parse_topic(base::View message, Metadata& out) {
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
         if (f.number() == 2) out.id = uuid_in(f.bytes());
         if (f.number() == 3) out.error.code = code_in(f);
         if (f.number() == 4) out.error.message = f.text();
-        if (f.number() == 5) good = good && take_partition(f.bytes(), out);
+        if (f.number() == 5) valid = valid && parse_partition(f.bytes(), out);
     });
-    return whole && good;
+    return complete && valid;
 }
 
-bool take_aborted(base::View message, std::vector<AbortedTransaction>& out) {
+bool parse_aborted(base::View message, std::vector<AbortedTransaction>& out) {
     AbortedTransaction row{.producer_id = 0, .first_offset = 0};
-    const bool good = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const Fields& f) {
         if (f.number() == 1) row.producer_id = f.value();
         if (f.number() == 2) row.first_offset = f.value();
     });
     out.push_back(row);
-    return good;
+    return valid;
 }
 
-bool take_offset(base::View message, std::vector<GroupOffset>& out) {
+bool parse_offset(base::View message, std::vector<GroupOffset>& out) {
     GroupOffset row{.topic = {}, .partition = 0, .offset = 0};
-    const bool good = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const Fields& f) {
         if (f.number() == 1) row.topic = f.text();
-        if (f.number() == 2) row.partition = f.small();
+        if (f.number() == 2) row.partition = f.int32();
         if (f.number() == 3) row.offset = f.value();
         if (f.number() == 4) row.error.code = code_in(f);
         if (f.number() == 5) row.error.message = f.text();
     });
     out.push_back(std::move(row));
-    return good;
+    return valid;
 }
 
-/// What several replies begin with.
-void take_error(const Fields& f, kafka::Error& error) {
+/// Parses the error fields that several replies begin with.
+void parse_error(const Fields& f, kafka::Error& error) {
     if (f.number() == 1) error.code = code_in(f);
     if (f.number() == 2) error.message = f.text();
 }
 
-bool take_produce_reply(base::View message, std::vector<ProduceReply>& out) {
+bool parse_produce_reply(base::View message, std::vector<ProduceReply>& out) {
     auto& reply = out.emplace_back(ProduceReply{.error = {}, .base_offset = 0, .leader = -1});
     return each_field(message, [&](const Fields& f) {
-        take_error(f, reply.error);
+        parse_error(f, reply.error);
         if (f.number() == 4) reply.base_offset = f.value();
         if (f.number() == 7) reply.leader = leader_in(f.bytes());
     });
@@ -125,7 +125,7 @@ bool take_produce_reply(base::View message, std::vector<ProduceReply>& out) {
 
 }  // namespace
 
-base::Bytes produce_head(const ProduceTo& to, size_t batch_bytes) {
+base::Bytes produce_head(const ProduceTarget& to, size_t batch_bytes) {
     base::Bytes out;
     out.reserve(to.transactional_id.size() + 64);
     put_field(out, 2, to.topic);
@@ -144,22 +144,22 @@ void add_to_bundle(base::Bytes& bundle, base::View head, base::View rest) {
 
 base::Result<ProduceReplies> read_produce_replies(base::View message) {
     ProduceReplies out;
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
-        if (f.number() == 10) good = good && take_produce_reply(f.bytes(), out.all);
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
+        if (f.number() == 10) valid = valid && parse_produce_reply(f.bytes(), out.all);
         if (f.number() == 11) out.takes_bundles = f.value() != 0;
     });
-    if (out.all.empty()) good = good && take_produce_reply(message, out.all);
-    if (!whole || !good) return unreadable();
+    if (out.all.empty()) valid = valid && parse_produce_reply(message, out.all);
+    if (!complete || !valid) return unreadable();
     return out;
 }
 
-base::Bytes encode(const FetchFrom& from) {
+base::Bytes encode(const FetchParams& from) {
     base::Bytes out;
     put_field(out, 2, from.topic);
     put_field(out, 3, from.partition);
     put_field(out, 4, from.offset);
-    put_field(out, 5, static_cast<int64_t>(from.most_bytes));
+    put_field(out, 5, static_cast<int64_t>(from.max_bytes));
     put_field(out, 6, from.committed ? 1 : 0);
     put_field(out, 7, 1);  // BATCHES
     return out;
@@ -167,15 +167,15 @@ base::Bytes encode(const FetchFrom& from) {
 
 base::Result<FetchReply> read_fetch_reply(const Pieces& message) {
     FetchReply out{.error = {}, .leader = -1, .next_offset = 0, .batches = {}, .aborted = {}};
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
-        take_error(f, out.error);
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
+        parse_error(f, out.error);
         if (f.number() == 6) out.leader = leader_in(f.bytes());
         if (f.number() == 7) out.next_offset = f.value();
         if (f.number() == 8) out.batches = f.content();
-        if (f.number() == 10) good = good && take_aborted(f.bytes(), out.aborted);
+        if (f.number() == 10) valid = valid && parse_aborted(f.bytes(), out.aborted);
     });
-    if (!whole || !good) return unreadable();
+    if (!complete || !valid) return unreadable();
     return out;
 }
 
@@ -188,12 +188,12 @@ base::Bytes metadata_request(std::string_view topic, bool create) {
 
 base::Result<Metadata> read_metadata(base::View message) {
     Metadata out;
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
-        if (f.number() == 1) good = good && take_broker(f.bytes(), out);
-        if (f.number() == 2) good = good && take_topic(f.bytes(), out);
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
+        if (f.number() == 1) valid = valid && parse_broker(f.bytes(), out);
+        if (f.number() == 2) valid = valid && parse_topic(f.bytes(), out);
     });
-    if (!whole || !good) return unreadable();
+    if (!complete || !valid) return unreadable();
     return out;
 }
 
@@ -211,27 +211,27 @@ base::Bytes producer_request(std::string_view transactional_id, int32_t timeout_
     return out;
 }
 
-base::Bytes end_request(const TransactionOf& of, bool commit) {
+base::Bytes end_request(const TransactionRef& transaction, bool commit) {
     base::Bytes out;
-    put_field(out, 1, of.transactional_id);
-    put_field(out, 2, of.producer_id);
-    put_field(out, 3, of.producer_epoch);
+    put_field(out, 1, transaction.transactional_id);
+    put_field(out, 2, transaction.producer_id);
+    put_field(out, 3, transaction.producer_epoch);
     put_field(out, 4, commit ? 1 : 0);
     return out;
 }
 
 base::Result<ProducerId> read_producer_id(base::View message) {
     ProducerId out{.error = {}, .id = 0, .epoch = 0};
-    const bool good = each_field(message, [&](const Fields& f) {
-        take_error(f, out.error);
+    const bool valid = each_field(message, [&](const Fields& f) {
+        parse_error(f, out.error);
         if (f.number() == 3) out.id = f.value();
         if (f.number() == 4) out.epoch = static_cast<int16_t>(f.value());
     });
-    if (!good) return unreadable();
+    if (!valid) return unreadable();
     return out;
 }
 
-kafka::Error first_error(const ProducerId& given) { return given.error; }
+kafka::Error first_error(const ProducerId& reply) { return reply.error; }
 
 base::Bytes offset_request(std::string_view topic, int32_t partition, int64_t timestamp_ms,
                            bool committed) {
@@ -245,11 +245,11 @@ base::Bytes offset_request(std::string_view topic, int32_t partition, int64_t ti
 
 base::Result<OffsetAt> read_offset(base::View message) {
     OffsetAt out{.error = {}, .offset = 0};
-    const bool good = each_field(message, [&](const Fields& f) {
-        take_error(f, out.error);
+    const bool valid = each_field(message, [&](const Fields& f) {
+        parse_error(f, out.error);
         if (f.number() == 3) out.offset = f.value();
     });
-    if (!good) return unreadable();
+    if (!valid) return unreadable();
     return out;
 }
 
@@ -267,15 +267,15 @@ base::Bytes join_request(std::string_view group, const std::vector<std::string>&
 base::Result<JoinReply> read_join_reply(base::View message) {
     JoinReply out;
     out.member.generation = 0;
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
-        take_error(f, out.error);
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
+        parse_error(f, out.error);
         if (f.number() == 3) out.member.id = f.text();
-        if (f.number() == 4) out.member.generation = f.small();
-        if (f.number() == 5) good = good && take_offset(f.bytes(), out.partitions);
+        if (f.number() == 4) out.member.generation = f.int32();
+        if (f.number() == 5) valid = valid && parse_offset(f.bytes(), out.partitions);
         if (f.number() == 6) out.revoked = f.value() != 0;
     });
-    if (!whole || !good) return unreadable();
+    if (!complete || !valid) return unreadable();
     return out;
 }
 
@@ -286,7 +286,7 @@ base::Bytes leave_request(std::string_view group, std::string_view member_id) {
     return out;
 }
 
-base::Bytes encode(const GroupPositions& positions, const TransactionOf& of) {
+base::Bytes encode(const GroupPositions& positions, const TransactionRef& transaction) {
     base::Bytes out;
     put_field(out, 1, positions.group);
     for (const auto& row : positions.offsets) {
@@ -300,43 +300,43 @@ base::Bytes encode(const GroupPositions& positions, const TransactionOf& of) {
         put_field(out, 3, positions.member.id);
         put_field(out, 4, positions.member.generation);
     }
-    if (!of.transactional_id.empty()) {
-        put_field(out, 5, of.transactional_id);
-        put_field(out, 6, of.producer_id);
-        put_field(out, 7, of.producer_epoch);
+    if (!transaction.transactional_id.empty()) {
+        put_field(out, 5, transaction.transactional_id);
+        put_field(out, 6, transaction.producer_id);
+        put_field(out, 7, transaction.producer_epoch);
     }
     return out;
 }
 
 base::Result<std::vector<GroupOffset>> read_commit_reply(base::View message) {
     std::vector<GroupOffset> out;
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
-        if (f.number() == 1) good = good && take_offset(f.bytes(), out);
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
+        if (f.number() == 1) valid = valid && parse_offset(f.bytes(), out);
     });
-    if (!whole || !good) return unreadable();
+    if (!complete || !valid) return unreadable();
     return out;
 }
 
 kafka::Error first_error(const std::vector<GroupOffset>& offsets) {
     kafka::Error out;
     for (const GroupOffset& row : offsets) {
-        // That a topic is missing may be overlooked, and hides nothing else.
-        const bool told = out.code != kafka::ErrorCode::none &&
-                          out.code != kafka::ErrorCode::unknown_topic_or_partition;
-        if (!told && row.error.code != kafka::ErrorCode::none) out = row.error;
+        // Callers may ignore unknown_topic_or_partition, so it must not hide another error.
+        const bool has_error = out.code != kafka::ErrorCode::none &&
+                               out.code != kafka::ErrorCode::unknown_topic_or_partition;
+        if (!has_error && row.error.code != kafka::ErrorCode::none) out = row.error;
     }
     return out;
 }
 
 base::Result<Committed> read_committed(base::View message) {
     Committed out;
-    bool good = true;
-    const bool whole = each_field(message, [&](const Fields& f) {
-        take_error(f, out.error);
-        if (f.number() == 3) good = good && take_offset(f.bytes(), out.offsets);
+    bool valid = true;
+    const bool complete = each_field(message, [&](const Fields& f) {
+        parse_error(f, out.error);
+        if (f.number() == 3) valid = valid && parse_offset(f.bytes(), out.offsets);
     });
-    if (!whole || !good) return unreadable();
+    if (!complete || !valid) return unreadable();
     return out;
 }
 
@@ -366,13 +366,13 @@ base::Bytes delete_request(std::string_view topic) {
     return out;
 }
 
-base::Result<Change> read_change(base::View message) {
-    Change out;
-    const bool good = each_field(message, [&](const Fields& f) { take_error(f, out.error); });
-    if (!good) return unreadable();
+base::Result<StatusReply> read_status_reply(base::View message) {
+    StatusReply out;
+    const bool valid = each_field(message, [&](const Fields& f) { parse_error(f, out.error); });
+    if (!valid) return unreadable();
     return out;
 }
 
-kafka::Error first_error(const Change& change) { return change.error; }
+kafka::Error first_error(const StatusReply& reply) { return reply.error; }
 
 }  // namespace client

@@ -13,29 +13,28 @@
 #include "base/uuid.h"
 #include "kafka/errors.h"
 
-/// The messages of proto/broker.proto, as far as a client has use for them. Pure. What is read
-/// fails with kDataLoss where it makes no sense.
+/// The messages of proto/broker.proto that the client uses. The read_ functions fail with kDataLoss
+/// on malformed input. Pure.
 namespace client {
 
 using base::Pieces;
 
-struct ProduceTo {
+struct ProduceTarget {
     base::Uuid topic;
     int32_t partition = 0;
     int32_t timeout_ms = 0;
-    std::string_view transactional_id = {};  // empty: the batch is in no transaction
+    std::string_view transactional_id = {};  // empty: not transactional
 };
-/// A ProduceRequest up to its batch, which has that many bytes and is to follow.
-base::Bytes produce_head(const ProduceTo&, size_t batch_bytes);
-/// Adds a ProduceRequest, in these two parts, to one that is a bundle.
+/// A ProduceRequest without the bytes of its batch; `batch_bytes` bytes must follow.
+base::Bytes produce_head(const ProduceTarget&, size_t batch_bytes);
+/// Appends a ProduceRequest, given in two parts, to a bundle.
 void add_to_bundle(base::Bytes& bundle, base::View head, base::View rest);
-/// Requests in one bundle.
-inline constexpr size_t most_bundled = 256;
+inline constexpr size_t max_bundle_requests = 256;
 
 struct ProduceReply {
     kafka::Error error;
     base::Offset base_offset = -1;
-    int32_t leader = -1;  // -1: none is known
+    int32_t leader = -1;  // -1: unknown
 };
 /// One message of a ProduceStream.
 struct ProduceReplies {
@@ -44,15 +43,15 @@ struct ProduceReplies {
 };
 base::Result<ProduceReplies> read_produce_replies(base::View);
 
-struct FetchFrom {
+struct FetchParams {
     base::Uuid topic;
     int32_t partition = 0;
-    base::Offset offset = 0;  // -2: the oldest; -1: the next to come
-    size_t most_bytes = 1 << 20;
+    base::Offset offset = 0;  // -2: the log start; -1: the log end
+    size_t max_bytes = 1 << 20;
     bool committed = true;
 };
 /// A FetchStreamRequest for batches.
-base::Bytes encode(const FetchFrom&);
+base::Bytes encode(const FetchParams&);
 
 struct AbortedTransaction {
     int64_t producer_id = -1;
@@ -60,36 +59,36 @@ struct AbortedTransaction {
 };
 struct FetchReply {
     kafka::Error error;
-    int32_t leader = -1;  // -1: none is known
+    int32_t leader = -1;  // -1: unknown
     base::Offset next_offset = -1;
-    Pieces batches;  // in the message
+    Pieces batches;  // a view into the message
     std::vector<AbortedTransaction> aborted;
 };
 base::Result<FetchReply> read_fetch_reply(const Pieces& message);
 
-/// Of one topic.
+/// A MetadataRequest for one topic.
 base::Bytes metadata_request(std::string_view topic, bool create);
 struct Metadata {
     std::map<int32_t, std::string> brokers;  // HOST:PORT by id
     base::Uuid id;                           // of the topic
-    kafka::Error error;                      // likewise
-    std::vector<int32_t> leaders;            // of its partitions; -1: none
+    kafka::Error error;                      // of the topic
+    std::vector<int32_t> leaders;            // by partition; -1: none
 };
 base::Result<Metadata> read_metadata(base::View);
-/// Why there is no answer in it; ErrorCode::none: there is one.
+/// The error that makes the reply unusable, or ErrorCode::none.
 kafka::Error first_error(const Metadata&);
 
-/// An InitProducerIdRequest. Without an id it is for no transactions.
+/// An InitProducerIdRequest. An empty transactional id requests an idempotent producer's id.
 base::Bytes producer_request(std::string_view transactional_id = {}, int32_t timeout_ms = 0);
-/// Whose transaction something belongs to.
-struct TransactionOf {
-    std::string_view transactional_id = {};  // empty: to none
+/// Identifies the transaction that a request belongs to.
+struct TransactionRef {
+    std::string_view transactional_id = {};  // empty: none
     int64_t producer_id = -1;
     int16_t producer_epoch = -1;
 };
 /// An EndTransactionRequest.
-base::Bytes end_request(const TransactionOf&, bool commit);
-/// The answer to both.
+base::Bytes end_request(const TransactionRef&, bool commit);
+/// The reply to InitProducerId and to EndTransaction.
 struct ProducerId {
     kafka::Error error;
     int64_t id = -1;
@@ -110,10 +109,10 @@ kafka::Error first_error(const OffsetAt&);
 struct GroupOffset {
     std::string topic;
     int32_t partition = 0;
-    base::Offset offset = -1;  // -1: none is kept
+    base::Offset offset = -1;  // -1: none is committed
     kafka::Error error = {};
 };
-/// Of a group whose partitions are divided among its members; none: an empty id.
+/// A member of a consumer group. The id is empty for a consumer that is not a member.
 struct Member {
     std::string id;
     int32_t generation = -1;
@@ -124,7 +123,7 @@ struct JoinReply {
     kafka::Error error;
     Member member;
     std::vector<GroupOffset> partitions;
-    bool revoked = false;  // they are about to be divided again
+    bool revoked = false;  // a rebalance is about to begin
 };
 base::Result<JoinReply> read_join_reply(base::View);
 base::Bytes leave_request(std::string_view group, std::string_view member_id);
@@ -135,7 +134,7 @@ struct GroupPositions {
     Member member = {};
 };
 /// An OffsetCommitRequest, or an OffsetFetchRequest for those partitions.
-base::Bytes encode(const GroupPositions&, const TransactionOf& = {});
+base::Bytes encode(const GroupPositions&, const TransactionRef& = {});
 base::Result<std::vector<GroupOffset>> read_commit_reply(base::View);
 kafka::Error first_error(const std::vector<GroupOffset>&);
 struct Committed {
@@ -145,15 +144,15 @@ struct Committed {
 base::Result<Committed> read_committed(base::View);
 kafka::Error first_error(const Committed&);
 
-/// A CreateTopicRequest; 0: as many as the cluster makes by default.
+/// A CreateTopicRequest. A count of 0 selects the cluster's default.
 base::Bytes create_request(std::string_view topic, int32_t partitions, int32_t replicas,
                            const std::map<std::string, std::string>& configs);
 base::Bytes delete_request(std::string_view topic);
-/// The answer to both, and to leave_request().
-struct Change {
+/// The reply to CreateTopic, DeleteTopic and LeaveGroup.
+struct StatusReply {
     kafka::Error error;
 };
-base::Result<Change> read_change(base::View);
-kafka::Error first_error(const Change&);
+base::Result<StatusReply> read_status_reply(base::View);
+kafka::Error first_error(const StatusReply&);
 
 }  // namespace client

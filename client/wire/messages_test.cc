@@ -5,7 +5,7 @@
 #include "client/wire/fields.h"
 #include "proto/broker.pb.h"
 
-/// Against the code that is generated from proto/broker.proto.
+/// Compares with the code that protoc generates from proto/broker.proto.
 namespace client {
 namespace {
 
@@ -19,7 +19,7 @@ Message read(const base::Bytes& bytes) {
     return out;
 }
 
-base::Bytes written(const google::protobuf::Message& message) {
+base::Bytes serialized(const google::protobuf::Message& message) {
     base::Bytes out(message.ByteSizeLong());
     message.SerializeToArray(out.data(), static_cast<int>(out.size()));
     return out;
@@ -28,7 +28,7 @@ base::Bytes written(const google::protobuf::Message& message) {
 const base::Uuid kTopic{1, 2};
 const std::string kTopicBytes("\0\0\0\0\0\0\0\1\0\0\0\0\0\0\0\2", 16);
 
-TEST(MessagesTest, RequestsAreWhatTheBrokerReads) {
+TEST(MessagesTest, TheBrokerCanParseRequests) {
     auto bytes = produce_head({.topic = kTopic, .timeout_ms = 500}, 5);
     for (const char c : {'b', 'a', 't', 'c', 'h'}) bytes.push_back(static_cast<std::byte>(c));
     const auto produce = read<v1::ProduceRequest>(bytes);
@@ -42,7 +42,7 @@ TEST(MessagesTest, RequestsAreWhatTheBrokerReads) {
     EXPECT_EQ(read<v1::ProduceRequest>(of_transaction).transactional_id(), "billing");
 
     const auto fetch = read<v1::FetchStreamRequest>(
-        encode({.topic = kTopic, .partition = 3, .offset = -2, .most_bytes = 100}));
+        encode({.topic = kTopic, .partition = 3, .offset = -2, .max_bytes = 100}));
     EXPECT_EQ(fetch.topic_id(), kTopicBytes);
     EXPECT_EQ(fetch.partition(), 3);
     EXPECT_EQ(fetch.offset(), -2);
@@ -61,7 +61,7 @@ TEST(MessagesTest, RequestsAreWhatTheBrokerReads) {
     EXPECT_EQ(offset.isolation(), v1::READ_COMMITTED);
 }
 
-TEST(MessagesTest, GroupsAreAskedInOneForm) {
+TEST(MessagesTest, OffsetCommitAndOffsetFetchShareAnEncoding) {
     GroupPositions positions{.group = "readers",
                              .offsets = {{.topic = "orders", .partition = 2, .offset = 9}}};
     const auto commit = read<v1::OffsetCommitRequest>(encode(positions));
@@ -83,9 +83,9 @@ TEST(MessagesTest, GroupsAreAskedInOneForm) {
 }
 
 TEST(MessagesTest, TransactionsBeginAndEndByTheirId) {
-    const auto begun = read<v1::InitProducerIdRequest>(producer_request("billing", 500));
-    EXPECT_EQ(begun.transactional_id(), "billing");
-    EXPECT_EQ(begun.transaction_timeout_ms(), 500);
+    const auto init = read<v1::InitProducerIdRequest>(producer_request("billing", 500));
+    EXPECT_EQ(init.transactional_id(), "billing");
+    EXPECT_EQ(init.transaction_timeout_ms(), 500);
     EXPECT_TRUE(producer_request().empty());
     const auto ended = read<v1::EndTransactionRequest>(end_request({"billing", 1000, 3}, true));
     EXPECT_EQ(ended.transactional_id(), "billing");
@@ -95,51 +95,52 @@ TEST(MessagesTest, TransactionsBeginAndEndByTheirId) {
     v1::EndTransactionReply reply;
     reply.set_producer_id(1001);
     reply.set_producer_epoch(4);
-    const auto next = read_producer_id(written(reply));
+    const auto next = read_producer_id(serialized(reply));
     ASSERT_TRUE(next.ok());
     EXPECT_EQ(next->id, 1001);
     EXPECT_EQ(next->epoch, 4);
 }
 
-TEST(MessagesTest, TopicsAreMadeAndDeleted) {
-    const auto made =
+TEST(MessagesTest, TopicsAreCreatedAndDeleted) {
+    const auto create =
         read<v1::CreateTopicRequest>(create_request("orders", 3, 2, {{"retention.ms", "1000"}}));
-    EXPECT_EQ(made.name(), "orders");
-    EXPECT_EQ(made.partitions(), 3);
-    EXPECT_EQ(made.replication_factor(), 2);
-    EXPECT_EQ(made.configs().at("retention.ms"), "1000");
+    EXPECT_EQ(create.name(), "orders");
+    EXPECT_EQ(create.partitions(), 3);
+    EXPECT_EQ(create.replication_factor(), 2);
+    EXPECT_EQ(create.configs().at("retention.ms"), "1000");
     EXPECT_EQ(read<v1::DeleteTopicRequest>(delete_request("orders")).name(), "orders");
     v1::CreateTopicReply reply;
     reply.set_error_code(36);
-    EXPECT_EQ(first_error(*read_change(written(reply))).code,
+    EXPECT_EQ(first_error(*read_status_reply(serialized(reply))).code,
               kafka::ErrorCode::topic_already_exists);
 }
 
 TEST(MessagesTest, MembersLearnTheirPartitions) {
-    const auto asked = read<v1::JoinGroupRequest>(join_request("readers", {"a", "b"}, {"me", 4}));
-    EXPECT_EQ(asked.topics_size(), 2);
-    EXPECT_EQ(asked.member_id(), "me");
+    const auto request = read<v1::JoinGroupRequest>(join_request("readers", {"a", "b"}, {"me", 4}));
+    EXPECT_EQ(request.topics_size(), 2);
+    EXPECT_EQ(request.member_id(), "me");
     v1::JoinGroupReply reply;
     reply.set_member_id("me");
     reply.set_generation_id(5);
     reply.set_revoked(true);
     reply.add_partitions()->set_topic("b");
-    const auto told = read_join_reply(written(reply));
-    ASSERT_TRUE(told.ok());
-    EXPECT_EQ(told->member.id, "me");
-    EXPECT_EQ(told->member.generation, 5);
-    EXPECT_TRUE(told->revoked);
-    ASSERT_EQ(told->partitions.size(), 1u);
-    EXPECT_EQ(told->partitions[0].topic, "b");
+    const auto parsed = read_join_reply(serialized(reply));
+    ASSERT_TRUE(parsed.ok());
+    EXPECT_EQ(parsed->member.id, "me");
+    EXPECT_EQ(parsed->member.generation, 5);
+    EXPECT_TRUE(parsed->revoked);
+    ASSERT_EQ(parsed->partitions.size(), 1u);
+    EXPECT_EQ(parsed->partitions[0].topic, "b");
 }
 
 TEST(MessagesTest, MembersLeaveByTheirId) {
-    const auto asked = read<v1::LeaveGroupRequest>(leave_request("readers", "me"));
-    EXPECT_EQ(asked.group_id(), "readers");
-    EXPECT_EQ(asked.member_id(), "me");
+    const auto request = read<v1::LeaveGroupRequest>(leave_request("readers", "me"));
+    EXPECT_EQ(request.group_id(), "readers");
+    EXPECT_EQ(request.member_id(), "me");
     v1::LeaveGroupReply reply;
     reply.set_error_code(25);
-    EXPECT_EQ(first_error(*read_change(written(reply))).code, kafka::ErrorCode::unknown_member_id);
+    EXPECT_EQ(first_error(*read_status_reply(serialized(reply))).code,
+              kafka::ErrorCode::unknown_member_id);
 }
 
 TEST(MessagesTest, RepliesAreReadAsTheBrokerWritesThem) {
@@ -148,7 +149,7 @@ TEST(MessagesTest, RepliesAreReadAsTheBrokerWritesThem) {
     produced.set_error_message("moved");
     produced.set_base_offset(-1);
     produced.mutable_leader()->set_id(2);
-    const auto replies = read_produce_replies(written(produced));
+    const auto replies = read_produce_replies(serialized(produced));
     ASSERT_TRUE(replies.ok() && replies->all.size() == 1);
     EXPECT_FALSE(replies->takes_bundles);
     const ProduceReply& produce = replies->all.front();
@@ -164,7 +165,7 @@ TEST(MessagesTest, RepliesAreReadAsTheBrokerWritesThem) {
     auto& aborted = *fetched.add_aborted_transactions();
     aborted.set_producer_id(4);
     aborted.set_first_offset(20);
-    const auto bytes = written(fetched);
+    const auto bytes = serialized(fetched);
     const auto fetch = read_fetch_reply(base::View(bytes));
     ASSERT_TRUE(fetch.ok());
     EXPECT_EQ(fetch->leader, 2);
@@ -174,9 +175,9 @@ TEST(MessagesTest, RepliesAreReadAsTheBrokerWritesThem) {
     EXPECT_EQ(fetch->aborted[0].producer_id, 4);
     EXPECT_EQ(fetch->aborted[0].first_offset, 20);
 
-    v1::InitProducerIdReply given;
-    given.set_producer_id(1000);
-    const auto id = read_producer_id(written(given));
+    v1::InitProducerIdReply id_reply;
+    id_reply.set_producer_id(1000);
+    const auto id = read_producer_id(serialized(id_reply));
     ASSERT_TRUE(id.ok());
     EXPECT_EQ(id->id, 1000);
     EXPECT_EQ(id->epoch, 0);
@@ -193,7 +194,7 @@ TEST(MessagesTest, MetadataHasALeaderForEachPartition) {
         row.set_index(partition);
         row.mutable_leader()->set_id(partition == 0 ? 0 : -1);
     }
-    const auto read = read_metadata(written(reply));
+    const auto read = read_metadata(serialized(reply));
     ASSERT_TRUE(read.ok());
     EXPECT_EQ(read->brokers.at(0), "zero:19092");
     EXPECT_EQ(read->id, kTopic);
@@ -202,28 +203,29 @@ TEST(MessagesTest, MetadataHasALeaderForEachPartition) {
 
     reply.mutable_topics(0)->clear_partitions();
     reply.mutable_topics(0)->set_error_code(29);
-    EXPECT_EQ(first_error(*read_metadata(written(reply))).code,
+    EXPECT_EQ(first_error(*read_metadata(serialized(reply))).code,
               kafka::ErrorCode::topic_authorization_failed);
 }
 
-TEST(MessagesTest, TheFirstOffsetThatFailedTells) {
+TEST(MessagesTest, TheFirstFailedOffsetGivesTheError) {
     v1::OffsetFetchReply reply;
     reply.add_offsets()->set_offset(5);
-    EXPECT_EQ(first_error(*read_committed(written(reply))).code, kafka::ErrorCode::none);
+    EXPECT_EQ(first_error(*read_committed(serialized(reply))).code, kafka::ErrorCode::none);
     reply.add_offsets()->set_error_code(88);
-    EXPECT_EQ(first_error(*read_committed(written(reply))).code,
+    EXPECT_EQ(first_error(*read_committed(serialized(reply))).code,
               kafka::ErrorCode::unstable_offset_commit);
     reply.set_error_code(16);
-    EXPECT_EQ(first_error(*read_committed(written(reply))).code, kafka::ErrorCode::not_coordinator);
+    EXPECT_EQ(first_error(*read_committed(serialized(reply))).code,
+              kafka::ErrorCode::not_coordinator);
 }
 
-TEST(MessagesTest, WhatIsCutIsNotRead) {
+TEST(MessagesTest, TruncatedMessagesAreRejected) {
     v1::FetchReply reply;
     reply.set_batches(std::string(300, 'x'));
-    const auto bytes = written(reply);
+    const auto bytes = serialized(reply);
     for (size_t size = 1; size < bytes.size(); ++size)
         EXPECT_FALSE(read_fetch_reply(base::View(bytes).first(size)).ok()) << size;
-    const base::Bytes group{std::byte{0x0b}};  // a kind of field that has long been given up
+    const base::Bytes group{std::byte{0x0b}};  // the deprecated group wire type
     EXPECT_FALSE(read_fetch_reply(base::View(group)).ok());
 }
 
@@ -233,7 +235,7 @@ TEST(MessagesTest, AReplyIsTheSameInOnePieceAndInMany) {
     reply.set_next_offset(30);
     reply.set_batches("batches");
     reply.add_aborted_transactions()->set_producer_id(4);
-    const auto bytes = written(reply);
+    const auto bytes = serialized(reply);
     for (size_t at = 0; at <= bytes.size(); ++at) {
         const base::View pieces[] = {base::View(bytes).first(at), base::View(bytes).subspan(at)};
         const auto fetch = read_fetch_reply(Pieces(std::span(pieces)));

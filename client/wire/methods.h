@@ -1,6 +1,6 @@
 #pragma once
 
-/// The calls of proto/broker.proto, as gRPC names them.
+/// The gRPC paths of the methods in proto/broker.proto.
 namespace client::method {
 
 inline constexpr char create_topic[] = "/moldau.broker.v1.Broker/CreateTopic";

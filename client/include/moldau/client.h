@@ -1,4 +1,4 @@
-/// Moldau's client: sends records to a cluster over gRPC, and reads them.
+/// Moldau's C++ client: produces and consumes records over gRPC.
 ///
 ///     const moldau::Cluster cluster("localhost:19092");
 ///     moldau::Producer producer(cluster);
@@ -9,7 +9,7 @@
 ///     consumer.assign("greetings");
 ///     for (const auto& record : consumer.poll()) use(*record.value);
 ///
-/// What can't be done throws moldau::Error, whose text says what to do.
+/// A call that fails throws moldau::Error, whose message gives the cause and a remedy.
 #pragma once
 #include "moldau/cluster.h"
 #include "moldau/consumer.h"

@@ -10,35 +10,36 @@ class Links;
 
 namespace moldau {
 
-/// The files of a connection with TLS, in PEM. The certificate says who the client is.
+/// The PEM files for TLS connections. The certificate determines the client's principal.
 struct Tls {
-    std::string ca;             // who has signed the certificates of the brokers
-    std::string certificate;    // of this client, with those that lead to its CA
-    std::string key;            // its private key
-    std::string password = {};  // of an encrypted key (ssl.key.password)
+    std::string ca;             // the CA that signed the brokers' certificates
+    std::string certificate;    // the client's certificate, followed by any intermediates
+    std::string key;            // the client's private key
+    std::string password = {};  // for an encrypted key (ssl.key.password)
 };
 
-/// What a topic is made with. 0: as the cluster does by default.
+/// Settings for a new topic. A count of 0 selects the cluster's default.
 struct TopicOptions {
     int partitions = 0;
     int replicas = 0;
     std::map<std::string, std::string> configs = {};  // such as {"retention.ms", "3600000"}
 };
 
-/// The connections to a cluster. Copies share them, and so do the producers and consumers that are
-/// given one. From any thread. All that ask the cluster something throw Error if it can't be done.
+/// The connections to a cluster. Copies share them, as do all producers and consumers created from
+/// it. Thread-safe. Methods that send a request throw Error if it fails.
 class Cluster {
   public:
-    /// `brokers`: HOST:PORT of one or more, with commas between them; the others are found from
-    /// there. The port is that of the controller listener, 19092. Connects when it is used.
+    /// `brokers` is a comma-separated list of one or more HOST:PORT addresses; the other brokers
+    /// are discovered through them. Use the port of the controller listener, 19092 by default.
+    /// Connects on first use.
     explicit Cluster(const std::string& brokers);
-    /// Throws if a file can't be used: it says which, and why.
+    /// Connects with TLS. Throws if a file is unusable; the message names the file and the reason.
     Cluster(const std::string& brokers, const Tls&);
 
-    /// False, and nothing has changed, if there is a topic of that name. (Also if it was made by
-    /// this very call, but the answer was lost.)
+    /// Creates a topic. Returns false, and changes nothing, if the topic already exists. That
+    /// includes a topic created by an earlier attempt of this call whose response was lost.
     bool create_topic(std::string_view name, const TopicOptions& = {}) const;
-    /// With all its records. False if there is none of that name.
+    /// Deletes a topic and all its records. Returns false if the topic does not exist.
     bool delete_topic(std::string_view name) const;
 
     const std::shared_ptr<client::Links>& links() const { return links_; }

@@ -19,11 +19,12 @@ class Reader;
 
 namespace moldau {
 
-/// Records of one partition, which are read once, from the first to the last:
+/// Records from one partition. They can be iterated once, in offset order:
 ///
 ///     for (const moldau::Record& record : records) …
 ///
-/// They hold the memory of what has arrived. What they have was checked before poll() returned it.
+/// This object owns the memory that the records point into. Checksums were verified before poll()
+/// returned it.
 class Records {
   public:
     class Iterator {
@@ -54,7 +55,7 @@ class Records {
     Records& operator=(Records&&) noexcept;
     ~Records();
 
-    /// Whether no record is left to be read.
+    /// Whether no records remain.
     bool empty() const { return current_ == nullptr; }
     std::string_view topic() const;
     int32_t partition() const;
@@ -69,72 +70,77 @@ class Records {
     const Record* current_ = nullptr;
 };
 
-/// Offsets with a meaning.
+/// Special offsets.
 inline constexpr int64_t oldest = -2;
-inline constexpr int64_t newest = -1;  // the next record to come
+inline constexpr int64_t newest = -1;  // the next record to be written
 
 struct ConsumerOptions {
-    /// Keeps positions under this name: who reads a partition next goes on where commit() was
-    /// called last.
+    /// The consumer group under which offsets are committed. The next consumer of a partition
+    /// resumes from the last commit().
     std::string group = {};
-    /// Whether records of transactions that are open or were aborted are read, too.
+    /// Whether to also return records of open and aborted transactions.
     bool read_uncommitted = false;
-    /// Read ahead of each partition, twice.
+    /// Max bytes per fetch response. Up to two responses are prefetched per partition.
     size_t fetch_bytes = 1 << 20;
-    /// Read ahead of all partitions together: with many, each has less.
+    /// Max bytes prefetched across all partitions. With many partitions, fetches get smaller.
     size_t buffer_bytes = 64 << 20;
-    /// Where to start in a partition without a committed offset: oldest, or newest, which is its
-    /// end at the time of subscribe() or assign(topic). These then wait for the cluster. Topics and
-    /// partitions that are created later are read from their beginning.
+    /// Where to start in a partition that has no committed offset: oldest or newest. With newest,
+    /// subscribe() and assign(topic) block while they look up the current end offsets. Topics and
+    /// partitions created later are read from the beginning.
     int64_t start = oldest;
-    /// Whether assign() accepts a topic that does not exist, as subscribe() always does: poll()
-    /// reads it once it is created.
+    /// Whether assign() accepts a topic that does not exist yet, as subscribe() always does. poll()
+    /// starts reading the topic once it is created.
     bool wait_for_topics = false;
 };
 
-/// Reads records of the partitions that it is assigned, each in its order.
+/// Reads records from its assigned partitions, in order within each partition.
 ///
-/// To be used by one thread at a time. It has none of its own: gRPC's read ahead.
+/// Not thread-safe: use it from one thread at a time. It starts no thread; gRPC's threads do the
+/// prefetching.
 class Consumer {
   public:
     explicit Consumer(const Cluster&, const ConsumerOptions& = {});
-    /// Leaves its group, and waits for three seconds at most until that knows.
+    /// Leaves the group, waiting up to three seconds for confirmation.
     ~Consumer();
     Consumer(const Consumer&) = delete;
     Consumer& operator=(const Consumer&) = delete;
 
-    /// Shares the topics with the other consumers of the group, whatever client they use: each
-    /// partition is read by one of them. poll() adds and removes partitions as consumers come and
-    /// go. What was not committed by then is read again by the next one. A topic that does not
-    /// exist is no error: it is read once it is made. No topics: it leaves the group. A consumer
-    /// has either this or assign().
+    /// Joins the group and shares these topics with its other members, which may use any Kafka
+    /// client. Each partition is assigned to one member. poll() applies assignment changes as
+    /// members join and leave; a partition's new owner resumes from the last commit(). A topic
+    /// that does not exist is not an error: it is read once it is created. An empty list leaves the
+    /// group. subscribe() and assign() are mutually exclusive.
     void subscribe(const std::vector<std::string>& topics);
 
-    /// Adds all partitions of a topic, those too that it gets later: from where the group has
-    /// committed, or else from ConsumerOptions::start. Throws if there is no such topic, unless
-    /// wait_for_topics is set.
+    /// Assigns all partitions of a topic, including those added later. Each starts at the group's
+    /// committed offset, or at ConsumerOptions::start if there is none. Throws if the topic does
+    /// not exist, unless wait_for_topics is set.
     void assign(std::string_view topic);
-    /// Adds one partition, from `offset` on, oldest or newest. Throws likewise.
+    /// Assigns one partition, starting at `offset`, which may be oldest or newest. Throws if the
+    /// partition does not exist, unless its topic is missing and wait_for_topics is set.
     void assign(std::string_view topic, int32_t partition, int64_t offset);
 
-    /// Records of one partition as soon as there are some; none (`empty()`) after `within`. Throws
-    /// if a partition can't be read; the others can, by the next call. To be called once a minute
-    /// at least by those who subscribe, or others are given their partitions.
+    /// Returns records from one partition as soon as any are available, or an empty result once
+    /// `within` has elapsed. Throws if a partition can't be read; the next call continues with the
+    /// others. After subscribe(), call it at least once a minute, or the group reassigns the
+    /// partitions.
     Records poll(std::chrono::milliseconds within = std::chrono::seconds(1));
 
-    /// The offset after those that poll() has returned; before the first of them it may be oldest.
+    /// The offset after the last record that poll() returned. Before the first record, it may be
+    /// oldest.
     int64_t position(std::string_view topic, int32_t partition) const;
-    /// Goes on from `offset`, oldest or newest. While the consumer waits for the group to assign
-    /// partitions, as after subscribe(), both seeks take effect in those that it is assigned next.
+    /// Moves the position to `offset`, which may be oldest or newest. While the consumer waits for
+    /// an assignment, as it does after subscribe(), both overloads apply to the partitions that it
+    /// is assigned next.
     void seek(std::string_view topic, int32_t partition, int64_t offset);
-    /// Goes on, in all partitions of the topic that are assigned, from the first record that is as
-    /// new as `time`; where there is none, from the next to come.
+    /// Moves every assigned partition of the topic to the first record with a timestamp at or after
+    /// `time`, or to its end if there is no such record.
     void seek(std::string_view topic, std::chrono::system_clock::time_point time);
 
-    /// Keeps the positions under the group's name. To be called once the records that poll() has
-    /// returned are processed. False: partitions were given to other consumers of the group before,
-    /// who read some of these records again. Throws if the consumer has no group. After assign() it
-    /// is to be called now and then also while no records come, or the group forgets where it was
+    /// Commits the current positions for the group. Call it after processing the records that
+    /// poll() returned. Returns false if partitions were reassigned in the meantime, so that other
+    /// members read some of those records again. Throws if the consumer has no group. After
+    /// assign(), call it periodically even when no records arrive, or the committed offsets expire
     /// (offsets.retention.minutes).
     bool commit();
 

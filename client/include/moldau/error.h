@@ -5,10 +5,10 @@
 
 namespace moldau {
 
-/// Why something could not be done, and what to do about it.
+/// A failed operation. what() names the operation, the cause and, where there is one, a remedy.
 class Error : public std::runtime_error {
   public:
-    /// Values of code() that this client can report, by Kafka's names:
+    /// The values of code() that this client can report, with Kafka's names:
     ///
     ///     if (error.code() == moldau::Error::producer_fenced) …
     enum Code : int {
@@ -68,11 +68,11 @@ class Error : public std::runtime_error {
 
     /// Kafka's error code (https://kafka.apache.org/protocol#protocol_error_codes).
     int code() const { return code_; }
-    /// Kafka's name of the code, such as "PRODUCER_FENCED".
+    /// Kafka's name for the code, such as "PRODUCER_FENCED".
     std::string_view name() const;
-    /// Whether Kafka counts it as transient, so that the same call may succeed later. The client
-    /// has already retried until its timeout. A record that failed so may have been written: to
-    /// send it again can duplicate it.
+    /// Whether Kafka classifies the error as transient, so that the same call may succeed later.
+    /// The client has already retried until its timeout. A record that failed with such an error
+    /// may have been written, so sending it again can create a duplicate.
     bool retriable() const;
 
   private:

@@ -20,12 +20,12 @@ namespace moldau {
 
 enum class Codec : uint8_t { none, gzip, snappy, lz4, zstd };
 
-/// Where a record is, or why it is not.
+/// The result of sending one record, as passed to its Report callback.
 struct Delivery {
-    std::string_view topic;  // valid during the report
+    std::string_view topic;  // valid only during the callback
     int32_t partition = -1;
     int64_t offset = -1;
-    const Error* error = nullptr;  // null: all in-sync replicas have it
+    const Error* error = nullptr;  // null on success: all in-sync replicas have the record
 };
 using Report = std::function<void(const Delivery&)>;
 
@@ -34,61 +34,63 @@ struct Position {
     int64_t offset = -1;
 };
 
-/// The partition of a record, from 0 to partitions - 1. What it throws, send() does.
+/// Returns a record's partition, from 0 to partitions - 1. Exceptions propagate from send().
 using Partitioner = std::function<int32_t(const Message&, int32_t partitions)>;
 
 struct ProducerOptions {
     Codec compression = Codec::none;
-    /// None: by the key, as Kafka's clients do; records without one fill a batch in each partition
-    /// in turn.
+    /// By default, the key's hash selects the partition, as in Kafka's clients. Records without a
+    /// key fill one batch per partition, round robin.
     Partitioner partitioner = nullptr;
-    /// How long a batch that could leave waits for more records; half of delivery_timeout at most.
+    /// How long a batch that is ready to send waits for more records. Capped at half of
+    /// delivery_timeout.
     std::chrono::milliseconds linger{0};
-    /// Of records at most; less where the batches of all partitions would fill the buffer. A batch
-    /// above its topic's max.message.bytes is split, and later ones are made smaller.
+    /// Max bytes of records per batch. Batches are smaller if one per partition would fill the
+    /// buffer. A batch that exceeds its topic's max.message.bytes is split, and later batches are
+    /// made smaller.
     size_t batch_bytes = 1'000'000;
-    /// Records that have not arrived. While they are more, send() waits.
+    /// Max bytes of unacknowledged records. send() blocks while the buffer is full.
     size_t buffer_bytes = 64 << 20;
-    /// How long send() waits for room, and for a topic to be known; then it throws.
+    /// How long send() blocks for buffer space and topic metadata before it throws.
     std::chrono::milliseconds max_block{60'000};
-    /// After that a record fails that has not arrived.
+    /// A record fails if it is not acknowledged within this time.
     std::chrono::milliseconds delivery_timeout{120'000};
-    /// For a producer whose records are sent in transactions: see moldau::Transaction. A name that
-    /// stays the same when the program is started again, and that no other producer has.
+    /// Enables transactions: see moldau::Transaction. The id must be unique to this producer and
+    /// stay the same across restarts.
     std::string transactional_id = {};
-    /// A transaction that is open for longer is aborted.
+    /// The cluster aborts a transaction that stays open longer than this.
     std::chrono::milliseconds transaction_timeout{60'000};
 };
 
-/// Sends records. Each arrives once, and those of a partition in their order, whatever fails
-/// meanwhile (a leader, a connection), or is reported as failed.
+/// Sends records. Each record is either written exactly once, in order within its partition, or
+/// reported as failed. This holds across leader changes and lost connections.
 ///
-/// All functions may be called from any thread. One thread of the producer compresses and sends
-/// batches, and runs the reports: these should be short, and can't flush(). They may send(), which
-/// does not wait for room there, and two seconds at most for a topic that the producer has not
-/// sent to before. What one throws, the next flush() does.
+/// Thread-safe. A background thread compresses and sends batches and runs the Report callbacks.
+/// Callbacks should be short and must not call flush(). They may call send(), which then does not
+/// block on a full buffer, and waits at most two seconds for the metadata of a topic that is new to
+/// this producer. An exception from a callback is rethrown by the next flush().
 class Producer {
   public:
-    /// With a transactional_id it waits until it has that, for max_block at most. Throws if it
-    /// can't.
+    /// With a transactional_id, blocks for up to max_block while it acquires that id, and throws on
+    /// failure.
     explicit Producer(const Cluster&, const ProducerOptions& = {});
-    /// Waits until all records have arrived or failed. Reports can't send() any more then.
+    /// Blocks until every record is acknowledged or has failed. Callbacks can no longer send().
     ~Producer();
     Producer(const Producer&) = delete;
     Producer& operator=(const Producer&) = delete;
 
-    /// Takes a record over. If it fails later, flush() throws. A topic that does not exist is made
-    /// if the brokers have auto.create.topics.enable. Throws if there is no such topic, the record
-    /// is too large, or the cluster takes no records for max_block.
+    /// Queues a record. If it fails later, flush() throws. A missing topic is created if the
+    /// brokers have auto.create.topics.enable. Throws if the topic does not exist, the record is
+    /// too large, or max_block elapses while it waits for metadata or buffer space.
     void send(std::string_view topic, const Message&);
-    /// The same; `report` is called once, and flush() does not throw for this record.
+    /// As above, but calls `report` once with the result. flush() does not throw for this record.
     void send(std::string_view topic, const Message&, Report report);
-    /// The same; the future has the record's position, or throws the Error.
+    /// Like send(), but returns a future that yields the record's position or throws its Error.
     std::future<Position> deliver(std::string_view topic, const Message&);
 
-    /// Waits until all that was sent before has arrived or failed. Throws if a record without a
-    /// report has failed since the last flush(), or if it takes longer than `within`; the rest is
-    /// sent all the same then.
+    /// Blocks until every record sent before this call is acknowledged or has failed. Throws if a
+    /// record without a callback has failed since the last flush(). Also throws once `within` has
+    /// elapsed; the remaining records are still sent.
     void flush(std::chrono::milliseconds within = std::chrono::minutes(3));
 
   private:

@@ -9,16 +9,16 @@ namespace moldau {
 
 struct Header {
     std::string_view key;
-    std::optional<std::string_view> value = {};  // nothing: null
+    std::optional<std::string_view> value = {};  // std::nullopt: null
 };
 
-/// A record to be sent. Its bytes are copied before send() returns.
+/// A record to send. Its bytes are copied before send() returns.
 struct Message {
-    /// A view of an array or a vector of headers, or of a list in braces:
+    /// A view of an array, a vector or a braced list of headers:
     ///
     ///     producer.send("orders", {.value = order, .headers = {{"type", "new"}, {"v", "2"}}});
     ///
-    /// Such a list is a temporary: write it in the call of send(), not in a variable's initializer.
+    /// A braced list is a temporary: write it in the send() call, not in a variable's initializer.
     struct Headers : std::span<const Header> {
         using std::span<const Header>::span;
         constexpr Headers() = default;
@@ -26,26 +26,27 @@ struct Message {
         /// A template, so that the next constructor wins where both match.
         template <class = void>
         constexpr Headers(std::initializer_list<Header> all) : span(all.begin(), all.size()) {}
-        /// One list in a second pair of braces, as a std::span takes it. Otherwise {{{"a", "b"}}}
-        /// would be a key from the pointer "a" to the pointer "b".
+        /// One list in an extra pair of braces, as std::span accepts it. Without this overload,
+        /// {{{"a", "b"}}} would be a key that spans from the pointer "a" to the pointer "b".
         constexpr Headers(std::initializer_list<std::initializer_list<Header>> one)
             : span(one.size() == 0 ? span() : span(one.begin()->begin(), one.begin()->size())) {}
     };
 
-    std::optional<std::string_view> key = {};    // nothing: null
-    std::optional<std::string_view> value = {};  // nothing: null, a tombstone in a compacted topic
+    std::optional<std::string_view> key = {};  // std::nullopt: null
+    // std::nullopt: null, a tombstone in a compacted topic
+    std::optional<std::string_view> value = {};
     Headers headers = {};
-    int32_t partition = -1;     // -1: as the producer's partitioner says
-    int64_t timestamp_ms = -1;  // since 1970; -1: now
+    int32_t partition = -1;     // -1: the producer's partitioner chooses
+    int64_t timestamp_ms = -1;  // since the Unix epoch; -1: the current time
 };
 
-/// A record that was read: views into what has arrived. They are valid as long as the Records that
-/// they come from, and `headers` until the next record.
+/// A consumed record. Its views are valid for the lifetime of the Records that it came from, except
+/// that `headers` is valid only until the iterator advances.
 struct Record {
     int64_t offset = -1;
-    int64_t timestamp_ms = -1;              // since 1970
-    std::optional<std::string_view> key;    // nothing: null
-    std::optional<std::string_view> value;  // nothing: null
+    int64_t timestamp_ms = -1;              // since the Unix epoch
+    std::optional<std::string_view> key;    // std::nullopt: null
+    std::optional<std::string_view> value;  // std::nullopt: null
     std::span<const Header> headers;
 };
 

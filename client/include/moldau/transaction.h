@@ -11,8 +11,8 @@ class Sender;
 
 namespace moldau {
 
-/// Records that are read together or not at all, whatever fails meanwhile. Consumers see them once
-/// the transaction is committed, unless they have read_uncommitted.
+/// Writes records atomically: consumers see all of them or none. The records become visible when
+/// the transaction commits, except to consumers with read_uncommitted.
 ///
 ///     moldau::Producer producer(cluster, {.transactional_id = "billing-1"});
 ///     …
@@ -21,9 +21,10 @@ namespace moldau {
 ///     producer.send("payments", {.value = payment});
 ///     transaction.commit();
 ///
-/// Unless commit() has returned, all of it is aborted at the end of the scope.
+/// The destructor aborts the transaction unless commit() has succeeded.
 ///
-/// With a consumer, what was read is a part of it, so that each record is processed exactly once:
+/// With a consumer, its offsets are committed in the same transaction, so each record is processed
+/// exactly once:
 ///
 ///     while (true) {
 ///         moldau::Transaction transaction(producer, consumer);
@@ -32,28 +33,28 @@ namespace moldau {
 ///         transaction.commit();
 ///     }
 ///
-/// If it is aborted, the consumer returns the same records once more.
+/// After an abort, the consumer returns the same records again.
 class Transaction {
   public:
-    /// Begins one. A producer has one at a time, and sends only while it has one. Throws
-    /// Error::producer_fenced if another producer has begun with the same transactional_id: then
-    /// this one can do nothing more.
+    /// Begins a transaction. A transactional producer has one open at a time, and can send only
+    /// while it is open. Throws Error::producer_fenced if another producer has started with the
+    /// same transactional_id; this producer is then unusable.
     explicit Transaction(Producer&);
-    /// `Consumer` has a group, and does not commit() by itself. What it has returned since the last
-    /// commit belongs to the transaction.
+    /// Also commits the offsets of all records that the consumer has returned since its last
+    /// commit. The consumer must have a group, and must not call commit() itself.
     Transaction(Producer&, Consumer&);
-    /// Aborts it unless it was committed.
+    /// Aborts the transaction unless it was committed.
     ~Transaction();
     Transaction(const Transaction&) = delete;
     Transaction& operator=(const Transaction&) = delete;
 
-    /// Waits until all records have arrived, and the decision is on disk. Throws if one has not, or
-    /// if the group has given partitions to others meanwhile.
+    /// Blocks until all records are acknowledged and the commit is on disk. Throws if a record has
+    /// failed, or if the group has reassigned the consumer's partitions in the meantime.
     void commit();
 
   private:
     client::Sender& sender_;
-    client::Positions* const read_;  // null: nothing that was read belongs to it
+    client::Positions* const read_;  // null: no consumer takes part
     bool open_ = true;
 };
 
