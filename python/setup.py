@@ -1,4 +1,4 @@
-"""Here and not in pyproject.toml, so that any setuptools can build it, and for the version."""
+"""The metadata is here, not in pyproject.toml, to support old setuptools and to compute the version."""
 
 import pathlib
 import re
@@ -9,7 +9,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 
 def version() -> str:
-    """Read as text: the package can't be imported before its dependencies are installed."""
+    """Parses the source, because the package can't be imported before its dependencies are installed."""
     text = (HERE / "moldau/__init__.py").read_text(encoding="utf-8")
     return str(re.findall(r'^__version__ = "(.+)"', text, re.MULTILINE)[0])
 

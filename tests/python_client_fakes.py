@@ -1,4 +1,4 @@
-"""Brokers for the tests of the package python/moldau, in this process."""
+"""In-process fake brokers for the tests of the Python client."""
 
 import concurrent.futures
 import gzip
@@ -18,7 +18,7 @@ from moldau.messages import METHODS
 
 
 def run(program):
-    """What it prints, in a process of its own."""
+    """Runs a program in a new process, and returns its output."""
     ended = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=60,
                            env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)})
     assert ended.returncode == 0, ended.stderr
@@ -26,7 +26,7 @@ def run(program):
 
 
 class Reader:
-    """Reads what batches are made of."""
+    """Reads the primitive types of a record batch."""
 
     def __init__(self, data):
         self.data = data
@@ -79,18 +79,18 @@ class Lost(grpc.RpcError):
 
 
 class Topic:
-    """What all brokers here know."""
+    """The metadata that all fake brokers share."""
 
     def __init__(self, partitions=1):
         self.partitions = partitions
         self.topic_id = b"1"
         self.brokers = {}  # their addresses, by id
-        self.called_at = set()  # these
+        self.called_at = set()  # addresses
         self.leaderless = set()  # partitions
         self.waiting = []  # see Unary
 
-    def make_again(self, partitions):
-        """0: it is only deleted."""
+    def recreate(self, partitions):
+        """With 0 partitions, the topic is only deleted."""
         self.partitions = partitions
         self.topic_id += b"1"
 
@@ -109,36 +109,36 @@ class Topic:
                      "error_code": 0 if partitions else errors.UNKNOWN_TOPIC_OR_PARTITION} for name in request.topics])
 
     def error_of(self, request):
-        """Of one for a partition."""
+        """The error code for a request to a partition."""
         if request.topic_id != self.topic_id:
             return errors.UNKNOWN_TOPIC_ID
         return 0 if request.partition < self.partitions else errors.UNKNOWN_TOPIC_OR_PARTITION
 
 
 class Leader(Topic):
-    """Takes each sequence of a producer once, as brokers do, and loses connections. Has one log for all partitions."""
+    """Accepts each sequence of a producer once, as brokers do, and drops connections. All partitions share one log."""
 
-    def __init__(self, seed=0, trouble=0.0, partitions=1):
+    def __init__(self, seed=0, loss_rate=0.0, partitions=1):
         super().__init__(partitions)
         self.random = random.Random(seed)
-        self.trouble = trouble
+        self.loss_rate = loss_rate
         self.producers = itertools.count()
         self.newest = {}  # by producer and partition: epoch, first sequence and offset of the last batch, next sequence
         self.log = []
-        self.refuse = lambda records: 0
+        self.reject = lambda records: 0
         self.max_bytes = 1 << 20  # of a batch
         self.rejected = 0  # batches that were larger
         self.bundles = []  # their sizes
 
-    def make_again(self, partitions):
-        super().make_again(partitions)
+    def recreate(self, partitions):
+        super().recreate(partitions)
         self.newest, self.log = {}, []
 
     def unary_stream(self, *_):
         return self.ProduceStream
 
     def ProduceStream(self, request, timeout):
-        """The first response comes by itself, as it mostly does."""
+        """The first response comes by itself, as it usually does."""
         self.bundles.append(len(request.bundle))
         first, *others = (self.Produce(one, timeout) for one in request.bundle)
         return [first, METHODS["Produce"].reply(bundle=others)]
@@ -147,10 +147,10 @@ class Leader(Topic):
         return METHODS["InitProducerId"].reply(producer_id=next(self.producers))
 
     def Produce(self, request, timeout):
-        if self.random.random() < self.trouble:
+        if self.random.random() < self.loss_rate:
             raise Lost
         (producer, epoch, sequence), records = records_in(request.batch)
-        error = self.error_of(request) or self.refuse(records)
+        error = self.error_of(request) or self.reject(records)
         if error:
             return METHODS["Produce"].reply(error_code=error, error_message="refused")
         if len(request.batch) > self.max_bytes:
@@ -166,7 +166,7 @@ class Leader(Topic):
         offset = len(self.log)
         self.newest[producer, request.partition] = epoch, sequence, offset, (sequence + len(records)) % 2 ** 31
         self.log += [value for _, _, value, _ in records]
-        if self.random.random() < self.trouble:
+        if self.random.random() < self.loss_rate:
             raise Lost
         return METHODS["Produce"].reply(base_offset=offset)
 
@@ -176,7 +176,7 @@ class Membership:
 
     def __init__(self):
         self.replies = queue.SimpleQueue()
-        self.handled = threading.Semaphore(0)  # once for each
+        self.handled = threading.Semaphore(0)  # released once per reply
 
     def __iter__(self):
         while (reply := self.replies.get()) is not None:
@@ -193,20 +193,20 @@ class Membership:
 
 
 class Unary:
-    """A call that can be waited for or not. One that has no answer yet is made again with all that `waiting` has."""
+    """A blocking or asynchronous call. If it has no response yet, it is added to `waiting` to be retried."""
 
-    def __init__(self, answer, waiting):
-        self.answer = answer
+    def __init__(self, respond, waiting):
+        self.respond = respond
         self.waiting = waiting
 
     def __call__(self, request, timeout):
-        return self.answer(request, timeout)
+        return self.respond(request, timeout)
 
     def future(self, request, timeout):
         call = concurrent.futures.Future()
 
         def attempt():
-            reply = self.answer(request, timeout)
+            reply = self.respond(request, timeout)
             if reply is None:
                 self.waiting.append(attempt)
             elif call.set_running_or_notify_cancel():
@@ -224,14 +224,14 @@ class Group(Topic):
         self.calls = []
         self.committed = {}  # offsets by partition
         self.left = []  # members
-        self.end = 3  # the offset behind the records
+        self.end = 3  # the log end offset
         self.generations = itertools.count(1)
 
-    def make_again(self, partitions):
-        super().make_again(partitions)
-        self.answer_waiting()
+    def recreate(self, partitions):
+        super().recreate(partitions)
+        self.retry_waiting()
 
-    def answer_waiting(self):
+    def retry_waiting(self):
         waiting, self.waiting[:] = self.waiting[:], []
         for attempt in waiting:
             attempt()
@@ -239,12 +239,12 @@ class Group(Topic):
     def unary_stream(self, *_):
         def join(request):
             self.calls.append(Membership())
-            self.tell(generation_id=next(self.generations), partitions=[
+            self.send_reply(generation_id=next(self.generations), partitions=[
                 {"topic": "topic", "partition": partition} for partition in range(self.partitions)])
             return self.calls[-1]
         return join
 
-    def tell(self, **reply):
+    def send_reply(self, **reply):
         self.calls[-1].replies.put(METHODS["JoinGroup"].reply(member_id="member", **reply))
 
     def close(self):

@@ -1,5 +1,5 @@
-"""What the package python/moldau is made of. Its producer and consumer have tests of their own, and
-tests/cluster/test_python_client.py has a cluster."""
+"""The building blocks of the Python client. The producer and consumer have their own tests, and
+tests/cluster/test_python_client.py runs against a real cluster."""
 
 import collections
 import contextlib
@@ -19,11 +19,12 @@ sys.path.insert(0, str(ROOT / "python"))
 import moldau  # noqa: E402
 from moldau import batch, crc32c, errors, partitioner  # noqa: E402
 from moldau.addresses import Addresses  # noqa: E402
+from moldau.backoff import Backoff  # noqa: E402
 from moldau.cluster import Cluster  # noqa: E402
 from moldau.messages import METHODS  # noqa: E402
 from python_client_fakes import Lost, Topic, records_in, run  # noqa: E402
 
-# For Tls. Of nobody, and valid for 100 years.
+# Self-signed, and valid for 100 years.
 CERTIFICATE = """-----BEGIN CERTIFICATE-----
 MIIBeDCCAR+gAwIBAgIUKMACAFqjbu91DSbj0/obg5CI9aIwCgYIKoZIzj0EAwIw
 ETEPMA0GA1UEAwwGbm9ib2R5MCAXDTI2MTIyMTE2MTYwNloYDzIxMjYxMTI3MTYx
@@ -43,21 +44,21 @@ zUvGE10NoKptE3BTMXBcoJ7ND04JHn7yC0dZQqtqsJSbT1sA0S0CqJKa
 """
 
 
-def test_its_messages_are_those_of_the_brokers():
-    made = subprocess.run(["protoc", "--descriptor_set_out=/dev/stdout", "proto/broker.proto"], cwd=ROOT,
+def test_the_descriptor_set_matches_the_proto_file():
+    actual = subprocess.run(["protoc", "--descriptor_set_out=/dev/stdout", "proto/broker.proto"], cwd=ROOT,
                           capture_output=True, check=True).stdout
-    kept = (ROOT / "python/moldau/broker.binpb").read_bytes()
+    stored = (ROOT / "python/moldau/broker.binpb").read_bytes()
     read = descriptor_pb2.FileDescriptorSet.FromString
-    assert read(kept) == read(made), "python/moldau/messages.py says how to renew them"
+    assert read(stored) == read(actual), "python/moldau/messages.py says how to renew them"
 
 
-def test_it_tries_again_what_kafkas_clients_do():
+def test_the_retriable_codes_match_kafkas():
     text = (ROOT / "kafka/errors_test.cc").read_text(encoding="utf-8")
     codes = re.search(r"expected = \{([\d,\s]+)\}", text)[1]
     assert errors.RETRIABLE == {int(code) for code in codes.split(",")}
 
 
-def test_its_version_is_that_of_the_project():
+def test_the_version_matches_the_projects():
     assert f"project(moldau VERSION {moldau.__version__} " in (ROOT / "CMakeLists.txt").read_text(encoding="utf-8")
 
 
@@ -70,7 +71,7 @@ def test_the_checksum_of_data_of_any_length():
                 crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
         return crc ^ 0xFFFFFFFF
 
-    assert crc32c.crc32c(b"123456789") == 0xE3069283  # as RFC 3720 and others have it
+    assert crc32c.crc32c(b"123456789") == 0xE3069283  # the standard check value
     data = random.Random(1).randbytes(12_000)
     for size in (*range(70), 443, 444, 445, 2_500, 5_003, 5_004, 5_005, 7_165, 12_000):
         assert crc32c.crc32c(data[:size]) == plain(data[:size]), size
@@ -87,68 +88,74 @@ def test_a_batch_has_its_records():
     records = [(5000, b"key", b"value" * 100, [("name", b"text"), ("näme", None)]), (4000, None, None, []),
                (2 ** 40, b"", b"", [])]
     large = (1, None, b"x" * 500, [])
-    waiting = collections.deque((0, timestamp, batch.lay_out(*record), None)
+    waiting = collections.deque((0, timestamp, batch.encode_body(*record), None)
                                 for timestamp, *record in (*records, large, large))
-    made = batch.Batch(waiting, most_bytes=1000)
+    actual = batch.Batch(waiting, max_bytes=1000)
     assert len(waiting) == 2, "there is no room for them"
     for sequence in (2 ** 31 - 1, 0):
-        numbers, read = records_in(made.lay_out(batch.Numbers(7, 1, sequence)))
+        numbers, read = records_in(actual.encode(batch.ProducerState(7, 1, sequence)))
         assert numbers == (7, 1, sequence)
         assert read == [(*record, [(name.encode(), text) for name, text in headers]) for *record, headers in records]
-    assert batch.Batch(waiting, most_bytes=0).count == 1, "one has always room"
+    assert batch.Batch(waiting, max_bytes=0).count == 1, "one has always room"
 
 
-def test_addresses_that_fail_are_left_alone_for_a_while():
+def test_a_backoff_doubles_up_to_its_maximum():
+    backoff = Backoff(0.01, 0.5)
+    assert [backoff.delay(failures) for failures in range(8)] == [0.01, 0.02, 0.04, 0.08, 0.16, 0.32, 0.5, 0.5]
+    assert backoff.delay(10_000) == 0.5
+
+
+def test_failed_addresses_are_avoided_for_a_while():
     addresses = Addresses("a:1, b:1")
-    assert addresses.of(0, now=10) == "a:1"
-    addresses.learn("b:1", {0: "zero:1", 1: "one:1"}, now=10)
-    assert not addresses.answered("zero:1")
-    assert addresses.of(0, now=10) == "zero:1"
+    assert addresses.address_for(0, now=10) == "a:1"
+    addresses.update("b:1", {0: "zero:1", 1: "one:1"}, now=10)
+    assert not addresses.responded("zero:1")
+    assert addresses.address_for(0, now=10) == "zero:1"
     assert addresses.failed("zero:1", now=10) == 1
-    assert addresses.failed("zero:1", now=10.1) == 0  # of the same failure
-    assert addresses.of(0, now=10.2) != "zero:1"
+    assert addresses.failed("zero:1", now=10.1) == 0  # part of the same failure
+    assert addresses.address_for(0, now=10.2) != "zero:1"
     assert "zero:1" not in addresses.to_probe(10.2, routine=False, busy=())
     assert "zero:1" in addresses.to_probe(10.25, routine=False, busy=())
-    assert addresses.of(0, now=10.25) != "zero:1", "until a probe succeeds"
-    assert addresses.answered("zero:1")
-    assert addresses.of(0, now=10.25) == "zero:1"
+    assert addresses.address_for(0, now=10.25) != "zero:1", "until a probe succeeds"
+    assert addresses.responded("zero:1")
+    assert addresses.address_for(0, now=10.25) == "zero:1"
     addresses.failed("one:1", now=10)
     assert "one:1" not in addresses.to_probe(69, routine=False, busy=()), "it has never answered"
     assert "one:1" in addresses.to_probe(70, routine=False, busy=())
     for count in range(2000):
         for address in ("a:1", "b:1", "zero:1", "one:1"):
             addresses.failed(address, now=1000 * count)
-    assert addresses.of(1, now=2_000_000), "one of them is tried whatever has failed"
+    assert addresses.address_for(1, now=2_000_000), "one of them is tried whatever has failed"
     with pytest.raises(ValueError, match="HOST:PORT"):
         Addresses(" , ")
 
 
 @pytest.mark.parametrize("wrong", ["localhost", "localhost:", "[::1]", "a:1,b", "http://localhost:19092"])
-def test_an_address_without_a_port_is_refused_before_anyone_waits_for_it(wrong):
+def test_an_address_without_a_port_is_rejected_immediately(wrong):
     with pytest.raises(ValueError, match="is not HOST:PORT"):
         moldau.Producer(wrong)
 
 
-def test_lists_are_refused_with_what_to_give():
+def test_lists_of_brokers_or_topics_are_rejected_with_advice():
     with pytest.raises(TypeError, match="'a:1', 'b:1'.*give one text"):
         moldau.Producer(["a:1", "b:1"])
     with pytest.raises(TypeError, match="'one', 'two'.*each as an argument of its own"):
         moldau.Consumer("a:1", ["one", "two"])
 
 
-def test_a_broker_that_lags_behind_does_not_bring_back_what_a_topic_was():
+def test_stale_metadata_is_ignored():
     cluster = Cluster("a:1", None)
 
-    def told(topic_id, *leaders):
+    def apply(topic_id, *leaders):
         partitions = [{"index": index, "leader": {"id": leader}} for index, leader in enumerate(leaders)]
-        return cluster.learn(METHODS["Metadata"].reply(
+        return cluster.update_topic(METHODS["Metadata"].reply(
             topics=[{"name": "topic", "topic_id": topic_id, "partitions": partitions}]))
 
-    assert told(b"first", 1) == (b"first", [1])
-    assert told(b"first", 2, 3) == (b"first", [2, 3])
-    assert told(b"first", 1) == (b"first", [2, 3])
-    assert told(b"second", 4) == (b"second", [4])
-    assert told(b"first", 2, 3) == (b"second", [4])
+    assert apply(b"first", 1) == (b"first", [1])
+    assert apply(b"first", 2, 3) == (b"first", [2, 3])
+    assert apply(b"first", 1) == (b"first", [2, 3])
+    assert apply(b"second", 4) == (b"second", [4])
+    assert apply(b"first", 2, 3) == (b"second", [4])
 
 
 def test_a_broker_that_is_gone_is_logged_once(caplog):
@@ -160,13 +167,13 @@ def test_a_broker_that_is_gone_is_logged_once(caplog):
 
     for result in (lambda: None, lose, lose, lambda: None, lambda: None):
         with contextlib.suppress(moldau.Error):
-            cluster.outcome("a:1", result)
+            cluster.result_of("a:1", result)
     assert [(record.levelname, record.message) for record in caplog.records] == [
         ("WARNING", "a:1 is left alone for a while: the connection was lost"), ("INFO", "a:1 answers again")]
 
 
-def test_who_has_no_way_to_the_cluster_is_warned(caplog):
-    """But not of the other brokers if one answers: it passes on what is for them."""
+def test_an_unreachable_cluster_causes_a_warning(caplog):
+    """Other brokers cause no warning once one responds, since it forwards their requests."""
     caplog.set_level("INFO", "moldau")
     cluster = Cluster("a:1,b:1", None)
 
@@ -175,7 +182,7 @@ def test_who_has_no_way_to_the_cluster_is_warned(caplog):
 
     for address, result in (("a:1", lose), ("b:1", lambda: None), ("c:1", lose)):
         with contextlib.suppress(moldau.Error):
-            cluster.outcome(address, result)
+            cluster.result_of(address, result)
     assert [record.levelname for record in caplog.records] == ["WARNING", "INFO"]
 
 
@@ -187,7 +194,7 @@ def tls(tmp_path):
     return moldau.Tls(**{name: tmp_path / name for name in files})
 
 
-def test_files_that_make_no_connection_are_refused(tls):
+def test_unusable_tls_files_are_rejected(tls):
     assert Cluster("a:1", tls)
     for path, text in ((tls.ca, "none"), (tls.key, CERTIFICATE), (tls.certificate, "")):
         before = path.read_text(encoding="utf-8")
@@ -211,7 +218,7 @@ def test_renewed_certificates_are_used_once_a_connection_fails(tls, monkeypatch)
     class Broker(Topic):
         def Metadata(self, request, timeout):
             if tls.certificate.read_bytes() != self.certificate:
-                raise Lost  # as it has expired
+                raise Lost  # the old certificate has expired
             return super().Metadata(request, timeout)
 
     def connect(address, credentials, options):
@@ -222,9 +229,9 @@ def test_renewed_certificates_are_used_once_a_connection_fails(tls, monkeypatch)
     monkeypatch.setattr(grpc, "ssl_channel_credentials", lambda *keys: keys)
     monkeypatch.setattr(grpc, "secure_channel", connect)
     cluster = Cluster("a:1", tls)
-    cluster.topic("topic", within=60)
+    cluster.topic("topic", timeout=60)
     tls.certificate.write_text(CERTIFICATE + "\n", encoding="utf-8")
-    cluster.topic("topic", within=60)
+    cluster.topic("topic", timeout=60)
 
 
 FORKING = """
@@ -261,9 +268,9 @@ else:
 """
 
 
-def test_a_process_made_by_fork_uses_nothing_that_was_in_use():
-    """Not even a lock, which another thread may have had."""
+def test_a_forked_child_uses_nothing_that_its_parent_has_used():
+    """Not even a lock, which another thread may have held."""
     *refusals, one, two, closed_one, closed_two, parent, closed_three = run(FORKING).splitlines()
-    assert len(refusals) == 4 and all("make another producer or consumer here" in why for why in refusals), refusals
+    assert len(refusals) == 4 and all("make another producer or consumer here" in error for error in refusals), refusals
     assert one == two == "Position(partition=0, offset=0)" and parent == "Position(partition=0, offset=1)"
     assert closed_one == closed_two == closed_three == "closed"

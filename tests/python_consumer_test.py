@@ -1,4 +1,4 @@
-"""The consumer of the package python/moldau, with brokers of its own."""
+"""The Python client's consumer, against fake brokers."""
 
 import concurrent.futures
 import pathlib
@@ -17,7 +17,7 @@ from python_client_fakes import Group, Lost  # noqa: E402
 
 @pytest.fixture
 def read(monkeypatch):
-    """read(broker, ...) gives a consumer that reads from it."""
+    """read(broker, ...) returns a consumer that reads from that fake broker."""
     def reader(broker, *topics, **options):
         def connect(address, _):
             broker.called_at.add(address)
@@ -30,44 +30,44 @@ def read(monkeypatch):
     return reader
 
 
-def test_partitions_are_given_back_at_once_and_read_from_where_the_group_has_committed(read):
+def test_revoked_partitions_are_dropped_immediately_and_resume_at_the_committed_offset(read):
     group = Group()
     with read(group, "topic", group="readers") as consumer:
         assert next(consumer).offset == 0
         consumer.commit()
         assert next(consumer).offset == 1
-        group.tell(revoked=True)
+        group.send_reply(revoked=True)
         assert all(group.calls[0].handled.acquire(timeout=60) for _ in range(2))
         assert [next(consumer).offset for _ in range(2)] == [1, 2]
         consumer.commit()
         assert (group.committed, len(group.calls)) == ({0: 3}, 2)
 
 
-def test_who_closes_a_consumer_leaves_its_group_though_that_waits_for_it(read):
+def test_close_leaves_the_group_even_during_a_rebalance(read):
     group = Group()
     with read(group, "topic", group="readers") as consumer:
         next(consumer)
-        group.tell(revoked=True)
+        group.send_reply(revoked=True)
     assert group.left == ["member"]
 
 
 @pytest.mark.parametrize("group", ["", "readers"])
-def test_a_topic_that_is_made_again_is_read_from_its_beginning(read, group):
+def test_a_recreated_topic_is_read_from_the_beginning(read, group):
     topic = Group(partitions=2)
     with read(topic, "topic", group=group) as consumer:
         assert sorted(next(consumer)[1:3] for _ in range(6)) == [(0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2)]
-        topic.make_again(partitions=1)
+        topic.recreate(partitions=1)
         assert [next(consumer)[1:3] for _ in range(3)] == [(0, 0), (0, 1), (0, 2)]
         with pytest.raises(ValueError, match="no such partition"):
             consumer.seek("topic", 0, partition=1)
         if not group:
-            topic.make_again(partitions=2)
+            topic.recreate(partitions=2)
             assert {next(consumer).partition for _ in range(6)} == {0, 1}
 
 
 @pytest.mark.parametrize(("group", "first"), [("", 0), ("readers", 2)])
 def test_partitions_that_are_added_are_read(read, monkeypatch, group, first):
-    monkeypatch.setattr("moldau.reader._LOOK_AGAIN_SECONDS", 0)
+    monkeypatch.setattr("moldau.reader._METADATA_MAX_AGE_SECONDS", 0)
     topic = Group()
     with read(topic, group=group) as consumer:
         consumer.assign("topic")
@@ -76,28 +76,28 @@ def test_partitions_that_are_added_are_read(read, monkeypatch, group, first):
         assert [record[1:3] for record in consumer.poll(60)] == [(1, offset) for offset in range(first, 3)]
 
 
-def test_a_group_goes_on_where_it_has_committed_in_a_topic_that_was_made_again(read):
+def test_a_group_resumes_at_its_committed_offset_in_a_recreated_topic(read):
     group = Group()
     with read(group, "topic", group="readers") as consumer:
-        group.make_again(partitions=1)
+        group.recreate(partitions=1)
         group.committed = {0: 2}  # by another member
         assert next(consumer).offset == 2
 
 
-def test_a_partition_that_was_chosen_and_is_gone_is_told_and_so_is_a_topic(read):
+def test_the_loss_of_an_assigned_partition_or_topic_raises(read):
     topic = Group(partitions=2)
     with read(topic) as consumer:
         consumer.assign("topic", 1)
         assert len(consumer.poll()) == 3
-        topic.make_again(partitions=1)
+        topic.recreate(partitions=1)
         with pytest.raises(moldau.Error, match="topic-1 at offset -2: .*To do: choose another partition"):
             next(consumer)
-        topic.make_again(partitions=0)
+        topic.recreate(partitions=0)
         with pytest.raises(moldau.Error, match="topic topic: .*To do: create the topic"):
             next(consumer)
 
 
-def test_partitions_are_chosen_with_where_to_start(read):
+def test_assign_accepts_partitions_and_a_start_offset(read):
     topic = Group(partitions=3)
     with read(topic) as consumer:
         consumer.assign("topic", 1, start=2)
@@ -115,7 +115,7 @@ def test_partitions_are_chosen_with_where_to_start(read):
             consumer.commit()
 
 
-def test_positions_of_chosen_partitions_are_committed(read):
+def test_positions_of_manually_assigned_partitions_are_committed(read):
     group = Group(partitions=2)
     with read(group, group="readers") as consumer:
         assert consumer.committed("topic", 0) is None
@@ -129,18 +129,18 @@ def test_positions_of_chosen_partitions_are_committed(read):
         assert group.committed == {0: 0, 1: 0}, "the oldest record's offset, though none was read since"
 
 
-def test_who_polls_waits_no_longer_than_asked_for_where_the_group_goes_on(read):
+def test_poll_keeps_its_timeout_while_committed_offsets_are_pending(read):
     group = Group()
     fetch, known = group.OffsetFetch, threading.Event()
     group.OffsetFetch = lambda *request: fetch(*request) if known.is_set() else None
     with read(group, "topic", group="readers") as consumer:
         assert consumer.poll(0.01) == []
         known.set()
-        group.answer_waiting()
+        group.retry_waiting()
         assert next(consumer).offset == 0
 
 
-def test_a_second_thread_is_told_that_the_first_one_reads(read):
+def test_concurrent_use_by_a_second_thread_is_rejected(read):
     topic = Group()
     fetch, refusals = topic.Fetch, []
 
@@ -166,7 +166,7 @@ def test_any_thread_can_end_an_iteration(read):
             consumer.poll()
 
 
-def test_an_iteration_ends_though_it_was_about_to_ask_for_more(read):
+def test_an_iteration_ends_if_close_races_with_a_fetch(read):
     def closed(*request):
         consumer.close()
         raise ValueError("Cannot invoke RPC on closed channel!")  # as gRPC does
@@ -179,7 +179,7 @@ def test_an_iteration_ends_though_it_was_about_to_ask_for_more(read):
 
 @pytest.mark.parametrize("group", ["", "readers"])
 def test_brokers_that_replace_others_are_found(read, monkeypatch, group):
-    monkeypatch.setattr("moldau.reader._LOOK_AGAIN_SECONDS", 0)
+    monkeypatch.setattr("moldau.reader._METADATA_MAX_AGE_SECONDS", 0)
     topic = Group()
     with read(topic, "topic", group=group) as consumer:
         assert next(consumer).offset == 0
@@ -198,7 +198,7 @@ def test_a_consumer_that_starts_before_its_topic_waits_and_reads_all_of_it(read,
     with read(topic, "topic", auto_offset_reset=reset) as consumer:
         assert consumer.poll(0) == []
         assert "topic topic does not exist; the consumer waits" in caplog.text
-        topic.make_again(partitions=1)
+        topic.recreate(partitions=1)
         assert next(consumer).offset == 0
 
 

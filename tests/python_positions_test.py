@@ -1,4 +1,4 @@
-"""Where the consumer of the package python/moldau begins, and what becomes of a commit that is not answered."""
+"""The Python client's consumer: start offsets, and commits that get no response."""
 
 import types
 
@@ -15,7 +15,7 @@ class NotConnected(Lost):
 
 
 class Hanging(Group):
-    """Its first commit fails after so many seconds."""
+    """Its first commit fails after `seconds`."""
 
     def __init__(self, clock, seconds, failure):
         super().__init__()
@@ -33,7 +33,7 @@ class Hanging(Group):
 
 @pytest.fixture
 def clock(monkeypatch):
-    """Of who asks the cluster."""
+    """A fake clock for moldau.cluster."""
     now = [0.0]
 
     def sleep(seconds):
@@ -46,11 +46,11 @@ def clock(monkeypatch):
 
 @pytest.mark.parametrize(("seconds", "failure", "left"), [
     (10, Lost, ["member"]),
-    (0, Lost, []),  # the broker has gone
+    (0, Lost, []),  # the broker is down
     (10, NotConnected, []),
 ])
-def test_who_has_made_a_commit_that_may_be_done_late_leaves_the_group(read, clock, seconds, failure, left):
-    """The broker would take the group back to there, unless another member has the partition."""
+def test_a_member_rejoins_after_a_commit_that_may_be_applied_late(read, clock, seconds, failure, left):
+    """The late commit would rewind the group, unless its member has left."""
     group = Hanging(clock, seconds, failure)
     with read(group, "topic", group="readers") as consumer:
         assert next(consumer).offset == 0
@@ -62,7 +62,7 @@ def test_who_has_made_a_commit_that_may_be_done_late_leaves_the_group(read, cloc
         assert group.committed == {0: 2}
 
 
-def test_who_chooses_partitions_keeps_them_after_such_a_commit(read, clock):
+def test_a_manual_assignment_survives_a_commit_that_may_be_applied_late(read, clock):
     group = Hanging(clock, 10, Lost)
     with read(group, group="readers") as consumer:
         consumer.assign("topic")
@@ -73,7 +73,7 @@ def test_who_chooses_partitions_keeps_them_after_such_a_commit(read, clock):
 
 
 @pytest.mark.parametrize("place", ["earliest", 1.5, -3])
-def test_what_is_no_place_is_refused_with_those_that_there_are(read, place):
+def test_an_invalid_position_is_rejected_with_the_valid_choices(read, place):
     with read(Group()) as consumer:
         with pytest.raises(ValueError, match="give an offset, moldau.OLDEST"):
             consumer.assign("topic", start=place)
@@ -90,12 +90,12 @@ def start_at_the_end(consumer):
 
 
 @pytest.mark.parametrize("group", ["", "readers"])
-def test_latest_skips_what_is_there(read, group):
+def test_latest_skips_existing_records(read, group):
     topic = Group()
     with read(topic, "topic", group=group, auto_offset_reset="latest") as consumer:
         start_at_the_end(consumer)
         topic.end = 5
-        topic.answer_waiting()
+        topic.retry_waiting()
         assert next(consumer).offset == 3
 
 
@@ -111,7 +111,7 @@ def test_latest_does_not_skip_again_in_a_rebalance_before_the_first_commit(read)
     with read(group, "topic", group="readers", auto_offset_reset="latest") as consumer:
         start_at_the_end(consumer)
         group.end = 5
-        group.tell(revoked=True)
+        group.send_reply(revoked=True)
         assert (next(consumer).offset, len(group.calls)) == (3, 2)
 
 

@@ -1,6 +1,5 @@
 """Fixtures for the tests of the Python client's producer."""
 
-import itertools
 import pathlib
 import sys
 import types
@@ -11,22 +10,23 @@ import pytest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
 
 import moldau  # noqa: E402
+from moldau.backoff import Backoff  # noqa: E402
 
 
 @pytest.fixture
 def connect(monkeypatch):
-    """connect(leader, ...) gives a producer that sends to it."""
+    """connect(leader, ...) returns a producer that sends to that fake leader."""
     def connected(leader, **options):
         monkeypatch.setattr(grpc, "insecure_channel", lambda *_: leader)
         return moldau.Producer("leader:1", **options)
 
-    monkeypatch.setattr("moldau.outbox.pauses", lambda: itertools.repeat(0))
+    monkeypatch.setattr("moldau.outbox.RETRY_BACKOFF", Backoff(0, 0))
     return connected
 
 
 @pytest.fixture
 def clock(monkeypatch):
-    """The producer's. It goes on by clock.sleep(seconds), which the producer calls, too."""
+    """A fake clock for moldau.producer. It advances by clock.sleep(seconds), which the producer calls too."""
     now = [0.0]
 
     def sleep(seconds):

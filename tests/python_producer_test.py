@@ -1,7 +1,6 @@
 """The Python client's producer: ordering, retries, failures and topic metadata."""
 
 import concurrent.futures
-import itertools
 import pathlib
 import sys
 import threading
@@ -13,6 +12,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
 import moldau  # noqa: E402
 import python_producer_fixtures  # noqa: E402
 from moldau import errors  # noqa: E402
+from moldau.backoff import Backoff  # noqa: E402
 from moldau.messages import METHODS  # noqa: E402
 from python_client_fakes import Leader, Lost  # noqa: E402
 
@@ -21,18 +21,18 @@ connect = python_producer_fixtures.connect
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_each_record_arrives_once_and_in_order_though_connections_are_lost(connect, seed):
-    leader = Leader(seed, trouble=0.3)
+def test_each_record_is_written_once_and_in_order_despite_lost_connections(connect, seed):
+    leader = Leader(seed, loss_rate=0.3)
     values = [b"%d" % number for number in range(500)]
     with connect(leader, batch_bytes=200) as producer:
-        reports = [producer.deliver("topic", value) for value in values]
+        futures = [producer.deliver("topic", value) for value in values]
     assert leader.log == values
-    assert [report.result() for report in reports] == [(0, offset) for offset in range(500)]
+    assert [future.result() for future in futures] == [(0, offset) for offset in range(500)]
 
 
-def test_what_is_refused_is_told_and_the_rest_arrives(connect):
+def test_rejected_records_are_reported_and_the_rest_are_written(connect):
     leader = Leader()
-    leader.refuse = lambda records: errors.MESSAGE_TOO_LARGE if records[0][2] == b"large" else 0
+    leader.reject = lambda records: errors.MESSAGE_TOO_LARGE if records[0][2] == b"large" else 0
     producer = connect(leader, batch_bytes=0)
     for value in (b"one", b"large", b"two", b"large", b"three"):
         producer.send("topic", value)
@@ -57,7 +57,7 @@ def test_a_leader_that_has_lost_records_gets_those_that_follow(connect):
         assert producer.deliver("topic", b"three").result() == (0, 2)
 
 
-def test_what_follows_a_record_that_was_given_up_is_not_taken_for_it(connect, clock):
+def test_the_record_after_an_abandoned_one_is_not_mistaken_for_its_duplicate(connect, clock):
     leader = Leader()
     produce = leader.Produce
 
@@ -75,12 +75,12 @@ def test_what_follows_a_record_that_was_given_up_is_not_taken_for_it(connect, cl
     assert leader.log == [b"one", b"two"]
 
 
-def test_a_topic_that_is_made_again_gets_what_follows_in_the_partitions_that_it_has(connect):
+def test_a_recreated_topic_gets_later_records_for_its_partitions(connect):
     leader = Leader(partitions=2)
     with connect(leader) as producer:
         for partition in (0, 1):
             assert producer.deliver("topic", b"old", partition=partition).result() == (partition, partition)
-        leader.make_again(partitions=1)
+        leader.recreate(partitions=1)
         with pytest.raises(moldau.Error, match="topic-1: .* made again with fewer .*To do: send them again"):
             producer.deliver("topic", b"lost", partition=1).result()
         assert producer.deliver("topic", b"new").result() == (0, 0)
@@ -110,12 +110,12 @@ def test_a_partition_without_a_leader_does_not_hold_up_others(connect, clock, mo
             clock.sleep(request.timeout_ms / 1000)  # as brokers wait for a leader
             return METHODS["Produce"].reply(error_code=errors.LEADER_NOT_AVAILABLE, leader={"id": -1})
 
-    monkeypatch.setattr("moldau.outbox.pauses", lambda: itertools.repeat(0.01))
-    monkeypatch.setattr("moldau.producer._MOST_WORKERS", 1)
+    monkeypatch.setattr("moldau.outbox.RETRY_BACKOFF", Backoff(0.01, 0.01))
+    monkeypatch.setattr("moldau.producer._MAX_WORKERS", 1)
     with connect(Leaderless(partitions=2), batch_bytes=0, delivery_timeout=20) as producer:
-        reports = [producer.deliver("topic", b"", partition=int(number > 0)) for number in range(11)]
+        futures = [producer.deliver("topic", b"", partition=int(number > 0)) for number in range(11)]
         all_sent.set()
-        assert [report.result() for report in reports] == [(0, 10), *[(1, offset) for offset in range(10)]]
+        assert [future.result() for future in futures] == [(0, 10), *[(1, offset) for offset in range(10)]]
 
 
 def test_records_without_a_key_go_where_there_is_a_leader(connect):
@@ -125,7 +125,7 @@ def test_records_without_a_key_go_where_there_is_a_leader(connect):
         assert [producer.deliver("topic", b"").result().partition for _ in range(4)] == [0, 2, 0, 2]
 
 
-def test_topics_that_are_not_used_any_more_are_forgotten(connect, monkeypatch):
+def test_unused_topics_are_forgotten(connect, monkeypatch):
     leader = Leader()
     with connect(leader) as producer:
         producer.send("old", b"")
@@ -136,10 +136,10 @@ def test_topics_that_are_not_used_any_more_are_forgotten(connect, monkeypatch):
         assert producer.deliver("old", b"").result() == (0, 2)
 
 
-def test_flush_and_close_wait_no_longer_than_they_are_told(connect):
+def test_flush_and_close_keep_their_timeouts(connect):
     leader = Leader()
     held = concurrent.futures.Future()
-    leader.refuse = lambda records: held.result()
+    leader.reject = lambda records: held.result()
     producer = connect(leader)
     producer.send("topic", b"one")
     with pytest.raises(moldau.Error, match="still on their way"):
@@ -152,20 +152,20 @@ def test_flush_and_close_wait_no_longer_than_they_are_told(connect):
         raise Lost
 
     leader.Produce = lose
-    report = producer.deliver("topic", b"two")
+    future = producer.deliver("topic", b"two")
     with pytest.raises(moldau.Error, match="still on their way"):
         producer.close(timeout=0)
     with pytest.raises(moldau.Error, match="records for topic-0: the producer was closed"):
-        report.result(60)
+        future.result(60)
 
 
-def test_each_record_has_an_error_of_its_own(connect):
-    """To raise one adds to it, so that thousands of records would make it larger and larger."""
+def test_each_record_gets_a_separate_exception(connect):
+    """Raising an exception extends its traceback, so a shared one would grow with every record."""
     leader = Leader()
     held = concurrent.futures.Future()
-    leader.refuse = lambda records: held.result()
+    leader.reject = lambda records: held.result()
     with connect(leader) as producer:
-        _, *reports = [producer.deliver("topic", b"") for _ in range(3)]
+        _, *futures = [producer.deliver("topic", b"") for _ in range(3)]
         held.set_result(errors.MESSAGE_TOO_LARGE)
-        one, two = (report.exception(60) for report in reports)
+        one, two = (future.exception(60) for future in futures)
     assert one is not two and str(one) == str(two)

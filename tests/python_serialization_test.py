@@ -25,7 +25,7 @@ connect = python_producer_fixtures.connect
     *[("a dict or a list of pairs", {"value": None, "headers": headers})
       for headers in ([(b"name", b"")], [b"name"], ("id", "42"), "text", 7)],
 ])
-def test_what_is_no_bytes_is_refused_with_how_to_make_them(connect, advice, record):
+def test_unsupported_types_are_rejected_with_advice(connect, advice, record):
     leader = Leader()
     with connect(leader) as producer:
         with pytest.raises(TypeError, match=re.escape(advice)):
@@ -37,7 +37,7 @@ def test_what_is_no_bytes_is_refused_with_how_to_make_them(connect, advice, reco
 def sent_records(connect, send, **options):
     """The key, value and headers of each record that `send` gives to a producer, as the leader receives them."""
     leader, received = Leader(), []
-    leader.refuse = lambda records: received.extend(record[1:] for record in records)
+    leader.reject = lambda records: received.extend(record[1:] for record in records)
     with connect(leader, **options) as producer:
         send(producer)
     return received
@@ -85,7 +85,7 @@ def test_a_compressed_record_may_be_larger_than_the_limit(connect):
 
 @pytest.mark.parametrize(("codec", "module", "package"), [
     ("snappy", "snappy", "python-snappy"), ("lz4", "lz4.frame", "lz4"), ("zstd", "zstandard", "zstandard")])
-def test_a_codec_without_its_package_is_refused_at_once(monkeypatch, codec, module, package):
+def test_a_codec_without_its_package_is_rejected_immediately(monkeypatch, codec, module, package):
     monkeypatch.setitem(sys.modules, module, None)
     with pytest.raises(ImportError, match=f"To do: pip install {package},"):
         moldau.Producer("a:1", compression_type=codec)
@@ -94,6 +94,6 @@ def test_a_codec_without_its_package_is_refused_at_once(monkeypatch, codec, modu
 
 
 @pytest.mark.parametrize("timestamp_ms", [-1, 1.5, "now", 1 << 63])
-def test_a_time_that_would_spoil_a_whole_batch_is_refused(connect, timestamp_ms):
+def test_an_invalid_timestamp_is_rejected_before_it_joins_a_batch(connect, timestamp_ms):
     with connect(Leader()) as producer, pytest.raises(ValueError, match="such as int"):
         producer.send("topic", b"", timestamp_ms=timestamp_ms)

@@ -12,13 +12,13 @@ from python_client_fakes import Leader, run
 connect = python_producer_fixtures.connect
 
 
-def test_functions_that_are_told_of_a_record_may_do_anything(connect):
-    """Those that add_done_callback() is given. They run in the thread that would make room and send what follows."""
+def test_callbacks_may_send_and_exit_but_not_flush_or_close(connect):
+    """Callbacks from add_done_callback() run on the worker that would free buffer space and send later records."""
     leader = Leader()
     held, found = concurrent.futures.Future(), concurrent.futures.Future()
-    leader.refuse = lambda records: held.result()
+    leader.reject = lambda records: held.result()
     with connect(leader, buffer_bytes=1) as producer:
-        def told(report):
+        def callback(future):
             producer.send("topic", b"two")
             producer.send("topic", b"three")
             for wait in (producer.flush, producer.close):
@@ -27,7 +27,7 @@ def test_functions_that_are_told_of_a_record_may_do_anything(connect):
             found.set_result(None)
             sys.exit()
 
-        producer.deliver("topic", b"one").add_done_callback(told)
+        producer.deliver("topic", b"one").add_done_callback(callback)
         held.set_result(0)
         found.result(60)
         producer.flush()
@@ -37,20 +37,20 @@ def test_functions_that_are_told_of_a_record_may_do_anything(connect):
 @pytest.mark.parametrize("step", ["_schedule.add", "_wake_worker", "_start_worker"])
 @pytest.mark.parametrize("handler", ["raises", "sends"])
 def test_a_signal_may_interrupt_send_anywhere(connect, monkeypatch, step, handler):
-    """Here before one of its steps."""
+    """Simulates a signal just before one step of send()."""
     leader = Leader()
     with connect(leader) as producer:
         *path, step = step.split(".")
         owner = getattr(producer, *path) if path else producer
-        go_on = getattr(owner, step)
+        original = getattr(owner, step)
 
         def interrupted(*arguments):
-            monkeypatch.setattr(owner, step, go_on)
+            monkeypatch.setattr(owner, step, original)
             if handler == "raises":
                 raise KeyboardInterrupt
             producer.send("topic", b"two")
             producer.flush()
-            return go_on(*arguments)
+            return original(*arguments)
 
         monkeypatch.setattr(owner, step, interrupted)
         with contextlib.suppress(KeyboardInterrupt):
@@ -60,7 +60,7 @@ def test_a_signal_may_interrupt_send_anywhere(connect, monkeypatch, step, handle
     assert leader.log == ([b"one", b"two", b"three"] if handler == "sends" else [b"one", b"three"])
 
 
-def test_who_sends_does_the_work_if_there_can_be_no_more_threads(connect, monkeypatch):
+def test_the_caller_does_the_work_if_no_thread_can_be_started(connect, monkeypatch):
     def refuse(thread):
         raise RuntimeError("can't start new thread")
 
@@ -99,5 +99,5 @@ threading.Thread(target=late).start()
 
 
 def test_records_may_be_sent_until_the_program_has_ended():
-    """By a thread that outlives the main one, and by functions of atexit."""
+    """By a thread that outlives the main thread, and by atexit functions."""
     assert run(LATE).split() == ["thread"] * 6 + ["exit"] * 2

@@ -1,4 +1,4 @@
-"""Moldau's client: sends records to a cluster over gRPC, and reads them.
+"""Moldau's Python client: produces and consumes records over gRPC.
 
     with moldau.Producer("localhost:19092") as producer:
         producer.send("greetings", "hello")
@@ -6,7 +6,7 @@
     for record in moldau.Consumer("localhost:19092", "greetings"):
         print(record.offset, record.value)
 
-What the cluster can't do raises moldau.Error, whose text says what to do.
+A request that fails raises moldau.Error, whose message gives the cause and a remedy.
 """
 
 from moldau.admin import create_topic

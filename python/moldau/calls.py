@@ -1,5 +1,4 @@
-"""What a consumer asks again and again: for records of each partition, for its place in a group and where that goes on,
-and for topics that have changed."""
+"""A consumer's recurring calls: fetches, group membership, committed offsets and topic metadata."""
 
 from __future__ import annotations
 
@@ -13,115 +12,115 @@ from typing import Any
 
 import grpc
 
+from moldau.backoff import Backoff
 from moldau.cluster import Cluster
 from moldau.errors import Error
 from moldau.links import MEMBERSHIP
 from moldau.messages import METHODS
 
-OLDEST = -2  # offsets with a meaning
-NEWEST = -1  # the next record to come
+OLDEST = -2  # special offsets
+NEWEST = -1  # the next record to be written
 
-Place = tuple[str, int]  # a topic and a partition of it
+TopicPartition = tuple[str, int]
 
-_SLOWEST_RETRY_SECONDS = 1.0
-_WAIT_SECONDS = 30.0  # of a fetch, for records
-_LEADER_SECONDS = 60.0  # so much longer it may take while nobody leads the partition
+_BACKOFF = Backoff(0.01, 1.0)
+_WAIT_SECONDS = 30.0  # how long a fetch waits for records
+_LEADER_SECONDS = 60.0  # extra time for a fetch while the partition has no leader
 _FETCHES_PER_CONNECTION = 100
-_ANSWER_SECONDS = 10.0  # then another broker is asked
+_ATTEMPT_SECONDS = 10.0  # after this, the request goes to another broker
 _LEAVE_SECONDS = 3.0
 
 
-class Line:
-    """A call that is made again and again."""
+class RecurringCall:
+    """An asynchronous call that is repeated, with a back-off after failures."""
 
     def __init__(self) -> None:
-        self.call: Any = None  # under way
-        self.address = ""  # of the broker that has it
-        self.begin_at = 0.0
+        self.call: Any = None  # in flight
+        self.address = ""  # of the broker that serves it
+        self.retry_at = 0.0
         self.failures = 0  # in a row
 
     def is_due(self, now: float) -> bool:
-        return self.call is None and self.begin_at <= now
+        return self.call is None and self.retry_at <= now
 
-    def _start(self, cluster: Cluster, arrivals: Arrivals, name: str, request: dict[str, Any],
-               timeout: float = _ANSWER_SECONDS, broker: int = -1, connection: int = 0) -> None:
+    def _start(self, cluster: Cluster, completions: Completions, name: str, request: dict[str, Any],
+               timeout: float = _ATTEMPT_SECONDS, broker: int = -1, connection: int = 0) -> None:
         message = METHODS[name].request(**request)
         self.address, self.call = cluster.start(
             lambda channel: METHODS[name].on(channel).future(message, timeout=timeout), broker, connection)
-        self.call.add_done_callback(lambda call: arrivals.put((self, call, call.result)))
+        self.call.add_done_callback(lambda call: completions.put((self, call, call.result)))
 
     def end(self) -> None:
         if self.call is not None:
             self.call.cancel()
             self.call = None
 
-    def pause(self) -> None:
+    def back_off(self) -> None:
         self.end()
-        self.begin_at = time.monotonic() + min(0.01 * 2 ** min(self.failures, 10), _SLOWEST_RETRY_SECONDS)
+        self.retry_at = time.monotonic() + _BACKOFF.delay(self.failures)
         self.failures += 1
 
 
-# What has come: whose it is, of which call, and a function that returns the reply or raises RpcError.
-Arrivals = queue.SimpleQueue[tuple[Line, Any, Callable[[], Any]]]
+# Each entry has the owner, its gRPC call, and a function that returns the reply or raises RpcError.
+Completions = queue.SimpleQueue[tuple[RecurringCall, Any, Callable[[], Any]]]
 
 
-class Source(Line):
-    """A partition that is read. One reply is fetched ahead."""
+class Source(RecurringCall):
+    """An assigned partition and its fetches. One reply is prefetched."""
 
     def __init__(self, topic: str, partition: int, start: int | None = None, topic_id: bytes = b"",
-                 chosen: bool = False) -> None:
-        """`start`: None: where the group goes on, which is still to be asked. `topic_id`: empty: likewise."""
+                 explicit: bool = False) -> None:
+        """Without `start`, the group's committed offset is looked up. An empty `topic_id` is looked up too."""
         super().__init__()
         self.topic = topic
-        self.topic_id = topic_id  # whose offsets these are
+        self.topic_id = topic_id  # of the topic that the offsets refer to
         self.partition = partition
-        self.chosen = chosen  # the program says where to start
-        self.located = start is not None
-        self.position = OLDEST if start is None else start  # behind the records that the program has taken
-        self.next = self.position  # to be fetched
-        self.leader = -1  # none is known
+        self.explicit = explicit  # the program chose the start offset
+        self.has_position = start is not None
+        self.position = OLDEST if start is None else start  # after the last record returned to the program
+        self.next = self.position  # the next offset to fetch
+        self.leader = -1  # -1: unknown
 
     def __str__(self) -> str:
         return f"{self.topic}-{self.partition} at offset {self.next}"
 
-    def locate(self, start: int) -> None:
+    def set_position(self, start: int) -> None:
         self.position = self.next = start
-        self.located = True
+        self.has_position = True
 
     def is_due(self, now: float) -> bool:
-        return self.located and bool(self.topic_id) and super().is_due(now)
+        return self.has_position and bool(self.topic_id) and super().is_due(now)
 
-    def begin(self, cluster: Cluster, arrivals: Arrivals, number: int, most_bytes: int, isolation: str) -> None:
-        # NEWEST becomes an offset at once: a retry after a long wait would skip what has come meanwhile.
+    def begin(self, cluster: Cluster, completions: Completions, number: int, max_bytes: int, isolation: str) -> None:
+        # Resolve NEWEST without waiting: a retry after a long wait would skip records written meanwhile.
         wait_ms = 0 if self.next == NEWEST else int(_WAIT_SECONDS * 1000)
-        self._start(cluster, arrivals, "Fetch", {
-            "topic_id": self.topic_id, "partition": self.partition, "offset": self.next, "max_bytes": most_bytes,
+        self._start(cluster, completions, "Fetch", {
+            "topic_id": self.topic_id, "partition": self.partition, "offset": self.next, "max_bytes": max_bytes,
             "isolation": isolation, "max_wait_ms": wait_ms},
             _WAIT_SECONDS + _LEADER_SECONDS, self.leader, 1 + number // _FETCHES_PER_CONNECTION)
 
 
-class Search(Line):
-    """For a topic that may have got more partitions, or was deleted and perhaps made again; and for new brokers."""
+class MetadataLookup(RecurringCall):
+    """Checks for new brokers, and whether a topic has new partitions or was deleted or recreated."""
 
     def __init__(self, topic: str) -> None:
-        """Empty: only for brokers."""
+        """An empty `topic` requests only the brokers."""
         super().__init__()
         self.topic = topic
 
     def __str__(self) -> str:
         return f"topic {self.topic}" if self.topic else "the brokers"
 
-    def begin(self, cluster: Cluster, arrivals: Arrivals) -> None:
-        self._start(cluster, arrivals, "Metadata", {"topics": [self.topic] if self.topic else []})
+    def begin(self, cluster: Cluster, completions: Completions) -> None:
+        self._start(cluster, completions, "Metadata", {"topics": [self.topic] if self.topic else []})
 
 
-def positions_of(group: str, places: Iterable[Place]) -> dict[str, Any]:
-    """A request for what the group keeps."""
-    return {"group_id": group, "partitions": [{"topic": topic, "partition": partition} for topic, partition in places]}
+def offset_fetch_request(group: str, tps: Iterable[TopicPartition]) -> dict[str, Any]:
+    return {"group_id": group, "partitions": [{"topic": topic, "partition": partition} for topic, partition in tps]}
 
 
-class GroupPositions(Line):
-    """Where the group goes on in partitions that were not read before."""
+class PositionFetch(RecurringCall):
+    """Fetches the group's committed offsets for partitions that have no position yet."""
 
     def __init__(self, group: str) -> None:
         super().__init__()
@@ -130,56 +129,57 @@ class GroupPositions(Line):
     def __str__(self) -> str:
         return f"positions of group {self.group}"
 
-    def begin(self, cluster: Cluster, arrivals: Arrivals, places: Iterable[Place]) -> None:
-        self._start(cluster, arrivals, "OffsetFetch", positions_of(self.group, places))
+    def begin(self, cluster: Cluster, completions: Completions, tps: Iterable[TopicPartition]) -> None:
+        self._start(cluster, completions, "OffsetFetch", offset_fetch_request(self.group, tps))
 
 
-class Member(Line):
-    """A consumer's place in its group, which it has for as long as the call lasts."""
+class Member(RecurringCall):
+    """A consumer's group membership, which lasts as long as its JoinGroup call."""
 
     def __init__(self, group: str, topics: tuple[str, ...]) -> None:
         super().__init__()
         self.group = group
-        self.topics = topics  # none: it has no place, and chooses its partitions by itself
+        self.topics = topics  # empty: not a member, and partitions are assigned manually
         self.id = ""
         self.generation = 0
-        self.revoked = False  # the partitions are about to be divided again
-        self.outdated = False  # a new member is to take its place
+        self.revoked = False  # a rebalance is about to begin
+        self.must_rejoin = False  # as a new member
 
     def __str__(self) -> str:
         return f"group {self.group}"
 
-    def commit_lingers(self) -> None:
-        """At a broker that hangs. Done late, it would take the group back, but it is refused once its member has left.
-        Who chooses partitions is no member, and tells all positions again with the next commit."""
+    def on_commit_in_doubt(self) -> None:
+        """A hung broker may still hold a commit. Applied late, it would rewind the group, unless its member has left by
+        then. A consumer with manual assignment is not a member; its next commit sends all positions again."""
         if self.topics:
-            self.outdated = self.revoked = True
+            self.must_rejoin = self.revoked = True
 
     def is_due(self, now: float) -> bool:
         return bool(self.topics) and super().is_due(now)
 
-    def begin(self, cluster: Cluster, arrivals: Arrivals) -> None:
+    def begin(self, cluster: Cluster, completions: Completions) -> None:
         self.revoked = False
         request = METHODS["JoinGroup"].request(group_id=self.group, topics=self.topics, member_id=self.id)
         self.address, self.call = cluster.start(lambda channel: METHODS["JoinGroup"].on(channel)(request),
                                                 number=MEMBERSHIP)
-        # Replies to such a call can only be waited for.
-        threading.Thread(target=self._follow, args=(self.call, arrivals), name="moldau-group", daemon=True).start()
+        # gRPC offers only a blocking iterator for streamed replies.
+        threading.Thread(target=self._receive_replies, args=(self.call, completions), name="moldau-group",
+                         daemon=True).start()
 
     def leave(self, cluster: Cluster) -> None:
-        """The end of the call says nothing while the partitions are about to be divided again: then the others wait for
-        this member."""
+        """Sends LeaveGroup, because ending the call is not enough during a rebalance: the other members would keep
+        waiting for this one."""
         self.end()
-        self.outdated = False
+        self.must_rejoin = False
         member_id, self.id = self.id, ""
         if member_id:
-            with contextlib.suppress(Error):  # they notice it by themselves after ten seconds
+            with contextlib.suppress(Error):  # the coordinator removes the member anyway after ten seconds
                 cluster.call("LeaveGroup", {"group_id": self.group, "member_id": member_id}, timeout=_LEAVE_SECONDS)
 
-    def _follow(self, call: Any, arrivals: Arrivals) -> None:
+    def _receive_replies(self, call: Any, completions: Completions) -> None:
         try:
             for reply in call:
                 self.revoked = reply.revoked
-                arrivals.put((self, call, functools.partial(lambda it: it, reply)))
+                completions.put((self, call, functools.partial(lambda it: it, reply)))
         except grpc.RpcError:
-            arrivals.put((self, call, call.result))
+            completions.put((self, call, call.result))

@@ -1,41 +1,35 @@
-"""What a cluster is asked, and what is known of its topics."""
+"""Requests to a cluster, with retries, and the cache of topic metadata."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 from moldau import errors, tls
+from moldau.backoff import Backoff
 from moldau.errors import Error
 from moldau.links import Links
 from moldau.messages import METHODS
 from moldau.monitor import Monitor
 
-_ANSWER_SECONDS = 10.0  # after that another broker is asked
-_LEAST_ANSWER_SECONDS = 0.1  # so long the last one is given, however late it is asked
-_QUICK_REFUSAL_SECONDS = 0.05  # a broker that has gone, or stops, shows that sooner
-_NEW_TOPIC_SECONDS = 2.0  # so long a topic that was just made may be unknown to some brokers
+RETRY_BACKOFF = Backoff(0.01, 0.5)
+_ATTEMPT_SECONDS = 10.0  # after this, the request goes to another broker
+_MIN_ATTEMPT_SECONDS = 0.1  # the last attempt gets this long, even past the deadline
+_FAST_FAILURE_SECONDS = 0.05  # a broker that is down or shutting down fails a call faster
+_NEW_TOPIC_SECONDS = 2.0  # some brokers may not know a newly created topic for this long
 
 
-class Topic(NamedTuple):
-    """The topic that has a name now. One that is deleted and made again has another id."""
+class TopicMetadata(NamedTuple):
+    """The current topic of a name. A topic that is deleted and recreated gets a new id."""
 
     id: bytes
-    leaders: list[int]  # of its partitions; -1: there is none
+    leaders: list[int]  # by partition; -1: no leader
 
 
-def pauses() -> Iterator[float]:
-    """Seconds between one try and the next."""
-    pause = 0.01
-    while True:
-        yield pause
-        pause = min(2 * pause, 0.5)
-
-
-def _was_sent(why: Error) -> bool:
-    """Whether a broker may have what was not answered. gRPC has no other sign than its text that there was none."""
-    return why.code == errors.NETWORK_EXCEPTION and "failed to connect" not in why.why
+def _was_sent(error: Error) -> bool:
+    """Whether a failed request may have reached a broker. Only gRPC's message shows that it never connected."""
+    return error.code == errors.NETWORK_EXCEPTION and "failed to connect" not in error.why
 
 
 class Cluster(Links):
@@ -43,81 +37,87 @@ class Cluster(Links):
         """`long_polls`: see Monitor."""
         super().__init__(brokers, files)
         self.monitor = Monitor(self, long_polls)
-        self._former: dict[str, set[bytes]] = {}  # ids of deleted topics, by name
-        self.topics: dict[str, Topic] = {}  # that were asked for, by name
+        self._deleted_ids: dict[str, set[bytes]] = {}  # by topic name
+        self.topics: dict[str, TopicMetadata] = {}  # by name
 
-    def call(self, name: str, request: Mapping[str, Any], broker: int = -1, timeout: float = _ANSWER_SECONDS) -> Any:
-        """Asks one broker once. Raises Error if that fails; errors that the reply tells of are left to the caller."""
+    def call(self, name: str, request: Mapping[str, Any], broker: int = -1, timeout: float = _ATTEMPT_SECONDS) -> Any:
+        """Sends one request, without retries. Raises Error if the call fails; the caller checks the reply for
+        errors."""
         message = METHODS[name].request(**request)
         address, reply = self.start(lambda channel: METHODS[name].on(channel)(message, timeout=timeout), broker)
-        return self.outcome(address, lambda: reply)
+        return self.result_of(address, lambda: reply)
 
     def produce(self, requests: list[dict[str, Any]], leader: int, timeout: float) -> list[Any]:
-        """The response to each request. Several share a call as a bundle. Raises Error as call() does."""
+        """Returns the response to each request. Several requests share one call as a bundle. Raises Error as call()
+        does."""
         if len(requests) == 1:
             return [self.call("Produce", requests[0], leader, timeout)]
         # No need to wait for `takes_bundles`: every release that has Metadata accepts them.
         method = METHODS["ProduceStream"]
         message = method.request(bundle=requests)
         address, call = self.start(lambda channel: method.on(channel)(message, timeout=timeout), leader)
-        replies = [reply for one in self.outcome(address, lambda: list(call)) for reply in one.bundle or [one]]
+        replies = [reply for one in self.result_of(address, lambda: list(call)) for reply in one.bundle or [one]]
         if len(replies) != len(requests):
             raise Error(errors.NETWORK_EXCEPTION, f"{address} answered {len(replies)} of {len(requests)} requests")
         return replies
 
-    def ask(self, what: str, name: str, request: Mapping[str, Any], within: float,
-            lingers: Callable[[], None] = lambda: None, new_topic_seconds: float = _NEW_TOPIC_SECONDS) -> Any:
-        """Asks until the answer has no error that passes by itself. Raises Error, which says `what` failed, after
-        about `within` seconds at the latest.
+    def call_with_retries(self, operation: str, name: str, request: Mapping[str, Any], timeout: float,
+                          on_in_doubt: Callable[[], None] = lambda: None,
+                          new_topic_seconds: float = _NEW_TOPIC_SECONDS) -> Any:
+        """Retries the request until it succeeds or fails with an error that is not retriable. Raises an Error that
+        names the `operation`, after about `timeout` seconds at most.
 
-        `lingers` is called if a broker that hangs may have the question still, and do much later what it says."""
-        began = time.monotonic()
-        until, new_topic_until = began + within, began + min(within, new_topic_seconds)
-        rests = pauses()
+        Calls `on_in_doubt` if a hung broker may still hold an attempt and apply it much later."""
+        started_at = time.monotonic()
+        deadline, new_topic_deadline = started_at + timeout, started_at + min(timeout, new_topic_seconds)
+        failures = 0
         while True:
-            asked_at = time.monotonic()
-            left = max(until - asked_at, _LEAST_ANSWER_SECONDS)
+            sent_at = time.monotonic()
+            remaining = max(deadline - sent_at, _MIN_ATTEMPT_SECONDS)
             try:
-                with self.monitor.waiting(began):
-                    return errors.check(self.call(name, request, timeout=min(left, _ANSWER_SECONDS)))
-            except Error as why:
-                if _was_sent(why) and time.monotonic() - asked_at > _QUICK_REFUSAL_SECONDS:
-                    lingers()
-                patience = new_topic_until if why.code == errors.UNKNOWN_TOPIC_OR_PARTITION else until
-                if not why.retriable or time.monotonic() >= patience:
-                    raise why.about(what) from None
-            time.sleep(next(rests))
+                with self.monitor.waiting(started_at):
+                    return errors.check(self.call(name, request, timeout=min(remaining, _ATTEMPT_SECONDS)))
+            except Error as error:
+                if _was_sent(error) and time.monotonic() - sent_at > _FAST_FAILURE_SECONDS:
+                    on_in_doubt()
+                limit = new_topic_deadline if error.code == errors.UNKNOWN_TOPIC_OR_PARTITION else deadline
+                if not error.retriable or time.monotonic() >= limit:
+                    raise error.about(operation) from None
+            time.sleep(RETRY_BACKOFF.delay(failures))
+            failures += 1
 
-    def topic(self, name: str, within: float, create: bool = False) -> Topic:
-        """Asks for it. Raises Error if there is none."""
-        return self.learn(self.ask(f"topic {name}", "Metadata", {
-            "topics": [name], "allow_auto_topic_creation": create}, within))
+    def topic(self, name: str, timeout: float, create: bool = False) -> TopicMetadata:
+        """Fetches the topic's metadata. Raises Error if the topic does not exist."""
+        return self.update_topic(self.call_with_retries(f"topic {name}", "Metadata", {
+            "topics": [name], "allow_auto_topic_creation": create}, timeout))
 
-    def find_topic(self, name: str, within: float) -> Topic | None:
-        """The same, but None at once if the broker does not know it."""
+    def find_topic(self, name: str, timeout: float) -> TopicMetadata | None:
+        """Like topic(), but returns None immediately if the broker does not know the topic."""
         try:
-            return self.learn(self.ask(f"topic {name}", "Metadata", {"topics": [name]}, within, new_topic_seconds=0))
-        except Error as why:
-            if why.code != errors.UNKNOWN_TOPIC_OR_PARTITION:
+            return self.update_topic(self.call_with_retries(
+                f"topic {name}", "Metadata", {"topics": [name]}, timeout, new_topic_seconds=0))
+        except Error as error:
+            if error.code != errors.UNKNOWN_TOPIC_OR_PARTITION:
                 raise
             return None
 
-    def learn(self, reply: Any) -> Topic:
-        """What is known now of the topic that a reply to Metadata tells of."""
+    def update_topic(self, reply: Any) -> TopicMetadata:
+        """Applies a Metadata reply to the cache, and returns the topic's current metadata."""
         row, = reply.topics
-        told = Topic(row.topic_id, [one.leader.id for one in sorted(row.partitions, key=lambda one: int(one.index))])
+        partitions = sorted(row.partitions, key=lambda partition: int(partition.index))
+        reported = TopicMetadata(row.topic_id, [partition.leader.id for partition in partitions])
         with self._lock:
-            known = self.topics.get(row.name, told)
-            former = self._former.setdefault(row.name, set())
-            # Of one topic they only get more: who tells of fewer, or of a topic that was deleted, lags behind.
-            if told.id in former or (told.id == known.id and len(told.leaders) < len(known.leaders)):
+            known = self.topics.get(row.name, reported)
+            deleted_ids = self._deleted_ids.setdefault(row.name, set())
+            # A topic never loses partitions: a reply with fewer, or with a deleted topic's id, is stale.
+            if reported.id in deleted_ids or (reported.id == known.id and len(reported.leaders) < len(known.leaders)):
                 return known
-            if told.id != known.id:
-                former.add(known.id)
-            self.topics[row.name] = told
-            return told
+            if reported.id != known.id:
+                deleted_ids.add(known.id)
+            self.topics[row.name] = reported
+            return reported
 
     def forget(self, topic: str) -> None:
         with self._lock:
             self.topics.pop(topic, None)
-            self._former.pop(topic, None)
+            self._deleted_ids.pop(topic, None)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 
 class Codec(NamedTuple):
-    attribute: int  # in the header of a batch
+    attribute: int  # in the batch header
     compress: Callable[[bytes], bytes]
 
 
@@ -19,16 +19,17 @@ NONE = Codec(0, lambda data: data)
 def _require(name: str, module: str, package: str) -> Any:
     try:
         return importlib.import_module(module)
-    except ImportError as why:
-        raise ImportError(f"compression_type={name!r} needs the package {package}: {why}. To do: pip install "
-                          f"{package}, or use 'gzip', which needs none", name=module) from why
+    except ImportError as error:
+        raise ImportError(f"compression_type={name!r} needs the package {package}: {error}. To do: pip install "
+                          f"{package}, or use 'gzip', which needs none", name=module) from error
 
 
 def codec_named(name: str | None) -> Codec:
     if name is None or name == "none":
         return NONE
     if name == "gzip":
-        return Codec(1, lambda data: gzip.compress(data, compresslevel=6, mtime=0))  # the level of Kafka's clients
+        # the level that Kafka's clients use
+        return Codec(1, lambda data: gzip.compress(data, compresslevel=6, mtime=0))
     if name == "snappy":
         return Codec(2, _require(name, "snappy", "python-snappy").compress)
     if name == "lz4":

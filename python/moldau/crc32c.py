@@ -1,28 +1,28 @@
-"""CRC-32C, which Python's library does not have.
+"""CRC-32C, which Python's standard library lacks.
 
-Byte by byte, Python manages some 10 MB/s. So long data is made shorter first: x^5685 leaves the same remainder as
-x^1362 + x^426 + 1, and thus what is added to a few later bits can stand for a bit. Python's integers do that for
-thousands of bits at once, at hundreds of MB/s.
-"""
+Byte by byte, Python manages about 10 MB/s, so long inputs are folded first. x^5685 has the same remainder as x^1362 +
+x^426 + 1, so a bit can be removed by adding it to a few later bits. Python's integers do that for thousands of bits at
+a time, at hundreds of MB/s."""
 
 from __future__ import annotations
 
 from typing import NamedTuple
 
-_POLYNOMIAL = 0x82F63B78  # from x^31 at bit 0 to 1 at bit 31, as the checksum has its bits
+_POLYNOMIAL = 0x82F63B78  # reflected: x^31 is bit 0
 
 
 class _Fold(NamedTuple):
-    """Takes `step` bytes off the front of an integer of window + step bytes."""
+    """Removes `step` bytes from the front of an integer of window + step bytes."""
 
     window: int
     step: int
     mask: int
-    shifts: tuple[int, ...]  # where else the bits are added
+    shifts: tuple[int, ...]  # where the removed bits are added
 
 
 def _fold(scale: int, high: int, *others: int) -> _Fold:
-    """x^high leaves the same remainder as the sum of the others; so do all these powers times a power of 2."""
+    """x^high has the same remainder as the sum of the other powers. That still holds if all exponents are scaled by a
+    power of 2."""
     step = (high - others[0]) * scale // 8
     return _Fold(-(-high * scale // 8), step, (1 << 8 * step) - 1,
                  tuple((high - other) * scale - 8 * step for other in others))
@@ -48,7 +48,7 @@ _TABLE = _table()
 
 
 def _shorten(data: bytes, fold: _Fold) -> bytes:
-    """Less data with the same remainder."""
+    """Returns shorter data with the same remainder."""
     window, step, mask, shifts = fold
     if len(data) < window + step:
         return data
@@ -66,7 +66,7 @@ def _shorten(data: bytes, fold: _Fold) -> bytes:
 def crc32c(data: bytes) -> int:
     crc = 0xFFFFFFFF
     if len(data) >= 4:
-        # The same as to begin with it.
+        # Equivalent to starting with that initial value.
         data = (int.from_bytes(data[:4], "little") ^ crc).to_bytes(4, "little") + data[4:]
         crc = 0
     for fold in _FOLDS:

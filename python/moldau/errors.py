@@ -1,4 +1,4 @@
-"""Why the cluster has not done something, in Kafka's error codes."""
+"""The client's exception, and Kafka's error codes."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ DUPLICATE_SEQUENCE_NUMBER = 46
 UNKNOWN_PRODUCER_ID = 59
 UNKNOWN_TOPIC_ID = 100
 
-# Those that may pass by themselves, as all of Kafka's clients see them.
+# The codes that Kafka's clients treat as transient.
 RETRIABLE = frozenset((2, 3, 5, 6, 7, 9, 13, 14, 15, 16, 19, 20, 41, 51, 56, 70, 71, 72, 74, 75, 78, 80, 83, 84, 88, 89,
                        100, 103, 106, 122, 123, 133))
 
 _TOO_LARGE = "raise the topic's max.message.bytes, or send less in one record"
 _NO_REPLICAS = "start the brokers that are missing: fewer replicas than min.insync.replicas are in sync"
-_NO_RIGHT = "give the right for it to the user that the client's certificate names"
+_NO_PERMISSION = "give the right for it to the user that the client's certificate names"
 _NO_TOPIC = "create the topic, or have the brokers do so (auto.create.topics.enable)"
 _NEW_OWNER = "go on with poll(): others have been given the partitions, and read again what was not committed"
 _TO_DO = {
@@ -50,30 +50,37 @@ _TO_DO = {
     UNKNOWN_MEMBER_ID: _NEW_OWNER,
     REBALANCE_IN_PROGRESS: _NEW_OWNER,
     UNKNOWN_TOPIC_ID: _NO_TOPIC,
-    TOPIC_AUTHORIZATION_FAILED: _NO_RIGHT,
-    GROUP_AUTHORIZATION_FAILED: _NO_RIGHT,
-    CLUSTER_AUTHORIZATION_FAILED: _NO_RIGHT,
+    TOPIC_AUTHORIZATION_FAILED: _NO_PERMISSION,
+    GROUP_AUTHORIZATION_FAILED: _NO_PERMISSION,
+    CLUSTER_AUTHORIZATION_FAILED: _NO_PERMISSION,
 }
-# If there is the topic, but not the partition.
+# The remedy when the topic exists but the partition does not.
 OTHER_PARTITION = "choose another partition, or give the topic more of them"
 
 
 class Error(Exception):
-    """Why the cluster has not done something, and what to do about it. `code` is Kafka's."""
+    """A failed operation.
+
+    `code`: Kafka's error code (https://kafka.apache.org/protocol#protocol_error_codes).
+    `what`: the operation that failed; may be empty.
+    `why`: the cause.
+    `to_do`: a remedy; may be empty.
+    """
 
     def __init__(self, code: int, why: str, what: str = "", to_do: str = "") -> None:
         super().__init__(code, why, what, to_do)
         self.code = code
         self.why = why
         self.what = what
-        self.to_do = to_do or _TO_DO.get(code, "")  # by default what mostly helps
+        self.to_do = to_do or _TO_DO.get(code, "")  # by default, the usual remedy for the code
 
     def about(self, what: str) -> Error:
-        """The same, with what could not be done."""
+        """Returns a copy that names `what` as the failed operation."""
         return Error(self.code, self.why, what, self.to_do)
 
     @property
     def retriable(self) -> bool:
+        """Whether Kafka classifies the error as transient, so that the same call may succeed later."""
         return self.code in RETRIABLE
 
     def __str__(self) -> str:
@@ -82,7 +89,7 @@ class Error(Exception):
 
 
 def check(reply: Any) -> Any:
-    """The same reply. Raises the first error that it tells of: its own, or that of a topic or an offset in it."""
+    """Returns the reply, or raises its first error: the top-level one, or that of a topic or an offset."""
     for row in (reply, *getattr(reply, "topics", ()), *getattr(reply, "offsets", ())):
         if getattr(row, "error_code", 0):
             raise Error(row.error_code, row.error_message)

@@ -29,10 +29,10 @@ from concurrent.futures import Future
 
 import moldau
 from moldau import errors
-from moldau.calls import Place
+from moldau.calls import TopicPartition
 
 _BATCH_BYTES = 16384  # the lab's segments are small
-_TIMEOUT_SECONDS = 30.0  # as the lab's C++ clients have
+_TIMEOUT_SECONDS = 30.0  # as in the lab's C++ clients
 _POLL_SECONDS = 0.1
 
 
@@ -45,7 +45,7 @@ def _from_word(word: str) -> bytes | None:
 
 
 class Connection:
-    """To the lab. Any thread may write."""
+    """The socket to the lab. Any thread may write."""
 
     def __init__(self) -> None:
         self._socket = socket.socket(fileno=0)
@@ -58,20 +58,20 @@ class Connection:
 
 
 class Sender:
-    def __init__(self, lab: Connection, brokers: str, tls: moldau.Tls | None, places: list[Place]) -> None:
+    def __init__(self, lab: Connection, brokers: str, tls: moldau.Tls | None, tps: list[TopicPartition]) -> None:
         self._lab = lab
-        self._places = places
+        self._tps = tps
         self._producer = moldau.Producer(brokers, tls=tls, batch_bytes=_BATCH_BYTES, max_block=_TIMEOUT_SECONDS,
                                          delivery_timeout=_TIMEOUT_SECONDS)
 
     def send(self, number: str, index: str, key: str, value: str) -> None:
-        topic, partition = self._places[int(index)]
+        topic, partition = self._tps[int(index)]
         try:
-            report = self._producer.deliver(topic, _from_word(value), key=_from_word(key), partition=partition)
-        except moldau.Error as why:
-            self._lab.write(f"refused {number} {why.code}")
+            future = self._producer.deliver(topic, _from_word(value), key=_from_word(key), partition=partition)
+        except moldau.Error as error:
+            self._lab.write(f"refused {number} {error.code}")
         else:
-            report.add_done_callback(functools.partial(self._report, number))
+            future.add_done_callback(functools.partial(self._report, number))
 
     def flush(self) -> list[str]:
         self._producer.flush()
@@ -81,41 +81,41 @@ class Sender:
         self._producer.close()
         return []
 
-    def _report(self, number: str, report: Future[moldau.Position]) -> None:
+    def _report(self, number: str, future: Future[moldau.Position]) -> None:
         try:
-            self._lab.write(f"acknowledged {number} {report.result().offset}")
-        except moldau.Error as why:
-            self._lab.write(f"in-doubt {number} {why.code}")
+            self._lab.write(f"acknowledged {number} {future.result().offset}")
+        except moldau.Error as error:
+            self._lab.write(f"in-doubt {number} {error.code}")
 
 
 class Receiver:
     """Reads all partitions from offset 0, or its share of the topics if there is a group."""
 
-    def __init__(self, brokers: str, tls: moldau.Tls | None, places: list[Place], group: str,
+    def __init__(self, brokers: str, tls: moldau.Tls | None, tps: list[TopicPartition], group: str,
                  topics: list[str]) -> None:
-        self._places = places
+        self._tps = tps
         self._is_member = bool(group)
-        self._next: dict[Place, int] = {} if group else dict.fromkeys(places, 0)  # behind the last record
+        self._next: dict[TopicPartition, int] = {} if group else dict.fromkeys(tps, 0)  # after the last record
         self._consumer = moldau.Consumer(brokers, *topics, group=group, tls=tls, max_block=_TIMEOUT_SECONDS)
-        for place in self._next:
-            self._consumer.assign(*place, start=0)
+        for tp in self._next:
+            self._consumer.assign(*tp, start=0)
 
     def poll(self) -> list[str]:
         lines = [line for record in self._receive() for line in self._describe(record)]
-        positions = {place: self._consumer.position(*place) for place in self._consumer.assignment()}
-        return lines + [f"position {self._places.index(place)} {offset}"
-                        for place, offset in positions.items() if offset >= 0]
+        positions = {tp: self._consumer.position(*tp) for tp in self._consumer.assignment()}
+        return lines + [f"position {self._tps.index(tp)} {offset}"
+                        for tp, offset in positions.items() if offset >= 0]
 
     def commit(self) -> list[str]:
         try:
             self._consumer.commit()
-        except moldau.Error as why:
-            return [f"result {why.code}"]
+        except moldau.Error as error:
+            return [f"result {error.code}"]
         return ["result 0"]
 
     def committed(self, *words: str) -> list[str]:
         with contextlib.suppress(moldau.Error):
-            if all((self._consumer.committed(*self._places[int(index)]) or 0) >= int(end)
+            if all((self._consumer.committed(*self._tps[int(index)]) or 0) >= int(end)
                    for index, end in zip(words[::2], words[1::2])):
                 return ["yes"]
         return []
@@ -127,34 +127,34 @@ class Receiver:
     def _receive(self) -> list[moldau.Record]:
         try:
             return self._consumer.poll(_POLL_SECONDS)
-        except moldau.Error as why:
-            logging.warning("%s", why)
-            if why.code == errors.OFFSET_OUT_OF_RANGE:  # retention was quicker
+        except moldau.Error as error:
+            logging.warning("%s", error)
+            if error.code == errors.OFFSET_OUT_OF_RANGE:  # retention has deleted the records
                 self._next.clear()
                 for topic, partition in self._consumer.assignment():
                     self._consumer.seek(topic, moldau.OLDEST, partition)
             return []
 
     def _describe(self, record: moldau.Record) -> list[str]:
-        place = record.topic, record.partition
-        where = f"{self._places.index(place)} {record.offset}"
-        # A member is not told when partitions come and go. If it continues elsewhere, it was assigned this one again.
-        assigned = place not in self._next or (self._is_member and self._next[place] != record.offset)
-        self._next[place] = record.offset + 1
+        tp = record.topic, record.partition
+        where = f"{self._tps.index(tp)} {record.offset}"
+        # The consumer does not report assignment changes, so a jump in offsets means that the partition was reassigned.
+        assigned = tp not in self._next or (self._is_member and self._next[tp] != record.offset)
+        self._next[tp] = record.offset + 1
         return [f"assign {where}"] * assigned + [f"record {where} {_to_word(record.key)} {_to_word(record.value)}"]
 
 
 def serve(lab: Connection, role: str, brokers: str, ca: str, identity: str, group: str, topics: str,
           *partitions: str) -> None:
     tls = moldau.Tls(ca, identity, identity) if ca else None
-    places = [(topic, int(number)) for topic, _, number in (one.partition(":") for one in partitions)]
+    tps = [(topic, int(number)) for topic, _, number in (one.partition(":") for one in partitions)]
     client: Sender | Receiver
     if role == "producer":
-        client = Sender(lab, brokers, tls, places)
+        client = Sender(lab, brokers, tls, tps)
     elif role == "member":
-        client = Receiver(brokers, tls, places, group, topics.split(","))
+        client = Receiver(brokers, tls, tps, group, topics.split(","))
     else:
-        client = Receiver(brokers, tls, places, "", [])
+        client = Receiver(brokers, tls, tps, "", [])
     for line in lab.lines:
         verb, *words = line.split()
         response = [] if verb == "start" else getattr(client, verb)(*words)

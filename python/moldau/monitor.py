@@ -1,4 +1,4 @@
-"""Notices that a broker is cut off or frozen while calls wait for it, and fails those calls."""
+"""Detects a broker that is cut off or frozen while calls wait for it, and fails those calls."""
 
 from __future__ import annotations
 
@@ -15,25 +15,25 @@ from moldau.errors import Error
 from moldau.links import Closed, Links
 from moldau.messages import METHODS
 
-_STALLED_SECONDS = 0.5  # a call that takes longer is a reason to probe
+_STALLED_SECONDS = 0.5  # a call that takes longer triggers probes
 _FAST_INTERVAL_SECONDS = 0.1  # between probes, while a call is stalled
 _SLOW_INTERVAL_SECONDS = 0.25
 _PROBE_TIMEOUT_SECONDS = 5.0
-_IDLE_SECONDS = 1.0  # without calls; then the thread ends
-# A broker that stops in order is omitted too. It ends its JoinGroup calls itself, whereas cancelling one there would
-# remove the member from its group.
+_IDLE_SECONDS = 1.0  # the thread ends after this long without calls
+# A broker in a controlled shutdown is omitted too. It ends its JoinGroup calls itself, whereas cancelling one there
+# would remove the member from its group.
 _MEMBERSHIP_GRACE_SECONDS = 2.0
 
 
 class Monitor:
-    """Asks one address after the other which brokers are in service, on a thread that runs while there are calls."""
+    """Probes each address in turn for the brokers in service, on a thread that runs while there are calls."""
 
     def __init__(self, links: Links, long_polls: bool) -> None:
-        """`long_polls`: there are calls that wait for records, so that silence proves nothing and probes never rest."""
+        """`long_polls`: some calls wait for records, so silence proves nothing and probing never pauses."""
         self._links = weakref.ref(links)
         self._long_polls = long_polls
-        self._lock = threading.RLock()  # of the next three
-        self._waiting: dict[object, float] = {}  # since when
+        self._lock = threading.RLock()  # guards the next three fields
+        self._waiting: dict[object, float] = {}  # start times
         self._used_at = 0.0
         self._thread: threading.Thread | None = None
         self._probes: dict[str, Any] = {}  # in flight, by address
@@ -43,14 +43,14 @@ class Monitor:
 
     @contextlib.contextmanager
     def waiting(self, since: float = math.inf) -> Iterator[None]:
-        """Around a wait for the cluster. `since`: the first attempt of a call that should not take long."""
+        """Wraps a wait for the cluster. `since` is the time of the first attempt of a call that should be quick."""
         token = object()
         try:
             with self._lock:
                 self._waiting[token] = since
                 if self._thread is None or not self._thread.is_alive():
                     self._thread = threading.Thread(target=self._run, name="moldau-monitor", daemon=True)
-                    with contextlib.suppress(RuntimeError):  # no more threads: calls end by their timeouts then
+                    with contextlib.suppress(RuntimeError):  # out of threads: calls then end by their timeouts
                         self._thread.start()
             yield
         finally:
@@ -79,10 +79,10 @@ class Monitor:
         links = self._links()  # only for this step, or the client would never be collected
         if links is None:
             raise Closed
-        links.refuse_if_closed()
+        links.check_open()
         if completed is not None:
             with contextlib.suppress(Error):
-                links.outcome(completed, self._probes.pop(completed).result)
+                links.result_of(completed, self._probes.pop(completed).result)
             self._disconnect(links, now)
         if now >= self._probe_at:
             self._disconnect(links, now)
@@ -113,7 +113,7 @@ class Monitor:
             call = METHODS["Metadata"].on(links.channel(address)).future(
                 METHODS["Metadata"].request(), timeout=_PROBE_TIMEOUT_SECONDS)
         except ValueError:
-            links.refuse_if_closed()  # by another thread: then gRPC has raised it
+            links.check_open()  # if another thread closed it, gRPC has raised this
             raise
         self._probes[address] = call
         call.add_done_callback(lambda _: self._completed.put(address))

@@ -1,4 +1,4 @@
-"""Which partition a key falls into: the same as with all of Kafka's clients."""
+"""Maps a key to a partition, as Kafka's clients do."""
 
 from __future__ import annotations
 

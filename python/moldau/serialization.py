@@ -24,7 +24,7 @@ if TYPE_CHECKING:  # defaults and generic named tuples need a newer Python at ru
         topic: str
         partition: int
         offset: int
-        timestamp_ms: int  # since 1970
+        timestamp_ms: int  # since the Unix epoch
         key: Key | None
         value: Value | None
         headers: tuple[tuple[str, bytes | None], ...]
@@ -34,6 +34,9 @@ else:
     KeyIn, ValueIn, Key, Value = map(TypeVar, ("KeyIn", "ValueIn", "Key", "Value"))
 
     class Record(NamedTuple):
+        """A consumed record. `key` and `value` are bytes, or the results of the consumer's deserializers, or None.
+        `timestamp_ms` counts from the Unix epoch. `headers` is a tuple of (name, value) pairs."""
+
         topic: str
         partition: int
         offset: int
@@ -44,8 +47,8 @@ else:
 
 
 class DeserializationError(Exception):
-    """A deserializer has raised an exception, which is the cause of this one. `record` has the key and value as bytes.
-    The consumer is positioned behind that record, so a program that catches this continues with the next one."""
+    """A deserializer raised an exception, which is this one's __cause__. `record` has the key and value as bytes. The
+    consumer has moved past that record, so a program that catches this continues with the next one."""
 
     def __init__(self, message: str, record: Record) -> None:
         super().__init__(message, record)
@@ -55,8 +58,8 @@ class DeserializationError(Exception):
         return str(self.args[0])
 
 
-def to_bytes(data: Any, what: str, to_do: str) -> bytes | None:
-    """Text as UTF-8, and a buffer as its bytes in C order, whatever the size of its items."""
+def to_bytes(data: Any, subject: str, remedy: str) -> bytes | None:
+    """Encodes text as UTF-8, and a buffer as its bytes in C order, whatever its item size."""
     if data is None:
         return None
     if isinstance(data, str):
@@ -65,13 +68,14 @@ def to_bytes(data: Any, what: str, to_do: str) -> bytes | None:
         view = memoryview(data)
     except TypeError:
         view = None
-    if view is None or view.ndim == 0:  # a number of NumPy's is no more text than one of Python's
-        raise TypeError(f"{what} is of type {type(data).__name__}, but must be str, bytes or another buffer; {to_do}")
+    if view is None or view.ndim == 0:  # reject NumPy scalars like Python numbers
+        raise TypeError(f"{subject} is of type {type(data).__name__}, but must be str, bytes or another buffer; "
+                        f"{remedy}")
     return view.tobytes()
 
 
 def serialize(data: Any, serializer: Callable[[Any], Any] | None, part: str) -> bytes | None:
-    """`part`: "key" or "value". None stays None, so that tombstones need no care in a serializer."""
+    """`part` is "key" or "value". None stays None, so that serializers need not handle tombstones."""
     if serializer is None or data is None:
         return to_bytes(data, f"the {part}", f"convert it, or give the producer a {part}_serializer such as json.dumps")
     return to_bytes(serializer(data), f"the result of the {part}_serializer", "change the serializer")
@@ -83,15 +87,15 @@ def check_callable(**functions: object) -> None:
             raise TypeError(f"{name} is {function!r}, but must be a function of one argument")
 
 
-def deserialize(record: Record, of_key: Callable[[bytes], Any] | None,
-                of_value: Callable[[bytes], Any] | None) -> Record[Any, Any]:
+def deserialize(record: Record, key_deserializer: Callable[[bytes], Any] | None,
+                value_deserializer: Callable[[bytes], Any] | None) -> Record[Any, Any]:
     part = "key"
     try:
-        key = record.key if of_key is None or record.key is None else of_key(record.key)
+        key = record.key if key_deserializer is None or record.key is None else key_deserializer(record.key)
         part = "value"
-        value = record.value if of_value is None or record.value is None else of_value(record.value)
-    except Exception as why:
+        value = record.value if value_deserializer is None or record.value is None else value_deserializer(record.value)
+    except Exception as error:
         raise DeserializationError(
-            f"{record.topic}-{record.partition} at offset {record.offset}: the {part}_deserializer raised {why!r}. "
-            "To do: catch moldau.DeserializationError to skip such records", record) from why
+            f"{record.topic}-{record.partition} at offset {record.offset}: the {part}_deserializer raised {error!r}. "
+            "To do: catch moldau.DeserializationError to skip such records", record) from error
     return Record(record.topic, record.partition, record.offset, record.timestamp_ms, key, value, record.headers)

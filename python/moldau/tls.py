@@ -1,4 +1,4 @@
-"""The files of connections with TLS."""
+"""Reads and validates the files for TLS connections."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ _MAX_FILE_BYTES = 16 << 20
 
 @dataclasses.dataclass(frozen=True)
 class Tls:
-    """The files of a connection with TLS, in PEM. The certificate says who the client is. Once they are replaced, as
-    certificates are before they expire, new connections use the new ones."""
+    """The PEM files for TLS connections. The certificate determines the client's principal. If the files are replaced,
+    as when a certificate is renewed, they are read again after the next connection failure."""
 
-    ca: str | os.PathLike[str]  # who has signed the certificates of the brokers
-    certificate: str | os.PathLike[str]  # of this client, with those that lead to its CA
-    key: str | os.PathLike[str]  # its private key
+    ca: str | os.PathLike[str]  # the CA that signed the brokers' certificates
+    certificate: str | os.PathLike[str]  # the client's certificate, followed by any intermediates
+    key: str | os.PathLike[str]  # the client's private key, unencrypted
 
 
 class Keys(NamedTuple):
-    """What is in the files, as gRPC takes it."""
+    """The contents of the files, in the order of gRPC's arguments."""
 
     ca: bytes
     key: bytes
@@ -33,7 +33,7 @@ class Keys(NamedTuple):
 
 
 def _as_utf8(saved: bytes) -> bytes:
-    """Without a byte order mark. Windows' editors and PowerShell write UTF-16."""
+    """Converts to UTF-8 without a byte order mark. Windows editors and PowerShell write UTF-16."""
     if saved.startswith(codecs.BOM_UTF16_LE) or saved[1:2] == b"\0":
         saved = saved.decode("utf-16-le", "replace").encode()
     elif saved.startswith((codecs.BOM_UTF16_BE, b"\0")):
@@ -50,7 +50,8 @@ def _read_file(path: str | os.PathLike[str]) -> bytes:
 
 
 def read(tls: Tls) -> Keys:
-    """Raises ValueError if they don't fit together: gRPC would take them, and fail each connection without a reason."""
+    """Raises ValueError if the files are unusable: gRPC accepts anything, then fails each connection without a
+    reason."""
     saved = Keys(*map(_read_file, (tls.ca, tls.key, tls.certificate)))
     keys = Keys(*map(_as_utf8, saved))
     if keys == saved:
@@ -67,11 +68,11 @@ def read(tls: Tls) -> Keys:
 
 def _check(tls: Tls, named: Tls) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    with contextlib.suppress(ssl.SSLError):  # LibreSSL does not know them
-        context.set_ciphers("DEFAULT:@SECLEVEL=0")  # whether a key is long enough is for the brokers to say
+    with contextlib.suppress(ssl.SSLError):  # LibreSSL has no security levels
+        context.set_ciphers("DEFAULT:@SECLEVEL=0")  # the brokers decide whether a key is long enough
     try:
         context.load_verify_locations(tls.ca)
         context.load_cert_chain(tls.certificate, tls.key, password="")
-    except ssl.SSLError as why:
-        raise ValueError(f"{named} can't be used: {why}. To do: give files in PEM, and with the certificate its own "
+    except ssl.SSLError as error:
+        raise ValueError(f"{named} can't be used: {error}. To do: give files in PEM, and with the certificate its own "
                          "key, not encrypted") from None
