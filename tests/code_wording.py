@@ -41,7 +41,7 @@ NOT_IN_NAMES = {
 }
 HEADLESS = re.compile(r"(?:^|(?<=[.!] ))(?:What|Who)\b(?![^.]*\?)")
 # Released in the clients' interfaces, in JSON output or in options, or given by a library.
-RELEASED: set[str] = set()
+RELEASED: set[str] = {"set_least"}
 
 LITERAL = r"""(?P<literal>R"(?P<tag>\w*)\(.*?\)(?P=tag)"|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\\n])*')"""
 NAME = r"(?P<name>\b[A-Za-z_]\w*)"

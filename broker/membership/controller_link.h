@@ -51,7 +51,7 @@ class ControllerLink {
              std::optional<kafka::Version> version = std::nullopt,
              controller::Requester client = {}) {
         const auto asked = controller::any_request(std::move(request));
-        ask_any(asked, timeout, on, controller::answer_with(asked, std::move(done)), version,
+        ask_any(asked, timeout, on, controller::make_completion(asked, std::move(done)), version,
                 std::move(client));
     }
 

@@ -1,8 +1,8 @@
 moldau_library(decisions
     SOURCES
-        acls.cc brokers.cc controller.cc elections.cc features.cc liveness.cc log_reports.cc mutation_quotas.cc
-        names.cc partitions.cc placement.cc rebalance.cc scram_users.cc security.cc tokens.cc topics.cc
-    APART client_quotas.cc configs.cc elections_request.cc log_election.cc reassignments.cc
+        acls.cc brokers.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
+        liveness.cc log_election.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
+        reassignments.cc rebalance.cc scram_users.cc security.cc tokens.cc topics.cc
     DEPS base identity proto kafka metadata rights)
 
 moldau_test(controller_test

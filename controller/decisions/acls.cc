@@ -34,7 +34,7 @@ rights::AclFilter filter_of(const Filter& in) {
             static_cast<rights::Permission>(in.permission_type)};
 }
 
-FilterResult::DeleteAclsMatchingAcl told_of(const rights::Acl& acl) {
+FilterResult::DeleteAclsMatchingAcl matching_acl_of(const rights::Acl& acl) {
     return {ErrorCode::none,
             std::nullopt,
             static_cast<int8_t>(acl.pattern.type),
@@ -66,8 +66,8 @@ Decision<kafka::CreateAclsResponse> create_acls(const State& state,
     std::set<rights::Acl> added;
     for (const auto& creation : request.creations) {
         auto acl = acl_to_create(creation);
-        if (auto why = rights::creation_error(acl); !why.empty()) {
-            d.response.results.push_back({ErrorCode::invalid_request, std::move(why)});
+        if (auto reason = rights::creation_error(acl); !reason.empty()) {
+            d.response.results.push_back({ErrorCode::invalid_request, std::move(reason)});
             continue;
         }
         d.response.results.push_back({ErrorCode::none, std::nullopt});
@@ -75,7 +75,7 @@ Decision<kafka::CreateAclsResponse> create_acls(const State& state,
     }
     auto refusal = level_refusal(state.image);
     if (!refusal) refusal = newer_acl_refusal(state.image, request);
-    if (!refusal && added.size() > kMostChanges) refusal = too_many_changes();
+    if (!refusal && added.size() > max_changes) refusal = too_many_changes();
     if (refusal) {
         d.response.results.assign(request.creations.size(), {refusal->code, refusal->message});
         return d;
@@ -96,18 +96,19 @@ Decision<kafka::DeleteAclsResponse> delete_acls(const State& state,
     size_t matches = 0;
     for (const auto& in : request.filters) {
         const auto filter = filter_of(in);
-        if (auto why = rights::validation_error(filter); !why.empty()) {
-            d.response.filter_results.push_back({ErrorCode::invalid_request, std::move(why), {}});
+        if (auto reason = rights::validation_error(filter); !reason.empty()) {
+            d.response.filter_results.push_back(
+                {ErrorCode::invalid_request, std::move(reason), {}});
             continue;
         }
         auto& out = d.response.filter_results.emplace_back();
         out.error_message.reset();
         for (auto& acl : state.image.acls()->matching(filter)) {
-            if (++matches > kMostChanges)
+            if (++matches > max_changes)
                 return refuse({ErrorCode::invalid_request,
-                               "Cannot remove more than " + std::to_string(kMostChanges) +
+                               "Cannot remove more than " + std::to_string(max_changes) +
                                    " acls in a single delete operation."});
-            out.matching_acls.push_back(told_of(acl));
+            out.matching_acls.push_back(matching_acl_of(acl));
             removed.insert(std::move(acl));
         }
     }

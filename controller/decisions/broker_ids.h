@@ -9,6 +9,12 @@ namespace controller {
 /// Brokers as partitions list them: few, and in an order that means something.
 using BrokerIds = std::vector<base::BrokerId>;
 
+inline BrokerIds broker_ids(const std::vector<int32_t>& ids) {
+    BrokerIds out;
+    for (int32_t id : ids) out.push_back(base::BrokerId{id});
+    return out;
+}
+
 inline bool contains(const BrokerIds& ids, base::BrokerId id) {
     return std::ranges::find(ids, id) != ids.end();
 }

@@ -18,11 +18,11 @@ using kafka::Error;
 using kafka::ErrorCode;
 using rights::Quota;
 using rights::QuotaEntity;
-using Entry = kafka::AlterClientQuotasRequest::EntryData;
+using QuotaEntry = kafka::AlterClientQuotasRequest::EntryData;
 
-Error invalid(std::string why) { return {ErrorCode::invalid_request, std::move(why)}; }
+Error invalid(std::string reason) { return {ErrorCode::invalid_request, std::move(reason)}; }
 
-/// As connections tell their addresses; nothing if it is none.
+/// The address in the canonical form that connections report; nullopt if `text` is not an address.
 std::optional<std::string> address_of(const std::string& text) {
     for (const int family : {AF_INET, AF_INET6}) {
         std::array<std::byte, sizeof(in6_addr)> address{};
@@ -33,7 +33,7 @@ std::optional<std::string> address_of(const std::string& text) {
     return std::nullopt;
 }
 
-kafka::Outcome<QuotaEntity> entity_of(const Entry& entry) {
+kafka::Outcome<QuotaEntity> entity_of(const QuotaEntry& entry) {
     QuotaEntity out;
     for (const auto& part : entry.entity) {
         auto* const name = part.entity_type == "user"        ? &out.user
@@ -58,23 +58,23 @@ kafka::Outcome<QuotaEntity> entity_of(const Entry& entry) {
     return out;
 }
 
-std::optional<Error> value_refusal(Quota quota, const Entry::OpData& op) {
+std::optional<Error> value_refusal(Quota quota, const QuotaEntry::OpData& op) {
     if (!std::isfinite(op.value) || op.value <= 0)
         return invalid("Quota " + op.key + " must be greater than 0");
-    const bool whole =
+    const bool is_integral =
         quota != Quota::request_percentage && quota != Quota::controller_mutation_rate;
-    if (whole && op.value != std::floor(op.value))
+    if (is_integral && op.value != std::floor(op.value))
         return invalid("Configuration " + op.key + " must be a whole number");
     const bool is_int = quota == Quota::connection_creation_rate;
-    if (whole && op.value > (is_int ? std::numeric_limits<int32_t>::max() : 0x1p63))
+    if (is_integral && op.value > (is_int ? std::numeric_limits<int32_t>::max() : 0x1p63))
         return invalid("Proposed value for " + op.key + " is too large for " +
                        (is_int ? "an INT." : "a LONG."));
     return std::nullopt;
 }
 
-/// The records of one entity, or why it stays as it is.
+/// The records that alter one entity, or the error that leaves it unchanged.
 kafka::Outcome<Records> alter_entity(const State& state, const QuotaEntity& entity,
-                                     const std::vector<Entry::OpData>& ops) {
+                                     const std::vector<QuotaEntry::OpData>& ops) {
     Records records;
     std::set<Quota> seen;
     for (const auto& op : ops) {
@@ -99,7 +99,7 @@ Decision<kafka::AlterClientQuotasResponse> alter_client_quotas(
     const State& state, const kafka::AlterClientQuotasRequest& request) {
     Decision<kafka::AlterClientQuotasResponse> d;
     std::set<QuotaEntity> seen;
-    const auto alter = [&](const Entry& entry) -> std::optional<Error> {
+    const auto alter = [&](const QuotaEntry& entry) -> std::optional<Error> {
         const auto entity = entity_of(entry);
         if (!entity) return entity.error();
         if (!seen.insert(*entity).second) return invalid("Duplicate client quota entity");
@@ -118,7 +118,7 @@ Decision<kafka::AlterClientQuotasResponse> alter_client_quotas(
         out.error_code = error->code;
         out.error_message = error->message;
     }
-    if (d.records.size() > kMostChanges) {
+    if (d.records.size() > max_changes) {
         for (auto& out : d.response.entries) {
             out.error_code = too_many_changes().code;
             out.error_message = too_many_changes().message;

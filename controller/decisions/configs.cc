@@ -32,7 +32,7 @@ constexpr size_t kLongestValue = 32 * 1024;
 enum class Operation : int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
 /// One change of one config, in the form that both requests have in common.
-struct Change {
+struct ConfigChange {
     std::string name;
     int8_t operation;
     std::optional<std::string> value;
@@ -147,7 +147,8 @@ kafka::Outcome<const base::Option*> option_of(const Resource& r, const std::stri
 }
 
 /// Applies one change to `next`.
-std::optional<Error> apply(const State& state, const Resource& r, const Change& c, Configs& next) {
+std::optional<Error> apply(const State& state, const Resource& r, const ConfigChange& c,
+                           Configs& next) {
     const auto operation = static_cast<Operation>(c.operation);
     if (c.operation < 0 || c.operation > 3)
         return invalid_request("there is no config operation " + std::to_string(c.operation));
@@ -193,8 +194,8 @@ std::optional<Error> check_together(const Configs& configs) {
     return std::nullopt;
 }
 
-v1::Record record_of(const Resource& r, const std::string& key,
-                     const std::optional<std::string>& value) {
+v1::Record config_record_of(const Resource& r, const std::string& key,
+                            const std::optional<std::string>& value) {
     if (r.type == kTopicResource) return metadata::topic_config_record(r.name, key, value);
     if (r.type == kGroupResource) return metadata::group_config_record(r.name, key, value);
     return metadata::broker_config_record(r.broker, key, value);
@@ -202,7 +203,7 @@ v1::Record record_of(const Resource& r, const std::string& key,
 
 /// The records for one resource; `replace`: what the changes don't name is removed.
 kafka::Outcome<Records> changed(const State& state, int8_t type, const std::string& name,
-                                const std::vector<Change>& changes, bool replace) {
+                                const std::vector<ConfigChange>& changes, bool replace) {
     auto resource = find(state, type, name);
     if (!resource) return resource.error();
     Configs next = replace ? Configs{} : resource->now;
@@ -217,33 +218,33 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
     Records records;
     for (const auto& [key, value] : next)
         if (auto it = resource->now.find(key); it == resource->now.end() || it->second != value)
-            records.push_back(record_of(*resource, key, value));
+            records.push_back(config_record_of(*resource, key, value));
     for (const auto& [key, value] : resource->now)
-        if (!next.contains(key)) records.push_back(record_of(*resource, key, std::nullopt));
+        if (!next.contains(key)) records.push_back(config_record_of(*resource, key, std::nullopt));
     return records;
 }
 
-std::vector<Change> changes_of(const kafka::AlterConfigsRequest::AlterConfigsResource& r) {
-    std::vector<Change> out;
+std::vector<ConfigChange> changes_of(const kafka::AlterConfigsRequest::AlterConfigsResource& r) {
+    std::vector<ConfigChange> out;
     for (const auto& c : r.configs) out.push_back({c.name, 0, c.value});
     return out;
 }
-std::vector<Change> changes_of(
+std::vector<ConfigChange> changes_of(
     const kafka::IncrementalAlterConfigsRequest::AlterConfigsResource& r) {
-    std::vector<Change> out;
+    std::vector<ConfigChange> out;
     for (const auto& c : r.configs) out.push_back({c.name, c.config_operation, c.value});
     return out;
 }
 
 template <class Response, class Request>
-Decision<Response> decide(const State& state, const Request& request, bool replace) {
+Decision<Response> decide_configs(const State& state, const Request& request, bool replace) {
     Decision<Response> d;
     std::map<std::pair<int8_t, std::string>, int> count;
     for (const auto& r : request.resources) ++count[{r.resource_type, r.resource_name}];
     // Groups need not be there, so that a request could name any number of them.
     const bool too_many = std::ranges::count_if(count, [](const auto& named) {
                               return named.first.first == kGroupResource;
-                          }) > static_cast<ptrdiff_t>(kMostChanges);
+                          }) > static_cast<ptrdiff_t>(max_changes);
     std::set<std::pair<int8_t, std::string>> answered;
     for (const auto& r : request.resources) {
         if (!answered.emplace(r.resource_type, r.resource_name).second) continue;
@@ -279,12 +280,12 @@ Decision<Response> decide(const State& state, const Request& request, bool repla
 
 Decision<kafka::AlterConfigsResponse> alter_configs(const State& state,
                                                     const kafka::AlterConfigsRequest& request) {
-    return decide<kafka::AlterConfigsResponse>(state, request, true);
+    return decide_configs<kafka::AlterConfigsResponse>(state, request, true);
 }
 
 Decision<kafka::IncrementalAlterConfigsResponse> incremental_alter_configs(
     const State& state, const kafka::IncrementalAlterConfigsRequest& request) {
-    return decide<kafka::IncrementalAlterConfigsResponse>(state, request, false);
+    return decide_configs<kafka::IncrementalAlterConfigsResponse>(state, request, false);
 }
 
 kafka::Outcome<Configs> new_topic_configs(Configs configs) {

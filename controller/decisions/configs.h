@@ -17,7 +17,7 @@ Decision<kafka::AlterConfigsResponse> alter_configs(const State&,
 Decision<kafka::IncrementalAlterConfigsResponse> incremental_alter_configs(
     const State&, const kafka::IncrementalAlterConfigsRequest&);
 // Both take topics (3 if unknown), brokers ("": all of them; 102 if unknown) and groups, known or
-// not (35 below metadata.version 6, 44 for more than kMostChanges); anything else is 42, as are a
+// not (35 below metadata.version 6, 44 for more than max_changes); anything else is 42, as are a
 // resource or a config twice, a value that is null, and what only a restart can change. 40: no such
 // config, or a value that is refused. What Kafka knows is taken even where it has no effect, and so
 // is the removal of whatever is not there. A resource is changed whole or not at all.

@@ -277,7 +277,7 @@ TEST_F(AlterConfigs, GroupsNeedNotBeThere) {
 TEST_F(AlterConfigs, OfMoreGroupsThanARequestMayChangeNoneIs) {
     set_level(metadata::kLevelWithGroupConfigs);
     kafka::IncrementalAlterConfigsRequest request;
-    for (size_t i = 0; i <= kMostChanges; ++i)
+    for (size_t i = 0; i <= max_changes; ++i)
         request.resources.push_back(
             {kGroupResource, std::to_string(i), {{"consumer.session.timeout.ms", kSet, "50000"}}});
     request.resources.push_back({kTopicResource, "t", {{"retention.ms", kSet, "5"}}});

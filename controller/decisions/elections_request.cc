@@ -11,18 +11,19 @@ namespace {
 using base::BrokerId;
 using kafka::Error;
 using kafka::ErrorCode;
-using Response = kafka::ElectLeadersResponse;
+using ElectResponse = kafka::ElectLeadersResponse;
 
-enum Kind : int8_t { preferred = 0, unclean = 1 };
+enum ElectionKind : int8_t { preferred = 0, unclean = 1 };
 
-struct Asked {
+struct ElectionContext {
     const State& state;
     const TopicRules rules;
     const int8_t kind;
     Records& records;
 };
 
-Error elect(const Asked& asked, const metadata::Topic& topic, const metadata::Partition& p) {
+Error elect(const ElectionContext& asked, const metadata::Topic& topic,
+            const metadata::Partition& p) {
     if (asked.kind == preferred && p.leader == p.replicas.front())
         return {ErrorCode::election_not_needed, "the preferred replica is already the leader"};
     if (asked.kind == preferred && asked.rules.drained(p.replicas.front()))
@@ -48,8 +49,8 @@ Error elect(const Asked& asked, const metadata::Topic& topic, const metadata::Pa
     return {};
 }
 
-Response::PartitionResult result(int32_t index, Error error) {
-    Response::PartitionResult out;
+ElectResponse::PartitionResult result(int32_t index, Error error) {
+    ElectResponse::PartitionResult out;
     out.partition_id = index;
     out.error_code = error.code;
     if (error.code == ErrorCode::none) out.error_message.reset();
@@ -57,9 +58,9 @@ Response::PartitionResult result(int32_t index, Error error) {
     return out;
 }
 
-void elect_everywhere(const Asked& asked, Response& response) {
+void elect_everywhere(const ElectionContext& asked, ElectResponse& response) {
     for (const auto& [name, topic] : asked.state.image.topics()) {
-        Response::ReplicaElectionResult rows{name, {}};
+        ElectResponse::ReplicaElectionResult rows{name, {}};
         for (const auto& p : topic->partitions) {
             Error error = elect(asked, *topic, *p);
             if (error.code != ErrorCode::election_not_needed)
@@ -72,13 +73,14 @@ void elect_everywhere(const Asked& asked, Response& response) {
 
 }  // namespace
 
-Decision<Response> elect_leaders(const State& state, const kafka::ElectLeadersRequest& request) {
-    Decision<Response> d;
+Decision<ElectResponse> elect_leaders(const State& state,
+                                      const kafka::ElectLeadersRequest& request) {
+    Decision<ElectResponse> d;
     if (request.election_type != preferred && request.election_type != unclean) {
         d.response.error_code = ErrorCode::invalid_request;
         return d;
     }
-    const Asked asked{state, TopicRules(state), request.election_type, d.records};
+    const ElectionContext asked{state, TopicRules(state), request.election_type, d.records};
     if (!request.topic_partitions) {
         elect_everywhere(asked, d.response);
         return d;

@@ -17,11 +17,12 @@ bool is_shorter(const LogReport* a, const LogReport* b) {
     return std::pair(a->last_epoch(), a->end) < std::pair(b->last_epoch(), b->end);
 }
 
-/// Of equally long logs an intact one, then the one that has applied most deletions, then the
-/// first. `reports` is not empty.
+/// The longest log. Ties go to an intact log, then to the highest log start offset, then to the
+/// first. `reports` must not be empty.
 const LogReport* longest(const Reports& reports) {
-    // Records below a log start were committed, so a log that ends there lacks some. That shows
-    // even where the log with the later start has no records, and so no epoch.
+    // Records below any log start offset were committed, so a log that ends below one lacks
+    // committed records. This holds even if the log with the later start is empty and therefore has
+    // no epoch.
     base::Offset max_start = 0;
     for (const auto* r : reports) max_start = std::max(max_start, r->start);
     return *std::ranges::max_element(reports, {}, [&](const LogReport* r) {
@@ -29,7 +30,7 @@ const LogReport* longest(const Reports& reports) {
     });
 }
 
-/// Whether `log` holds all that `base` does, and more.
+/// Whether `log` contains everything in `base`, and more.
 bool extends(const LogReport& log, const LogReport& base) {
     if (log.end <= base.end) return false;
     if (base.epochs.empty()) return log.start >= base.start;
@@ -40,11 +41,11 @@ bool extends(const LogReport& log, const LogReport& base) {
 
 /// A higher epoch does not prove that a log has all committed records: a later leader may have
 /// committed records of an earlier epoch and written none of its own (Raft, figure 8). So a replica
-/// that is no witness wins only by extending the best witness. So does a damaged one, as no
-/// checksum covers a batch's epoch.
+/// that is not a witness wins only by extending the best witness. The same applies to a damaged
+/// replica, because no checksum covers a batch's epoch.
 ///
-/// A log that starts before that witness's would bring deleted records back. That is accepted only
-/// while the witness stands `alone`, as it may be damaged: losing records is worse.
+/// A log that starts before the best witness's log would bring deleted records back. That is
+/// accepted only if the witness is `alone`: it may be damaged, and losing records is worse.
 const LogReport* best_log(const Reports& all, Reports witnesses, bool alone) {
     std::erase_if(witnesses, [](const LogReport* r) { return !r->intact; });
     if (witnesses.empty()) return longest(all);
@@ -61,7 +62,7 @@ std::optional<LogElection> elect_by_logs(const metadata::Partition& p,
                                          const LogElectionRules& rules) {
     const BrokerIds holders = metadata::last_complete_replicas(p);
     Reports all, witnesses;
-    for (const auto id : p.replicas) {  // in this order, for the preferred leader to win a tie
+    for (const auto id : p.replicas) {  // in replica order, so the preferred leader wins a tie
         const LogReport* report = p.log_report(id);
         if (report == nullptr) continue;
         all.push_back(report);
@@ -70,7 +71,7 @@ std::optional<LogElection> elect_by_logs(const metadata::Partition& p,
     if (all.empty()) return std::nullopt;
     const bool all_holders = !witnesses.empty() && witnesses.size() == holders.size();
     const LogReport* best = best_log(all, witnesses, witnesses.size() == 1 && !all_holders);
-    // With write.caching a crash may take committed records from every witness.
+    // With write.caching, a crash may lose committed records on every witness.
     const bool durable = std::ranges::all_of(witnesses, &LogReport::durable);
     const bool proven = durable && std::ranges::any_of(witnesses, &LogReport::intact);
     if (proven && witnesses.size() >= 2) return LogElection{best->broker, true};
@@ -83,7 +84,7 @@ std::optional<LogElection> elect_by_logs(const metadata::Partition& p,
     const bool confirmed = all.size() >= 2 || !p.offline_replicas.empty();
     if (proven && (all_holders || (silent == 1 && confirmed && undisputed)))
         return LogElection{best->broker, true};
-    // Waiting longer would bring no better log.
+    // Waiting longer cannot produce a better log.
     const bool exhausted = all_holders && (silent == 0 || !durable);
     if (exhausted || rules.forced) return LogElection{best->broker, false};
     return std::nullopt;

@@ -6,11 +6,11 @@
 
 namespace controller {
 
-/// What an election by logs depends on, beside the partition's row.
+/// The inputs of an election by logs, other than the partition's state.
 struct LogElectionRules {
     /// The operator, or unclean.leader.election.enable, accepts that records may be lost.
     bool forced = false;
-    /// Replicas that run and have not reported yet.
+    /// Running replicas that have not reported yet.
     BrokerIds pending = {};
 };
 
@@ -22,13 +22,13 @@ struct LogElection {
     bool operator==(const LogElection&) const = default;
 };
 
-/// Elects from the log reports of a partition that has no running member of its ISR or ELR.
-/// Nothing: more reports are needed.
+/// Elects a leader from the log reports of a partition that has no running ISR or ELR member.
+/// Returns nullopt if more reports are needed.
 ///
-/// A *witness* is a reporting replica that held every committed record when the last one was
-/// committed: a member of the ELR or the last known ELR. Any one log may be damaged without
-/// knowing it, so a single report is never enough while another replica could contradict it.
-/// docs/decisions/0025-elect-by-what-the-logs-hold.md has the table, and the reasons.
+/// A *witness* is a reporting replica that held every committed record at the time of the last
+/// commit: a member of the ELR or the last known ELR. Any one log may have undetected damage, so a
+/// single report is never enough while another replica could contradict it.
+/// docs/decisions/0025-elect-by-what-the-logs-hold.md has the decision table and the reasons.
 std::optional<LogElection> elect_by_logs(const metadata::Partition&, const LogElectionRules&);
 
 }  // namespace controller

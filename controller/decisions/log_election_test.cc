@@ -35,7 +35,7 @@ TEST_F(LogElectionTest, OneReportIsNotEnough) {
     EXPECT_EQ(elect(), std::nullopt);
 }
 
-TEST_F(LogElectionTest, TwoWitnessesElectTheLongerAtOnce) {
+TEST_F(LogElectionTest, TwoWitnessesElectTheLongerLogImmediately) {
     report(k1, 6);
     report(k2, 100);
     rules.pending = {k0};
@@ -50,7 +50,7 @@ TEST_F(LogElectionTest, AMajorityWithOneIntactWitnessIsEnough) {
     EXPECT_EQ(elect(), std::nullopt) << "a replica that runs is heard first";
 }
 
-TEST_F(LogElectionTest, OfTwoReplicasOneLeadsAloneOnlyIfTheOtherIsOffline) {
+TEST_F(LogElectionTest, OneOfTwoReplicasIsElectedAloneOnlyIfTheOtherIsOffline) {
     p.replicas = {k1, k2};
     report(k1, 100);
     EXPECT_EQ(elect(), std::nullopt);

@@ -11,16 +11,16 @@ namespace controller {
 
 namespace {
 
-using Reported = kafka::ReportLogsRequest::PartitionData;
+using ReportedPartition = kafka::ReportLogsRequest::PartitionData;
 using ReportKind = kafka::ReportLogsRequest::Kind;
 
-bool is_well_formed(const Reported& r) {
+bool is_well_formed(const ReportedPartition& r) {
     return r.kind >= ReportKind::contents && r.kind <= ReportKind::incomplete &&
            r.start_offset >= 0 && r.start_offset <= r.end_offset &&
            r.epochs.size() <= metadata::LogReport::kMaxEpochs;
 }
 
-metadata::LogReport contents_of(base::BrokerId broker, const Reported& r) {
+metadata::LogReport contents_of(base::BrokerId broker, const ReportedPartition& r) {
     metadata::LogReport out{.broker = broker,
                             .start = r.start_offset,
                             .end = r.end_offset,
@@ -35,7 +35,8 @@ void set_listed(BrokerIds& ids, base::BrokerId id, bool listed) {
     else if (!contains(ids, id)) ids.push_back(id);
 }
 
-Change with_report(const metadata::Partition& p, base::BrokerId broker, const Reported& r) {
+Change with_report(const metadata::Partition& p, base::BrokerId broker,
+                   const ReportedPartition& r) {
     Change change(p);
     set_listed(change.offline, broker, r.kind == ReportKind::offline);
     set_listed(change.corrupt, broker, r.corrupt);

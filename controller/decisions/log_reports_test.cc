@@ -28,7 +28,7 @@ class LogReportsTest : public testing::Test {
     }
     const metadata::Partition& row() const { return *cluster.image()->partition({kTopic, 0}); }
     int64_t epoch_of(base::BrokerId id) const { return cluster.image()->broker(id)->epoch; }
-    /// After a crash; it is not in service yet.
+    /// Registers the broker as after a crash. It is still fenced.
     void register_again(base::BrokerId id) {
         metadata::Broker broker{.id = id, .incarnation = cluster.next_id()};
         broker.features = metadata::supported_features();
@@ -99,7 +99,7 @@ TEST_F(LogReportsTest, ABrokerThatOpensItsLogsIsWaitedForUntilItsSessionEnds) {
     EXPECT_EQ(row().leader, k1);
 }
 
-TEST_F(LogReportsTest, AReportEndsWithItsProcessAndItsEpoch) {
+TEST_F(LogReportsTest, AReportExpiresWithItsBrokerEpochOrLeaderEpoch) {
     restart(k0);
     restart(k1);
     const auto early = request(k1, 100);
@@ -163,7 +163,7 @@ TEST_F(LogReportsTest, AnIncompleteLogLeavesTheElr) {
     EXPECT_EQ(row().last_known_elr, BrokerIds{k1});
 }
 
-TEST_F(LogReportsTest, EnablingUncleanElectionsElectsAtOnce) {
+TEST_F(LogReportsTest, EnablingUncleanElectionsElectsImmediately) {
     restart(k0);
     fence(k1);
     fence(k2);
@@ -176,7 +176,7 @@ TEST_F(LogReportsTest, EnablingUncleanElectionsElectsAtOnce) {
     EXPECT_TRUE(row().elr.empty());
 }
 
-TEST_F(LogReportsTest, ARowAsLevelSevenStoresItIsReadAndWrittenAlike) {
+TEST_F(LogReportsTest, ALevelSevenPartitionRecordRoundTrips) {
     const std::string stored = absl::HexStringToBytes(
         "2a4a0a120901000000000000001101000000000000001a030001022a010232010148ffffffffffff"
         "ffffff0150056a1c0a0100121008011003186422040804106428013001180220012a0101");

@@ -5,13 +5,13 @@ namespace controller {
 namespace {
 
 using CreationRow = kafka::CreateTopicsResponse::CreatableTopicResult;
-using GrowthRow = kafka::CreatePartitionsResponse::CreatePartitionsTopicResult;
+using PartitionsRow = kafka::CreatePartitionsResponse::CreatePartitionsTopicResult;
 using DeletionRow = kafka::DeleteTopicsResponse::DeletableTopicResult;
 
-constexpr base::InstantMs idle_ms = 11'000;  // in which a bucket fills
+constexpr base::InstantMs idle_ms = 11'000;  // the time a bucket needs to refill
 
 template <class Row>
-Row refusal() {
+Row quota_exceeded_row() {
     Row row;
     row.error_code = kafka::ErrorCode::throttling_quota_exceeded;
     row.error_message = "The throttling quota has been exceeded.";
@@ -27,20 +27,20 @@ rights::Mutations* MutationQuotas::of(const rights::Quotas& quotas, const Reques
     const auto limit =
         quotas.of_client(rights::Quota::controller_mutation_rate, user, client.client_id);
     if (!limit) return nullptr;
-    if (buckets_.size() >= many) forget_idle(now);
+    if (buckets_.size() >= eviction_threshold) evict_idle(now);
     std::pair<std::string, std::string> key(limit->by_user ? user : "",
                                             limit->by_client_id ? client.client_id : "");
     auto& bucket =
         buckets_.try_emplace(std::move(key), Bucket{rights::Mutations(limit->limit)}).first->second;
-    bucket.left.set_rate(limit->limit, now);
-    bucket.used = now;
-    return &bucket.left;
+    bucket.tokens.set_rate(limit->limit, now);
+    bucket.last_used = now;
+    return &bucket.tokens;
 }
 
-void MutationQuotas::forget_idle(base::InstantMs now) {
-    std::erase_if(buckets_, [now](const auto& one) {
-        auto left = one.second.left;
-        return now - one.second.used >= idle_ms && left.spend(0, now) == 0;
+void MutationQuotas::evict_idle(base::InstantMs now) {
+    std::erase_if(buckets_, [now](const auto& entry) {
+        auto tokens = entry.second.tokens;
+        return now - entry.second.last_used >= idle_ms && tokens.spend(0, now) == 0;
     });
 }
 
@@ -49,36 +49,36 @@ int64_t mutations(const State&, const kafka::CreateTopicsRequest&, const Creatio
 }
 
 int64_t mutations(const State& state, const kafka::CreatePartitionsRequest& request,
-                  const GrowthRow& row) {
-    const auto asked = std::ranges::find(
+                  const PartitionsRow& row) {
+    const auto topic = std::ranges::find(
         request.topics, row.name, &kafka::CreatePartitionsRequest::CreatePartitionsTopic::name);
-    return asked->count - static_cast<int64_t>(state.image.topic(row.name)->partitions.size());
+    return topic->count - static_cast<int64_t>(state.image.topic(row.name)->partitions.size());
 }
 
 int64_t mutations(const State& state, const kafka::DeleteTopicsRequest&, const DeletionRow& row) {
     return static_cast<int64_t>(state.image.topic(row.topic_id)->partitions.size());
 }
 
-CreationRow take_out(kafka::CreateTopicsRequest& request, const CreationRow& of) {
+CreationRow reject_topic(kafka::CreateTopicsRequest& request, const CreationRow& of) {
     std::erase_if(request.topics, [&](const auto& topic) { return topic.name == of.name; });
-    auto row = refusal<CreationRow>();
+    auto row = quota_exceeded_row<CreationRow>();
     row.name = of.name;
     return row;
 }
 
-GrowthRow take_out(kafka::CreatePartitionsRequest& request, const GrowthRow& of) {
+PartitionsRow reject_topic(kafka::CreatePartitionsRequest& request, const PartitionsRow& of) {
     std::erase_if(request.topics, [&](const auto& topic) { return topic.name == of.name; });
-    auto row = refusal<GrowthRow>();
+    auto row = quota_exceeded_row<PartitionsRow>();
     row.name = of.name;
     return row;
 }
 
-DeletionRow take_out(kafka::DeleteTopicsRequest& request, const DeletionRow& of) {
+DeletionRow reject_topic(kafka::DeleteTopicsRequest& request, const DeletionRow& of) {
     std::erase_if(request.topics, [&](const auto& topic) {
         return topic.name ? topic.name == of.name : topic.topic_id == of.topic_id;
     });
     std::erase_if(request.topic_names, [&](const auto& name) { return name == of.name; });
-    auto row = refusal<DeletionRow>();
+    auto row = quota_exceeded_row<DeletionRow>();
     row.name = of.name;
     row.topic_id = of.topic_id;
     return row;

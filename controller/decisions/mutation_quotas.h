@@ -20,31 +20,31 @@
 
 namespace controller {
 
-/// Holds clients to controller_mutation_rate, the partitions that they create and delete a second.
-/// It is the active controller's, so that it counts whatever brokers a client asks, and begins anew
-/// with the next one. Told the time.
+/// Enforces controller_mutation_rate: the partitions that a client may create and delete per
+/// second. The active controller keeps the buckets, so a quota spans all brokers, and is reset when
+/// the controller changes. The caller supplies the time.
 class MutationQuotas {
   public:
-    /// Clients choose their ids: beyond so many, those that have nothing to wait for are forgotten.
-    static constexpr size_t many = 10'000;
+    /// Clients choose their own ids, so from this many buckets on the idle ones are evicted.
+    static constexpr size_t eviction_threshold = 10'000;
 
-    /// Null: it has no such quota.
+    /// The client's bucket; null if the client has no such quota.
     rights::Mutations* of(const rights::Quotas&, const Requester&, base::InstantMs now);
     size_t size() const { return buckets_.size(); }
 
   private:
     struct Bucket {
-        rights::Mutations left;
-        base::InstantMs used = 0;
+        rights::Mutations tokens;
+        base::InstantMs last_used = 0;
     };
-    void forget_idle(base::InstantMs now);
+    void evict_idle(base::InstantMs now);
 
     std::map<std::pair<std::string, std::string>, Bucket> buckets_;  // by user and client id
 };
 
-// What the requests on topics that count differ in.
+// Overloads for the three requests that count against the quota.
 
-/// Partitions that are created or deleted by what `row` tells.
+/// The number of partitions created or deleted for the topic in `row`.
 int64_t mutations(const State&, const kafka::CreateTopicsRequest&,
                   const kafka::CreateTopicsResponse::CreatableTopicResult& row);
 int64_t mutations(const State&, const kafka::CreatePartitionsRequest&,
@@ -52,39 +52,39 @@ int64_t mutations(const State&, const kafka::CreatePartitionsRequest&,
 int64_t mutations(const State&, const kafka::DeleteTopicsRequest&,
                   const kafka::DeleteTopicsResponse::DeletableTopicResult& row);
 
-/// Takes the topic of a row out of the request; gives the row that refuses it (89).
-kafka::CreateTopicsResponse::CreatableTopicResult take_out(
+/// Removes the row's topic from the request, and returns a `throttling_quota_exceeded` row for it.
+kafka::CreateTopicsResponse::CreatableTopicResult reject_topic(
     kafka::CreateTopicsRequest&, const kafka::CreateTopicsResponse::CreatableTopicResult&);
-kafka::CreatePartitionsResponse::CreatePartitionsTopicResult take_out(
+kafka::CreatePartitionsResponse::CreatePartitionsTopicResult reject_topic(
     kafka::CreatePartitionsRequest&,
     const kafka::CreatePartitionsResponse::CreatePartitionsTopicResult&);
-kafka::DeleteTopicsResponse::DeletableTopicResult take_out(
+kafka::DeleteTopicsResponse::DeletableTopicResult reject_topic(
     kafka::DeleteTopicsRequest&, const kafka::DeleteTopicsResponse::DeletableTopicResult&);
 
 inline auto& rows(kafka::CreateTopicsResponse& response) { return response.topics; }
 inline auto& rows(kafka::CreatePartitionsResponse& response) { return response.results; }
 inline auto& rows(kafka::DeleteTopicsResponse& response) { return response.responses; }
 
-/// The versions from which on clients know that they can be refused for their quota (KIP-599).
-constexpr kafka::Version refused_from(const kafka::CreateTopicsRequest&) { return 6; }
-constexpr kafka::Version refused_from(const kafka::CreatePartitionsRequest&) { return 3; }
-constexpr kafka::Version refused_from(const kafka::DeleteTopicsRequest&) { return 5; }
+/// The first version in which clients understand a quota rejection (KIP-599).
+constexpr kafka::Version min_rejectable_version(const kafka::CreateTopicsRequest&) { return 6; }
+constexpr kafka::Version min_rejectable_version(const kafka::CreatePartitionsRequest&) { return 3; }
+constexpr kafka::Version min_rejectable_version(const kafka::DeleteTopicsRequest&) { return 5; }
 
 template <class Request>
 concept CountedMutation = requires(const Request& request) {
-    refused_from(request);
+    min_rejectable_version(request);
 };
 
-/// What `decide(request)` decides, within the quota of a client. Who knows of refusals is told for
-/// each topic that there is nothing left, and when there will be; what others ask is done, and they
-/// are told to pause. What only would be done costs nothing.
+/// Calls `decide(request)` within a client's quota. If the request's version supports it, each
+/// topic over the quota is rejected, and the throttle time says when to retry. Older requests are
+/// executed in full and then throttled. Requests that only validate are free.
 template <CountedMutation Request, class Decide>
-auto decide_within(rights::Mutations& quota, const State& state, const Request& request,
-                   kafka::Version version, base::InstantMs now, Decide decide) {
+auto decide_within_quota(rights::Mutations& quota, const State& state, const Request& request,
+                         kafka::Version version, base::InstantMs now, Decide decide) {
     auto decision = decide(request);
     if constexpr (requires { request.validate_only; })
         if (request.validate_only) return decision;
-    const bool may_refuse = version >= refused_from(request);
+    const bool may_refuse = version >= min_rejectable_version(request);
     Request granted = request;
     std::remove_cvref_t<decltype(rows(decision.response))> refused;
     int64_t wait_ms = 0;
@@ -93,7 +93,7 @@ auto decide_within(rights::Mutations& quota, const State& state, const Request& 
         const auto partitions = mutations(state, request, row);
         const auto wait =
             may_refuse ? quota.try_spend(partitions, now) : quota.spend(partitions, now);
-        if (may_refuse && wait > 0) refused.push_back(take_out(granted, row));
+        if (may_refuse && wait > 0) refused.push_back(reject_topic(granted, row));
         wait_ms = std::max(wait_ms, wait);
     }
     if (!refused.empty()) {

@@ -12,7 +12,7 @@ namespace {
 using kafka::ErrorCode;
 using testing::ElementsAre;
 
-/// User:ann asks a cluster in which she may create and delete 1 partition a second, 11 at once.
+/// User:ann may create and delete 1 partition per second, with a burst of 11.
 class MutationQuotaTest : public testing::Test {
   protected:
     MutationQuotaTest() { set(1); }
@@ -22,13 +22,14 @@ class MutationQuotaTest : public testing::Test {
             rights::Quota::controller_mutation_rate,
             {.user = "ann", .client_id = std::nullopt, .ip = std::nullopt}, rate)});
     }
-    /// Decides, and commits what was decided.
+    /// Decides the request and commits the records.
     template <class Request, class Decide>
-    auto ask(const Request& request, kafka::Version version, Decide decide) {
+    auto submit(const Request& request, kafka::Version version, Decide decide) {
         auto* const quota = quotas.of(*cluster.image()->quotas(), client, now);
-        return cluster.commit(quota == nullptr ? decide(request)
-                                               : decide_within(*quota, cluster.state(), request,
-                                                               version, now, decide));
+        return cluster.commit(
+            quota == nullptr
+                ? decide(request)
+                : decide_within_quota(*quota, cluster.state(), request, version, now, decide));
     }
     kafka::CreateTopicsResponse create(const std::vector<std::string>& names, int32_t partitions,
                                        kafka::Version version = 7, bool validate_only = false) {
@@ -37,8 +38,9 @@ class MutationQuotaTest : public testing::Test {
         for (const auto& name : names)
             request.topics.push_back(
                 {.name = name, .num_partitions = partitions, .replication_factor = 1});
-        return ask(request, version, [this](const auto& asked) {
-            return create_topics(cluster.state(), asked, cluster.next_ids(asked.topics.size()), 0);
+        return submit(request, version, [this](const auto& granted) {
+            return create_topics(cluster.state(), granted, cluster.next_ids(granted.topics.size()),
+                                 0);
         });
     }
     template <class Rows>
@@ -56,25 +58,25 @@ class MutationQuotaTest : public testing::Test {
 
 constexpr auto exceeded = ErrorCode::throttling_quota_exceeded;
 
-TEST_F(MutationQuotaTest, RefusesTheTopicsBeyondIt) {
-    const auto told = create({"a", "b", "c"}, 8);
-    EXPECT_THAT(errors(told.topics), ElementsAre(ErrorCode::none, ErrorCode::none, exceeded));
-    EXPECT_EQ(told.topics[2].name, "c");
-    EXPECT_NEAR(told.throttle_time_ms, 5'000, 10);
+TEST_F(MutationQuotaTest, RejectsTopicsOverTheQuota) {
+    const auto response = create({"a", "b", "c"}, 8);
+    EXPECT_THAT(errors(response.topics), ElementsAre(ErrorCode::none, ErrorCode::none, exceeded));
+    EXPECT_EQ(response.topics[2].name, "c");
+    EXPECT_NEAR(response.throttle_time_ms, 5'000, 10);
     EXPECT_TRUE(cluster.image()->topic("b"));
     EXPECT_FALSE(cluster.image()->topic("c"));
-    now += told.throttle_time_ms;
+    now += response.throttle_time_ms;
     EXPECT_THAT(errors(create({"c"}, 8).topics), ElementsAre(ErrorCode::none));
 }
 
-TEST_F(MutationQuotaTest, LetsOlderVersionsPause) {
-    const auto told = create({"a", "b", "c"}, 8, 5);
-    EXPECT_THAT(errors(told.topics),
+TEST_F(MutationQuotaTest, ThrottlesOlderVersionsInsteadOfRejecting) {
+    const auto response = create({"a", "b", "c"}, 8, 5);
+    EXPECT_THAT(errors(response.topics),
                 ElementsAre(ErrorCode::none, ErrorCode::none, ErrorCode::none));
-    EXPECT_NEAR(told.throttle_time_ms, 13'000, 10);
+    EXPECT_NEAR(response.throttle_time_ms, 13'000, 10);
 }
 
-TEST_F(MutationQuotaTest, CountsNothingThatIsNotDone) {
+TEST_F(MutationQuotaTest, IgnoresValidateOnlyAndFailedRequests) {
     create({"a"}, 100, 7, true);
     create({"a", "a"}, 100);  // refused
     EXPECT_EQ(create({"a"}, 100).throttle_time_ms, 0);
@@ -85,28 +87,29 @@ TEST_F(MutationQuotaTest, CountsGrowthAndDeletion) {
     const auto grow = [this](int32_t count) {
         kafka::CreatePartitionsRequest request;
         request.topics.push_back({.name = "a", .count = count, .assignments = std::nullopt});
-        return ask(request, 3, [this](const auto& asked) {
-            return create_partitions(cluster.state(), asked, 0);
+        return submit(request, 3, [this](const auto& granted) {
+            return create_partitions(cluster.state(), granted, 0);
         });
     };
     EXPECT_THAT(errors(grow(9).results), ElementsAre(ErrorCode::none));  // 2 are left
     const auto remove = [this] {
         kafka::DeleteTopicsRequest request;
         request.topics.push_back({.name = "a", .topic_id = {}});
-        return ask(request, 6,
-                   [this](const auto& asked) { return delete_topics(cluster.state(), asked); });
+        return submit(request, 6, [this](const auto& granted) {
+            return delete_topics(cluster.state(), granted);
+        });
     };
     EXPECT_THAT(errors(grow(12).results), ElementsAre(ErrorCode::none));  // 1 too many
     EXPECT_THAT(errors(grow(13).results), ElementsAre(exceeded));
-    const auto told = remove();
-    EXPECT_THAT(errors(told.responses), ElementsAre(exceeded));
-    now += told.throttle_time_ms;
+    const auto response = remove();
+    EXPECT_THAT(errors(response.responses), ElementsAre(exceeded));
+    now += response.throttle_time_ms;
     EXPECT_THAT(errors(remove().responses), ElementsAre(ErrorCode::none));
     EXPECT_NEAR(create({"b"}, 1).throttle_time_ms, 12'000, 10);
 }
 
 // KAFKA-9658, KAFKA-9980.
-TEST_F(MutationQuotaTest, HoldsAtOnceWhenItIsChangedOrRemoved) {
+TEST_F(MutationQuotaTest, ChangesAndRemovalApplyImmediately) {
     create({"a"}, 31);
     EXPECT_NEAR(create({"b"}, 1).throttle_time_ms, 20'000, 10);
     set(100);
@@ -115,11 +118,11 @@ TEST_F(MutationQuotaTest, HoldsAtOnceWhenItIsChangedOrRemoved) {
     EXPECT_EQ(create({"b"}, 1).throttle_time_ms, 0);
 }
 
-TEST_F(MutationQuotaTest, IsOfNobodyElse) {
+TEST_F(MutationQuotaTest, DoesNotApplyToOtherPrincipals) {
     create({"a"}, 31);
     client.principal = "User:bob";
     EXPECT_EQ(create({"b"}, 31).throttle_time_ms, 0);
-    client = {};  // a node for itself
+    client = {};  // a node's own request
     EXPECT_EQ(create({"c"}, 31).throttle_time_ms, 0);
     EXPECT_EQ(quotas.size(), 1u);
 }

@@ -19,24 +19,14 @@ using kafka::Error;
 using kafka::ErrorCode;
 using metadata::Partition;
 using Ids = BrokerIds;
-using Request = kafka::AlterPartitionReassignmentsRequest;
-using Response = kafka::AlterPartitionReassignmentsResponse;
+using ReassignRequest = kafka::AlterPartitionReassignmentsRequest;
+using ReassignResponse = kafka::AlterPartitionReassignmentsResponse;
 using ListResponse = kafka::ListPartitionReassignmentsResponse;
-
-Ids broker_ids(const std::vector<int32_t>& ids) {
-    Ids out;
-    for (int32_t id : ids) out.push_back(BrokerId{id});
-    return out;
-}
 
 std::vector<int32_t> plain(const Ids& ids) {
     std::vector<int32_t> out;
     for (auto id : ids) out.push_back(id.value);
     return out;
-}
-
-bool moving(const Partition& p) {
-    return !p.adding_replicas.empty() || !p.removing_replicas.empty();
 }
 
 /// Begins a move. Replicas that an earlier move was adding and this one doesn't want are both added
@@ -60,16 +50,16 @@ Change taken_back(const Partition& p) {
     return change;
 }
 
-struct Asked {
+struct ReassignContext {
     const State& state;
     const TopicRules rules;
     const bool other_counts;  // of replicas are allowed
     Records& records;
 };
 
-Error alter(const Asked& asked, const metadata::Topic& topic, const Partition& p,
+Error alter(const ReassignContext& asked, const metadata::Topic& topic, const Partition& p,
             const std::optional<std::vector<int32_t>>& replicas) {
-    if (!replicas && !moving(p))
+    if (!replicas && !is_reassigning(p))
         return {ErrorCode::no_reassignment_in_progress,
                 "no reassignment of the partition is in progress"};
     if (replicas) {
@@ -103,7 +93,7 @@ Error alter(const Asked& asked, const metadata::Topic& topic, const Partition& p
 void list(const metadata::Topic& topic, const std::set<int32_t>* only, ListResponse& response) {
     ListResponse::OngoingTopicReassignment rows{topic.name, {}};
     for (const auto& p : topic.partitions)
-        if (moving(*p) && (!only || only->contains(p->index)))
+        if (is_reassigning(*p) && (!only || only->contains(p->index)))
             rows.partitions.push_back({.partition_index = p->index,
                                        .replicas = plain(p->replicas),
                                        .adding_replicas = plain(p->adding_replicas),
@@ -113,11 +103,12 @@ void list(const metadata::Topic& topic, const std::set<int32_t>* only, ListRespo
 
 }  // namespace
 
-Decision<Response> alter_reassignments(const State& state, const Request& request) {
-    Decision<Response> d;
+Decision<ReassignResponse> alter_reassignments(const State& state, const ReassignRequest& request) {
+    Decision<ReassignResponse> d;
     d.response.error_message.reset();
     d.response.allow_replication_factor_change = request.allow_replication_factor_change;
-    const Asked asked{state, TopicRules(state), request.allow_replication_factor_change, d.records};
+    const ReassignContext asked{state, TopicRules(state), request.allow_replication_factor_change,
+                                d.records};
     std::set<std::pair<std::string, int32_t>> seen;
     for (const auto& wanted : request.topics) {
         auto& answer = d.response.responses.emplace_back();
@@ -162,7 +153,8 @@ Records add_internal_replicas(const State& state, size_t most) {
                                      state.image.brokers().size());
         for (const auto& p : topic->partitions) {
             const size_t now = p->replicas.size();
-            if (now >= wanted || moving(*p) || now + without(able, p->replicas).size() < wanted)
+            if (now >= wanted || is_reassigning(*p) ||
+                now + without(able, p->replicas).size() < wanted)
                 continue;
             if (records.size() >= most) return records;
             if (!placement) placement.emplace(state.image);

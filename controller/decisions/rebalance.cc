@@ -4,6 +4,7 @@
 
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
+#include "controller/decisions/reassignments.h"
 #include "metadata/drained.h"
 
 namespace controller {
@@ -20,14 +21,10 @@ struct Share {
     bool exceeds(int64_t percentage) const { return led_by_others * 100 > percentage * all; }
 };
 
-bool moving(const metadata::Partition& p) {
-    return !p.adding_replicas.empty() || !p.removing_replicas.empty();
-}
-
 /// Whether its first replica can have it back.
 bool may_go_back(const metadata::Partition& p, const TopicRules& rules, const Alive& alive) {
     const BrokerId first = p.replicas.front();
-    return p.leader != first && !moving(p) && alive(first) && contains(p.isr, first) &&
+    return p.leader != first && !is_reassigning(p) && alive(first) && contains(p.isr, first) &&
            !rules.drained(first);
 }
 

@@ -5,8 +5,8 @@
 
 namespace controller {
 
-/// How the ACLs apply to a client, by the settings of the broker that it is connected to. The
-/// values are those of proto/controller.proto.
+/// How ACLs apply to a client, according to the settings of the broker it is connected to. The
+/// values match proto/controller.proto.
 enum class AclCheck : uint8_t {
     unspecified = 0,      // the broker is older than 0.3.0
     none = 1,             // a super user, or the broker has no authorizer
@@ -14,9 +14,9 @@ enum class AclCheck : uint8_t {
     allow_if_no_acl = 3,  // allow.everyone.if.no.acl.found
 };
 
-/// The client that a broker asks for.
+/// The client on whose behalf a broker forwards a request.
 struct Requester {
-    std::string principal;  // "User:ann"; empty: a node asks for itself, or is too old to say
+    std::string principal;  // "User:ann"; empty for a node's own request, or from an old broker
     std::string client_id;
     std::string host;                 // numeric address
     std::vector<std::string> groups;  // "Group:analysts"

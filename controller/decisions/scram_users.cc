@@ -15,7 +15,9 @@ using kafka::ErrorCode;
 using Deletion = kafka::AlterUserScramCredentialsRequest::ScramCredentialDeletion;
 using Upsertion = kafka::AlterUserScramCredentialsRequest::ScramCredentialUpsertion;
 
-Error unacceptable(std::string why) { return {ErrorCode::unacceptable_credential, std::move(why)}; }
+Error unacceptable(std::string reason) {
+    return {ErrorCode::unacceptable_credential, std::move(reason)};
+}
 
 std::optional<Error> name_refusal(const std::string& user, int8_t mechanism) {
     if (user.empty()) return unacceptable("Username must not be empty");
@@ -67,20 +69,20 @@ kafka::AlterUserScramCredentialsResponse::AlterUserScramCredentialsResult result
 Decision<kafka::AlterUserScramCredentialsResponse> alter_scram_credentials(
     const State& state, const kafka::AlterUserScramCredentialsRequest& request) {
     Decision<kafka::AlterUserScramCredentialsResponse> d;
-    std::map<std::string, int> times;
-    for (const auto& deletion : request.deletions) ++times[deletion.name];
-    for (const auto& upsertion : request.upsertions) ++times[upsertion.name];
+    std::map<std::string, int> occurrences;
+    for (const auto& deletion : request.deletions) ++occurrences[deletion.name];
+    for (const auto& upsertion : request.upsertions) ++occurrences[upsertion.name];
     auto refusal = level_refusal(state.image);
-    if (!refusal && times.size() > kMostChanges) refusal = too_many_changes();
+    if (!refusal && occurrences.size() > max_changes) refusal = too_many_changes();
     const Error twice{ErrorCode::duplicate_resource,
                       "A user credential cannot be altered twice in the same request"};
-    for (const auto& [user, count] : times)
+    for (const auto& [user, count] : occurrences)
         if (refusal || count > 1)
             d.response.results.push_back(result_of(user, refusal ? refusal : twice));
     if (refusal) return d;
     const auto alter = [&](const auto& changes) {
         for (const auto& change : changes) {
-            if (times[change.name] > 1) continue;
+            if (occurrences[change.name] > 1) continue;
             const auto error = credential_refusal(state, change);
             if (!error) d.records.push_back(record_of(change));
             d.response.results.push_back(result_of(change.name, error));

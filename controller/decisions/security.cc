@@ -16,7 +16,7 @@ std::optional<Error> level_refusal(const metadata::Image& image) {
 
 Error too_many_changes() {
     return {ErrorCode::policy_violation,
-            "At most " + std::to_string(kMostChanges) + " changes can be made in one request"};
+            "At most " + std::to_string(max_changes) + " changes can be made in one request"};
 }
 
 }  // namespace controller

@@ -48,7 +48,9 @@ class ScramUsers : public Security {
         }
         return out;
     }
-    ErrorCode set(const Upsertion& one) { return alter({{}, {one}}).at(one.name); }
+    ErrorCode set(const Upsertion& upsertion) {
+        return alter({{}, {upsertion}}).at(upsertion.name);
+    }
     ErrorCode remove(const std::string& name, int8_t mechanism = sha256) {
         return alter({{{name, mechanism}}, {}}).at(name);
     }
@@ -58,7 +60,7 @@ class ScramUsers : public Security {
     }
 };
 
-TEST_F(ScramUsers, ComeAndGo) {
+TEST_F(ScramUsers, AreCreatedAndDeleted) {
     EXPECT_EQ(alter({{}, {credential("ann"), credential("ben")}}),
               (Results{{"ann", ErrorCode::none}, {"ben", ErrorCode::none}}));
     EXPECT_EQ(set(credential("ann", sha512)), ErrorCode::none);
@@ -82,30 +84,30 @@ TEST_F(ScramUsers, LogInWithTheirPassword) {
               identity::to_credential(identity::Hash::sha256, "secret", salt, 4096));
 }
 
-TEST_F(ScramUsers, AreRefusedWhatNobodyCouldLogInWith) {
+TEST_F(ScramUsers, RejectUnusableCredentials) {
     EXPECT_EQ(set(credential("")), ErrorCode::unacceptable_credential);
     EXPECT_EQ(set(credential("ann", 3)), ErrorCode::unsupported_sasl_mechanism);
     EXPECT_EQ(remove("ann", 0), ErrorCode::unsupported_sasl_mechanism);
     for (const int iterations : {0, 4095, 16385}) {
-        auto one = credential("ann");
-        one.iterations = iterations;
-        EXPECT_EQ(set(one), ErrorCode::unacceptable_credential) << iterations;
+        auto upsertion = credential("ann");
+        upsertion.iterations = iterations;
+        EXPECT_EQ(set(upsertion), ErrorCode::unacceptable_credential) << iterations;
     }
-    auto one = credential("ann");
-    one.salt.clear();
-    EXPECT_EQ(set(one), ErrorCode::unacceptable_credential);
-    one = credential("ann");
-    one.salted_password.clear();
-    EXPECT_EQ(set(one), ErrorCode::unacceptable_credential);
+    auto upsertion = credential("ann");
+    upsertion.salt.clear();
+    EXPECT_EQ(set(upsertion), ErrorCode::unacceptable_credential);
+    upsertion = credential("ann");
+    upsertion.salted_password.clear();
+    EXPECT_EQ(set(upsertion), ErrorCode::unacceptable_credential);
     EXPECT_TRUE(image().scram_users().empty());
 }
 
-/// Clients that manage users without logging in as them may make one of any bytes.
+/// A client that manages users without logging in as them may send arbitrary bytes.
 TEST_F(ScramUsers, MayHaveASaltedPasswordOfAnyLength) {
     for (const size_t size : {1u, 18u, 65u}) {
-        auto one = credential("ann");
-        one.salted_password.resize(size);
-        EXPECT_EQ(set(one), ErrorCode::none) << size;
+        auto upsertion = credential("ann");
+        upsertion.salted_password.resize(size);
+        EXPECT_EQ(set(upsertion), ErrorCode::none) << size;
     }
 }
 
@@ -121,7 +123,7 @@ TEST_F(ScramUsers, NeedTheirLevel) {
     EXPECT_TRUE(first_users(cluster.state(), {{"ann", "secret"}}, [] { return "salt"; }).empty());
 }
 
-TEST_F(ScramUsers, TheFirstOnesAreForAClusterWithoutAny) {
+TEST_F(ScramUsers, FirstUsersAreCreatedOnlyInAClusterWithoutUsers) {
     const auto make = [&] {
         return first_users(cluster.state(), {{"ann", "secret"}}, [] { return "salt"; });
     };
@@ -137,7 +139,7 @@ bool gets_first_users(const metadata::Image& image) {
     return !first_users({image, none, k0}, {{"ann", "secret"}}, [] { return "salt"; }).empty();
 }
 
-TEST_F(ScramUsers, TheFirstOnesDoNotReturnOnceDeleted) {
+TEST_F(ScramUsers, FirstUsersDoNotReturnOnceDeleted) {
     EXPECT_TRUE(gets_first_users(*through_a_snapshot(image())));
     EXPECT_EQ(set(credential("ann")), ErrorCode::none);
     EXPECT_EQ(alter({{{"ann", sha256}}, {}}), (Results{{"ann", ErrorCode::none}}));
@@ -154,7 +156,7 @@ TEST_F(ScramUsers, AStoredSnapshotRemembersDeletedUsers) {
 }
 
 // As after a snapshot by 0.2.0, which leaves no trace of deleted users.
-TEST_F(ScramUsers, AClusterWithAclsGetsNoFirstOnes) {
+TEST_F(ScramUsers, AClusterWithAclsGetsNoFirstUsers) {
     cluster.replay({metadata::acl_record({{rights::ResourceType::topic, "t"},
                                           "User:CN=app",
                                           "*",
@@ -208,7 +210,7 @@ TEST_F(AclChanges, RangesAndGroupsNeedLevelEight) {
     EXPECT_EQ(count(), 2u);
 }
 
-TEST_F(AclChanges, RefuseInvalidOnesAlone) {
+TEST_F(AclChanges, RejectOnlyTheInvalidAcls) {
     auto without_colon = on("a");
     without_colon.principal = "ann";
     auto cluster_name = on("a");
@@ -229,7 +231,7 @@ TEST_F(AclChanges, DeleteWhatFiltersMatch) {
         delete_acls(cluster.state(), {{matching("a"), matching(std::nullopt), unknown}}));
     ASSERT_EQ(response.filter_results.size(), 3u);
     EXPECT_EQ(response.filter_results[0].matching_acls.size(), 2u);
-    // KAFKA-13892: those of the first filter are removed once.
+    // KAFKA-13892: ACLs that match both filters are removed once.
     EXPECT_EQ(response.filter_results[1].matching_acls.size(), 3u);
     EXPECT_EQ(response.filter_results[2].error_code, ErrorCode::invalid_request);
     EXPECT_EQ(count(), 0u);
@@ -237,14 +239,14 @@ TEST_F(AclChanges, DeleteWhatFiltersMatch) {
 
 TEST_F(AclChanges, HaveABound) {
     std::vector<Creation> many;
-    for (size_t i = 0; i < kMostChanges; ++i) many.push_back(on("t" + std::to_string(i)));
+    for (size_t i = 0; i < max_changes; ++i) many.push_back(on("t" + std::to_string(i)));
     many.push_back(on("one more"));
     EXPECT_EQ(create(many), std::vector(many.size(), ErrorCode::policy_violation));
     EXPECT_EQ(count(), 0u);
     many.pop_back();
     EXPECT_EQ(create(many), std::vector(many.size(), ErrorCode::none));
     create({on("one more")});
-    EXPECT_EQ(count(), kMostChanges + 1);
+    EXPECT_EQ(count(), max_changes + 1);
     const auto refused = delete_acls(cluster.state(), {{matching("t1"), matching(std::nullopt)}});
     EXPECT_TRUE(refused.records.empty());
     for (const auto& result : refused.response.filter_results) {
@@ -300,7 +302,7 @@ TEST_F(QuotaChanges, SetAndRemove) {
     EXPECT_EQ(limit({"ann", {}, {}}), std::nullopt) << "only asked whether it could";
 }
 
-TEST_F(QuotaChanges, OfAddressesAreAlone) {
+TEST_F(QuotaChanges, KeepIpQuotasSeparateFromOthers) {
     const Op connections{"connection_creation_rate", 10, false};
     EXPECT_EQ(alter({{"ip", "2001:DB8:0::1"}}, {connections}), ErrorCode::none);
     EXPECT_EQ(image().quotas()->of_address("2001:db8::1"), 10);
@@ -312,7 +314,7 @@ TEST_F(QuotaChanges, OfAddressesAreAlone) {
     EXPECT_EQ(alter(ann, {connections}), invalid);
 }
 
-TEST_F(QuotaChanges, RefuseAnEntityWhole) {
+TEST_F(QuotaChanges, RejectAnEntityAsAWhole) {
     const auto invalid = ErrorCode::invalid_request;
     const auto infinite = std::numeric_limits<double>::infinity();
     for (const Op& bad : {Op{"consumer_byte_rate", 0, false}, Op{"consumer_byte_rate", 1.5, false},

@@ -8,36 +8,40 @@
 #include "kafka/messages/expire_delegation_token.h"
 #include "kafka/messages/renew_delegation_token.h"
 
-/// Delegation tokens (KIP-48). Without delegation.token.secret.key there are none (61), and below
-/// metadata.version 5 neither (35).
+/// Delegation tokens (KIP-48). Requests fail with `delegation_token_auth_disabled` without
+/// delegation.token.secret.key, and with `unsupported_version` below metadata.version 5.
 namespace controller {
 
-/// Of one owner, so that nobody fills the memory of all nodes.
-inline constexpr size_t kMostTokens = 10'000;
-/// Of the names in one token, for the same reason.
-inline constexpr size_t kMostNameBytes = 4096;
+/// Limits the tokens per owner, so that a client cannot exhaust the memory of all nodes.
+inline constexpr size_t max_tokens_per_owner = 10'000;
+/// Limits the total size of the principal names in a token, for the same reason.
+inline constexpr size_t max_token_name_bytes = 4096;
 
-/// Who asks, and when.
-struct Asker {
+/// The principal that sent a token request, and the time of the request.
+struct TokenCaller {
     std::string principal;  // "User:ann"
     base::TimestampMs now = 0;
 };
 
-/// A token of the asker, or of the owner that it names: whether it may is for the caller to know.
-/// `id` is new. 67: an owner or a renewer that is no user. 44: the owner has too many, or the names
+/// Creates a token for the caller, or for the owner named in the request; that must have been
+/// authorized already. `id` must be unused. Fails with `invalid_principal_type` if the owner or a
+/// renewer is not a user, and with `policy_violation` if the owner has too many tokens or the names
 /// are too long.
 Decision<kafka::CreateDelegationTokenResponse> create_token(
-    const State&, const kafka::CreateDelegationTokenRequest&, const Asker&, const base::Uuid& id);
+    const State&, const kafka::CreateDelegationTokenRequest&, const TokenCaller&,
+    const base::Uuid& id);
 
-/// 62: nobody has this secret. 63: the asker is neither owner nor renewer. 66: it has expired.
+/// Fails with `delegation_token_not_found` if no token has this HMAC,
+/// `delegation_token_owner_mismatch` if the caller is neither owner nor renewer, or
+/// `delegation_token_expired`.
 Decision<kafka::RenewDelegationTokenResponse> renew_token(const State&,
                                                           const kafka::RenewDelegationTokenRequest&,
-                                                          const Asker&);
-/// The same; one that has expired may still be deleted.
+                                                          const TokenCaller&);
+/// Fails like renew_token(), except that an expired token can still be deleted.
 Decision<kafka::ExpireDelegationTokenResponse> expire_token(
-    const State&, const kafka::ExpireDelegationTokenRequest&, const Asker&);
+    const State&, const kafka::ExpireDelegationTokenRequest&, const TokenCaller&);
 
-/// Removes tokens that have expired: so many at most.
-Records remove_expired_tokens(const State&, base::TimestampMs now, size_t most);
+/// Removes up to `limit` expired tokens.
+Records remove_expired_tokens(const State&, base::TimestampMs now, size_t limit);
 
 }  // namespace controller

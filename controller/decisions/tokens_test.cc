@@ -28,26 +28,27 @@ class TokenChanges : public testing::Test {
 
     Created create(const kafka::CreateDelegationTokenRequest& request = {}) {
         return cluster.commit(
-            create_token(cluster.state(), request, {asker, now}, cluster.next_id()));
+            create_token(cluster.state(), request, {caller, now}, cluster.next_id()));
     }
     kafka::RenewDelegationTokenResponse renew(const Created& token, int64_t period_ms = -1) {
-        return cluster.commit(renew_token(cluster.state(), {token.hmac, period_ms}, {asker, now}));
+        return cluster.commit(renew_token(cluster.state(), {token.hmac, period_ms}, {caller, now}));
     }
     kafka::ExpireDelegationTokenResponse expire(const Created& token, int64_t period_ms) {
-        return cluster.commit(expire_token(cluster.state(), {token.hmac, period_ms}, {asker, now}));
+        return cluster.commit(
+            expire_token(cluster.state(), {token.hmac, period_ms}, {caller, now}));
     }
-    /// As the cluster has it; null: it is gone.
+    /// The token in the cluster's metadata; null if it has been deleted.
     const metadata::DelegationToken* find(const Created& token) const {
         const auto* found = cluster.image()->delegation_tokens().find(token.token_id);
         return found == nullptr ? nullptr : found->get();
     }
 
     TestCluster cluster{0};
-    std::string asker = "User:ann";
+    std::string caller = "User:ann";
     base::TimestampMs now = 1'800'000'000'000;
 };
 
-TEST_F(TokenChanges, CreateOneForWhoAsks) {
+TEST_F(TokenChanges, CreateATokenForTheCaller) {
     kafka::CreateDelegationTokenRequest request;
     request.renewers = {{"User", "ben"}};
     const auto token = create(request);
@@ -69,14 +70,14 @@ TEST_F(TokenChanges, CreateOneForWhoAsks) {
                                 .max_time = now + 7 * day_ms}));
 }
 
-// Of the id "a-token" by the key "a secret", as Python's hmac has it.
-TEST_F(TokenChanges, TheSecretIsKafkas) {
+// The HMAC of the id "a-token" with the key "a secret", computed with Python's hmac.
+TEST_F(TokenChanges, TheHmacMatchesKafkas) {
     EXPECT_EQ(absl::BytesToHexString(metadata::token_hmac("a secret", "a-token")),
               "3c452692ec182d7c837b9257e4e7fe27285220a6a75f4297f9259c504897f3b6"
               "f5b2d65989dfe2b52b3ae11a6c5ca37fcc992cd9770e374d38900ac02b8e4f5f");
 }
 
-TEST_F(TokenChanges, CreateOneForAnotherOwner) {
+TEST_F(TokenChanges, CreateATokenForAnotherOwner) {
     kafka::CreateDelegationTokenRequest request;
     request.owner_principal_type = "User";
     request.owner_principal_name = "ben";
@@ -103,7 +104,7 @@ TEST_F(TokenChanges, LastNoLongerThanAllowed) {
     EXPECT_EQ(expire(endless, INT64_MAX).expiry_timestamp_ms, INT64_MAX);
 }
 
-TEST_F(TokenChanges, RenewItUntilItEnds) {
+TEST_F(TokenChanges, RenewATokenUntilItsMaxLifetime) {
     const auto token = create();
     now += 20 * hour_ms;
     EXPECT_EQ(renew(token, hour_ms).expiry_timestamp_ms, now + hour_ms);
@@ -118,7 +119,7 @@ TEST_F(TokenChanges, RenewItUntilItEnds) {
     EXPECT_EQ(expire(token, hour_ms).error_code, ErrorCode::delegation_token_expired);
 }
 
-TEST_F(TokenChanges, ExpireItLaterOrAtOnce) {
+TEST_F(TokenChanges, ExpireATokenLaterOrImmediately) {
     const auto token = create();
     EXPECT_EQ(expire(token, hour_ms).expiry_timestamp_ms, now + hour_ms);
     EXPECT_EQ(find(token)->expiry_time, now + hour_ms);
@@ -133,15 +134,15 @@ TEST_F(TokenChanges, AreForOwnersAndRenewers) {
     kafka::CreateDelegationTokenRequest request;
     request.renewers = {{"User", "ben"}};
     const auto token = create(request);
-    asker = "User:ben";
+    caller = "User:ben";
     EXPECT_EQ(renew(token).error_code, ErrorCode::none);
-    asker = "User:cleo";
+    caller = "User:cleo";
     EXPECT_EQ(renew(token).error_code, ErrorCode::delegation_token_owner_mismatch);
     EXPECT_EQ(expire(token, -1).error_code, ErrorCode::delegation_token_owner_mismatch);
     EXPECT_NE(find(token), nullptr);
 }
 
-TEST_F(TokenChanges, AreRefusedForWhatIsNoSecret) {
+TEST_F(TokenChanges, RejectAnUnknownHmac) {
     auto token = create();
     token.hmac.back() ^= std::byte{1};
     EXPECT_EQ(renew(token).error_code, ErrorCode::delegation_token_not_found);
@@ -181,12 +182,12 @@ TEST_F(TokenChanges, NeedTheirKeyAndTheirLevel) {
 
 TEST_F(TokenChanges, HaveABoundForEachOwner) {
     Records records;
-    for (size_t i = 0; i < kMostTokens; ++i)
+    for (size_t i = 0; i < max_tokens_per_owner; ++i)
         records.push_back(
-            metadata::token_record(std::to_string(i), metadata::DelegationToken{.owner = asker}));
+            metadata::token_record(std::to_string(i), metadata::DelegationToken{.owner = caller}));
     cluster.replay(std::move(records));
     EXPECT_EQ(create().error_code, ErrorCode::policy_violation);
-    asker = "User:ben";
+    caller = "User:ben";
     EXPECT_EQ(create().error_code, ErrorCode::none);
 }
 

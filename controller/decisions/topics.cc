@@ -5,6 +5,7 @@
 #include <set>
 
 #include "config/described_config.h"
+#include "controller/decisions/broker_ids.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
@@ -21,12 +22,6 @@ using kafka::ErrorCode;
 using CreatableTopic = kafka::CreateTopicsRequest::CreatableTopic;
 using TopicResult = kafka::CreateTopicsResponse::CreatableTopicResult;
 using Replicas = std::vector<std::vector<BrokerId>>;  // of each partition
-
-std::vector<BrokerId> broker_ids(const std::vector<int32_t>& ids) {
-    std::vector<BrokerId> out;
-    for (int32_t id : ids) out.push_back(BrokerId{id});
-    return out;
-}
 
 /// Why these can't be the replicas of a partition.
 std::optional<Error> refused_replicas(const State& state, const std::vector<int32_t>& ids,

@@ -1,10 +1,9 @@
 moldau_library(quorum
     SOURCES
-        known_topics.cc log_store.cc log_write.cc outbound.cc peers.cc quorum.cc roster.cc rows.cc
-        sealed.cc send_queue.cc wire.cc
-    APART chunks.cc inbound.cc upgrade.cc
+        chunks.cc inbound.cc known_topics.cc log_store.cc log_write.cc outbound.cc peers.cc quorum.cc roster.cc
+        rows.cc sealed.cc send_queue.cc upgrade.cc wire.cc
     DEPS base proto proto_services io metadata store raft controller_wire transport spdlog::spdlog)
-# g++ 12 warns wrongly of a variant that one file leaves empty for another.
+# g++ 12 wrongly warns about a variant that one file leaves empty and another fills.
 target_compile_options(moldau_quorum PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 moldau_test(quorum_test
@@ -15,8 +14,8 @@ moldau_test(quorum_test
     THREADS)
 
 moldau_test(quorum_peers_test
-    SOURCES peers_cut_test.cc peers_security_test.cc send_queue_test.cc wire_test.cc
-    THEN peers_stop_test.cc refusals_test.cc
-    APART peers_test.cc roster_test.cc
+    SOURCES
+        peers_cut_test.cc peers_security_test.cc peers_stop_test.cc peers_test.cc refusals_test.cc roster_test.cc
+        send_queue_test.cc wire_test.cc
     DEPS quorum
     THREADS)

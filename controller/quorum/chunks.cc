@@ -10,18 +10,16 @@
 
 namespace quorum {
 
-namespace v1 = ::moldau::metadata::v1;
-
 std::vector<std::string> chunks_of(const metadata::Image& image, size_t chunk_bytes) {
     std::vector<std::string> out;
-    v1::Entry chunk;
+    metadata::v1::Entry chunk;
     size_t bytes = 0;
     const auto close = [&] {
         CHECK(chunk.SerializeToString(&out.emplace_back())) << "part of a snapshot";
         chunk.Clear();
         bytes = 0;
     };
-    metadata::for_each_record(image, [&](const v1::Record& record) {
+    metadata::for_each_record(image, [&](const metadata::v1::Record& record) {
         *chunk.add_records() = record;
         bytes += record.ByteSizeLong();
         if (bytes >= chunk_bytes) close();
@@ -31,7 +29,7 @@ std::vector<std::string> chunks_of(const metadata::Image& image, size_t chunk_by
 }
 
 base::Status ImageReader::add(std::string_view chunk) {
-    v1::Entry entry;
+    metadata::v1::Entry entry;
     if (chunk.size() > INT_MAX ||
         !entry.ParseFromArray(chunk.data(), static_cast<int>(chunk.size())))
         return damaged("a part of its snapshot can't be read");

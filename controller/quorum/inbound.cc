@@ -29,7 +29,7 @@ base::Result<Hello> read_hello(const grpc::CallbackServerContext& context) {
     return decode_hello({bytes.data(), bytes.size()});
 }
 
-base::Result<Received> read(const grpc::ByteBuffer& buffer, const Link& link) {
+base::Result<Received> read_received(const grpc::ByteBuffer& buffer, const Link& link) {
     grpc::Slice bytes;
     if (!buffer.TrySingleSlice(&bytes).ok() && !buffer.DumpToSingleSlice(&bytes).ok())
         return base::invalid("a batch that can't be read");
@@ -79,7 +79,7 @@ class Inbound::Stream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, g
             state_->home.post([this] { finish(base::ok()); });
             return;
         }
-        auto batch = read(buffer_, hello_.link);
+        auto batch = read_received(buffer_, hello_.link);
         buffer_.Clear();
         state_->home.post([this, batch = std::move(batch)]() mutable { take(std::move(batch)); });
     }

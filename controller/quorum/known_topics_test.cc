@@ -8,7 +8,7 @@
 namespace quorum {
 namespace {
 
-/// A log whose only entry, which may not be committed, has these records.
+/// A log whose only entry, possibly uncommitted, holds these records.
 LogStore::Opened log_with(storage::Store& store, const std::vector<metadata::v1::Record>& records) {
     metadata::v1::Entry entry;
     for (const auto& r : records) *entry.add_records() = r;
@@ -24,7 +24,7 @@ LogStore::Opened log_with(storage::Store& store, const std::vector<metadata::v1:
     return *std::move(opened);
 }
 
-TEST(KnownTopics, AreThoseOfTheLogToo) {
+TEST(KnownTopics, IncludeTopicsInTheLog) {
     storage::MemoryStore store;
     const auto topics = known_topics(log_with(store, {metadata::topic_record("a", {1, 5})}));
     ASSERT_TRUE(topics.ok()) << topics.status();

@@ -26,6 +26,10 @@ inline raft::Member member(int32_t id, uint64_t incarnation = 1) {
     return {id, {static_cast<uint64_t>(id) + 100, incarnation}};
 }
 
+inline raft::Append append(raft::Term term, size_t bytes) {
+    return {.prev = {1, 1}, .entries = {{term, raft::EntryKind::data, std::string(bytes, 'x')}}};
+}
+
 struct Seen {
     raft::Member member;
     Trouble trouble{};

@@ -31,19 +31,19 @@ TEST(PeersSecurity, AClientOfTheClusterCannotSpeakRaft) {
     EXPECT_EQ(a.message_count(), 0u);
 }
 
-TEST(PeersSecurity, BothSidesAreToldWhyTheyAreNotConnected) {
+TEST(PeersSecurity, BothSidesReportWhyTheyAreNotConnected) {
     const transport::Authority ours, foreign("another cluster");
     TestNode a(member(0), 0, with(ours.security("node")));
     TestNode b(member(1), 0, with(foreign.security("node")));
     TestNode c(member(2));
     for (auto* node : {&a, &b, &c}) node->know({&a, &b, &c});
-    const auto why = [](TestNode& node) {
+    const auto reason = [](TestNode& node) {
         return base::message(node.wait_trouble(Trouble::distrusted).status);
     };
-    EXPECT_THAT(why(b), testing::AnyOf(HasSubstr("not signed by an authority"),
-                                       HasSubstr("speaks no TLS")));
-    EXPECT_THAT(why(a), testing::AnyOf(HasSubstr("not signed by an authority"),
-                                       HasSubstr("speaks no TLS")));
+    EXPECT_THAT(reason(b), testing::AnyOf(HasSubstr("not signed by an authority"),
+                                          HasSubstr("speaks no TLS")));
+    EXPECT_THAT(reason(a), testing::AnyOf(HasSubstr("not signed by an authority"),
+                                          HasSubstr("speaks no TLS")));
     EXPECT_THAT(base::message(c.wait_trouble(Trouble::unreachable).status),
                 HasSubstr("one side speaks TLS and the other does not"));
 }

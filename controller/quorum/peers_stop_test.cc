@@ -8,15 +8,11 @@
 namespace quorum {
 namespace {
 
-raft::Append append(size_t bytes) {
-    return {.prev = {1, 1}, .entries = {{1, raft::EntryKind::data, std::string(bytes, 'x')}}};
-}
-
 /// Sends from the shard itself as fast as it can, until the node is gone.
 void flood(TestNode& from, const raft::Member& to, const std::shared_ptr<std::atomic<bool>>& stop) {
     from.shard().post([&from, to, stop] {
         if (*stop) return;
-        for (int i = 0; i < 10; ++i) from.peers().send(from.message(to, 1, append(100'000)));
+        for (int i = 0; i < 10; ++i) from.peers().send(from.message(to, 1, append(1, 100'000)));
         flood(from, to, stop);
     });
 }
@@ -56,7 +52,7 @@ TEST(PeersStop, WhileAMessageIsOnItsWayToASlowShard) {
     introduce({&a, &b});
     std::promise<void> go;
     b.shard().post([&] { go.get_future().wait(); });
-    for (int i = 0; i < 100; ++i) a.send(b.self(), 1, append(500'000));
+    for (int i = 0; i < 100; ++i) a.send(b.self(), 1, append(1, 500'000));
     a.stop();
     auto stopped = std::async(std::launch::async, [&] { b.stop(); });
     go.set_value();

@@ -17,10 +17,6 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-raft::Append append(raft::Term term, size_t bytes) {
-    return {.prev = {1, 1}, .entries = {{term, raft::EntryKind::data, std::string(bytes, 'x')}}};
-}
-
 TEST(Peers, TwoExchangeMessages) {
     TestNode a(member(0)), b(member(1));
     introduce({&a, &b});

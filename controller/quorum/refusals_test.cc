@@ -15,7 +15,6 @@ namespace quorum {
 namespace {
 
 namespace v1 = moldau::raft::v1;
-using grpc::StatusCode;
 using testing::HasSubstr;
 
 class Refusals : public testing::Test {
@@ -63,7 +62,7 @@ class Refusals : public testing::Test {
         return Stream(*stub_, hello_bytes);
     }
 
-    void expect_refused(const std::optional<std::string>& hello_bytes, StatusCode code,
+    void expect_refused(const std::optional<std::string>& hello_bytes, grpc::StatusCode code,
                         const std::string& why) {
         auto stream = open(hello_bytes);
         EXPECT_FALSE(stream.welcomed());
@@ -74,7 +73,7 @@ class Refusals : public testing::Test {
     }
 
     /// After a good message, this one; the stream ends, and only the good one has come.
-    void expect_bad(const v1::Batch& bad, StatusCode code, const std::string& why) {
+    void expect_bad(const v1::Batch& bad, grpc::StatusCode code, const std::string& why) {
         auto stream = open(encode(hello()));
         ASSERT_TRUE(stream.welcomed());
         v1::Batch good;
@@ -103,44 +102,46 @@ TEST_F(Refusals, LetsAMemberIn) {
 }
 
 TEST_F(Refusals, AHelloThatIsMissingOrDamaged) {
-    expect_refused(std::nullopt, StatusCode::INVALID_ARGUMENT, "needs one hello");
-    expect_refused("\xff\xff", StatusCode::INVALID_ARGUMENT, "a hello that can't be read");
-    expect_refused("", StatusCode::INVALID_ARGUMENT, "a hello without");
+    expect_refused(std::nullopt, grpc::StatusCode::INVALID_ARGUMENT, "needs one hello");
+    expect_refused("\xff\xff", grpc::StatusCode::INVALID_ARGUMENT, "a hello that can't be read");
+    expect_refused("", grpc::StatusCode::INVALID_ARGUMENT, "a hello without");
 }
 
 TEST_F(Refusals, AnotherCluster) {
     auto other = hello();
     other.link.cluster = {9, 9};
-    expect_refused(encode(other), StatusCode::FAILED_PRECONDITION, "this node is of cluster");
+    expect_refused(encode(other), grpc::StatusCode::FAILED_PRECONDITION, "this node is of cluster");
 }
 
 TEST_F(Refusals, AnotherVersion) {
     auto other = hello();
     other.versions = {99, 99};
-    expect_refused(encode(other), StatusCode::FAILED_PRECONDITION, "protocol version 99");
+    expect_refused(encode(other), grpc::StatusCode::FAILED_PRECONDITION, "protocol version 99");
 }
 
 TEST_F(Refusals, MeantForAnotherNode) {
     auto other = hello();
     other.link.to = member(7);
-    expect_refused(encode(other), StatusCode::FAILED_PRECONDITION, "this is controller 0, not 7");
+    expect_refused(encode(other), grpc::StatusCode::FAILED_PRECONDITION,
+                   "this is controller 0, not 7");
 }
 
 TEST_F(Refusals, AStranger) {
     auto other = hello();
     other.link.from = member(7);
-    expect_refused(encode(other), StatusCode::PERMISSION_DENIED, "controller 7 is not a member");
+    expect_refused(encode(other), grpc::StatusCode::PERMISSION_DENIED,
+                   "controller 7 is not a member");
     other.link.from = member(0, 5);
-    expect_refused(encode(other), StatusCode::PERMISSION_DENIED, "itself");
+    expect_refused(encode(other), grpc::StatusCode::PERMISSION_DENIED, "itself");
 }
 
 TEST_F(Refusals, AnotherIncarnation) {
     auto other = hello();
     other.link.from = member(1, 2);
-    expect_refused(encode(other), StatusCode::ABORTED, member(1).incarnation.to_string());
+    expect_refused(encode(other), grpc::StatusCode::ABORTED, member(1).incarnation.to_string());
     other = hello();
     other.link.to = member(0, 2);
-    expect_refused(encode(other), StatusCode::ABORTED, member(0).incarnation.to_string());
+    expect_refused(encode(other), grpc::StatusCode::ABORTED, member(0).incarnation.to_string());
 }
 
 TEST_F(Refusals, HeadersThatAreTooLarge) {
@@ -148,7 +149,7 @@ TEST_F(Refusals, HeadersThatAreTooLarge) {
     other.address = std::string(100'000, 'a');
     auto stream = open(encode(other));
     EXPECT_FALSE(stream.welcomed());
-    EXPECT_EQ(stream.end().error_code(), StatusCode::RESOURCE_EXHAUSTED);
+    EXPECT_EQ(stream.end().error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
 }
 
 TEST_F(Refusals, ANewerStreamTakesThePlace) {
@@ -156,7 +157,7 @@ TEST_F(Refusals, ANewerStreamTakesThePlace) {
     ASSERT_TRUE(older.welcomed());
     auto newer = open(encode(hello()));
     ASSERT_TRUE(newer.welcomed());
-    EXPECT_EQ(older.end().error_code(), StatusCode::ABORTED);
+    EXPECT_EQ(older.end().error_code(), grpc::StatusCode::ABORTED);
     v1::Batch good;
     good.add_messages()->mutable_timeout_now();
     EXPECT_TRUE(newer.call->Write(good));
@@ -167,9 +168,9 @@ TEST_F(Refusals, WhoIsNoLongerAMember) {
     auto stream = open(encode(hello()));
     ASSERT_TRUE(stream.welcomed());
     node_.set_roster({.members = {{member(1, 2), "127.0.0.1:1"}}});
-    EXPECT_EQ(stream.end().error_code(), StatusCode::ABORTED);
+    EXPECT_EQ(stream.end().error_code(), grpc::StatusCode::ABORTED);
     node_.set_roster({});
-    expect_refused(encode(hello()), StatusCode::PERMISSION_DENIED, "not a member");
+    expect_refused(encode(hello()), grpc::StatusCode::PERMISSION_DENIED, "not a member");
 }
 
 TEST_F(Refusals, AMessageThatNoMemberSends) {
@@ -177,16 +178,16 @@ TEST_F(Refusals, AMessageThatNoMemberSends) {
     auto& m = *batch.add_messages();
     m.set_term(-1);
     m.mutable_vote_reply();
-    expect_bad(batch, StatusCode::INVALID_ARGUMENT, "negative");
+    expect_bad(batch, grpc::StatusCode::INVALID_ARGUMENT, "negative");
     m.set_term(1);
     m.mutable_append()->mutable_prev()->set_index(-1);
-    expect_bad(batch, StatusCode::INVALID_ARGUMENT, "negative");
+    expect_bad(batch, grpc::StatusCode::INVALID_ARGUMENT, "negative");
     m.mutable_append()->mutable_prev()->set_index(1);
     m.mutable_append()->mutable_prev()->set_term(1);
     auto& entry = *m.mutable_append()->add_entries();
     entry.set_kind(v1::ENTRY_KIND_DATA);
     entry.set_term(2);
-    expect_bad(batch, StatusCode::INVALID_ARGUMENT, "above the message's");
+    expect_bad(batch, grpc::StatusCode::INVALID_ARGUMENT, "above the message's");
 }
 
 TEST_F(Refusals, AMessageOfANewerVersionDoesNotEndTheStream) {
@@ -207,13 +208,13 @@ TEST_F(Refusals, AMessageThatIsTooLarge) {
     auto& append = *batch.add_messages()->mutable_append();
     append.mutable_prev();
     append.add_entries()->set_data(std::string(2 << 20, 'x'));
-    expect_bad(batch, StatusCode::RESOURCE_EXHAUSTED, "");
+    expect_bad(batch, grpc::StatusCode::RESOURCE_EXHAUSTED, "");
 }
 
 TEST_F(Refusals, TooManyInOneBatch) {
     v1::Batch batch;
     for (size_t i = 0; i <= kMostMessages; ++i) batch.add_messages()->mutable_timeout_now();
-    expect_bad(batch, StatusCode::RESOURCE_EXHAUSTED, "messages in a batch");
+    expect_bad(batch, grpc::StatusCode::RESOURCE_EXHAUSTED, "messages in a batch");
 }
 
 TEST_F(Refusals, BytesThatAreNoBatch) {
@@ -241,7 +242,7 @@ TEST_F(Refusals, BytesThatAreNoBatch) {
     ASSERT_TRUE(step());
     queue.Shutdown();
     EXPECT_FALSE(step());
-    EXPECT_EQ(status.error_code(), StatusCode::INVALID_ARGUMENT) << status.error_message();
+    EXPECT_EQ(status.error_code(), grpc::StatusCode::INVALID_ARGUMENT) << status.error_message();
     EXPECT_EQ(status.error_message(), "a batch that can't be read");
 }
 
@@ -259,7 +260,7 @@ TEST_F(Refusals, AnOpenRosterHasABoundToo) {
         ASSERT_TRUE(join(id)) << id;
     }
     EXPECT_FALSE(join(kMost + 1));
-    EXPECT_EQ(streams.back()->end().error_code(), StatusCode::RESOURCE_EXHAUSTED);
+    EXPECT_EQ(streams.back()->end().error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
     streams.clear();
 }
 

@@ -12,7 +12,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-raft::Message append(raft::Term term, size_t bytes) {
+raft::Message append_message(raft::Term term, size_t bytes) {
     return {.term = term, .body = raft::Append{.entries = {{term, {}, std::string(bytes, 'x')}}}};
 }
 raft::Message vote(raft::Term term) { return {.term = term, .body = raft::VoteReply{}}; }
@@ -36,8 +36,8 @@ TEST(SendQueue, KeepsTheOrder) {
 
 TEST(SendQueue, TakesAsMuchAsOneBatchHolds) {
     SendQueue queue(1 << 20);
-    for (raft::Term t = 1; t <= 4; ++t) queue.push(append(t, 1000));
-    const size_t two = 2 * wire_bytes(append(1, 1000));
+    for (raft::Term t = 1; t <= 4; ++t) queue.push(append_message(t, 1000));
+    const size_t two = 2 * wire_bytes(append_message(1, 1000));
     EXPECT_THAT(terms(queue.take(two)), ElementsAre(1, 2));
     EXPECT_THAT(terms(queue.take(1)), ElementsAre(3)) << "one at least";
     queue.clear();
@@ -51,8 +51,8 @@ TEST(SendQueue, TakesNotMoreEntriesThanABatchMayHave) {
     raft::Message many{.term = 1, .body = raft::Append{}};
     std::get<raft::Append>(many.body).entries.resize(kMostEntries - 1);
     queue.push(many);
-    queue.push(append(2, 1));
-    queue.push(append(3, 1));
+    queue.push(append_message(2, 1));
+    queue.push(append_message(3, 1));
     EXPECT_THAT(terms(queue.take(64 << 20)), ElementsAre(1, 2));
     EXPECT_THAT(terms(queue.take(64 << 20)), ElementsAre(3));
 }
@@ -86,7 +86,7 @@ TEST(SendQueue, NeverHoldsMoreThanItsBound) {
     constexpr size_t kMost = 100'000;
     SendQueue queue(kMost);
     for (raft::Term t = 1; t <= 1000; ++t) {
-        queue.push(t % 3 == 0 ? vote(t) : append(t, static_cast<size_t>(t) * 50));
+        queue.push(t % 3 == 0 ? vote(t) : append_message(t, static_cast<size_t>(t) * 50));
         ASSERT_LE(queue.bytes(), kMost);
     }
     std::vector<raft::Term> left;
@@ -106,7 +106,7 @@ TEST(SendQueue, CountsWhatIsThrownAway) {
 
 TEST(SendQueueDeathTest, RefusesWhatCanNeverBeSent) {
     SendQueue queue(1000);
-    EXPECT_DEATH(queue.push(append(1, 1000)), "a message of");
+    EXPECT_DEATH(queue.push(append_message(1, 1000)), "a message of");
 }
 
 }  // namespace

@@ -12,8 +12,6 @@ namespace quorum {
 
 namespace {
 
-namespace v1 = ::moldau::metadata::v1;
-
 constexpr std::string_view kTerm = "m/term";
 
 /// The rows as they are read, and the batch that replaces them.
@@ -115,7 +113,7 @@ class Upgrade {
 
     /// Whether it is a list of records; remembers the cluster that they tell of.
     bool look_into(std::string_view bytes) {
-        v1::Entry entry;
+        metadata::v1::Entry entry;
         if (bytes.size() > INT_MAX ||
             !entry.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
             return false;

@@ -4,11 +4,10 @@ set(sources
 moldau_library(raft SOURCES ${sources} DEPS base)
 
 moldau_test(raft_test
-    SOURCES raft_test.cc
-    APART configuration_test.cc log_test.cc
+    SOURCES configuration_test.cc log_test.cc raft_test.cc
     DEPS raft)
 
-# What simulation, scripts and mutants share. Not linked to the core, as the mutants have another.
+# Shared by the simulation, scripts and mutants. Not linked to the core, as the mutants have their own copy.
 add_library(raft_sim_parts OBJECT
     sim/cluster.cc sim/disk.cc sim/ghost.cc sim/script.cc sim/simulation.cc)
 moldau_together(raft_sim_parts)
@@ -17,7 +16,7 @@ target_link_libraries(raft_sim_parts PUBLIC moldau_options moldau_sim)
 
 add_executable(raft_sim sim/raft_sim.cc)
 target_link_libraries(raft_sim PRIVATE raft_sim_parts moldau_raft)
-# Those apart once found a fault.
+# The extra seeds have found bugs before.
 moldau_run(raft_sim sim ${MOLDAU_SEEDS} --seeds 524288..524437 --seeds 1048576..1048675
            --seeds 10159 --seeds 17404 --seeds 421820)
 
@@ -25,7 +24,7 @@ moldau_test(raft_script_test
     SOURCES sim/script_test.cc
     DEPS raft raft_sim_parts)
 
-# The core once more, with faults that can be switched on; see mutants/mutants.txt.
+# A copy of the core with faults that can be switched on; see mutants/mutants.txt.
 set(mutated configuration.cc election.cc follower.cc leader.cc membership.cc pending.cc raft.cc requests.cc)
 set(whole ${sources})
 list(REMOVE_ITEM whole ${mutated})

@@ -3,8 +3,8 @@
 
 namespace raft {
 
-/// Whether a configuration, which Configuration::decode can't read, is in a format that only a
-/// newer version of Moldau knows. check() gives kUnimplemented for a message with one.
+/// Whether a configuration that Configuration::decode rejects is in the format of a newer version
+/// of Moldau. check() returns kUnimplemented for a message that carries one.
 bool is_newer_configuration(std::string_view bytes);
 
 }  // namespace raft

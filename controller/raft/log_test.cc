@@ -5,7 +5,7 @@
 namespace raft {
 namespace {
 
-class Stored final : public Storage {
+class MemoryStorage final : public Storage {
   public:
     base::Result<std::vector<Entry>> entries(Index from, Index end, size_t most) const override {
         std::vector<Entry> out;
@@ -27,7 +27,7 @@ Entry entry(Term term, std::string data = "x") { return {term, EntryKind::data, 
 
 class LogTest : public testing::Test {
   protected:
-    Stored stored_;
+    MemoryStorage stored_;
     Log log_{stored_, {}, 0};
 };
 

@@ -41,7 +41,7 @@ std::string event_of(const v1::Acl& r) {
                        printable(rights::to_string(acl->pattern)));
 }
 
-/// "user ann, client-id app"; "user <default>" for those that have no quota of their own.
+/// For example "user ann, client-id app", or "user <default>" for the default quota.
 std::string entity_of(const v1::ClientQuota& r) {
     const auto named = [](const std::string& name) {
         return name.empty() ? "<default>" : printable(name);

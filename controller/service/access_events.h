@@ -5,11 +5,11 @@
 
 namespace controller {
 
-/// Changes of users, tokens, ACLs and quotas, without secrets. `before`: the state that the records
-/// change; `cause`: who asked for it, empty if nobody is known.
+/// Log lines for changes to users, tokens, ACLs and quotas, without secrets. `before` is the state
+/// that the records apply to. `cause` names the requester, and is empty if that is unknown.
 Events access_events(const Records&, const metadata::Image& before, const std::string& cause);
 
-/// For the log: "requested by User:ann from 10.0.0.7"; empty where nobody is known.
+/// For the log: "requested by User:ann from 10.0.0.7". Empty if the principal is unknown.
 std::string requested_by(const Requester&);
 
 }  // namespace controller

@@ -18,7 +18,7 @@ std::vector<std::string> texts(const Events& events) {
     return out;
 }
 
-TEST(AccessEvents, TellOfCredentialsWithoutTheirSecrets) {
+TEST(AccessEvents, DescribeCredentialsWithoutTheirSecrets) {
     TestCluster cluster{1};
     const identity::ScramCredential credential{
         .salt = "salt", .stored_key = "stored", .server_key = "server", .iterations = 4096};
@@ -28,14 +28,14 @@ TEST(AccessEvents, TellOfCredentialsWithoutTheirSecrets) {
                             "from ::1"));
     cluster.replay({set});
     const auto other = metadata::scram_record("ann", identity::Hash::sha512, credential);
-    const auto gone = metadata::scram_record("ann", identity::Hash::sha256, std::nullopt);
-    EXPECT_THAT(texts(access_events({set, other, gone}, *cluster.image(), {})),
+    const auto deleted = metadata::scram_record("ann", identity::Hash::sha256, std::nullopt);
+    EXPECT_THAT(texts(access_events({set, other, deleted}, *cluster.image(), {})),
                 ElementsAre("[user ann] SCRAM-SHA-256 credential changed",
                             "[user ann] SCRAM-SHA-512 credential created",
                             "[user ann] SCRAM-SHA-256 credential deleted"));
 }
 
-TEST(AccessEvents, TellOfDelegationTokens) {
+TEST(AccessEvents, DescribeDelegationTokens) {
     TestCluster cluster{1};
     const auto set = metadata::token_record("id", metadata::DelegationToken{.owner = "User:ann"});
     EXPECT_THAT(
@@ -49,31 +49,31 @@ TEST(AccessEvents, TellOfDelegationTokens) {
                             "[delegation token id] deleted: expired"));
 }
 
-TEST(AccessEvents, TellOfAclsInKafkasWords) {
+TEST(AccessEvents, DescribeAclsInKafkasFormat) {
     const rights::Acl acl{{rights::ResourceType::topic, "orders", rights::PatternType::literal},
                           "User:ann",
                           "*",
                           rights::Operation::write,
                           rights::Permission::allow};
-    const std::string what =
+    const std::string description =
         "(principal=User:ann, host=*, operation=WRITE, permissionType=ALLOW) for "
         "ResourcePattern(resourceType=TOPIC, name=orders, patternType=LITERAL)";
     EXPECT_THAT(texts(access_events({metadata::acl_record(acl), metadata::acl_record(acl, true)},
                                     *metadata::Image::empty(), {})),
-                ElementsAre("ACL created: " + what, "ACL deleted: " + what));
+                ElementsAre("ACL created: " + description, "ACL deleted: " + description));
 }
 
-TEST(AccessEvents, TellWhoseQuotaItIs) {
+TEST(AccessEvents, NameTheQuotasEntity) {
     using rights::Quota;
-    const auto told = [](const rights::QuotaEntity& entity, std::optional<double> limit) {
+    const auto text_for = [](const rights::QuotaEntity& entity, std::optional<double> limit) {
         return texts(
                    access_events({metadata::quota_record(Quota::producer_byte_rate, entity, limit)},
                                  *metadata::Image::empty(), {}))
             .at(0);
     };
-    EXPECT_EQ(told({.user = "ann", .client_id = "app", .ip = std::nullopt}, 1'000'000),
+    EXPECT_EQ(text_for({.user = "ann", .client_id = "app", .ip = std::nullopt}, 1'000'000),
               "[user ann, client-id app] quota producer_byte_rate set to 1000000");
-    EXPECT_EQ(told({.user = "", .client_id = std::nullopt, .ip = std::nullopt}, std::nullopt),
+    EXPECT_EQ(text_for({.user = "", .client_id = std::nullopt, .ip = std::nullopt}, std::nullopt),
               "[user <default>] quota producer_byte_rate removed");
 }
 

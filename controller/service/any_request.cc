@@ -20,20 +20,20 @@ std::string body_of(const kafka::Encoded& message) {
     return std::string(base::as_text(message.bytes));
 }
 
-/// A decision within the quota of who asks.
+/// Decides a request within the client's mutation quota.
 template <class Request>
 auto decide_for(Service::Core& core, const Request& request, const Requester& client,
                 [[maybe_unused]] kafka::Version version) {
     if constexpr (CountedMutation<Request>)
         if (auto* quota = core.mutation_quota(client))
-            return decide_within(*quota, core.state(), request, version, core.now(),
-                                 [&](const Request& one) { return decide(core, one); });
+            return decide_within_quota(*quota, core.state(), request, version, core.now(),
+                                       [&](const Request& one) { return decide(core, one); });
     if constexpr (requires { decide(core, request, client); }) return decide(core, request, client);
     else return decide(core, request);
 }
 
-/// The settings for a request from a broker of 0.2.0. That broker has checked everything by its own
-/// settings, which may differ from this node's, except for topic ids that it did not know.
+/// The settings for a request forwarded by a 0.2.0 broker. That broker has already checked it with
+/// its own settings, which may differ from this node's, except for topic ids that it did not know.
 template <class Request>
 std::optional<rights::Authorizer::Settings> fallback_settings(
     [[maybe_unused]] const Service::Core& core, [[maybe_unused]] const Request& request) {
@@ -44,7 +44,7 @@ std::optional<rights::Authorizer::Settings> fallback_settings(
     return std::nullopt;
 }
 
-/// Decides on as much of a request as the client has the right to.
+/// Decides the part of a request that the client is authorized for.
 template <class Request, class Response = typename ResponseTo<Request>::type>
 Decided<Response> decide_authorized(Service::Core& core, RightsCheck& check, const Request& request,
                                     const Requester& client, kafka::Version version) {
@@ -55,15 +55,15 @@ Decided<Response> decide_authorized(Service::Core& core, RightsCheck& check, con
         add_results(out.response, std::move(refusals));
         return out;
     } else {
-        if (const auto why = why_unauthorized(check, request))
-            return {{}, controller::refused(request, *why)};
+        if (const auto error = why_unauthorized(check, request))
+            return {{}, controller::refused(request, *error)};
         return decide_for(core, request, client, version);
     }
 }
 
-/// All that the kinds differ in.
+/// Implements AnyRequest for one request type.
 template <class Request>
-class RequestOfKind final : public KnownRequest<Request> {
+class TypedRequest final : public KnownRequest<Request> {
   public:
     using KnownRequest<Request>::KnownRequest;
 
@@ -94,19 +94,20 @@ class RequestOfKind final : public KnownRequest<Request> {
 };
 
 template <class Request>
-kafka::Outcome<std::shared_ptr<AnyRequest>> read_as(std::string_view body, kafka::Version version) {
+kafka::Outcome<std::shared_ptr<AnyRequest>> decode_as(std::string_view body,
+                                                      kafka::Version version) {
     auto request = kafka::decode<Request>(base::as_bytes(body), version);
     if (!request.ok())
         return kafka::Error{kafka::ErrorCode::invalid_request, base::message(request.status())};
     return std::shared_ptr<AnyRequest>(any_request(*std::move(request)));
 }
 
-struct ReadableKind {
+struct RequestDecoder {
     const kafka::Api& api;
     kafka::Outcome<std::shared_ptr<AnyRequest>> (*read)(std::string_view, kafka::Version);
 };
-constexpr ReadableKind kReadable[] = {
-#define MOLDAU_READABLE(Name) {kafka::Name##Request::api, read_as<kafka::Name##Request>},
+constexpr RequestDecoder request_decoders[] = {
+#define MOLDAU_READABLE(Name) {kafka::Name##Request::api, decode_as<kafka::Name##Request>},
     MOLDAU_CONTROLLER_REQUESTS(MOLDAU_READABLE)
 #undef MOLDAU_READABLE
 };
@@ -115,8 +116,8 @@ constexpr ReadableKind kReadable[] = {
 
 template <class Request>
 std::shared_ptr<KnownRequest<Request>> any_request(Request request) {
-    std::unique_ptr<AnyRequest> one = std::make_unique<RequestOfKind<Request>>(std::move(request));
-    // Shared as what all of them are, which needs no code of each kind.
+    std::unique_ptr<AnyRequest> one = std::make_unique<TypedRequest<Request>>(std::move(request));
+    // Shared through the base class, so that no control block is instantiated per type.
     return std::static_pointer_cast<KnownRequest<Request>>(
         std::shared_ptr<AnyRequest>(std::move(one)));
 }
@@ -128,7 +129,7 @@ MOLDAU_CONTROLLER_REQUESTS(MOLDAU_KIND)
 
 kafka::Outcome<std::shared_ptr<AnyRequest>> read_request(kafka::ApiKey key, kafka::Version version,
                                                          std::string_view body) {
-    for (const auto& kind : kReadable)
+    for (const auto& kind : request_decoders)
         if (kind.api.key == key && kind.api.versions.has(version)) return kind.read(body, version);
     return kafka::Error{kafka::ErrorCode::unsupported_version,
                         "controllers do not support this request in this version"};

@@ -16,28 +16,28 @@ namespace controller {
 
 struct Verdict;
 
-/// A request of one of the kinds that `requests.h` lists, with the response to it. What takes it to
-/// the active controller and back need not know which kind it is, and is compiled once for all.
+/// A type-erased request of one of the types in `requests.h`, together with its response. The code
+/// that carries it to the active controller and back is thus compiled only once.
 ///
-/// Whoever has it decided touches the response only once that is answered.
+/// The submitter must not access the response until the request has completed.
 class AnyRequest {
   public:
     virtual ~AnyRequest() = default;
 
     virtual const kafka::Api& api() const = 0;
-    /// Without its header.
+    /// The request's body, without a header.
     virtual std::string encoded(kafka::Version) const = 0;
-    /// Whether `body` is the same request.
+    /// Whether `body` decodes to this request.
     virtual bool same_as(std::string_view body, kafka::Version) const = 0;
 
-    /// What the service is to do about it, while it is active; the response is kept.
+    /// Decides the request and stores the response. Called only while the service is active.
     virtual Verdict decide(Service::Core&, const Requester&, kafka::Version) = 0;
     virtual std::string encoded_response(kafka::Version) const = 0;
-    /// As another node has encoded it.
+    /// Decodes and stores a response from another node.
     virtual base::Status read_response(std::string_view body, kafka::Version) = 0;
 };
 
-/// The same where the kind is known.
+/// An AnyRequest whose type is known.
 template <class Request>
 class KnownRequest : public AnyRequest {
   public:
@@ -50,15 +50,15 @@ class KnownRequest : public AnyRequest {
 template <class Request>
 std::shared_ptr<KnownRequest<Request>> any_request(Request);
 
-/// An encoded request. 42 if the bytes are none of that kind, 35 for a kind or version that is not
-/// decided here.
+/// Decodes a request. Fails with `invalid_request` if the body is malformed, and with
+/// `unsupported_version` for an API or version that controllers don't handle.
 kafka::Outcome<std::shared_ptr<AnyRequest>> read_request(kafka::ApiKey, kafka::Version,
                                                          std::string_view body);
 
-/// What gives `reply` a kafka::Outcome<Service::Answered<Response>> once it is called, as
-/// Service::submit does.
+/// Returns a completion callback for Service::submit that passes a
+/// `kafka::Outcome<Service::Answered<Response>>` to `reply`.
 template <class Request, class Reply>
-auto answer_with(std::shared_ptr<KnownRequest<Request>> request, Reply reply) {
+auto make_completion(std::shared_ptr<KnownRequest<Request>> request, Reply reply) {
     return [request = std::move(request), reply = std::move(reply)](const kafka::Error& error,
                                                                     int64_t index) mutable {
         using Answered = Service::Answered<typename ResponseTo<Request>::type>;

@@ -6,9 +6,9 @@ namespace controller {
 
 namespace {
 
-constexpr kafka::Right kToDeleteTopic = kafka::right(
+constexpr kafka::Right delete_topic_right = kafka::right(
     kafka::ApiKey::delete_topics, rights::Operation::remove, rights::ResourceType::topic);
-constexpr kafka::Right kToSeeDeletedTopic = kafka::right(
+constexpr kafka::Right describe_deleted_topic_right = kafka::right(
     kafka::ApiKey::delete_topics, rights::Operation::describe, rights::ResourceType::topic);
 
 template <class Request>
@@ -38,12 +38,12 @@ auto take_refused_configs(RightsCheck& check, Request& request) {
 /// As in Kafka's ControllerApis.deleteTopics, a name needs DESCRIBE as well as DELETE, and DESCRIBE
 /// is enough to learn that the topic does not exist.
 std::optional<kafka::Error> why_undeletable(RightsCheck& check, const std::string& name) {
-    if (!check.image().topic(name) && check.may(kToSeeDeletedTopic, name) &&
-        !check.may(kToDeleteTopic, name))
+    if (!check.image().topic(name) && check.may(describe_deleted_topic_right, name) &&
+        !check.may(delete_topic_right, name))
         return kafka::Error{kafka::ErrorCode::unknown_topic_or_partition,
                             "there is no topic " + name};
-    if (auto why = check.why_refused(kToDeleteTopic, name)) return why;
-    return check.why_refused(kToSeeDeletedTopic, name);
+    if (auto error = check.why_refused(delete_topic_right, name)) return error;
+    return check.why_refused(describe_deleted_topic_right, name);
 }
 
 }  // namespace
@@ -98,12 +98,12 @@ kafka::DeleteTopicsResponse take_refused(RightsCheck& check, kafka::DeleteTopics
         [&](const auto& row) -> std::optional<kafka::Error> {
             if (row.name) return why_undeletable(check, *row.name);
             const auto topic = check.image().topic(row.topic_id);
-            return topic ? check.why_refused(kToDeleteTopic, topic->name) : std::nullopt;
+            return topic ? check.why_refused(delete_topic_right, topic->name) : std::nullopt;
         },
         out);
     for (auto& row : out.responses) {
         const auto topic = row.name ? nullptr : check.image().topic(row.topic_id);
-        if (topic && check.may(kToSeeDeletedTopic, topic->name)) row.name = topic->name;
+        if (topic && check.may(describe_deleted_topic_right, topic->name)) row.name = topic->name;
     }
     take_refused_rows(
         request, &kafka::DeleteTopicsRequest::topic_names,
@@ -122,13 +122,13 @@ kafka::IncrementalAlterConfigsResponse take_refused(
 
 std::optional<kafka::Error> why_unauthorized(RightsCheck& check,
                                              const kafka::CreateDelegationTokenRequest& request) {
-    constexpr auto for_another =
+    constexpr auto for_other_owner =
         kafka::right(kafka::ApiKey::create_delegation_token, rights::Operation::create_tokens,
                      rights::ResourceType::user);
     const std::string name = request.owner_principal_name.value_or("");
     const std::string owner = request.owner_principal_type.value_or("") + ":" + name;
     if (name.empty() || owner == check.principal()) return std::nullopt;
-    return check.why_refused(for_another, owner);
+    return check.why_refused(for_other_owner, owner);
 }
 
 }  // namespace controller

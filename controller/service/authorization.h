@@ -13,11 +13,11 @@
 #include "metadata/image.h"
 #include "security/rights/authorizer.h"
 
-/// The rights that requests to the controller need. The broker checks them before it forwards a
-/// request, and the active controller again, on the state that it decides by. See decision 31.
+/// Authorization of requests to the controller. The broker checks a request before forwarding it,
+/// and the active controller checks it again against the state that it decides on. See decision 31.
 namespace controller {
 
-/// Decides on the rights of one client, by one image.
+/// Checks the rights of one client against one metadata image.
 class RightsCheck {
   public:
     RightsCheck(const metadata::Image& image, std::string_view principal)
@@ -27,9 +27,9 @@ class RightsCheck {
     const metadata::Image& image() const { return image_; }
     std::string_view principal() const { return principal_; }
 
-    /// Does not count as a denial.
+    /// Whether the client has the right. A negative result is not recorded as a denial.
     virtual bool may(const kafka::Right&, std::string_view name) const = 0;
-    /// The error for the client; nothing if it has the right.
+    /// The error for the client; nullopt if it has the right.
     virtual std::optional<kafka::Error> why_refused(const kafka::Right&, std::string_view name) = 0;
 
   private:
@@ -40,7 +40,7 @@ class RightsCheck {
 /// The active controller's check of a forwarded request.
 class ControllerCheck final : public RightsCheck {
   public:
-    /// `fallback`: the settings that apply if the broker is too old to send its own.
+    /// `fallback` applies if the broker is too old to send its own settings.
     ControllerCheck(const metadata::Image&, const Requester&,
                     const std::optional<rights::Authorizer::Settings>& fallback);
 
@@ -52,16 +52,16 @@ class ControllerCheck final : public RightsCheck {
 
   private:
     rights::Client client_;
-    std::optional<rights::Authorizer> authorizer_;  // nothing: everything is allowed
+    std::optional<rights::Authorizer> authorizer_;  // nullopt: everything is allowed
     std::string first_denial_;
 };
 
-// Requests that are authorized per resource. Each function removes the resources that are refused
-// from the request, and returns the response for them.
+// Requests that are authorized per resource. Each function removes the denied resources from the
+// request, and returns the response for them.
 
 kafka::CreateTopicsResponse take_refused(RightsCheck&, kafka::CreateTopicsRequest&);
 kafka::CreatePartitionsResponse take_refused(RightsCheck&, kafka::CreatePartitionsRequest&);
-/// An id that the image does not know stays in the request, so the image must be current.
+/// A topic id that is not in the image stays in the request, so the image must be current.
 kafka::DeleteTopicsResponse take_refused(RightsCheck&, kafka::DeleteTopicsRequest&);
 kafka::AlterConfigsResponse take_refused(RightsCheck&, kafka::AlterConfigsRequest&);
 kafka::IncrementalAlterConfigsResponse take_refused(RightsCheck&,
@@ -72,7 +72,7 @@ concept AuthorizedPerResource = requires(RightsCheck& check, Request& request) {
     take_refused(check, request);
 };
 
-/// The rows of a response to such a request.
+/// The per-resource results of a response to such a request.
 template <class Response>
 auto& resource_results(Response& response) {
     if constexpr (requires { response.topics; }) return response.topics;
@@ -85,12 +85,12 @@ void add_results(Response& to, Response part) {
     std::ranges::move(resource_results(part), std::back_inserter(resource_results(to)));
 }
 
-/// Moves each row for which `why(row)` has an error from the request to the response.
-template <class Request, class Row, class Why, class Response>
-void take_refused_rows(Request& request, std::vector<Row> Request::*rows, Why why,
+/// Moves each row for which `error_of(row)` returns an error from the request to the response.
+template <class Request, class Row, class ErrorOf, class Response>
+void take_refused_rows(Request& request, std::vector<Row> Request::*rows, ErrorOf error_of,
                        Response& response) {
     std::erase_if(request.*rows, [&](const Row& row) {
-        const std::optional<kafka::Error> error = why(row);
+        const std::optional<kafka::Error> error = error_of(row);
         if (!error) return false;
         Request alone;
         (alone.*rows).push_back(row);
@@ -101,8 +101,8 @@ void take_refused_rows(Request& request, std::vector<Row> Request::*rows, Why wh
 
 // Requests that are authorized as a whole.
 
-/// The API's only row of kafka::api_rights. An API without a row is for nodes. One that needs a
-/// right to a named resource does not compile until it has a function of its own in this file.
+/// The API's only row in kafka::api_rights. An API without a row is reserved for nodes. An API that
+/// needs a right to a named resource does not compile until it has an overload in this file.
 consteval kafka::Right right_of_whole_request(kafka::ApiKey api) {
     kafka::Right found = kafka::row::on_cluster(rights::Operation::cluster_action);
     int rows = 0;

@@ -13,14 +13,15 @@ namespace controller {
 
 namespace {
 
-/// A client's text in a log line. Without ": " it can't pose as the remedy that ends the line.
+/// Escapes client-supplied text for a log line. Without ": " it can't pose as the remedy that ends
+/// the line.
 std::string log_field(std::string_view text) {
     std::string field = absl::StrReplaceAll(kafka::printable(text), {{": ", ":\\040"}});
     return field.find_first_of(" ;") == std::string::npos ? field : '"' + field + '"';
 }
 
-/// C0 and C1 controls, and U+2000 to U+207F, which has line separators, zero-width characters and
-/// those that reverse the direction of text. `text` is valid UTF-8.
+/// Detects C0 and C1 controls, and U+2000 to U+207F, which includes line separators, zero-width
+/// characters and bidirectional overrides. `text` must be valid UTF-8.
 bool has_invisible_characters(std::string_view text) {
     unsigned char previous = 0;
     for (const char c : text) {
@@ -32,7 +33,7 @@ bool has_invisible_characters(std::string_view text) {
     return false;
 }
 
-/// Whether the text survives the log, a terminal and the parser of options unchanged.
+/// Whether the text passes unchanged through the log, a terminal and the option parser.
 bool is_safe_to_paste(std::string_view text) {
     constexpr size_t max_bytes = 1000;
     // The parser splits "[a,b]" into a list, and reads "%%" as the end of one.

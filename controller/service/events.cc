@@ -2,6 +2,7 @@
 
 #include "base/broker_list.h"
 #include "controller/decisions/broker_ids.h"
+#include "controller/decisions/reassignments.h"
 #include "metadata/drained.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
@@ -49,8 +50,8 @@ void add_drains(const metadata::Delta& delta, const metadata::Image& after, Even
     }
 }
 
-std::optional<Event> election(const Partition& old, const Partition& now, const std::string& label,
-                              const std::string& cause) {
+std::optional<Event> election_event(const Partition& old, const Partition& now,
+                                    const std::string& label, const std::string& cause) {
     if (now.leader == old.leader) return std::nullopt;
     if (now.leader == metadata::kNoBroker)
         return Event{Event::warning,
@@ -73,25 +74,26 @@ std::optional<Event> election(const Partition& old, const Partition& now, const 
                              name(old.leader), base::broker_list(now.isr), after_colon(cause))};
 }
 
-/// When the last running replica has reported, and that is not enough.
-std::optional<Event> waiting(const metadata::Image& image, const Topic& topic, const Partition& old,
-                             const Partition& now, const std::string& label) {
-    const bool more_to_come = std::ranges::any_of(now.replicas, [&](base::BrokerId id) {
+/// A warning if the last running replica has reported and there is still no safe election.
+std::optional<Event> stalled_election_event(const metadata::Image& image, const Topic& topic,
+                                            const Partition& old, const Partition& now,
+                                            const std::string& label) {
+    const bool reports_pending = std::ranges::any_of(now.replicas, [&](base::BrokerId id) {
         const auto* broker = image.broker(id);
-        const bool runs = image.active(id) || (broker != nullptr && broker->starting);
-        return runs && now.log_report(id) == nullptr && !now.is_offline(id);
+        const bool is_running = image.active(id) || (broker != nullptr && broker->starting);
+        return is_running && now.log_report(id) == nullptr && !now.is_offline(id);
     });
-    const bool news = now.log_reports.size() > old.log_reports.size() ||
-                      now.offline_replicas.size() > old.offline_replicas.size();
-    if (now.log_reports.empty() || !news || more_to_come) return std::nullopt;
+    const bool has_new_report = now.log_reports.size() > old.log_reports.size() ||
+                                now.offline_replicas.size() > old.offline_replicas.size();
+    if (now.log_reports.empty() || !has_new_report || reports_pending) return std::nullopt;
     const auto awaited = metadata::awaited_replicas(now);
-    const auto why = awaited.empty()
-                         ? "those that were last in sync have lost their disks"
-                         : fmt::format("waiting for brokers {}", base::broker_list(awaited));
+    const auto reason = awaited.empty()
+                            ? "those that were last in sync have lost their disks"
+                            : fmt::format("waiting for brokers {}", base::broker_list(awaited));
     return Event{Event::warning,
                  fmt::format("{} the running replicas may lack acknowledged records: {}. To go on "
                              "with the longest log: moldau partition elect {} --unclean",
-                             label, why, topic.name)};
+                             label, reason, topic.name)};
 }
 
 void add_offline_replicas(const Partition& old, const Partition& now, const std::string& label,
@@ -107,18 +109,15 @@ void add_offline_replicas(const Partition& old, const Partition& now, const std:
                                                     label, id.value)});
 }
 
-std::optional<Event> reassignment(const Partition& old, const Partition& now,
-                                  const std::string& label) {
-    const auto moves = [](const Partition& p) {
-        return !p.adding_replicas.empty() || !p.removing_replicas.empty();
-    };
-    if (moves(now) && (now.adding_replicas != old.adding_replicas ||
-                       now.removing_replicas != old.removing_replicas))
+std::optional<Event> reassignment_event(const Partition& old, const Partition& now,
+                                        const std::string& label) {
+    if (is_reassigning(now) && (now.adding_replicas != old.adding_replicas ||
+                                now.removing_replicas != old.removing_replicas))
         return Event{Event::info,
                      fmt::format("{} reassignment started, adding replicas [{}], removing [{}]",
                                  label, base::broker_list(now.adding_replicas),
                                  base::broker_list(now.removing_replicas))};
-    if (moves(old) && !moves(now))
+    if (is_reassigning(old) && !is_reassigning(now))
         return Event{Event::info, fmt::format("{} reassignment ended, replicas {}", label,
                                               base::broker_list(now.replicas))};
     return std::nullopt;
@@ -135,10 +134,12 @@ void add_partition_events(const metadata::Image& image, const Topic& old, const 
         const Partition* p = now.partition(index);
         if (!before || !p) continue;
         const auto label = fmt::format("[{}-{} epoch {}]", now.name, index, p->leader_epoch);
-        if (auto event = reassignment(*before, *p, label)) out.push_back(*std::move(event));
+        if (auto event = reassignment_event(*before, *p, label)) out.push_back(*std::move(event));
         add_offline_replicas(*before, *p, label, out);
-        if (auto event = election(*before, *p, label, cause)) out.push_back(*std::move(event));
-        if (auto event = waiting(image, now, *before, *p, label)) out.push_back(*std::move(event));
+        if (auto event = election_event(*before, *p, label, cause))
+            out.push_back(*std::move(event));
+        if (auto event = stalled_election_event(image, now, *before, *p, label))
+            out.push_back(*std::move(event));
     }
 }
 
@@ -150,40 +151,41 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     for (const auto id : delta.brokers())
         add_broker_events(delta.base()->broker(id), after.broker(id), cause, out);
     add_drains(delta, after, out);
-    // Each election tells whole why it was held: its line may be all that is looked for.
-    const std::string why = out.empty() ? cause : out.back().text;
-    const std::string by = cause.empty() ? "" : ": " + cause;
+    // Each election's line has the full cause, as an operator may search for that line alone.
+    const std::string reason = out.empty() ? cause : out.back().text;
+    const std::string suffix = after_colon(cause);
     for (const auto& [id, change] : delta.topics()) {
         const auto now = after.topic(id);
         const auto old = delta.base()->topic(id);
-        if (old && now) add_partition_events(after, *old, *now, change, why, out);
+        if (old && now) add_partition_events(after, *old, *now, change, reason, out);
         else if (now)
-            out.push_back(
-                {Event::info, fmt::format("[{}] topic created with {} partitions, ID {}{}",
-                                          now->name, now->partitions.size(), id.to_string(), by)});
+            out.push_back({Event::info,
+                           fmt::format("[{}] topic created with {} partitions, ID {}{}", now->name,
+                                       now->partitions.size(), id.to_string(), suffix)});
     }
     for (const auto& [id, topic] : delta.removed_topics())
         out.push_back({Event::info, fmt::format("[{}] topic deleted, ID {}{}", topic->name,
-                                                id.to_string(), by)});
+                                                id.to_string(), suffix)});
     return out;
 }
 
 Events events_of(const raft::Configuration& before, const raft::Configuration& after) {
     Events out;
-    const auto tell = [&](std::string text) { out.push_back({Event::info, std::move(text)}); };
+    const auto add_event = [&](std::string text) { out.push_back({Event::info, std::move(text)}); };
     for (const auto& [member, address] : before.members())
         if (!after.has_id(member.id))
-            tell(fmt::format("node {} removed from the {}", member.id,
-                             before.has_voter(member) ? "voters" : "learners"));
+            add_event(fmt::format("node {} removed from the {}", member.id,
+                                  before.has_voter(member) ? "voters" : "learners"));
     for (const auto& [member, address] : after.members()) {
         const auto old = before.find_id(member.id);
-        if (!old) tell(fmt::format("node {} added as learner at {}", member.id, address));
+        if (!old) add_event(fmt::format("node {} added as learner at {}", member.id, address));
         else if (*old != member)
-            tell(fmt::format("node {} replaced after a disk change, added as learner", member.id));
+            add_event(
+                fmt::format("node {} replaced after a disk change, added as learner", member.id));
         else if (after.has_voter(member) && !before.has_voter(member))
-            tell(fmt::format("node {} promoted to voter", member.id));
+            add_event(fmt::format("node {} promoted to voter", member.id));
         else if (before.address(member) != address)
-            tell(fmt::format("node {} moved to {}", member.id, address));
+            add_event(fmt::format("node {} moved to {}", member.id, address));
     }
     return out;
 }

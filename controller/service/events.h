@@ -7,7 +7,7 @@
 
 namespace controller {
 
-/// What operators should know of a change: a line for the log.
+/// A log line that describes a change to operators.
 struct Event {
     enum Level { info, warning } level = info;
     std::string text;
@@ -16,11 +16,11 @@ struct Event {
 };
 using Events = std::vector<Event>;
 
-/// Of a committed entry of the metadata log: brokers that came, went or were fenced, topics, and
-/// elections. `cause`: why it was decided; empty where the records tell.
+/// The events of a committed metadata entry: changes to brokers and topics, and elections. `cause`
+/// is the reason for the decision, and is empty if the records speak for themselves.
 Events events_of(const metadata::Delta&, const metadata::Image& after, const std::string& cause);
 
-/// Of a committed change of the quorum's members.
+/// The events of a committed change to the quorum's membership.
 Events events_of(const raft::Configuration& before, const raft::Configuration& after);
 
 }  // namespace controller

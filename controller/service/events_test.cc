@@ -25,13 +25,13 @@ class EventsTest : public testing::Test {
                                                              .leader_epoch = 6})});
     }
     const metadata::Partition& row() { return *cluster.image()->partition({kOrders, 0}); }
-    v1::Record becomes(const std::function<void(metadata::Partition&)>& change) {
+    v1::Record change_to(const std::function<void(metadata::Partition&)>& change) {
         auto next = row();
         change(next);
         if (next.leader != row().leader) ++next.leader_epoch;
         return *change_record(kOrders, row(), next);
     }
-    /// What the log tells of these records, which are committed then.
+    /// Commits the records and returns their events.
     Events events(const Records& records, const std::string& cause = {}) {
         metadata::Delta delta{cluster.image()};
         for (const auto& r : records) CHECK(delta.replay(r).ok()) << r.ShortDebugString();
@@ -43,7 +43,7 @@ class EventsTest : public testing::Test {
     TestCluster cluster{3};
 };
 
-TEST_F(EventsTest, EachElectionTellsWhyItWasHeld) {
+TEST_F(EventsTest, EachElectionIncludesItsCause) {
     const auto fenced = fence_broker(cluster.state(), k2, 1);
     EXPECT_THAT(events(fenced->records, "connection refused"),
                 ElementsAre(Event{Event::warning, "broker 2 fenced: connection refused"},
@@ -69,8 +69,8 @@ TEST_F(EventsTest, AControlledShutdownIsNoWarning) {
                 ElementsAre(Event{Event::info, "broker 2 fenced: controlled shutdown"}));
 }
 
-TEST_F(EventsTest, WarnsOfPartitionsWithoutLeaderAndOfUncleanOnes) {
-    EXPECT_THAT(events({becomes([](auto& p) {
+TEST_F(EventsTest, WarnsOfOfflinePartitionsAndUncleanElections) {
+    EXPECT_THAT(events({change_to([](auto& p) {
                     p.isr = {};
                     p.elr = {k2};
                     p.leader = metadata::kNoBroker;
@@ -78,7 +78,7 @@ TEST_F(EventsTest, WarnsOfPartitionsWithoutLeaderAndOfUncleanOnes) {
                 ElementsAre(Event{Event::warning,
                                   "[orders-0 epoch 7] partition offline, no eligible leader in "
                                   "service, start one of brokers 2"}));
-    EXPECT_THAT(events({becomes([](auto& p) {
+    EXPECT_THAT(events({change_to([](auto& p) {
                            p.elr = {};
                            p.isr = {k1};
                            p.leader = k1;
@@ -90,8 +90,8 @@ TEST_F(EventsTest, WarnsOfPartitionsWithoutLeaderAndOfUncleanOnes) {
                                   "ElectLeaders"}));
 }
 
-TEST_F(EventsTest, AChangeOfTheIsrIsTheLeadersToTell) {
-    EXPECT_THAT(events({becomes([](auto& p) { p.isr = {k2, k0}; })}), ElementsAre());
+TEST_F(EventsTest, IsrChangesAreLeftToTheLeader) {
+    EXPECT_THAT(events({change_to([](auto& p) { p.isr = {k2, k0}; })}), ElementsAre());
 }
 
 TEST_F(EventsTest, TopicsAreNamedWithTheirIds) {
@@ -105,8 +105,8 @@ TEST_F(EventsTest, TopicsAreNamedWithTheirIds) {
                 ElementsAre(Event{Event::info, "[new] topic deleted, ID " + id + ": " + by}));
 }
 
-TEST_F(EventsTest, AMoveIsToldAtBothEnds) {
-    EXPECT_THAT(events({becomes([](auto& p) {
+TEST_F(EventsTest, AReassignmentIsLoggedWhenItStartsAndEnds) {
+    EXPECT_THAT(events({change_to([](auto& p) {
                     p.replicas = {k2, k0, k1};
                     p.removing_replicas = {k1};
                 })}),
@@ -114,7 +114,7 @@ TEST_F(EventsTest, AMoveIsToldAtBothEnds) {
                                   "[orders-0 epoch 6] reassignment started, adding replicas [], "
                                   "removing [1]"}));
     EXPECT_THAT(
-        events({becomes([](auto& p) {
+        events({change_to([](auto& p) {
             p.replicas = p.isr = {k2, k0};
             p.removing_replicas = {};
             ++p.leader_epoch;
@@ -122,7 +122,7 @@ TEST_F(EventsTest, AMoveIsToldAtBothEnds) {
         ElementsAre(Event{Event::info, "[orders-0 epoch 7] reassignment ended, replicas 2,0"}));
 }
 
-TEST(MemberEvents, TellWhoJoinedWasPromotedMovedAndWent) {
+TEST(MemberEvents, DescribeAdditionsPromotionsMovesAndRemovals) {
     const raft::Member a{1, {0, 1}}, b{2, {0, 2}}, b_again{2, {0, 3}}, c{3, {0, 4}};
     const raft::Configuration one{.voters = {{a, "a:1"}}, .learners = {}};
     const raft::Configuration two{.voters = {{a, "a:1"}}, .learners = {{b, "b:1"}, {c, "c:1"}}};

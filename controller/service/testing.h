@@ -52,7 +52,7 @@ inline kafka::BrokerRegistrationRequest registration_of(const std::string& clust
 template <class Request, class Reply>
 void submit(Service& service, Request request, io::Shard& on, Reply reply, Requester client = {}) {
     const auto asked = any_request(std::move(request));
-    service.submit(asked, on, answer_with(asked, std::move(reply)), std::move(client),
+    service.submit(asked, on, make_completion(asked, std::move(reply)), std::move(client),
                    Request::api.versions.to);
 }
 

@@ -10,14 +10,14 @@ namespace moldau::raft::v1 {
 class Feature;
 }
 
-/// What a node supports, as it tells others in proto/raft.proto and proto/controller.proto.
+/// Converts the features that a node advertises in proto/raft.proto and proto/controller.proto.
 namespace wire {
 
 using FeatureList = google::protobuf::RepeatedPtrField<moldau::raft::v1::Feature>;
 
 void put(FeatureList& out, const metadata::Features&);
-/// Those of the first release if there are none, as it tells of none. kInvalidArgument for levels
-/// that there can't be.
+/// An empty list means the features of the first release, which advertises none. Returns
+/// kInvalidArgument for levels out of range.
 base::Result<metadata::Features> taken(const FeatureList&);
 
 }  // namespace wire
