@@ -7,7 +7,7 @@ moldau_library(kafka
         rights.cc
     DEPS base rights absl::strings)
 
-# Every message's template once, which takes a while: several test programs share it.
+# Instantiates the templates of every message, which is slow, so the test programs share it.
 add_library(kafka_any_message STATIC testing/any_message.cc)
 target_compile_options(kafka_any_message PRIVATE -O0)
 target_link_libraries(kafka_any_message PUBLIC moldau_kafka)
@@ -20,7 +20,6 @@ endforeach()
 
 moldau_test(kafka_test
     SOURCES
-        consumer_protocol_test.cc errors_test.cc golden_test.cc header_test.cc negotiation_test.cc rights_test.cc utf8_test.cc
-        wire_test.cc
-    APART round_trip_test.cc
+        consumer_protocol_test.cc errors_test.cc golden_test.cc header_test.cc negotiation_test.cc rights_test.cc
+        round_trip_test.cc utf8_test.cc wire_test.cc
     DEPS kafka kafka_any_message nlohmann_json::nlohmann_json)

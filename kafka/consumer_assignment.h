@@ -12,17 +12,17 @@
 
 namespace kafka {
 
-/// Calls `visit(topic, partition)` for each partition of a consumer's assignment in a group:
-/// version, then topics with their partitions. False if the bytes are of another protocol, or none:
-/// what was visited means nothing then. https://github.com/apache/kafka:
-/// ConsumerProtocolAssignment.json
+/// Calls `visit(topic, partition)` for each partition in a consumer's assignment: a version, then
+/// topics with their partitions. Returns false if the bytes are malformed or belong to another
+/// protocol; the caller must then discard what was visited. See ConsumerProtocolAssignment.json in
+/// https://github.com/apache/kafka.
 template <class Visit>
 bool read_assignment(base::View in, Visit visit) {
-    constexpr size_t most_name = 249;  // of a topic; each partition may take as much once read
-    bool cut = false;
+    constexpr size_t max_name_size = 249;  // callers may copy the topic name for each partition
+    bool truncated = false;
     const auto number = [&]<class I>(I) -> I {
         if (in.size() < sizeof(I)) {
-            cut = true;
+            truncated = true;
             return 0;
         }
         const I value = base::load_be<I>(in.data());
@@ -30,28 +30,28 @@ bool read_assignment(base::View in, Visit visit) {
         return value;
     };
     number(int16_t{});  // version
-    for (int32_t topics = number(int32_t{}); topics > 0 && !cut; --topics) {
+    for (int32_t topics = number(int32_t{}); topics > 0 && !truncated; --topics) {
         const auto length = static_cast<size_t>(std::max<int16_t>(0, number(int16_t{})));
-        if (length > std::min(in.size(), most_name)) return false;
+        if (length > std::min(in.size(), max_name_size)) return false;
         const std::string_view name = base::as_text(in.first(length));
         in = in.subspan(length);
-        for (int32_t partitions = number(int32_t{}); partitions > 0 && !cut; --partitions) {
+        for (int32_t partitions = number(int32_t{}); partitions > 0 && !truncated; --partitions) {
             const auto index = number(int32_t{});
-            if (!cut) visit(name, base::PartitionIndex{index});
+            if (!truncated) visit(name, base::PartitionIndex{index});
         }
     }
-    return !cut;
+    return !truncated;
 }
 
-/// All of them; nothing if the bytes can't be read.
+/// All partitions of an assignment; empty if it is malformed.
 inline std::vector<std::pair<std::string, base::PartitionIndex>> assigned_partitions(
     base::View in) {
     std::vector<std::pair<std::string, base::PartitionIndex>> out;
-    const bool whole =
+    const bool valid =
         read_assignment(in, [&out](std::string_view topic, base::PartitionIndex partition) {
             out.emplace_back(topic, partition);
         });
-    if (!whole) out.clear();
+    if (!valid) out.clear();
     return out;
 }
 

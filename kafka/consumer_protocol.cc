@@ -35,16 +35,16 @@ base::Bytes subscription(const std::vector<std::string>& topics) {
 }
 
 std::optional<std::vector<std::string>> read_subscription(base::View in) {
-    constexpr size_t head = sizeof(int16_t) + sizeof(int32_t), least_name = sizeof(int16_t);
+    constexpr size_t head = sizeof(int16_t) + sizeof(int32_t), min_name_size = sizeof(int16_t);
     if (in.size() < head || base::load_be<int16_t>(in.data()) < 0) return std::nullopt;
     const auto count = base::load_be<int32_t>(in.data() + sizeof(int16_t));
     in = in.subspan(head);
-    if (count < 0 || static_cast<size_t>(count) > in.size() / least_name) return std::nullopt;
+    if (count < 0 || static_cast<size_t>(count) > in.size() / min_name_size) return std::nullopt;
     std::vector<std::string> topics;
     for (int32_t i = 0; i < count; ++i) {
-        if (in.size() < least_name) return std::nullopt;
+        if (in.size() < min_name_size) return std::nullopt;
         const auto size = base::load_be<int16_t>(in.data());
-        in = in.subspan(least_name);
+        in = in.subspan(min_name_size);
         if (size < 0 || static_cast<size_t>(size) > in.size()) return std::nullopt;
         topics.emplace_back(base::as_text(in.first(static_cast<size_t>(size))));
         in = in.subspan(static_cast<size_t>(size));
@@ -67,17 +67,18 @@ base::Bytes assignment(const TopicPartitions& partitions) {
     return out;
 }
 
-std::map<std::string, TopicPartitions> divide_in_ranges(
+std::map<std::string, TopicPartitions> assign_ranges(
     const std::map<std::string, std::vector<std::string>>& topics,
     const std::map<std::string, int32_t>& counts) {
     std::map<std::string, TopicPartitions> out;
-    // By topic first: a group may have a thousand members with a thousand topics each.
+    // Index by topic first: a group may have a thousand members with a thousand topics each.
     std::map<std::string_view, std::vector<TopicPartitions*>> subscribers;
     for (const auto& [member, subscribed] : topics) {
         auto* const share = &out[member];
         for (const auto& topic : subscribed) {
             auto& all = subscribers[topic];
-            if (all.empty() || all.back() != share) all.push_back(share);  // it may name one twice
+            // a topic may be repeated
+            if (all.empty() || all.back() != share) all.push_back(share);
         }
     }
     for (const auto& [topic, count] : counts) {

@@ -9,24 +9,24 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 
-/// What consumers in a group of the classic protocol tell each other, opaque to the coordinator. To
-/// be read by all versions of Kafka's clients. assigned_partitions() in consumer_assignment.h reads
-/// an assignment.
+/// The payloads that consumers exchange in the classic group protocol. They are opaque to the
+/// coordinator, and must be readable by all versions of Kafka's clients. To parse an assignment,
+/// use assigned_partitions() in consumer_assignment.h.
 namespace kafka {
 
 using TopicPartitions = std::vector<std::pair<std::string, base::PartitionIndex>>;
 
-/// What a member joins with.
+/// Encodes the subscription that a member sends in JoinGroup.
 base::Bytes subscription(const std::vector<std::string>& topics);
-/// The topics that a subscription of any version names; nothing if the bytes are none.
+/// The topics of a subscription of any version; nullopt if it is malformed.
 std::optional<std::vector<std::string>> read_subscription(base::View);
-/// What the leader gives a member.
+/// Encodes the assignment that the group's leader gives to a member.
 base::Bytes assignment(const TopicPartitions&);
 
-/// As Kafka's RangeAssignor divides each topic: neighbouring partitions for each of its
-/// subscribers, one more for the first ones if they don't come out even. `topics`: those that each
-/// member has subscribed to. `counts`: how many partitions there are of each topic.
-std::map<std::string, TopicPartitions> divide_in_ranges(
+/// Assigns partitions like Kafka's RangeAssignor: each subscriber of a topic gets a contiguous
+/// range, and the first ones get one more if the partitions don't divide evenly. `topics` maps each
+/// member to its subscription, and `counts` each topic to its partition count.
+std::map<std::string, TopicPartitions> assign_ranges(
     const std::map<std::string, std::vector<std::string>>& topics,
     const std::map<std::string, int32_t>& counts);
 

@@ -7,7 +7,7 @@
 namespace kafka {
 namespace {
 
-TEST(ConsumerProtocolTest, WhatIsWrittenIsRead) {
+TEST(ConsumerProtocolTest, PayloadsRoundTrip) {
     const std::vector<std::string> topics{"orders", "returns"};
     const auto subscribed = subscription(topics);
     EXPECT_EQ(read_subscription(subscribed), topics);
@@ -15,23 +15,23 @@ TEST(ConsumerProtocolTest, WhatIsWrittenIsRead) {
     EXPECT_EQ(assigned_partitions(assignment(partitions)), partitions);
 }
 
-TEST(ConsumerProtocolTest, ACutSubscriptionIsNone) {
+TEST(ConsumerProtocolTest, ATruncatedSubscriptionIsRejected) {
     const auto whole = subscription({"orders"});
     const base::View bytes(whole);
     for (size_t size = 0; size < bytes.size() - sizeof(int32_t); ++size)
         EXPECT_FALSE(read_subscription(bytes.first(size))) << size;
-    constexpr std::string_view most_names("\0\0\x7f\xff\xff\xff", 6);
-    EXPECT_FALSE(read_subscription(base::as_bytes(most_names)));
+    constexpr std::string_view max_count("\0\0\x7f\xff\xff\xff", 6);
+    EXPECT_FALSE(read_subscription(base::as_bytes(max_count)));
 }
 
-/// A topic's name would be there once for each partition, each of which takes four bytes here.
-TEST(ConsumerProtocolTest, AnAssignmentWithNamesThatNoTopicHasIsNone) {
+/// The topic name is copied for each partition, and a partition takes only four bytes of input.
+TEST(ConsumerProtocolTest, AnAssignmentWithAnOverlongTopicNameIsRejected) {
     const TopicPartitions longest{{std::string(249, 'a'), 0}};
     EXPECT_EQ(assigned_partitions(assignment(longest)), longest);
     EXPECT_TRUE(assigned_partitions(assignment({{std::string(250, 'a'), 0}})).empty());
 }
 
-TEST(ConsumerProtocolTest, ACutAssignmentIsNone) {
+TEST(ConsumerProtocolTest, ATruncatedAssignmentIsRejected) {
     const auto whole = assignment({{"orders", 1}, {"orders", 2}});
     const base::View bytes(whole);
     for (size_t size = 0; size < bytes.size() - sizeof(int32_t); ++size)
@@ -40,15 +40,15 @@ TEST(ConsumerProtocolTest, ACutAssignmentIsNone) {
 
 TEST(ConsumerProtocolTest, ATopicThatIsNamedTwiceIsSubscribedToOnce) {
     const auto divided =
-        divide_in_ranges({{"a", {"orders", "orders"}}, {"b", {"orders"}}}, {{"orders", 2}});
+        assign_ranges({{"a", {"orders", "orders"}}, {"b", {"orders"}}}, {{"orders", 2}});
     EXPECT_EQ(divided.at("a"), (TopicPartitions{{"orders", 0}}));
     EXPECT_EQ(divided.at("b"), (TopicPartitions{{"orders", 1}}));
 }
 
-TEST(ConsumerProtocolTest, RangesAreThoseOfKafka) {
+TEST(ConsumerProtocolTest, RangesMatchKafkas) {
     const std::map<std::string, std::vector<std::string>> topics{
         {"a", {"orders"}}, {"b", {"orders", "returns"}}, {"c", {}}};
-    const auto divided = divide_in_ranges(topics, {{"orders", 5}, {"returns", 1}, {"gone", 0}});
+    const auto divided = assign_ranges(topics, {{"orders", 5}, {"returns", 1}, {"gone", 0}});
     EXPECT_EQ(divided.at("a"), (TopicPartitions{{"orders", 0}, {"orders", 1}, {"orders", 2}}));
     EXPECT_EQ(divided.at("b"), (TopicPartitions{{"orders", 3}, {"orders", 4}, {"returns", 0}}));
     EXPECT_TRUE(divided.at("c").empty());

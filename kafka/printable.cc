@@ -6,8 +6,8 @@
 namespace kafka {
 
 std::string printable(std::string_view text) {
-    constexpr size_t most = 250;
-    return absl::Utf8SafeCEscape(std::string(utf8_prefix(text, most)));
+    constexpr size_t max_bytes = 250;
+    return absl::Utf8SafeCEscape(std::string(utf8_prefix(text, max_bytes)));
 }
 
 }  // namespace kafka

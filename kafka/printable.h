@@ -4,7 +4,7 @@
 
 namespace kafka {
 
-/// What clients have chosen, for a message of the log: it neither ends the line nor fills it.
+/// Escapes and truncates client-supplied text, so that it can neither break nor flood a log line.
 std::string printable(std::string_view text);
 
 }  // namespace kafka

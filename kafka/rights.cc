@@ -9,8 +9,8 @@ namespace {
 
 using rights::ResourceType;
 
-/// What clients take as a reason to try the same again.
-ErrorCode not_yet(ResourceType type) {
+/// An error that makes clients retry the request.
+ErrorCode retriable_error(ResourceType type) {
     switch (type) {
         case ResourceType::topic:
             return ErrorCode::not_leader_or_follower;
@@ -43,7 +43,7 @@ rights::Decision decide(const rights::Authorizer& authorizer, const rights::Clie
 }
 
 ErrorCode refusal(const Right& right, const rights::Decision& decision) {
-    return decision.reason == rights::Decision::Reason::not_loaded ? not_yet(right.on)
+    return decision.reason == rights::Decision::Reason::not_loaded ? retriable_error(right.on)
                                                                    : right.refusal;
 }
 

@@ -16,17 +16,18 @@ struct Decision;
 
 namespace kafka {
 
-/// What a client must be allowed to have something done to a resource.
+/// The permission that a client needs for an operation on a resource.
 struct Right {
     rights::Operation operation{};
     rights::ResourceType on{};
-    /// What it is told of the resource otherwise; none: the resource is left out of the answer.
+    /// The error for a denied resource; `none` means that the resource is omitted from the
+    /// response.
     ErrorCode refusal = ErrorCode::none;
-    /// An operation on the cluster that is enough, too.
+    /// An operation on the cluster that also grants the right.
     rights::Operation or_on_cluster{};
-    /// Any resource of the type will do: the name is not looked at.
+    /// Whether any resource of the type suffices, so that the name is ignored.
     bool on_any = false;
-    /// Which API asks for it, as right() says; none of a right that is no row below.
+    /// The API that requires the right, as set by right(); nullopt if it is not from api_rights.
     std::optional<ApiKey> api = std::nullopt;
 
     bool operator==(const Right&) const = default;
@@ -37,7 +38,7 @@ struct ApiRight {
     Right right;
 };
 
-/// Words for the rows below.
+/// Helpers for the rows of api_rights.
 namespace row {
 
 using enum rights::Operation;
@@ -71,15 +72,15 @@ constexpr Right on_token(Operation operation) {
 constexpr Right on_user(Operation operation) {
     return {operation, ResourceType::user, ErrorCode::delegation_token_authorization_failed};
 }
-constexpr Right left_out(Right right) {
+constexpr Right omitted(Right right) {
     right.refusal = ErrorCode::none;
     return right;
 }
 
 }  // namespace row
 
-/// What each API that is served asks of its client, on whatever way it is called. Handlers take
-/// their rows from here by right().
+/// The rights that each supported API requires, over any transport. Handlers get their rows with
+/// right().
 inline constexpr auto api_rights = [] {
     using namespace row;
     return std::to_array<ApiRight>({
@@ -88,26 +89,26 @@ inline constexpr auto api_rights = [] {
         {ApiKey::fetch, on_topic(read)},
         {ApiKey::fetch, on_cluster(cluster_action, {}, no_topic)},  // instead, with a replica's id
         {ApiKey::list_offsets, on_topic(describe)},
-        {ApiKey::metadata, on_topic(describe)},              // left out if all were asked for
-        {ApiKey::metadata, on_topic(create, create)},        // to create what is missing
-        {ApiKey::metadata, left_out(on_cluster(describe))},  // its authorized operations
+        {ApiKey::metadata, on_topic(describe)},             // omitted when listing all topics
+        {ApiKey::metadata, on_topic(create, create)},       // to auto-create the topic
+        {ApiKey::metadata, omitted(on_cluster(describe))},  // its authorized operations
         {ApiKey::offset_commit, on_group(read)},
         {ApiKey::offset_commit, on_topic(read)},
         {ApiKey::offset_fetch, on_group(describe)},
         {ApiKey::offset_fetch, on_topic(describe)},
         {ApiKey::find_coordinator, on_group(describe)},
         {ApiKey::find_coordinator, on_id(describe)},
-        {ApiKey::find_coordinator, on_cluster(cluster_action)},  // of share groups
+        {ApiKey::find_coordinator, on_cluster(cluster_action)},  // for share groups
         {ApiKey::join_group, on_group(read)},
         {ApiKey::heartbeat, on_group(read)},
         {ApiKey::leave_group, on_group(read)},
         {ApiKey::sync_group, on_group(read)},
         {ApiKey::describe_groups, on_group(describe)},
-        {ApiKey::list_groups, left_out(on_group(describe, describe))},
+        {ApiKey::list_groups, omitted(on_group(describe, describe))},
         {ApiKey::sasl_handshake, {}},
         {ApiKey::api_versions, {}},
         {ApiKey::create_topics, on_topic(create, create)},
-        {ApiKey::create_topics, on_topic(describe_configs)},  // to be told how it was created
+        {ApiKey::create_topics, on_topic(describe_configs)},  // to return the new configs
         {ApiKey::delete_topics, on_topic(remove, remove)},
         {ApiKey::delete_topics, on_topic(describe, remove)},  // by name, or to learn the name
         {ApiKey::delete_records, on_topic(remove)},
@@ -139,10 +140,10 @@ inline constexpr auto api_rights = [] {
         {ApiKey::sasl_authenticate, {}},
         {ApiKey::create_partitions, on_topic(alter)},
         {ApiKey::create_delegation_token, on_user(create_tokens)},  // for another user
-        {ApiKey::renew_delegation_token, {}},                       // the token says who may
+        {ApiKey::renew_delegation_token, {}},                       // for owner and renewers
         {ApiKey::expire_delegation_token, {}},
-        {ApiKey::describe_delegation_token, left_out(on_token(describe))},  // of other users
-        {ApiKey::describe_delegation_token, left_out(on_user(describe_tokens))},
+        {ApiKey::describe_delegation_token, omitted(on_token(describe))},  // of other users
+        {ApiKey::describe_delegation_token, omitted(on_user(describe_tokens))},
         {ApiKey::delete_groups, on_group(remove)},
         {ApiKey::elect_leaders, on_cluster(alter)},
         {ApiKey::incremental_alter_configs, on_topic(alter_configs)},
@@ -158,24 +159,24 @@ inline constexpr auto api_rights = [] {
         {ApiKey::alter_user_scram_credentials, on_cluster(alter)},
         {ApiKey::describe_quorum, on_cluster(describe)},
         {ApiKey::update_features, on_cluster(alter)},
-        {ApiKey::describe_cluster, left_out(on_cluster(describe))},  // its authorized operations
+        {ApiKey::describe_cluster, omitted(on_cluster(describe))},  // its authorized operations
         {ApiKey::describe_producers, on_topic(read)},
         {ApiKey::unregister_broker, on_cluster(alter)},
         {ApiKey::describe_transactions, on_id(describe)},
-        {ApiKey::describe_transactions, left_out(on_topic(describe))},
-        {ApiKey::list_transactions, left_out(on_id(describe))},
+        {ApiKey::describe_transactions, omitted(on_topic(describe))},
+        {ApiKey::list_transactions, omitted(on_id(describe))},
         {ApiKey::consumer_group_heartbeat, on_group(read)},
-        {ApiKey::consumer_group_heartbeat, on_topic(describe)},  // of all topics that it names
+        {ApiKey::consumer_group_heartbeat, on_topic(describe)},  // for all subscribed topics
         {ApiKey::list_config_resources, on_cluster(describe_configs)},
-        {ApiKey::describe_topic_partitions, on_topic(describe)},  // left out if all were asked for
+        {ApiKey::describe_topic_partitions, on_topic(describe)},  // omitted when listing all topics
         {ApiKey::share_group_heartbeat, on_group(read)},
-        {ApiKey::share_group_heartbeat, on_topic(describe)},  // of all topics that it names
+        {ApiKey::share_group_heartbeat, on_topic(describe)},  // for all subscribed topics
         {ApiKey::add_raft_voter, on_cluster(alter)},
         {ApiKey::remove_raft_voter, on_cluster(alter)},
     });
 }();
 
-/// The right that a handler asks for: one that the API has no row for does not compile.
+/// Looks up a row of api_rights. Does not compile if there is no such row.
 consteval Right right(ApiKey api, rights::Operation operation, rights::ResourceType on) {
     for (const ApiRight& row : api_rights)
         if (row.api == api && row.right.operation == operation && row.right.on == on) {
@@ -186,8 +187,8 @@ consteval Right right(ApiKey api, rights::Operation operation, rights::ResourceT
     throw "api_rights has no such row";
 }
 
-/// The right to the configs of a resource, and the name to check it on. `type`: as requests about
-/// configs number it.
+/// The right to a resource's configs, and the name to check it against. `type` is the resource type
+/// as numbered in config requests.
 template <ApiKey api, rights::Operation operation>
 std::pair<Right, std::string_view> config_right(int8_t type, std::string_view name) {
     constexpr int8_t topic = 2, group = 32;
@@ -196,14 +197,13 @@ std::pair<Right, std::string_view> config_right(int8_t type, std::string_view na
     return {right(api, operation, rights::ResourceType::cluster), rights::kClusterName};
 }
 
-/// Whether the client has the right to the resource of that name. Of the cluster there is but one,
-/// whichever broker was named.
+/// Whether the client has the right to the named resource. For the cluster resource the name, such
+/// as a broker id, is ignored.
 rights::Decision decide(const rights::Authorizer&, const rights::Client&, const Right&,
                         std::string_view name);
 /// The same for a right that needs no name: to the cluster, or to any resource of a type.
 rights::Decision decide(const rights::Authorizer&, const rights::Client&, const Right&);
-/// What it is told of a resource that it has no right to. While ACLs are not loaded that is an
-/// error after which clients try again.
+/// The error for a denied resource. While the ACLs are not loaded, it is a retriable error.
 ErrorCode refusal(const Right&, const rights::Decision&);
 
 }  // namespace kafka

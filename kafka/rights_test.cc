@@ -23,7 +23,7 @@ rights::Authorizer allowing(Operation operation, ResourceType type, std::string 
                 {{{type, std::move(name)}, "User:ann", "*", operation, Permission::allow}}))};
 }
 
-// No API can be served without a row here, and none has one that isn't.
+// Every supported API has a row, and every row belongs to a supported API.
 TEST(Rights, AreThoseOfTheServedApis) {
     for (const Api& api : apis)
         EXPECT_TRUE(std::ranges::any_of(api_rights, [&](const ApiRight& row) {
@@ -41,7 +41,7 @@ TEST(Rights, AreNamedOnceForEachOperationAndResource) {
         })) << api_of(row->api).name;
 }
 
-TEST(Rights, AskForNothingUntilAClientHasLoggedInAndWhereATokenSaysWhoMay) {
+TEST(Rights, AreNotNeededToLogInOrToRenewOrExpireAToken) {
     constexpr std::array open{ApiKey::api_versions, ApiKey::sasl_handshake,
                               ApiKey::sasl_authenticate, ApiKey::renew_delegation_token,
                               ApiKey::expire_delegation_token};
@@ -50,14 +50,14 @@ TEST(Rights, AskForNothingUntilAClientHasLoggedInAndWhereATokenSaysWhoMay) {
             << api_of(row.api).name;
 }
 
-TEST(Rights, SayWhatARefusedClientIsTold) {
+TEST(Rights, DetermineTheErrorForADeniedClient) {
     constexpr Right write = right(ApiKey::produce, Operation::write, ResourceType::topic);
     const auto authorizer = allowing(Operation::write, ResourceType::topic, "orders");
     EXPECT_TRUE(decide(authorizer, ann, write, "orders").allowed);
     const auto refused = decide(authorizer, ann, write, "audit");
     EXPECT_FALSE(refused.allowed);
     EXPECT_EQ(refusal(write, refused), ErrorCode::topic_authorization_failed);
-    // A follower is told of its partitions, too.
+    // A follower also gets the error for each partition.
     EXPECT_EQ(right(ApiKey::fetch, Operation::cluster_action, ResourceType::cluster).refusal,
               ErrorCode::topic_authorization_failed);
 }
@@ -75,13 +75,13 @@ TEST(Rights, TheClusterMayBeEnough) {
             .allowed);
 }
 
-// Configs of a broker are asked for by its number.
-TEST(Rights, ToABrokerAreThoseToTheCluster) {
-    constexpr Right see =
+// A broker's configs are requested by broker id.
+TEST(Rights, ToABrokerAreCheckedOnTheCluster) {
+    constexpr Right describe =
         right(ApiKey::describe_configs, Operation::describe_configs, ResourceType::cluster);
     EXPECT_TRUE(
         decide(allowing(Operation::describe_configs, ResourceType::cluster, "kafka-cluster"), ann,
-               see, "1")
+               describe, "1")
             .allowed);
     const rights::Authorizer closed({.super_users = {}, .allow_if_no_acl = true},
                                     std::make_shared<const rights::Acls>(rights::Acls{}.with(
@@ -90,10 +90,10 @@ TEST(Rights, ToABrokerAreThoseToTheCluster) {
                                           "*",
                                           Operation::all,
                                           Permission::deny}})));
-    EXPECT_FALSE(decide(closed, ann, see, "1").allowed);
+    EXPECT_FALSE(decide(closed, ann, describe, "1").allowed);
 }
 
-// KIP-679: who may write to some topic gets an id for its idempotent producer.
+// KIP-679: write access to any topic is enough to get an id for an idempotent producer.
 TEST(Rights, AProducerWithoutAnIdNeedsOneTopic) {
     constexpr Right init = right(ApiKey::init_producer_id, Operation::write, ResourceType::topic);
     EXPECT_TRUE(

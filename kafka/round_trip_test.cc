@@ -22,7 +22,7 @@ void for_each_version(F check) {
         }
 }
 
-std::string refusal(const MessageType& type, base::View in, Version v) {
+std::string decode_error(const MessageType& type, base::View in, Version v) {
     const auto read = type.decode(in, v, Budget{});
     return read.ok() ? "" : base::message(read.status());
 }
@@ -49,7 +49,7 @@ TEST(RoundTrip, EveryTruncatedPrefixIsRefusedWithItsPath) {
         for (uint64_t seed = 0; seed < 3; ++seed) {
             const Encoded out = type.encode(type.filled(seed, v), v);
             for (size_t n = 0; n < out.bytes.size(); ++n) {
-                const std::string why = refusal(type, base::View(out.bytes).first(n), v);
+                const std::string why = decode_error(type, base::View(out.bytes).first(n), v);
                 ASSERT_TRUE(std::regex_match(why, expected)) << "first " << n << ": " << why;
             }
         }
@@ -60,14 +60,14 @@ TEST(RoundTrip, TrailingBytesAreRefused) {
     for_each_version([](const MessageType& type, Version v) {
         Encoded out = type.encode(type.filled(1, v), v);
         out.bytes.push_back({});
-        ASSERT_EQ(refusal(type, out.bytes, v), "1 trailing bytes");
+        ASSERT_EQ(decode_error(type, out.bytes, v), "1 trailing bytes");
     });
 }
 
 TEST(RoundTrip, VersionsOutsideTheTableAreRefused) {
     for (const MessageType& type : message_types())
         for (const int v : {type.api->versions.from - 1, type.api->versions.to + 1})
-            EXPECT_EQ(refusal(type, {}, static_cast<Version>(v)),
+            EXPECT_EQ(decode_error(type, {}, static_cast<Version>(v)),
                       "version " + std::to_string(v) + " is not supported");
 }
 

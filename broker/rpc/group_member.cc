@@ -149,7 +149,7 @@ std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> GroupMember::di
                 row->second = broker_->partitions_of(topic);
     }
     std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> out;
-    for (const auto& [member, partitions] : kafka::divide_in_ranges(topics, counts_))
+    for (const auto& [member, partitions] : kafka::assign_ranges(topics, counts_))
         out.push_back({.member_id = member, .assignment = kafka::assignment(partitions)});
     return out;
 }

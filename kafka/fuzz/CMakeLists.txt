@@ -1,7 +1,7 @@
-# Fuzz targets take clang's libFuzzer; ./dev fuzz builds and runs them.
+# Fuzz targets need clang's libFuzzer; ./dev fuzz builds and runs them.
 option(MOLDAU_FUZZ "Build the fuzz targets, with clang" OFF)
 if(MOLDAU_FUZZ)
-    # The library's sources once more, so that they report what they cover.
+    # Recompiles the library's sources with coverage instrumentation.
     get_target_property(sources moldau_kafka SOURCES)
     list(TRANSFORM sources PREPEND ${CMAKE_SOURCE_DIR}/kafka/)
     add_executable(fuzz_frame frame.cc driver.cc ../testing/any_message.cc ${sources})
@@ -11,7 +11,7 @@ if(MOLDAU_FUZZ)
     target_link_options(fuzz_frame PRIVATE -fsanitize=fuzzer,address,undefined)
 endif()
 
-# What fuzzing found is tried again in every test run, with any compiler.
+# Inputs found by fuzzing are replayed in every test run, with any compiler.
 moldau_test(frame_corpus_test
     SOURCES frame.cc corpus_test.cc
     DEPS kafka kafka_any_message)

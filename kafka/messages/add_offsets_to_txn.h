@@ -6,8 +6,8 @@
 
 namespace kafka {
 
-/// Says that a transaction is about to commit offsets of a group. Clients of transaction version 2
-/// leave it out.
+/// Announces that a transaction will commit offsets for a group. Clients with transaction version 2
+/// don't send it.
 struct AddOffsetsToTxnRequest {
     static constexpr Api api = api_of(ApiKey::add_offsets_to_txn);
 

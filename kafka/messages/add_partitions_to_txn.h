@@ -18,8 +18,8 @@ struct AddPartitionsToTxnTopic {
     bool operator==(const AddPartitionsToTxnTopic&) const = default;
 };
 
-/// Says which partitions a transaction is about to write to. Versions 0 to 3 are a client's, later
-/// ones a partition leader's, which asks for many transactions at once (KIP-890).
+/// Adds the partitions that a transaction is about to write to. Clients send versions 0 to 3.
+/// Partition leaders send later versions, which batch many transactions (KIP-890).
 struct AddPartitionsToTxnRequest {
     static constexpr Api api = api_of(ApiKey::add_partitions_to_txn);
 
@@ -27,7 +27,7 @@ struct AddPartitionsToTxnRequest {
         std::string transactional_id;
         int64_t producer_id = 0;
         int16_t producer_epoch = 0;
-        bool verify_only = false;  // whether they are in the transaction; adds none
+        bool verify_only = false;  // only check that the partitions are in the transaction
         std::vector<AddPartitionsToTxnTopic> topics;
 
         static void fields(auto& m, auto& f) {

@@ -8,7 +8,7 @@
 
 namespace kafka {
 
-/// Gives users credentials for SCRAM, or takes them away (KIP-554).
+/// Creates, changes or deletes users' SCRAM credentials (KIP-554).
 struct AlterUserScramCredentialsRequest {
     static constexpr Api api = api_of(ApiKey::alter_user_scram_credentials);
 

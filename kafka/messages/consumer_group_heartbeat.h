@@ -8,7 +8,7 @@
 
 namespace kafka {
 
-/// Joins, keeps up and leaves a group of the consumer protocol (KIP-848). Null and -1: unchanged.
+/// Joins, stays in or leaves a group of the consumer protocol (KIP-848). Null and -1: unchanged.
 struct ConsumerGroupHeartbeatRequest {
     static constexpr Api api = api_of(ApiKey::consumer_group_heartbeat);
 
@@ -25,7 +25,7 @@ struct ConsumerGroupHeartbeatRequest {
 
     std::string group_id;
     std::string member_id;
-    int32_t member_epoch = 0;  // 0: joins, -1: leaves, -2: leaves for a moment
+    int32_t member_epoch = 0;  // 0: join, -1: leave, -2: leave temporarily
     std::optional<std::string> instance_id;
     std::optional<std::string> rack_id;
     int32_t rebalance_timeout_ms = -1;

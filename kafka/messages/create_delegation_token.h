@@ -8,7 +8,7 @@
 
 namespace kafka {
 
-/// Makes a token that its holder logs in with in the name of its owner (KIP-48).
+/// Creates a token that lets its holder authenticate as the token's owner (KIP-48).
 struct CreateDelegationTokenRequest {
     static constexpr Api api = api_of(ApiKey::create_delegation_token);
 
@@ -23,11 +23,11 @@ struct CreateDelegationTokenRequest {
         bool operator==(const CreatableRenewers&) const = default;
     };
 
-    // Null or empty: who asks.
+    // Null or empty: the requester.
     std::optional<std::string> owner_principal_type = "";
     std::optional<std::string> owner_principal_name = "";
     std::vector<CreatableRenewers> renewers;
-    int64_t max_lifetime_ms = 0;  // 0 or less: as long as the brokers allow
+    int64_t max_lifetime_ms = 0;  // 0 or less: the brokers' maximum
 
     static void fields(auto& m, auto& f) {
         f("owner_principal_type", m.owner_principal_type, since(3));

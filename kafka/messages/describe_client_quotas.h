@@ -26,7 +26,7 @@ struct DescribeClientQuotasRequest {
     };
 
     std::vector<ComponentData> components;
-    bool strict = false;  // leaves out entities of further types
+    bool strict = false;  // excludes entities with other entity types
 
     static void fields(auto& m, auto& f) {
         f("components", m.components);

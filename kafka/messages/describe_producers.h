@@ -8,7 +8,7 @@
 
 namespace kafka {
 
-/// Shows who has written to partitions with a producer id (KIP-664).
+/// Shows the idempotent and transactional producers of partitions (KIP-664).
 struct DescribeProducersRequest {
     static constexpr Api api = api_of(ApiKey::describe_producers);
 

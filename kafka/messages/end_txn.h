@@ -6,7 +6,7 @@
 
 namespace kafka {
 
-/// Commits or aborts a transaction. From version 5 on the producer goes on with a new epoch
+/// Commits or aborts a transaction. From version 5 on, the producer continues with a new epoch
 /// (KIP-890).
 struct EndTxnRequest {
     static constexpr Api api = api_of(ApiKey::end_txn);
@@ -30,7 +30,7 @@ struct EndTxnResponse {
 
     int32_t throttle_time_ms = 0;  // how long the client should pause
     ErrorCode error_code = ErrorCode::none;
-    int64_t producer_id = -1;     // what the producer goes on with
+    int64_t producer_id = -1;     // for the next transaction
     int16_t producer_epoch = -1;  // likewise
 
     static void fields(auto& m, auto& f) {

@@ -5,12 +5,12 @@
 
 namespace kafka {
 
-/// Has a delegation token expire at another time, or at once (KIP-48).
+/// Changes when a delegation token expires, or deletes it (KIP-48).
 struct ExpireDelegationTokenRequest {
     static constexpr Api api = api_of(ApiKey::expire_delegation_token);
 
     base::Bytes hmac;
-    int64_t expiry_time_period_ms = 0;  // from now on; negative: it is deleted
+    int64_t expiry_time_period_ms = 0;  // from now; negative: delete the token
 
     static void fields(auto& m, auto& f) {
         f("hmac", m.hmac);

@@ -14,7 +14,7 @@ struct ListTransactionsRequest {
 
     std::vector<std::string> state_filters;
     std::vector<int64_t> producer_id_filters;
-    int64_t duration_filter = -1;  // ms that a transaction has been open at least; -1: any
+    int64_t duration_filter = -1;  // only transactions open for longer than this, in ms; -1: any
     std::optional<std::string> transactional_id_pattern;
 
     static void fields(auto& m, auto& f) {

@@ -5,12 +5,12 @@
 
 namespace kafka {
 
-/// Has a delegation token expire later (KIP-48).
+/// Extends the expiry time of a delegation token (KIP-48).
 struct RenewDelegationTokenRequest {
     static constexpr Api api = api_of(ApiKey::renew_delegation_token);
 
     base::Bytes hmac;
-    int64_t renew_period_ms = 0;  // from now on; 0 or less: as long as the brokers allow
+    int64_t renew_period_ms = 0;  // from now; 0 or less: the brokers' maximum
 
     static void fields(auto& m, auto& f) {
         f("hmac", m.hmac);

@@ -6,13 +6,13 @@
 
 namespace kafka {
 
-/// A broker reports the state of its replicas' logs to the controller. Moldau's own request, which
-/// only nodes send, from metadata.version 7 on.
+/// Reports the state of a broker's replica logs to the controller. Specific to Moldau: only nodes
+/// send it, from metadata.version 7 on.
 struct ReportLogsRequest {
     static constexpr Api api = api_of(ApiKey::report_logs);
 
     enum Kind : int8_t {
-        contents = 0,    // the log is usable, and holds what the other fields say
+        contents = 0,    // the log is usable; the other fields describe it
         offline = 1,     // it can't be opened, or has failed
         incomplete = 2,  // it may lack committed records, though the replica is in the ISR or ELR
     };
@@ -67,7 +67,7 @@ struct ReportLogsRequest {
     bool operator==(const ReportLogsRequest&) const = default;
 };
 
-/// The outcome for each partition follows with the metadata.
+/// The outcome for each partition arrives through the metadata log.
 struct ReportLogsResponse {
     static constexpr Api api = api_of(ApiKey::report_logs);
 

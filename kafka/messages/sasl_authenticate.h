@@ -7,7 +7,7 @@
 
 namespace kafka {
 
-/// Carries one message of the mechanism that SaslHandshake picked, and the answer to it.
+/// Carries one message of the mechanism that SaslHandshake selected.
 struct SaslAuthenticateRequest {
     static constexpr Api api = api_of(ApiKey::sasl_authenticate);
 
@@ -23,7 +23,7 @@ struct SaslAuthenticateResponse {
     ErrorCode error_code = ErrorCode::none;
     std::optional<std::string> error_message;
     base::Bytes auth_bytes;
-    int64_t session_lifetime_ms = 0;  // when to log in again at the latest; 0: never
+    int64_t session_lifetime_ms = 0;  // the time within which to re-authenticate; 0: no limit
 
     static void fields(auto& m, auto& f) {
         f("error_code", m.error_code);

@@ -6,8 +6,8 @@
 
 namespace kafka {
 
-/// Picks the mechanism by which the connection will log in. After version 0 the mechanism's
-/// messages follow without a header, each after its size; after version 1 by SaslAuthenticate.
+/// Selects the SASL mechanism of a connection. After version 0, the mechanism's messages follow as
+/// size-prefixed frames without a header. After version 1, they are sent in SaslAuthenticate.
 struct SaslHandshakeRequest {
     static constexpr Api api = api_of(ApiKey::sasl_handshake);
 
@@ -21,7 +21,7 @@ struct SaslHandshakeResponse {
     static constexpr Api api = api_of(ApiKey::sasl_handshake);
 
     ErrorCode error_code = ErrorCode::none;
-    std::vector<std::string> mechanisms;  // that the listener takes
+    std::vector<std::string> mechanisms;  // enabled on the listener
 
     static void fields(auto& m, auto& f) {
         f("error_code", m.error_code);

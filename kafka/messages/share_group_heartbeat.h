@@ -8,13 +8,13 @@
 
 namespace kafka {
 
-/// Joins, keeps up and leaves a share group (KIP-932). Null: unchanged.
+/// Joins, stays in or leaves a share group (KIP-932). Null: unchanged.
 struct ShareGroupHeartbeatRequest {
     static constexpr Api api = api_of(ApiKey::share_group_heartbeat);
 
     std::string group_id;
     std::string member_id;
-    int32_t member_epoch = 0;  // 0: joins, -1: leaves
+    int32_t member_epoch = 0;  // 0: join, -1: leave
     std::optional<std::string> rack_id;
     std::optional<std::vector<std::string>> subscribed_topic_names;
 

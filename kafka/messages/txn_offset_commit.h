@@ -8,8 +8,8 @@
 
 namespace kafka {
 
-/// Stores a group's positions once the transaction commits. From version 5 on it also adds the
-/// group to the transaction (KIP-890).
+/// Commits a group's offsets as part of a transaction. From version 5 on it also adds the group to
+/// the transaction (KIP-890).
 struct TxnOffsetCommitRequest {
     static constexpr Api api = api_of(ApiKey::txn_offset_commit);
 
@@ -17,7 +17,7 @@ struct TxnOffsetCommitRequest {
         int32_t partition_index = 0;
         int64_t committed_offset = 0;
         int32_t committed_leader_epoch = -1;                 // -1: not known
-        std::optional<std::string> committed_metadata = "";  // free text of the application
+        std::optional<std::string> committed_metadata = "";  // application-defined
 
         static void fields(auto& m, auto& f) {
             f("partition_index", m.partition_index);
@@ -45,9 +45,9 @@ struct TxnOffsetCommitRequest {
     std::string group_id;
     int64_t producer_id = 0;
     int16_t producer_epoch = 0;
-    int32_t generation_id_or_member_epoch = -1;  // -1: from outside any group
+    int32_t generation_id_or_member_epoch = -1;  // -1: not a member of the group
     std::string member_id;
-    std::optional<std::string> group_instance_id;  // of a static member; null: a dynamic one
+    std::optional<std::string> group_instance_id;  // null unless the member is static
     std::vector<TxnOffsetCommitRequestTopic> topics;
 
     static void fields(auto& m, auto& f) {

@@ -8,7 +8,7 @@
 namespace kafka {
 
 /// Ends transactions in the partitions that they wrote to. Sent by coordinators, and by tools that
-/// abort a transaction which no coordinator knows any more.
+/// abort a hanging transaction.
 struct WriteTxnMarkersRequest {
     static constexpr Api api = api_of(ApiKey::write_txn_markers);
 
@@ -29,7 +29,7 @@ struct WriteTxnMarkersRequest {
         bool transaction_result = false;  // committed; else aborted
         std::vector<WritableTxnMarkerTopic> topics;
         int32_t coordinator_epoch = 0;
-        int8_t transaction_version = 0;  // by whose rules the producer's epoch is checked
+        int8_t transaction_version = 0;  // selects how the producer epoch is validated
 
         static void fields(auto& m, auto& f) {
             f("producer_id", m.producer_id);

@@ -1,8 +1,7 @@
 moldau_library(records
     SOURCES
-        batch.cc batch_bytes.cc builder.cc codec_gzip.cc codec_snappy.cc codec_zstd.cc compression.cc markers.cc
-        partitioner.cc records.cc validate.cc
-    APART codec_lz4.cc
+        batch.cc batch_bytes.cc builder.cc codec_gzip.cc codec_lz4.cc codec_snappy.cc codec_zstd.cc compression.cc
+        markers.cc partitioner.cc records.cc validate.cc
     DEPS base absl::strings ZLIB::ZLIB PkgConfig::pc_lz4 PkgConfig::pc_zstd ${SNAPPY_LIBRARY})
 
 moldau_test(records_test

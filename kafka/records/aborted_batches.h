@@ -6,8 +6,8 @@
 
 namespace kafka {
 
-/// Knows of each batch of a fetched partition, in their order, whether its transaction was aborted.
-/// `Aborted` has a producer_id and a first_offset, as in Kafka's Fetch.
+/// Identifies the batches of aborted transactions in a fetched partition. Batches must be passed in
+/// offset order. `Aborted` has a producer_id and a first_offset, as in Kafka's Fetch response.
 template <class Aborted>
 class AbortedBatches {
   public:
@@ -20,7 +20,7 @@ class AbortedBatches {
             producers_.insert(next_.front().producer_id);
         if (!batch.transactional()) return false;
         const auto id = batch.producer_id().value;
-        // The marker: what comes later of this producer is of another transaction.
+        // After its marker, the producer's batches belong to another transaction.
         return batch.control() ? producers_.erase(id) > 0 : producers_.contains(id);
     }
 

@@ -8,25 +8,25 @@
 
 namespace kafka {
 
-/// The bytes of one batch, whose records may lie in several places, as gRPC receives them. They
-/// stay where they are while this is used.
+/// A view of one batch whose records may be split across buffers, as gRPC delivers them. The
+/// buffers must outlive it.
 class BatchBytes {
   public:
-    /// In one place.
+    /// A contiguous batch.
     BatchBytes(base::MutableView whole) : front_(whole), size_(whole.size()) {}
     BatchBytes(base::Bytes& whole) : BatchBytes(base::MutableView(whole)) {}
-    /// The header, which is written to, and the records, which are not.
+    /// A writable header and read-only records.
     BatchBytes(base::MutableView header, std::span<const base::View> records);
 
-    /// The header, and what follows it in the same place. A BatchView or a BatchEditor of it is
-    /// good for the header's fields.
+    /// The header, and any bytes contiguous with it. A BatchView or BatchEditor over it is valid
+    /// for the header's fields.
     base::MutableView front() const { return front_; }
-    /// All behind the front.
+    /// The buffers after front().
     std::span<const base::View> rest() const { return rest_; }
     size_t size() const { return size_; }
-    /// Of a batch that has a whole header.
+    /// Requires a complete header.
     base::Pieces records() const;
-    /// What the header should have as its checksum.
+    /// Computes the checksum that the header should contain.
     uint32_t checksum() const;
     base::Bytes joined() const;
 

@@ -8,22 +8,22 @@
 namespace kafka::codecs {
 namespace {
 
-struct Reader {
+struct Lz4Reader {
     LZ4F_dctx* context = nullptr;
-    Reader() { CHECK(!LZ4F_isError(LZ4F_createDecompressionContext(&context, LZ4F_VERSION))); }
-    ~Reader() { LZ4F_freeDecompressionContext(context); }
+    Lz4Reader() { CHECK(!LZ4F_isError(LZ4F_createDecompressionContext(&context, LZ4F_VERSION))); }
+    ~Lz4Reader() { LZ4F_freeDecompressionContext(context); }
 };
 
-struct Writer {
+struct Lz4Writer {
     LZ4F_cctx* context = nullptr;
-    Writer() { CHECK(!LZ4F_isError(LZ4F_createCompressionContext(&context, LZ4F_VERSION))); }
-    ~Writer() { LZ4F_freeCompressionContext(context); }
+    Lz4Writer() { CHECK(!LZ4F_isError(LZ4F_createCompressionContext(&context, LZ4F_VERSION))); }
+    ~Lz4Writer() { LZ4F_freeCompressionContext(context); }
 };
 
 }  // namespace
 
 base::Result<Decompressed> unlz4(base::View in, size_t budget) {
-    thread_local Reader reader;
+    thread_local Lz4Reader reader;
     LZ4F_resetDecompressionContext(reader.context);
     Decompressed out(std::min(budget, std::max<size_t>(in.size() * 3, 64 << 10)));
     while (true) {
@@ -48,7 +48,7 @@ base::Result<Decompressed> unlz4(base::View in, size_t budget) {
 }
 
 void lz4(int level, base::View in, base::Bytes& out) {
-    thread_local Writer writer;
+    thread_local Lz4Writer writer;
     LZ4F_preferences_t how = LZ4F_INIT_PREFERENCES;
     how.frameInfo.blockSizeID = LZ4F_max64KB;
     how.frameInfo.blockMode = LZ4F_blockIndependent;  // all that Kafka's Java reader takes

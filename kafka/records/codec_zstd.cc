@@ -10,16 +10,16 @@
 namespace kafka::codecs {
 namespace {
 
-struct Reader {
+struct ZstdReader {
     ZSTD_DCtx* context = ZSTD_createDCtx();
-    Reader() { CHECK(context != nullptr); }
-    ~Reader() { ZSTD_freeDCtx(context); }
+    ZstdReader() { CHECK(context != nullptr); }
+    ~ZstdReader() { ZSTD_freeDCtx(context); }
 };
 
-struct Writer {
+struct ZstdWriter {
     ZSTD_CCtx* context = ZSTD_createCCtx();
-    Writer() { CHECK(context != nullptr); }
-    ~Writer() { ZSTD_freeCCtx(context); }
+    ZstdWriter() { CHECK(context != nullptr); }
+    ~ZstdWriter() { ZSTD_freeCCtx(context); }
 };
 
 }  // namespace
@@ -31,7 +31,7 @@ base::Result<Decompressed> unzstd(base::View in, size_t budget) {
     const unsigned long long bound = ZSTD_decompressBound(in.data(), in.size());
     if (bound == ZSTD_CONTENTSIZE_ERROR) return corrupt("zstd");
     const auto capacity = static_cast<size_t>(std::min<unsigned long long>(bound, budget));
-    thread_local Reader reader;
+    thread_local ZstdReader reader;
     Decompressed out(capacity);
     const size_t size =
         ZSTD_decompressDCtx(reader.context, out.room().data(),
@@ -47,7 +47,7 @@ base::Result<Decompressed> unzstd(base::View in, size_t budget) {
 }
 
 void zstd(int level, base::View in, base::Bytes& out) {
-    thread_local Writer writer;
+    thread_local ZstdWriter writer;
     ZSTD_CCtx_reset(writer.context, ZSTD_reset_session_and_parameters);
     CHECK(!ZSTD_isError(ZSTD_CCtx_setParameter(writer.context, ZSTD_c_compressionLevel, level)));
     const size_t before = out.size();

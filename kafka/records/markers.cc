@@ -9,8 +9,8 @@
 namespace kafka {
 namespace {
 
-// The key is a version and a type, the value a version and the coordinator's epoch. A newer version
-// has more behind them.
+// The key is a version and a type, the value a version and the coordinator epoch. Newer versions
+// may append fields.
 constexpr size_t key_size = 4;
 constexpr size_t value_size = 6;
 constexpr int16_t version = 0;

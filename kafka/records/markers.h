@@ -10,8 +10,8 @@
 
 namespace kafka {
 
-/// The end of a producer's transaction, as a coordinator has it written to each partition with
-/// records of it: a control batch with one record (KIP-98).
+/// The end of a producer's transaction: a control batch with one record, which the coordinator
+/// sends to every partition of the transaction (KIP-98).
 struct TransactionMarker {
     base::ProducerId producer{-1};
     int16_t producer_epoch = -1;
@@ -21,13 +21,13 @@ struct TransactionMarker {
     bool operator==(const TransactionMarker&) const = default;
 };
 
-/// Of each marker.
+/// The size of every marker batch, in bytes.
 inline constexpr size_t marker_batch_size = 78;
 
 base::Bytes build_marker(const TransactionMarker&, base::TimestampMs now);
 
-/// Nothing if the batch is no marker: it holds no control record, or one of another type, or one
-/// that makes no sense. Reads no further than the batch's bytes, so the header alone is fine, too.
+/// Returns nullopt if the batch is not a marker: its control record is missing, malformed or of
+/// another type. Never reads past the batch's bytes, so a bare header is safe to pass.
 std::optional<TransactionMarker> parse_marker(const BatchView&);
 
 }  // namespace kafka

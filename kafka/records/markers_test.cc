@@ -20,7 +20,7 @@ std::string hex(base::View bytes) {
     return out;
 }
 
-/// At offset 41, by the leader of epoch 5.
+/// The marker in hex, as appended at offset 41 in leader epoch 5.
 std::string written(const TransactionMarker& marker) {
     base::Bytes bytes = build_marker(marker, ended_at);
     BatchEditor editor(bytes);
@@ -34,7 +34,7 @@ TransactionMarker marker_of(bool committed) {
         .producer = {4000}, .producer_epoch = 7, .coordinator_epoch = 23, .committed = committed};
 }
 
-/// As MemoryRecords.withEndTransactionMarker of Apache Kafka 4.4.0 writes them.
+/// The bytes that MemoryRecords.withEndTransactionMarker writes in Apache Kafka 4.4.0.
 TEST(Markers, AreKafkasOwnBytes) {
     EXPECT_EQ(written(marker_of(true)),
               "0000000000000029000000420000000502473313330030000000000000018bcfe568000000018bcfe568"
@@ -54,7 +54,7 @@ TEST(Markers, AreReadBack) {
     }
 }
 
-TEST(Markers, OtherControlRecordsAreNone) {
+TEST(Markers, OtherControlRecordsAreNotMarkers) {
     const auto control = [](std::string_view key, std::string_view value, bool is_control = true) {
         BatchBuilder builder({.producer_id = {1}, .producer_epoch = 0, .control = is_control});
         builder.add(ended_at, key, value);
@@ -70,7 +70,7 @@ TEST(Markers, OtherControlRecordsAreNone) {
     EXPECT_FALSE(control("\0\0\0\1"sv, "\0\0\0\0\0\2"sv, false)) << "a client's record";
 }
 
-TEST(Markers, WhatCompactionLeavesOfOneIsNone) {
+TEST(Markers, AnEmptiedControlBatchIsNotAMarker) {
     const auto empty =
         BatchBuilder(
             {.producer_id = {1}, .producer_epoch = 0, .transactional = true, .control = true})

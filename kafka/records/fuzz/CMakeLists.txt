@@ -1,7 +1,7 @@
-# Fuzz targets take clang's libFuzzer; ./dev fuzz builds and runs them.
+# Fuzz targets need clang's libFuzzer; ./dev fuzz builds and runs them.
 option(MOLDAU_FUZZ "Build the fuzz targets, with clang" OFF)
 if(MOLDAU_FUZZ)
-    # The library's sources once more, so that they report what they cover.
+    # Recompiles the library's sources with coverage instrumentation.
     get_target_property(sources moldau_records SOURCES)
     list(TRANSFORM sources PREPEND ${CMAKE_SOURCE_DIR}/kafka/records/)
     get_target_property(libraries moldau_records LINK_LIBRARIES)
