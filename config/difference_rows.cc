@@ -68,7 +68,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "A transaction coordinator holds requests for up to half a second while it loads "
              "(error 14), and up to a second while the previous transaction ends (error 51)",
      .why = "Clients back off for longer, and kafkajs does not retry a commit",
-     .test = "transactions/coordinator_test.cc::WhatComesForABusyIdIsAnsweredAsSoonAsItCan"},
+     .test = "transactions/coordinator_test.cc::ARequestForABusyIdCompletesOnceTheIdIsFree"},
     // ------------------------------------------------------------------------------- requests
     {.name = "wait-for-new-topic",
      .id = Difference::wait_for_new_topic,
@@ -94,7 +94,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "With EndTxn 5, committing an empty transaction succeeds, and a commit that lost "
              "against a timeout is error 90. Kafka 4.4 answers error 48 to both",
      .why = "They follow Kafka's later fixes, such as KAFKA-20785",
-     .test = "transactions/decisions_test.cc::AnEndWithAnEpochOfItsOwn"},
+     .test = "transactions/decisions_test.cc::AnEndWithAnEpochBump"},
     {.name = "invalid-new-topic",
      .what = "Metadata answers error 17 instead of 3 for a topic that can't be auto-created "
              "because its name is reserved or collides with another",
@@ -170,7 +170,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "state-limits",
      .what = "Groups, transactional ids and delegation tokens are limited in number and size",
      .why = "Clients can't exhaust a broker's memory",
-     .test = "transactions/transactions_test.cc::WhatClientsMayMakeItHoldIsBounded"},
+     .test = "transactions/transactions_test.cc::IdsRecordsAndWaitingRequestsAreBounded"},
     // ------------------------------------------------------------------------------- security
     {.name = "connection-limits",
      .what = "Above `max.connections` a connection is refused instead of queued. Overrides take "

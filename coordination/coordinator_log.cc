@@ -10,9 +10,9 @@ namespace {
 /// loss of leadership ends the wait for it.
 constexpr std::chrono::hours no_deadline{24 * 365};
 
-class PartitionJournal final : public Journal {
+class ReplicaLog final : public CoordinatorLog {
   public:
-    explicit PartitionJournal(replication::Partition& partition) : partition_(partition) {}
+    explicit ReplicaLog(replication::Partition& partition) : partition_(partition) {}
 
     void append(base::MutableView batch, AppendDone done) override {
         partition_.append(batch, replication::Acks::all, no_deadline, std::move(done),
@@ -55,8 +55,8 @@ class PartitionJournal final : public Journal {
 
 }  // namespace
 
-std::unique_ptr<Journal> journal_of(replication::Partition& partition) {
-    return std::make_unique<PartitionJournal>(partition);
+std::unique_ptr<CoordinatorLog> coordinator_log_of(replication::Partition& partition) {
+    return std::make_unique<ReplicaLog>(partition);
 }
 
 }  // namespace coordination

@@ -20,11 +20,11 @@ namespace coordination {
 
 /// The log of one replica of an internal topic's partition, as its coordinator uses it. Lives on
 /// the partition's shard; all calls and completions run there, completions perhaps inside the call.
-class Journal {
+class CoordinatorLog {
   public:
     using AppendDone = base::Function<void(kafka::Outcome<storage::Appended>)>;
 
-    virtual ~Journal() = default;
+    virtual ~CoordinatorLog() = default;
     /// Appends one batch with acks=all and no deadline of its own: `done` runs when it is durable,
     /// or when that can't be waited for any more. `batch` is used only during the call.
     virtual void append(base::MutableView batch, AppendDone done) = 0;
@@ -58,6 +58,6 @@ class Journal {
 };
 
 /// Of a partition on this broker, which must outlive it.
-std::unique_ptr<Journal> journal_of(replication::Partition&);
+std::unique_ptr<CoordinatorLog> coordinator_log_of(replication::Partition&);
 
 }  // namespace coordination

@@ -16,126 +16,128 @@
 
 namespace coordination {
 
-/// The coordinators of one internal topic's partitions on this broker, each on whichever shard its
-/// partition lives. Each call may come from any thread.
+/// This broker's coordinators for the partitions of one internal topic, each on its partition's
+/// shard. May be called from any thread.
 ///
-/// How many partitions the topic has is known once it exists, and not before: brokers may be
-/// configured differently, and would look for the same id in different partitions.
+/// The partition count is known only once the topic exists. It is not taken from the configuration,
+/// because brokers with different settings would map the same id to different partitions.
 template <class Coordinator>
 class Directory {
   public:
-    using Make =
-        std::function<std::shared_ptr<Coordinator>(int32_t index, std::unique_ptr<Journal>)>;
+    using Factory =
+        std::function<std::shared_ptr<Coordinator>(int32_t index, std::unique_ptr<CoordinatorLog>)>;
 
-    Directory(io::Shards& shards, Make make)
+    Directory(io::Shards& shards, Factory make)
         : shards_(shards), make_(std::move(make)), coordinators_(shards.count()) {}
     ~Directory() {
-        for (const auto& of_shard : coordinators_)
-            for (const auto& [index, coordinator] : of_shard) coordinator->stop();
+        for (const auto& on_shard : coordinators_)
+            for (const auto& [index, coordinator] : on_shard) coordinator->stop();
     }
 
-    /// The topic exists, with so many partitions: before any of them gets its coordinator, and by
-    /// one caller at a time.
+    /// Sets the topic's partition count. Must be called before any partition gets its coordinator,
+    /// and not concurrently.
     void topic_exists(int32_t partitions) {
         if (partitions == this->partitions()) return;
-        auto places = std::make_unique<Places>(static_cast<size_t>(partitions));
-        for (auto& place : *places) place = -1;
-        places_ = places.get();
-        all_places_.push_back(std::move(places));
+        auto locations = std::make_unique<Locations>(static_cast<size_t>(partitions));
+        for (auto& location : *locations) location = -1;
+        locations_ = locations.get();
+        all_locations_.push_back(std::move(locations));
     }
-    /// 0: no such topic is known.
+    /// The partition count; 0 if the topic is unknown.
     int32_t partitions() const {
-        const Places* places = places_;
-        return places == nullptr ? 0 : static_cast<int32_t>(places->size());
+        const Locations* locations = locations_;
+        return locations == nullptr ? 0 : static_cast<int32_t>(locations->size());
     }
-    /// The one that holds the id; -1: no such topic is known.
+    /// The partition that holds the id; -1 if the topic is unknown.
     int32_t partition_of(std::string_view id) const {
         const auto count = partitions();
         return count == 0 ? -1 : coordination::partition_of(id, count);
     }
 
-    /// Runs `call` with the coordinator on its shard, made if it is not there.
-    void with(int32_t index, std::unique_ptr<Journal> journal,
+    /// Runs `call` on the coordinator's shard, creating the coordinator if necessary.
+    void with(int32_t index, std::unique_ptr<CoordinatorLog> log,
               base::Function<void(Coordinator&)> call) {
-        Place* const place = place_of(index);
-        if (place == nullptr) return;  // of a topic whose place another one has taken
-        auto& shard = journal->shard();
-        shard.run([this, index, place, &shard, journal = std::move(journal),
+        Location* const location = location_of(index);
+        if (location == nullptr) return;  // the topic has since been replaced
+        auto& shard = log->shard();
+        shard.run([this, index, location, &shard, log = std::move(log),
                    call = std::move(call)]() mutable {
             auto& slot = coordinators_[shard.index()][index];
             if (!slot) {
-                slot = make_(index, std::move(journal));
+                slot = make_(index, std::move(log));
                 slot->start();
-                *place = static_cast<int32_t>(shard.index());
+                *location = static_cast<int32_t>(shard.index());
             }
-            const auto keep = slot;  // a reply may bring about its removal
-            call(*keep);
+            const auto pinned = slot;  // a reply may remove it
+            call(*pinned);
         });
     }
 
-    /// Runs `call` with the coordinator (null: not here) on its shard.
+    /// Runs `call` on the coordinator's shard, or with null if the coordinator is not on this
+    /// broker.
     void at(int32_t index, base::Function<void(Coordinator*)> call) {
-        const Place* const known = place_of(index);
-        const int32_t place = known == nullptr ? -1 : known->load();
-        if (place < 0) return call(nullptr);
-        shards_.at(static_cast<size_t>(place))
-            .run([this, index, place, call = std::move(call)]() mutable {
-                auto& here = coordinators_[static_cast<size_t>(place)];
+        const Location* const known = location_of(index);
+        const int32_t location = known == nullptr ? -1 : known->load();
+        if (location < 0) return call(nullptr);
+        shards_.at(static_cast<size_t>(location))
+            .run([this, index, location, call = std::move(call)]() mutable {
+                auto& here = coordinators_[static_cast<size_t>(location)];
                 const auto it = here.find(index);
                 if (it == here.end()) return call(nullptr);
-                const auto keep = it->second;  // a reply may bring about its removal
-                call(keep.get());
+                const auto pinned = it->second;  // a reply may remove it
+                call(pinned.get());
             });
     }
 
-    /// Stops it. Then `done`, on the partition's shard (on the caller's thread if it was not
-    /// there): the partition is not used any more.
+    /// Stops the coordinator, then calls `done`, on the last shard to finish. The partition is not
+    /// used after that.
     void remove(int32_t index, base::Function<void()> done) {
-        Place* const place = place_of(index);
-        if (place != nullptr) *place = -1;
-        struct Rest {
+        Location* const location = location_of(index);
+        if (location != nullptr) *location = -1;
+        struct Removal {
             std::atomic<size_t> shards = 0;
             base::Function<void()> done;
         };
-        auto rest = std::make_shared<Rest>();
-        rest->shards = shards_.count();
-        rest->done = std::move(done);
-        // On all of them: what adds it may be on its way to one, and the partition goes next.
+        auto removal = std::make_shared<Removal>();
+        removal->shards = shards_.count();
+        removal->done = std::move(done);
+        // Visit every shard: a with() may still be queued on one, and the partition is destroyed
+        // next.
         for (size_t s = 0; s < shards_.count(); ++s)
-            shards_.at(s).run([this, index, s, rest, place] {
+            shards_.at(s).run([this, index, s, removal, location] {
                 auto node = coordinators_[s].extract(index);
                 if (!node.empty()) {
                     node.mapped()->stop();
                     auto here = static_cast<int32_t>(s);
-                    if (place != nullptr) place->compare_exchange_strong(here, -1);
+                    if (location != nullptr) location->compare_exchange_strong(here, -1);
                 }
-                if (--rest->shards == 0 && rest->done) rest->done();
+                if (--removal->shards == 0 && removal->done) removal->done();
             });
     }
 
-    /// Those of a shard, by partition; on it.
+    /// The coordinators of a shard, by partition. Must be called on that shard.
     const std::map<int32_t, std::shared_ptr<Coordinator>>& on(const io::Shard& here) const {
         CHECK(here.here());
         return coordinators_[here.index()];
     }
 
   private:
-    using Place = std::atomic<int32_t>;  // the shard; -1: not here
-    using Places = std::vector<Place>;   // by partition
+    using Location = std::atomic<int32_t>;    // the shard's index; -1: not on this broker
+    using Locations = std::vector<Location>;  // by partition
 
-    /// Null: no such partition is known.
-    Place* place_of(int32_t index) const {
-        Places* const places = places_;
-        if (places == nullptr || index < 0 || static_cast<size_t>(index) >= places->size())
+    /// Returns null for an unknown partition.
+    Location* location_of(int32_t index) const {
+        Locations* const locations = locations_;
+        if (locations == nullptr || index < 0 || static_cast<size_t>(index) >= locations->size())
             return nullptr;
-        return &(*places)[static_cast<size_t>(index)];
+        return &(*locations)[static_cast<size_t>(index)];
     }
 
     io::Shards& shards_;
-    const Make make_;
-    std::atomic<Places*> places_ = nullptr;            // those that count
-    std::vector<std::unique_ptr<Places>> all_places_;  // some may still be looked at
-    /// By shard, touched there only.
+    const Factory make_;
+    std::atomic<Locations*> locations_ = nullptr;            // the current table
+    std::vector<std::unique_ptr<Locations>> all_locations_;  // old ones may still be read
+    /// Indexed by shard. Each map is accessed only on its shard.
     std::vector<std::map<int32_t, std::shared_ptr<Coordinator>>> coordinators_;
 };
 

@@ -1,4 +1,4 @@
-// Lists what all coordinators of this broker hold, one page in each turn of an event loop.
+// Lists the contents of all coordinators on this broker, one page per event loop iteration.
 #pragma once
 #include <algorithm>
 #include <cstddef>
@@ -16,17 +16,18 @@
 
 namespace coordination {
 
-/// What one coordinator lists in one turn.
+/// The rows that one coordinator lists in one iteration.
 template <class Row>
 struct Page {
     kafka::ErrorCode error = kafka::ErrorCode::none;
     std::vector<Row> rows = {};
-    std::optional<std::string> next = {};  // the key that the next page starts at; none: the last
+    std::optional<std::string> next = {};  // the first key of the next page; nullopt on the last
 };
 
 template <class Row>
 struct Listing {
-    kafka::ErrorCode error = kafka::ErrorCode::none;  // 14 if some rows may be missing
+    // `coordinator_load_in_progress` if some rows may be missing.
+    kafka::ErrorCode error = kafka::ErrorCode::none;
     std::vector<std::vector<Row>> pages;
     size_t size = 0;
 
@@ -71,8 +72,8 @@ struct Lister {
     }
 
     void add(Page<Row> page) {
-        // Another broker lists a partition that is not led here, but perhaps not one that moved
-        // between two pages.
+        // A partition that is not led here is listed by another broker, but one that moved between
+        // two pages may be missed.
         const bool elsewhere = page.error == kafka::ErrorCode::not_coordinator && from.empty();
         if (page.error != kafka::ErrorCode::none && !elsewhere)
             listing.error = kafka::ErrorCode::coordinator_load_in_progress;

@@ -19,173 +19,174 @@
 
 namespace coordination {
 
-/// Names what is on its way to the log; `persisted` reports back.
+/// Identifies a write in flight. persisted() reports its outcome.
 using WriteId = uint64_t;
 
-/// Coordinates what one partition of an internal topic holds, on the partition's shard. While
-/// another broker leads it, this one follows: it replays what is committed as it comes. As the
-/// leader it goes on from there to where the log ended when it became that, and then serves. What
-/// it has in memory beyond the log goes with the leadership: then it replays the log anew, and
-/// begins another life. All calls on the shard.
+/// The base class for the coordinator of one partition of an internal topic. While another broker
+/// leads the partition, it replays records as they are committed. On becoming leader it replays up
+/// to the log end offset at the time of the election, and then serves. When it loses leadership, it
+/// discards its in-memory state, replays the log from the start, and begins a new incarnation.
 ///
-/// Refuses with 14 while loading, and with 16 when the partition is not led here or its log can't
-/// be read: a damaged record is never skipped.
+/// Requests fail with `coordinator_load_in_progress` while it loads, and with `not_coordinator` if
+/// the partition is not led here or its log can't be read: a damaged record is never skipped.
 ///
-/// What the records mean is up to those derived from it. Their functions are called on the shard.
+/// Subclasses interpret the records. All calls, in both directions, run on the partition's shard.
 class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordinator> {
   public:
     virtual ~PartitionCoordinator();
 
-    /// Begins to follow.
+    /// Starts as a follower.
     void start();
-    /// The metadata says that this broker leads the partition, since that epoch, and whoever asks
-    /// for topics is told of as much of the metadata. Before that it does not serve: it would take
-    /// topics that it has not heard of yet for deleted ones.
+    /// Call when the metadata makes this broker the leader from that epoch on, and topic lookups
+    /// reflect that metadata. Serving any earlier would mistake topics that are not known yet for
+    /// deleted ones.
     void lead(base::LeaderEpoch);
-    /// The metadata says that it does not.
+    /// Call when the metadata no longer makes this broker the leader.
     void follow();
-    /// Refuses what waits and everything from now on with 16. The journal is not used afterwards.
+    /// Fails pending and future requests with `not_coordinator`. The log is not used afterwards.
     void stop();
 
-    /// none, 14 or 16.
+    /// Returns `none`, `coordinator_load_in_progress` or `not_coordinator`.
     kafka::ErrorCode serving() const;
-    /// Whether it serves, or follows and has replayed its replica's log but for the last moments.
+    /// Whether it is serving, or is a follower that has nearly caught up with the local log.
     bool replayed() const;
 
   protected:
     struct Kind {
         std::string_view topic;
-        std::string_view holds;  // for log messages: "groups"
-        /// Whether it may serve on when its leader epoch rises. If not, another life begins.
+        std::string_view contents;  // for log messages: "groups"
+        /// Whether it keeps serving when its leader epoch rises. If not, it reloads.
         bool spans_epochs = true;
     };
-    /// How it came to serve.
+    /// Describes a completed load.
     struct Load {
         base::LeaderEpoch epoch = -1;
-        size_t bytes = 0;  // of the log
-        base::InstantMs took = 0;
-        /// It has served since it leads, and read the log anew after a failed append.
-        bool again = false;
+        size_t bytes = 0;  // read from the log
+        base::InstantMs duration_ms = 0;
+        /// True if it has served under this leadership before, and reloaded after a failed append.
+        bool is_reload = false;
     };
 
-    /// What one step of a sweep has done.
-    struct Swept {
-        std::optional<std::string> next;  // the key to continue at; none: that was the last step
+    /// The result of one step of a sweep.
+    struct SweepStep {
+        std::optional<std::string> next;  // the key to continue at; nullopt after the last step
         WriteId last_write = 0;           // 0: none. The next step waits for its outcome.
     };
 
-    PartitionCoordinator(const Kind&, int32_t index, std::unique_ptr<Journal>, io::Shards&,
+    PartitionCoordinator(const Kind&, int32_t index, std::unique_ptr<CoordinatorLog>, io::Shards&,
                          int32_t load_buffer_bytes);
 
-    /// A life ends: refuses what waits, and begins with nothing in memory.
-    virtual void forget(kafka::ErrorCode why) = 0;
-    /// For what is read next of the log. Replayed only in the life in which it was asked for.
-    virtual std::unique_ptr<Excerpt> excerpt() = 0;
-    /// All is replayed: takes over a bounded range of keys, and returns where the next one starts.
-    /// It may write. Requests are refused with 14, and ring() is not called, until serve().
+    /// Ends an incarnation: fails pending requests with `reason` and clears the in-memory state.
+    virtual void unload(kafka::ErrorCode reason) = 0;
+    /// A buffer for the next read of the log. It is replayed only in the incarnation that created
+    /// it.
+    virtual std::unique_ptr<ReplayBuffer> new_replay_buffer() = 0;
+    /// Called once the log is replayed: activates a bounded range of keys, and returns the start of
+    /// the next range. It may write. Until serve(), requests fail with
+    /// `coordinator_load_in_progress` and on_timer() is not called.
     virtual std::optional<std::string> resume(const Load&, const std::string& from) = 0;
     virtual void serve(const Load&) = 0;
     /// One step of a sweep over all keys; `from` is empty in the first step only.
-    virtual Swept sweep(const std::string& from) = 0;
-    /// Appends what there is to write.
+    virtual SweepStep sweep(const std::string& from) = 0;
+    /// Appends the buffered writes.
     virtual void flush() = 0;
-    /// Without an error once it is committed; with one if it is certainly not in the log. When that
-    /// is unknown, this life ends.
+    /// Reports a write: without an error once it is committed, with one if it is certainly not in
+    /// the log. An unknown outcome ends the incarnation instead.
     virtual void persisted(WriteId, kafka::ErrorCode) = 0;
-    /// It is the time that ring_at() was given.
-    virtual void ring() = 0;
+    /// Called at the time that was passed to set_timer().
+    virtual void on_timer() = 0;
 
-    /// Counts lives: what an earlier one has begun is not this one's.
-    uint64_t life() const { return life_; }
+    /// Increases with each reload, so that callbacks of an earlier incarnation can be ignored.
+    uint64_t incarnation() const { return incarnation_; }
     io::Shard& shard() const { return shard_; }
-    const Journal& journal() const { return *journal_; }
-    /// What log messages begin with.
+    const CoordinatorLog& coordinator_log() const { return *log_; }
+    /// The prefix of log messages.
     std::string label() const;
-    /// Calls flush(), if it still serves, after what this turn of the loop brings.
+    /// Calls flush() after the current event loop iteration, if the coordinator is still serving.
     void flush_soon();
     void append(base::Bytes batch, std::vector<WriteId>);
     void append_marker(const kafka::TransactionMarker&, int16_t transaction_version, WriteId);
-    /// Now, or after the one that is running.
+    /// Starts a sweep now, or after the running one.
     void start_sweep();
-    /// Destroys the state of a life that has ended; on the pool if it has many keys.
+    /// Destroys the state of an ended incarnation, on the thread pool if it has many keys.
     template <class State>
     void release(std::unique_ptr<State> state) {
-        if (state->size() > max_keys_freed_here) shards_.block([state = std::move(state)] {});
+        if (state->size() > max_keys_freed_inline) shards_.block([state = std::move(state)] {});
     }
-    /// Unless it rings before that anyway.
-    void ring_at(base::InstantMs at, base::InstantMs now);
+    /// Schedules on_timer(), unless it is already due earlier.
+    void set_timer(base::InstantMs at, base::InstantMs now);
 
   private:
-    static constexpr size_t max_keys_freed_here = 100;
+    static constexpr size_t max_keys_freed_inline = 100;
 
     enum class Stage : uint8_t { following, loading, serving, unreadable, stopped };
-    /// How far the log is replayed.
-    struct Replayed {
-        base::Offset from = 0;  // the log's start when it began
+    /// The progress of the replay.
+    struct ReplayProgress {
+        base::Offset from = 0;  // the log start offset when the replay began
         base::Offset next = 0;
         base::LeaderEpoch epoch = -1;  // of the last batch; -1: none
         size_t bytes = 0;
-        uint64_t forgotten = 0;  // storage::Forgotten::times, when it was last looked at
+        uint64_t forgotten = 0;  // storage::Forgotten::times at the last check
     };
 
-    /// What is in progress in the stage of serving.
-    struct Service {
+    /// Work in progress while serving.
+    struct ServingState {
         bool resuming = false;
-        Swept sweep;
+        SweepStep sweep;
         bool sweep_again = false;
         std::deque<std::pair<WriteId, kafka::ErrorCode>> outcomes;  // for persisted()
         size_t reported = 0;                                        // outcomes since the last pause
         bool reports_paused = false;
     };
 
-    /// In a later turn, unless another life has begun.
-    void soon(base::Function<void(PartitionCoordinator&)>);
-    bool leads() const;
-    bool serves_on() const;
-    void take_role();
-    void begin_anew(kafka::ErrorCode why);
+    /// Runs the function in a later event loop iteration, unless the incarnation has ended.
+    void defer(base::Function<void(PartitionCoordinator&)>);
+    bool is_leader() const;
+    bool can_keep_serving() const;
+    void update_role();
+    void reload(kafka::ErrorCode reason);
     void step_down();
-    bool overtaken();
+    bool is_overtaken_by_compaction();
     void step();
     void step_soon();
     void pause(std::chrono::milliseconds);
     void watch(base::Offset);
-    void woken();
-    void read_on();
-    void take(std::unique_ptr<Excerpt>, const base::Result<Extent>&, base::LeaderEpoch read_in,
-              base::Offset next);
-    void replay(std::unique_ptr<Excerpt>);
-    void failed(const std::string& why, bool damaged);
-    void begin_to_serve();
+    void on_wake();
+    void read_next();
+    void on_read(std::unique_ptr<ReplayBuffer>, const base::Result<Extent>&,
+                 base::LeaderEpoch read_epoch, base::Offset next);
+    void replay(std::unique_ptr<ReplayBuffer>);
+    void on_load_error(const std::string& reason, bool damaged);
+    void start_serving();
     void resume_from(const Load&, const std::string& from);
     void sweep_from(const std::string& from);
     void continue_sweep();
-    Journal::AppendDone reporting(std::vector<WriteId>);
-    void appended(uint64_t life, const std::vector<WriteId>&, kafka::ErrorCode);
+    CoordinatorLog::AppendDone append_callback(std::vector<WriteId>);
+    void on_appended(uint64_t started_in, const std::vector<WriteId>&, kafka::ErrorCode);
     void report_outcomes();
 
     const Kind kind_;
     const int32_t index_;
-    const std::unique_ptr<Journal> journal_;
+    const std::unique_ptr<CoordinatorLog> log_;
     io::Shard& shard_;
     io::Shards& shards_;
     const uint32_t load_buffer_bytes_;
     Stage stage_ = Stage::following;
-    std::optional<base::LeaderEpoch> told_to_lead_;
-    uint64_t life_ = 0;
+    std::optional<base::LeaderEpoch> assigned_epoch_;
+    uint64_t incarnation_ = 0;
 
-    Replayed replayed_;
-    base::LeaderEpoch load_epoch_ = -1;  // in which the end was taken
+    ReplayProgress replayed_;
+    base::LeaderEpoch load_epoch_ = -1;  // the epoch in which load_end_ was noted
     base::Offset load_end_ = 0;
-    base::InstantMs load_began_ = 0;
+    base::InstantMs load_start_time_ = 0;
     bool reading_ = false;
-    bool damaged_ = false;  // what comes next: only a leader tries it again
-    bool failing_ = false;  // and has said so
-    bool served_ = false;   // since it leads
+    bool damaged_ = false;  // the next record is damaged; only a leader retries it
+    bool failing_ = false;  // a load error has been logged
+    bool served_ = false;   // under the current leadership
     uint64_t watch_ = 0;
     std::unique_ptr<io::Timer> pause_;
 
-    Service service_;
+    ServingState serving_;
     bool flush_posted_ = false;
     base::InstantMs timer_at_ = 0;
     std::unique_ptr<io::Timer> timer_;

@@ -8,7 +8,7 @@ namespace coordination {
 
 namespace {
 
-/// Java's UTF-16 units of a UTF-8 text, one after the other.
+/// Calls `unit` for each UTF-16 code unit of a UTF-8 text, as Java would store it.
 void for_each_utf16(std::string_view text, auto&& unit) {
     for (size_t i = 0; i < text.size();) {
         const auto lead = static_cast<unsigned char>(text[i]);
@@ -33,7 +33,7 @@ int32_t partition_of(std::string_view id, int32_t partitions) {
     uint32_t hash = 0;
     for_each_utf16(id, [&](uint32_t unit) { hash = 31 * hash + unit; });
     auto h = static_cast<int32_t>(hash);
-    // Kafka's Utils.abs: the one integer without a positive twin counts as 0.
+    // As in Kafka's Utils.abs, the minimum integer maps to 0.
     if (h == std::numeric_limits<int32_t>::min()) h = 0;
     return (h < 0 ? -h : h) % partitions;
 }

@@ -11,7 +11,7 @@ TEST(PartitionOf, TheHashIsJavas) {
     EXPECT_EQ(partition_of("test_group", 50), 12);
     EXPECT_EQ(partition_of("grüppe", 50), 12);
     EXPECT_EQ(partition_of("𝄞-clef", 50), 25);
-    EXPECT_EQ(partition_of("polygenelubricants", 50), 0);  // hashes to the least integer
+    EXPECT_EQ(partition_of("polygenelubricants", 50), 0);  // hashes to INT32_MIN
 }
 
 }  // namespace

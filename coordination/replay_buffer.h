@@ -9,17 +9,17 @@
 
 namespace coordination {
 
-/// What a range of the log says: taken down on a pool thread, then replayed on the coordinator's
-/// shard. It is destroyed on either.
-class Excerpt {
+/// The parsed records of a range of the log: filled on a pool thread, then replayed on the
+/// coordinator's shard. It may be destroyed on either.
+class ReplayBuffer {
   public:
-    virtual ~Excerpt() = default;
-    /// The record has a key, and is used only during the call. An error, with what is wrong with
-    /// it, if it is none of the topic's: whoever went on without it would forget silently.
-    virtual base::Status take(const kafka::BatchView&, const kafka::Record&) = 0;
-    /// A control batch, such as the marker of a transaction.
-    virtual base::Status take_control(const kafka::BatchView&) { return base::ok(); }
-    /// The next `max_records` of it, in order. Returns whether there are more.
+    virtual ~ReplayBuffer() = default;
+    /// Adds a record, which has a key and is valid only during the call. Returns an error if the
+    /// record does not belong in the topic, because skipping it would silently lose state.
+    virtual base::Status add(const kafka::BatchView&, const kafka::Record&) = 0;
+    /// Adds a control batch, such as a transaction marker.
+    virtual base::Status add_control(const kafka::BatchView&) { return base::ok(); }
+    /// Replays up to `max_records` records in order. Returns whether any remain.
     virtual bool replay(size_t max_records) = 0;
 };
 
@@ -28,9 +28,9 @@ struct Extent {
     base::LeaderEpoch epoch = -1;  // of the last batch; -1: there was none
 };
 
-/// Reads and checks the batches of a range. Blocks; on a pool thread. kDataLoss for a batch that
-/// fails its checksum or can't be decompressed, and for a record that is refused. A record that
-/// another one of the same key follows in the range may be left out, as compaction leaves it out.
-base::Result<Extent> read(const storage::LogRead&, Excerpt& to);
+/// Reads and validates the batches of a range. Blocks, so call it on a pool thread. Returns
+/// kDataLoss for a batch that fails its checksum or can't be decompressed, and for a rejected
+/// record. As in compaction, a record may be omitted if a later one in the range has the same key.
+base::Result<Extent> read(const storage::LogRead&, ReplayBuffer& buffer);
 
 }  // namespace coordination

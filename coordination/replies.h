@@ -1,4 +1,4 @@
-// Answers on their way from the shards of coordinators to the one that asked.
+// Returns responses from the coordinators' shards to the requesting shard.
 #pragma once
 #include <cstddef>
 #include <memory>
@@ -10,9 +10,9 @@
 
 namespace coordination {
 
-/// Delivers a reply on the shard that asked.
+/// Wraps `reply` so that it runs on the shard `from`.
 template <class Response>
-base::Function<void(Response)> back_to(io::Shard& from, base::Function<void(Response)> reply) {
+base::Function<void(Response)> reply_on(io::Shard& from, base::Function<void(Response)> reply) {
     return [&from, reply = std::move(reply)](Response response) mutable {
         if (from.here()) return reply(std::move(response));
         from.post([reply = std::move(reply), response = std::move(response)]() mutable {
@@ -21,7 +21,7 @@ base::Function<void(Response)> back_to(io::Shard& from, base::Function<void(Resp
     };
 }
 
-/// Collects the parts of an answer on the shard that asked, in the order of the request.
+/// Collects the parts of a response on the requesting shard, in request order.
 template <class Part>
 class Gather {
   public:

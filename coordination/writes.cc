@@ -1,4 +1,4 @@
-// What a coordinator that serves has written, and its timer.
+// The writes and the timer of a serving coordinator.
 #include <algorithm>
 #include <utility>
 
@@ -11,12 +11,12 @@ using kafka::ErrorCode;
 
 namespace {
 
-/// One move of the high watermark may commit any number of writes.
-constexpr size_t max_outcomes_in_a_turn = 250;
+/// A single advance of the high watermark may commit any number of writes.
+constexpr size_t max_outcomes_per_step = 250;
 
-/// Whether the log says for certain that nothing was written. In all other cases the records may
-/// still become durable, and only the log itself can tell.
-bool certainly_not_written(ErrorCode error) {
+/// Whether the error guarantees that nothing was written. After any other error the records may
+/// still become durable, and only a replay of the log shows whether they did.
+bool is_certainly_not_written(ErrorCode error) {
     switch (error) {
         case ErrorCode::not_enough_replicas:
         case ErrorCode::message_too_large:
@@ -46,63 +46,63 @@ void PartitionCoordinator::flush_soon() {
 }
 
 void PartitionCoordinator::append(base::Bytes batch, std::vector<WriteId> writes) {
-    journal_->append(batch, reporting(std::move(writes)));
+    log_->append(batch, append_callback(std::move(writes)));
 }
 
 void PartitionCoordinator::append_marker(const kafka::TransactionMarker& marker,
                                          int16_t transaction_version, WriteId write) {
-    journal_->append_marker(marker, transaction_version, reporting({write}));
+    log_->append_marker(marker, transaction_version, append_callback({write}));
 }
 
-Journal::AppendDone PartitionCoordinator::reporting(std::vector<WriteId> writes) {
-    return [self = weak_from_this(), life = life_,
+CoordinatorLog::AppendDone PartitionCoordinator::append_callback(std::vector<WriteId> writes) {
+    return [self = weak_from_this(), started_in = incarnation_,
             writes = std::move(writes)](kafka::Outcome<storage::Appended> outcome) {
         if (auto c = self.lock())
-            c->appended(life, writes, outcome ? ErrorCode::none : outcome.error().code);
+            c->on_appended(started_in, writes, outcome ? ErrorCode::none : outcome.error().code);
     };
 }
 
-void PartitionCoordinator::appended(uint64_t life, const std::vector<WriteId>& writes,
-                                    ErrorCode error) {
-    if (life != life_ || stage_ != Stage::serving) return;
+void PartitionCoordinator::on_appended(uint64_t started_in, const std::vector<WriteId>& writes,
+                                       ErrorCode error) {
+    if (started_in != incarnation_ || stage_ != Stage::serving) return;
     if (error == ErrorCode::not_leader_or_follower) return step_down();
-    if (error != ErrorCode::none && !certainly_not_written(error)) {
+    if (error != ErrorCode::none && !is_certainly_not_written(error)) {
         spdlog::warn("{} append failed with {}, reloading the {}", label(), kafka::name(error),
-                     kind_.holds);
-        // What waits can't know whether its records are in the log: retriable, to be asked anew.
-        return begin_anew(ErrorCode::coordinator_not_available);
+                     kind_.contents);
+        // The outcome of pending writes is unknown, so their requests get a retriable error.
+        return reload(ErrorCode::coordinator_not_available);
     }
-    for (const auto write : writes) service_.outcomes.emplace_back(write, error);
+    for (const auto write : writes) serving_.outcomes.emplace_back(write, error);
     report_outcomes();
 }
 
 void PartitionCoordinator::report_outcomes() {
-    const auto life = life_;
-    while (!service_.outcomes.empty() && service_.reported < max_outcomes_in_a_turn) {
-        const auto [write, error] = service_.outcomes.front();
-        service_.outcomes.pop_front();
-        ++service_.reported;
-        if (write == service_.sweep.last_write) continue_sweep();
+    const auto started_in = incarnation_;
+    while (!serving_.outcomes.empty() && serving_.reported < max_outcomes_per_step) {
+        const auto [write, error] = serving_.outcomes.front();
+        serving_.outcomes.pop_front();
+        ++serving_.reported;
+        if (write == serving_.sweep.last_write) continue_sweep();
         persisted(write, error);
-        if (life != life_) return;
+        if (started_in != incarnation_) return;
     }
-    if (service_.outcomes.empty() || std::exchange(service_.reports_paused, true)) return;
-    soon([](PartitionCoordinator& c) {
-        c.service_.reported = 0;
-        c.service_.reports_paused = false;
+    if (serving_.outcomes.empty() || std::exchange(serving_.reports_paused, true)) return;
+    defer([](PartitionCoordinator& c) {
+        c.serving_.reported = 0;
+        c.serving_.reports_paused = false;
         c.report_outcomes();
     });
 }
 
-void PartitionCoordinator::ring_at(base::InstantMs at, base::InstantMs now) {
-    if (stage_ != Stage::serving || service_.resuming || (timer_ && timer_at_ <= at)) return;
+void PartitionCoordinator::set_timer(base::InstantMs at, base::InstantMs now) {
+    if (stage_ != Stage::serving || serving_.resuming || (timer_ && timer_at_ <= at)) return;
     timer_at_ = at;
     const auto delay = std::max<base::InstantMs>(at - now, 0);
     timer_ = shard_.after(std::chrono::milliseconds(delay), [self = weak_from_this()] {
         auto c = self.lock();
         if (!c) return;
         c->timer_at_ = std::numeric_limits<base::InstantMs>::max();
-        if (c->stage_ == Stage::serving) c->ring();
+        if (c->stage_ == Stage::serving) c->on_timer();
     });
 }
 

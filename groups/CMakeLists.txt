@@ -9,7 +9,7 @@ moldau_test(groups_test
     DEPS groups
     THREADS)
 
-# What simulation and mutants share. Not linked to the core, as the mutants have another.
+# Shared by the simulation and the mutants. Not linked to the core, as the mutants have their own copy.
 add_library(group_sim_parts OBJECT
     sim/client.cc sim/ghost.cc sim/invariants.cc sim/simulation.cc sim/transactions.cc)
 moldau_together(group_sim_parts)
@@ -20,7 +20,7 @@ add_executable(group_sim sim/group_sim.cc)
 target_link_libraries(group_sim PRIVATE group_sim_parts moldau_groups)
 moldau_run(group_sim sim ${MOLDAU_SEEDS})
 
-# The core once more, with faults that can be switched on; see mutants/mutants.txt.
+# A copy of the core with faults that can be switched on; see mutants/mutants.txt.
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} groups
     commits.cc groups.cc offsets.cc pending_offsets.cc)
 moldau_test(group_mutants_test
@@ -30,5 +30,5 @@ moldau_test(group_mutants_test
     DEPS group_sim_parts sim_tests kafka spdlog::spdlog
     LABELS sim)
 target_include_directories(group_mutants_test PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/mutated)
-# A planted fault may be worth a warning; the core itself is compiled with all of them.
+# A mutant may cause warnings. The real core is compiled with all of them on.
 target_compile_options(group_mutants_test PRIVATE -w)

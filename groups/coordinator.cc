@@ -27,11 +27,11 @@ size_t size_of(const Write& write) {
 }  // namespace
 
 /// What a range of the log says of groups.
-class Coordinator::Records final : public coordination::Excerpt {
+class Coordinator::Records final : public coordination::ReplayBuffer {
   public:
     explicit Records(Coordinator& of) : of_(of) {}
 
-    base::Status take(const kafka::BatchView& batch, const kafka::Record& record) override {
+    base::Status add(const kafka::BatchView& batch, const kafka::Record& record) override {
         ASSIGN_OR_RETURN(auto parsed, parse(*record.key, record.value));
         if (auto* offset = std::get_if<OffsetRecord>(&parsed); offset && batch.transactional())
             offset->producer = batch.producer_id();
@@ -39,7 +39,7 @@ class Coordinator::Records final : public coordination::Excerpt {
         else records_.push_back(std::move(parsed));
         return base::ok();
     }
-    base::Status take_control(const kafka::BatchView& batch) override {
+    base::Status add_control(const kafka::BatchView& batch) override {
         if (const auto marker = kafka::parse_marker(batch))
             records_.push_back(TransactionEnd{marker->producer, marker->committed});
         return base::ok();
@@ -58,16 +58,16 @@ class Coordinator::Records final : public coordination::Excerpt {
     size_t foreign_ = 0;
 };
 
-Coordinator::Coordinator(int32_t index, std::unique_ptr<Journal> journal, io::Shards& shards,
+Coordinator::Coordinator(int32_t index, std::unique_ptr<CoordinatorLog> log, io::Shards& shards,
                          const Config& config, const Topics& topics, Environment& environment)
-    : PartitionCoordinator({.topic = "__consumer_offsets", .holds = "groups"}, index,
-                           std::move(journal), shards, config.load_buffer_bytes),
+    : PartitionCoordinator({.topic = "__consumer_offsets", .contents = "groups"}, index,
+                           std::move(log), shards, config.load_buffer_bytes),
       config_(config),
       topics_(topics),
       environment_(environment),
       groups_(std::make_unique<Groups>(config)) {}
 
-void Coordinator::forget(ErrorCode why) {
+void Coordinator::unload(ErrorCode why) {
     auto refused = groups_->end(environment_.now(), why);
     release(std::exchange(groups_, std::make_unique<Groups>(config_)));
     next_cleanup_ = {};
@@ -77,7 +77,7 @@ void Coordinator::forget(ErrorCode why) {
     carry_out(std::move(refused));
 }
 
-std::unique_ptr<coordination::Excerpt> Coordinator::excerpt() {
+std::unique_ptr<coordination::ReplayBuffer> Coordinator::new_replay_buffer() {
     return std::make_unique<Records>(*this);
 }
 
@@ -93,13 +93,13 @@ void Coordinator::serve(const Load& load) {
     // A new topic has fifty of them that hold nothing.
     spdlog::log(groups_->size() > 0 ? spdlog::level::info : spdlog::level::debug,
                 "{} group coordinator loaded {} groups from {} bytes in {} ms", label(),
-                groups_->size(), load.bytes, load.took);
+                groups_->size(), load.bytes, load.duration_ms);
     if (foreign_ > 0)
         spdlog::warn("{} skipped {} records of unsupported group types", label(), foreign_);
     arm();
     // A crash may have come between the deletion of a topic and the tombstones. When the log is
     // read anew after a failed append this waits for the timer: it may be what failed.
-    if (load.again) return;
+    if (load.is_reload) return;
     next_cleanup_.outlived = true;
     start_sweep();
 }
@@ -133,8 +133,8 @@ void Coordinator::carry_out(Effects effects) {
 
 void Coordinator::flush() {
     const auto now = environment_.now();
-    const auto begun = life();
-    while (begun == life() && !unflushed_.empty()) {
+    const auto begun = incarnation();
+    while (begun == incarnation() && !unflushed_.empty()) {
         if (unflushed_.front().marker) {
             const auto write = next_write(now);
             append_marker(write.marker->marker, write.marker->transaction_version, write.id);
@@ -142,7 +142,7 @@ void Coordinator::flush() {
             flush_batch(now);
         }
     }
-    if (begun == life()) arm();
+    if (begun == incarnation()) arm();
 }
 
 Write Coordinator::next_write(Now now) {
@@ -184,25 +184,25 @@ void Coordinator::persisted(WriteId write, ErrorCode error) {
 void Coordinator::arm() {
     auto at = std::min(groups_->alarm(), expire_at_);
     if (!overdue_.empty()) at = std::min(at, overdue_.front().first);
-    ring_at(at, environment_.now().instant);
+    set_timer(at, environment_.now().instant);
 }
 
-void Coordinator::ring() {
+void Coordinator::on_timer() {
     const auto now = environment_.now();
-    const auto begun = life();
+    const auto begun = incarnation();
     carry_out(groups_->tick(now));
-    if (begun == life() && now.instant >= expire_at_) {
+    if (begun == incarnation() && now.instant >= expire_at_) {
         expire_at_ = now.instant + config_.retention_check_ms;
         next_cleanup_.expired = next_cleanup_.outlived = true;
         start_sweep();
     }
-    if (begun == life()) give_up_on_overdue(now);
-    if (begun == life()) arm();
+    if (begun == incarnation()) give_up_on_overdue(now);
+    if (begun == incarnation()) arm();
 }
 
 void Coordinator::give_up_on_overdue(Now now) {
-    const auto begun = life();
-    while (begun == life() && !overdue_.empty() && overdue_.front().first <= now.instant) {
+    const auto begun = incarnation();
+    while (begun == incarnation() && !overdue_.empty() && overdue_.front().first <= now.instant) {
         const auto id = overdue_.front().second;
         overdue_.pop_front();
         carry_out(groups_->overdue(now, id));
@@ -225,7 +225,7 @@ bool Coordinator::swept_away(const OffsetKey& key, const OffsetCommitValue& valu
     return cleanup_.outlived && outlived(key, value);
 }
 
-Coordinator::Swept Coordinator::sweep(const std::string& from) {
+Coordinator::SweepStep Coordinator::sweep(const std::string& from) {
     if (from.empty()) cleanup_ = std::exchange(next_cleanup_, {});
     const auto range = groups_->next_range(from);
     const WriteId before = groups_->last_write();

@@ -18,8 +18,8 @@
 
 namespace groups {
 
-using coordination::Journal;
-using coordination::journal_of;
+using coordination::coordinator_log_of;
+using coordination::CoordinatorLog;
 using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 
 /// The world outside, replaceable in tests.
@@ -40,8 +40,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     template <class Response>
     using Reply = base::Function<void(Response)>;
 
-    Coordinator(int32_t index, std::unique_ptr<Journal>, io::Shards&, const Config&, const Topics&,
-                Environment&);
+    Coordinator(int32_t index, std::unique_ptr<CoordinatorLog>, io::Shards&, const Config&,
+                const Topics&, Environment&);
 
     void join(const kafka::JoinGroupRequest&, Caller, Reply<kafka::JoinGroupResponse>);
     void sync(const kafka::SyncGroupRequest&, int16_t version, Reply<kafka::SyncGroupResponse>);
@@ -80,14 +80,14 @@ class Coordinator final : public coordination::PartitionCoordinator {
     template <class Response>
     RequestId expect(Reply<Response>);
 
-    void forget(kafka::ErrorCode why) override;
-    std::unique_ptr<coordination::Excerpt> excerpt() override;
+    void unload(kafka::ErrorCode why) override;
+    std::unique_ptr<coordination::ReplayBuffer> new_replay_buffer() override;
     std::optional<std::string> resume(const Load&, const std::string& from) override;
     void serve(const Load&) override;
-    Swept sweep(const std::string& from) override;
+    SweepStep sweep(const std::string& from) override;
     void flush() override;
     void persisted(WriteId, kafka::ErrorCode) override;
-    void ring() override;
+    void on_timer() override;
 
     void log(const GroupEvent&) const;
     void carry_out(Effects);

@@ -43,9 +43,9 @@ inline constexpr replication::Partition::Identity kIdentity{
     {replication::testing::kSelf, replication::testing::kBrokerEpoch}};
 
 /// Notes from where something was read.
-class CountingJournal final : public Journal {
+class CountingLog final : public CoordinatorLog {
   public:
-    CountingJournal(std::unique_ptr<Journal> of, std::vector<base::Offset>& read_from)
+    CountingLog(std::unique_ptr<CoordinatorLog> of, std::vector<base::Offset>& read_from)
         : of_(std::move(of)), read_from_(read_from) {}
 
     void append(base::MutableView batch, AppendDone done) override {
@@ -74,7 +74,7 @@ class CountingJournal final : public Journal {
     io::Shard& shard() override { return of_->shard(); }
 
   private:
-    const std::unique_ptr<Journal> of_;
+    const std::unique_ptr<CoordinatorLog> of_;
     std::vector<base::Offset>& read_from_;
 };
 
@@ -122,8 +122,8 @@ class CoordinatorTest : public testing::Test {
         serve(epoch);
     }
     void serve(base::LeaderEpoch epoch) {
-        coordinators->lead(0, std::make_unique<CountingJournal>(journal_of(*partition), read_from),
-                           epoch);
+        coordinators->lead(
+            0, std::make_unique<CountingLog>(coordinator_log_of(*partition), read_from), epoch);
     }
     void fail_over(base::LeaderEpoch epoch) {
         coordinators->remove(0);

@@ -6,7 +6,7 @@ namespace {
 
 constexpr int64_t refused_as_unstable = -100 - static_cast<int>(ErrorCode::unstable_offset_commit);
 
-/// Positions of t-0 that producers commit in transactions, and their markers.
+/// Offsets of t-0 that producers commit in transactions, and the transactions' markers.
 class CoordinatorTransactionsTest : public CoordinatorTest {
   protected:
     CoordinatorTransactionsTest() { shards.settle(); }
@@ -30,7 +30,7 @@ class CoordinatorTransactionsTest : public CoordinatorTest {
                                        .committed = commit},
                                       0, into(marked));
     }
-    int64_t stable_position() {
+    int64_t stable_offset() {
         std::optional<kafka::OffsetFetchResponse> response;
         kafka::OffsetFetchRequest request;
         request.require_stable = true;
@@ -42,7 +42,7 @@ class CoordinatorTransactionsTest : public CoordinatorTest {
         return p.error_code == ErrorCode::none ? p.committed_offset
                                                : -100 - static_cast<int>(p.error_code);
     }
-    /// The log's batches, as they are in its segment.
+    /// The log's batches, as stored in its segment.
     std::vector<base::Bytes> batches() {
         std::vector<base::Bytes> out;
         const auto read = partition->log().read(0, partition->log().end(), 1 << 20, true);
@@ -59,36 +59,36 @@ class CoordinatorTransactionsTest : public CoordinatorTest {
     std::optional<ErrorCode> marked;
 };
 
-TEST_F(CoordinatorTransactionsTest, PositionsAndMarkersAreWrittenAsKafkaDoes) {
+TEST_F(CoordinatorTransactionsTest, OffsetsAndMarkersAreWrittenAsInKafka) {
     commit_in(5, 42, 3);
     end(5, true, 3);
     EXPECT_FALSE(committed || marked) << "before they are durable";
     shards.settle();
     EXPECT_EQ(outcome(), ErrorCode::none);
     EXPECT_EQ(marked, ErrorCode::none);
-    EXPECT_EQ(stable_position(), 42);
+    EXPECT_EQ(stable_offset(), 42);
     const auto written = batches();
     ASSERT_EQ(written.size(), 2u);
-    const kafka::BatchView positions(written[0]);
-    EXPECT_TRUE(positions.transactional() && !positions.control());
-    EXPECT_EQ(positions.producer_id(), base::ProducerId{5});
-    EXPECT_EQ(positions.producer_epoch(), 3);
-    EXPECT_EQ(positions.base_sequence(), 0);
+    const kafka::BatchView offsets(written[0]);
+    EXPECT_TRUE(offsets.transactional() && !offsets.control());
+    EXPECT_EQ(offsets.producer_id(), base::ProducerId{5});
+    EXPECT_EQ(offsets.producer_epoch(), 3);
+    EXPECT_EQ(offsets.base_sequence(), 0);
     const auto marker = kafka::parse_marker(kafka::BatchView(written[1]));
     EXPECT_EQ(marker, (kafka::TransactionMarker{{5}, 3, 1, true}));
 }
 
-// KAFKA-15784: else a marker could come between the producer's admission and its positions.
-TEST_F(CoordinatorTransactionsTest, PositionsAreAppendedWithinTheCall) {
+// KAFKA-15784: otherwise a marker could land between the producer's verification and its offsets.
+TEST_F(CoordinatorTransactionsTest, OffsetsAreAppendedWithinTheCall) {
     commit_in(5, 42);
     EXPECT_EQ(partition->log().end(), 1);
     shards.settle();
     EXPECT_EQ(outcome(), ErrorCode::none);
 }
 
-TEST_F(CoordinatorTransactionsTest, EachProducersPositionsHaveABatchOfTheirOwn) {
-    std::optional<kafka::OffsetCommitResponse> answer;
-    coordinators->commit(shards.at(0), commit_request(1), client(8), into(answer));
+TEST_F(CoordinatorTransactionsTest, EachProducersOffsetsGetASeparateBatch) {
+    std::optional<kafka::OffsetCommitResponse> response;
+    coordinators->commit(shards.at(0), commit_request(1), client(8), into(response));
     commit_in(5, 2);
     commit_in(6, 3);
     shards.settle();
@@ -107,18 +107,18 @@ TEST_F(CoordinatorTransactionsTest, TheNextLeaderEndsATransactionThatWasOpen) {
     shards.settle();
     fail_over(1);
     EXPECT_EQ(fetched(), 1);
-    EXPECT_EQ(stable_position(), refused_as_unstable);
+    EXPECT_EQ(stable_offset(), refused_as_unstable);
     end(6, false);
     shards.settle();
-    EXPECT_EQ(stable_position(), refused_as_unstable);
+    EXPECT_EQ(stable_offset(), refused_as_unstable);
     end(5, true);
     shards.settle();
-    EXPECT_EQ(stable_position(), 42);
+    EXPECT_EQ(stable_offset(), 42);
     fail_over(2);
-    EXPECT_EQ(stable_position(), 42);
+    EXPECT_EQ(stable_offset(), 42);
 }
 
-TEST_F(CoordinatorTransactionsTest, WhatTheLogRefusesChangesNothing) {
+TEST_F(CoordinatorTransactionsTest, ARejectedAppendChangesNothing) {
     commit_in(5, 42, 3);
     shards.settle();
     end(5, true, 2);
@@ -127,13 +127,13 @@ TEST_F(CoordinatorTransactionsTest, WhatTheLogRefusesChangesNothing) {
     commit_in(5, 43, 2);
     shards.settle();
     EXPECT_EQ(outcome(), ErrorCode::invalid_producer_epoch);
-    EXPECT_EQ(stable_position(), refused_as_unstable);
+    EXPECT_EQ(stable_offset(), refused_as_unstable);
     end(5, true, 3);
     shards.settle();
-    EXPECT_EQ(stable_position(), 42);
+    EXPECT_EQ(stable_offset(), 42);
 }
 
-TEST_F(CoordinatorTransactionsTest, AMarkerIsForTheLeaderThatHasLoadedThePartition) {
+TEST_F(CoordinatorTransactionsTest, AMarkerNeedsALeaderThatHasLoadedThePartition) {
     commit_in(5, 42);
     shards.settle();
     coordinators->remove(0);
@@ -146,7 +146,7 @@ TEST_F(CoordinatorTransactionsTest, AMarkerIsForTheLeaderThatHasLoadedThePartiti
     end(5, true);
     shards.settle();
     EXPECT_EQ(marked, ErrorCode::none);
-    EXPECT_EQ(stable_position(), 42);
+    EXPECT_EQ(stable_offset(), 42);
 }
 
 }  // namespace

@@ -9,8 +9,8 @@
 
 namespace groups {
 
-using coordination::back_to;
 using coordination::Gather;
+using coordination::reply_on;
 using kafka::ErrorCode;
 
 namespace {
@@ -34,25 +34,26 @@ Coordinators::Coordinators(io::Shards& shards, const Config& config, const Topic
       config_(config),
       topics_(topics),
       environment_(environment ? std::move(environment) : std::make_unique<RealEnvironment>()),
-      directory_(shards, [this](int32_t index, std::unique_ptr<Journal> journal) {
-          return std::make_shared<Coordinator>(index, std::move(journal), shards_, config_, topics_,
+      directory_(shards, [this](int32_t index, std::unique_ptr<CoordinatorLog> log) {
+          return std::make_shared<Coordinator>(index, std::move(log), shards_, config_, topics_,
                                                *environment_);
       }) {}
 
-void Coordinators::follow(int32_t index, std::unique_ptr<Journal> journal) {
-    directory_.with(index, std::move(journal), [](Coordinator& c) { c.follow(); });
+void Coordinators::follow(int32_t index, std::unique_ptr<CoordinatorLog> log) {
+    directory_.with(index, std::move(log), [](Coordinator& c) { c.follow(); });
 }
 
 void Coordinators::follow(int32_t index, replication::Partition& partition) {
-    follow(index, journal_of(partition));
+    follow(index, coordinator_log_of(partition));
 }
 
-void Coordinators::lead(int32_t index, std::unique_ptr<Journal> journal, base::LeaderEpoch epoch) {
-    directory_.with(index, std::move(journal), [epoch](Coordinator& c) { c.lead(epoch); });
+void Coordinators::lead(int32_t index, std::unique_ptr<CoordinatorLog> log,
+                        base::LeaderEpoch epoch) {
+    directory_.with(index, std::move(log), [epoch](Coordinator& c) { c.lead(epoch); });
 }
 
 void Coordinators::lead(int32_t index, replication::Partition& partition, base::LeaderEpoch epoch) {
-    lead(index, journal_of(partition), epoch);
+    lead(index, coordinator_log_of(partition), epoch);
 }
 
 void Coordinators::remove(int32_t index, base::Function<void()> done) {
@@ -64,7 +65,7 @@ void Coordinators::join(io::Shard& from, kafka::JoinGroupRequest request, Client
     if (request.rebalance_timeout_ms < 0) request.rebalance_timeout_ms = request.session_timeout_ms;
     const auto partition = directory_.partition_of(request.group_id);
     directory_.at(partition, [this, request = std::move(request), client = std::move(client),
-                              reply = back_to(from, std::move(reply))](Coordinator* c) mutable {
+                              reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
         if (c == nullptr) {
             kafka::JoinGroupResponse refusal;
             refusal.member_id = request.member_id;
@@ -86,7 +87,7 @@ template <class Request, class Response, class Call>
 void Coordinators::ask(io::Shard& from, Request request, Reply<Response> reply, Call call) {
     const auto partition = directory_.partition_of(request.group_id);
     directory_.at(partition, [request = std::move(request), call,
-                              reply = back_to(from, std::move(reply))](Coordinator* c) mutable {
+                              reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
         if (c != nullptr) return call(*c, request, std::move(reply));
         if constexpr (requires { refuse(request, ErrorCode::not_coordinator); }) {
             reply(refuse(request, ErrorCode::not_coordinator));
@@ -142,7 +143,7 @@ void Coordinators::commit(io::Shard& from, kafka::TxnOffsetCommitRequest request
 void Coordinators::end_transaction(io::Shard& from, int32_t index,
                                    const kafka::TransactionMarker& marker,
                                    int16_t transaction_version, Reply<ErrorCode> reply) {
-    auto answer = [reply = back_to(from, std::move(reply))](ErrorCode error) mutable {
+    auto answer = [reply = reply_on(from, std::move(reply))](ErrorCode error) mutable {
         const bool elsewhere = error == ErrorCode::not_coordinator ||
                                error == ErrorCode::coordinator_not_available ||
                                error == ErrorCode::coordinator_load_in_progress;
@@ -167,7 +168,7 @@ void Coordinators::fetch(io::Shard& from, kafka::OffsetFetchRequest request,
     for (size_t i = 0; i < request.groups.size(); ++i) {
         const auto partition = directory_.partition_of(request.groups[i].group_id);
         auto put =
-            back_to<Group>(from, [gather, i](Group group) { gather->put(i, std::move(group)); });
+            reply_on<Group>(from, [gather, i](Group group) { gather->put(i, std::move(group)); });
         directory_.at(partition, [group = std::move(request.groups[i]),
                                   stable = request.require_stable,
                                   put = std::move(put)](Coordinator* c) mutable {
@@ -180,7 +181,7 @@ void Coordinators::delete_offsets(io::Shard& from, kafka::OffsetDeleteRequest re
                                   const ClientContext&, Reply<kafka::OffsetDeleteResponse> reply) {
     const auto partition = directory_.partition_of(request.group_id);
     directory_.at(partition, [request = std::move(request),
-                              reply = back_to(from, std::move(reply))](Coordinator* c) mutable {
+                              reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
         if (c != nullptr) return c->delete_offsets(request, std::move(reply));
         kafka::OffsetDeleteResponse refusal;
         refusal.error_code = ErrorCode::not_coordinator;
@@ -200,7 +201,7 @@ void Coordinators::describe(io::Shard& from, kafka::DescribeGroupsRequest reques
                                     });
     for (size_t i = 0; i < request.groups.size(); ++i) {
         auto put =
-            back_to<Group>(from, [gather, i](Group group) { gather->put(i, std::move(group)); });
+            reply_on<Group>(from, [gather, i](Group group) { gather->put(i, std::move(group)); });
         directory_.at(directory_.partition_of(request.groups[i]),
                       [id = request.groups[i], version = client.api_version,
                        put = std::move(put)](Coordinator* c) mutable {
@@ -234,7 +235,7 @@ void Coordinators::delete_groups(io::Shard& from, kafka::DeleteGroupsRequest req
                              });
     for (size_t i = 0; i < request.groups_names.size(); ++i) {
         const auto& id = request.groups_names[i];
-        auto put = back_to<Response>(
+        auto put = reply_on<Response>(
             from, [gather, i](Response part) { gather->put(i, std::move(part)); });
         directory_.at(directory_.partition_of(id),
                       [id, put = std::move(put)](Coordinator* c) mutable {

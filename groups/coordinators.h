@@ -44,10 +44,10 @@ class Coordinators {
 
     /// This broker has a replica of the partition, which another one leads, or nobody: replays what
     /// is committed. From any thread.
-    void follow(int32_t index, std::unique_ptr<Journal>);
+    void follow(int32_t index, std::unique_ptr<CoordinatorLog>);
     void follow(int32_t index, replication::Partition&);
     /// This broker leads it, since that epoch: serves its groups once all is replayed.
-    void lead(int32_t index, std::unique_ptr<Journal>, base::LeaderEpoch);
+    void lead(int32_t index, std::unique_ptr<CoordinatorLog>, base::LeaderEpoch);
     void lead(int32_t index, replication::Partition&, base::LeaderEpoch);
     /// It has no replica of it any longer, or closes. Then `done`, on the partition's shard (on the
     /// caller's thread if it was not there): the partition is not used any more. Before the shards

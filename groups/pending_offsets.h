@@ -12,12 +12,12 @@
 
 namespace groups {
 
-/// Positions that were committed in transactions which are open still. Pure. A position may have
-/// one for each of several producers.
+/// Offsets committed in transactions that are still open. Pure. A key may have one pending offset
+/// for each of several producers.
 ///
-/// Kafka applies a transaction's commit only if its record comes after that of the position now
-/// held. Here nothing pending is ever older than that: what something newer replaces is dropped, as
-/// it can't count any more.
+/// Kafka applies a transactional offset only if its record follows that of the current offset. Here
+/// a pending offset is never older than the current one: it is dropped as soon as a newer one takes
+/// effect.
 class PendingOffsets {
   public:
     struct Entry {
@@ -27,28 +27,29 @@ class PendingOffsets {
         bool operator==(const Entry&) const = default;
     };
 
-    /// The newest record of all so far. It replaces an earlier one of the same transaction.
+    /// Adds the newest record for the key, replacing an earlier one of the same transaction.
     void add(base::ProducerId, const OffsetKey&, OffsetCommitValue);
-    /// A newer record counts already, or a tombstone.
+    /// Drops the key's pending offsets, because a newer record or a tombstone has taken effect.
     void drop(const OffsetKey&);
-    /// The producer's transaction ends. Returns each of its positions, with what holds from now on;
-    /// nothing where it was aborted.
+    /// Ends the producer's transaction. Returns each of its keys with the offset that now takes
+    /// effect, or with nullopt if the transaction was aborted.
     std::vector<std::pair<OffsetKey, std::optional<OffsetCommitValue>>> end(base::ProducerId,
                                                                             bool committed);
 
-    /// Of one position, the oldest first.
+    /// The pending offsets of one key, oldest first.
     std::span<const Entry> of(const OffsetKey&) const;
     const std::map<OffsetKey, std::vector<Entry>>& all() const { return entries_; }
-    /// Entries, not positions.
+    /// The number of entries, not of keys.
     size_t size() const { return size_; }
 
     bool operator==(const PendingOffsets&) const = default;
 
   private:
-    void forget(base::ProducerId, const OffsetKey&);
+    void unindex(base::ProducerId, const OffsetKey&);
 
     std::map<OffsetKey, std::vector<Entry>> entries_;
-    std::map<base::ProducerId, std::set<OffsetKey>> positions_;  // with an entry of the producer
+    // the keys that each producer has pending
+    std::map<base::ProducerId, std::set<OffsetKey>> keys_by_producer_;
     size_t size_ = 0;
 };
 

@@ -7,7 +7,7 @@ namespace {
 
 constexpr int64_t unstable = -88;
 
-/// Positions of partition t-0 that come in transactions, each told by its producer's id.
+/// Transactional offsets of partition t-0. A transaction is identified by its producer id.
 class PendingOffsetsTest : public GroupTest {
   protected:
     struct Transactional {
@@ -18,32 +18,35 @@ class PendingOffsetsTest : public GroupTest {
         std::string group = "g";
         std::string metadata = "";
     };
-    RequestId commit_in(int64_t producer, int64_t offset, const Transactional& how) {
+    RequestId commit_in(int64_t producer, int64_t offset, const Transactional& options) {
         kafka::TxnOffsetCommitRequest request;
-        request.group_id = how.group;
+        request.group_id = options.group;
         request.producer_id = producer;
         request.producer_epoch = 3;
-        request.member_id = how.member;
-        request.generation_id_or_member_epoch = how.generation;
-        request.group_instance_id = how.instance;
+        request.member_id = options.member;
+        request.generation_id_or_member_epoch = options.generation;
+        request.group_instance_id = options.instance;
         request.topics.push_back({.name = "t",
                                   .topic_id = {7, 1},
                                   .partitions = {{.partition_index = 0,
                                                   .committed_offset = offset,
-                                                  .committed_metadata = how.metadata}}});
+                                                  .committed_metadata = options.metadata}}});
         const auto id = ++last;
-        take(groups.commit(now(), request, id, how.version));
+        take(groups.commit(now(), request, id, options.version));
         return id;
     }
     ErrorCode error_of(RequestId id) {
-        return answer<kafka::TxnOffsetCommitResponse>(id).topics.at(0).partitions.at(0).error_code;
+        return this->answer<kafka::TxnOffsetCommitResponse>(id)
+            .topics.at(0)
+            .partitions.at(0)
+            .error_code;
     }
     void pending(int64_t producer, int64_t offset) {
         const auto id = commit_in(producer, offset, {});
         persist();
         EXPECT_EQ(error_of(id), ErrorCode::none);
     }
-    void plain(int64_t offset) {
+    void commit_plain(int64_t offset) {
         kafka::OffsetCommitRequest request;
         request.group_id = "g";
         request.topics.push_back(
@@ -57,9 +60,9 @@ class PendingOffsetsTest : public GroupTest {
             now(), {{.producer = {producer}, .producer_epoch = 3, .committed = committed}}, id));
         EXPECT_FALSE(answered(id));
         persist(written);
-        return answer<ErrorCode>(id);
+        return this->answer<ErrorCode>(id);
     }
-    /// The position as OffsetFetch tells it: -1 if there is none.
+    /// The offset that OffsetFetch returns; -1 if there is none.
     int64_t fetched(bool require_stable = false, const Offsets::Which& hidden = nullptr) {
         kafka::OffsetFetchRequest::OffsetFetchRequestGroup request;
         request.group_id = "g";
@@ -67,9 +70,9 @@ class PendingOffsetsTest : public GroupTest {
         const auto p = groups.fetch(request, require_stable, hidden).topics.at(0).partitions.at(0);
         request.topics.reset();
         const auto all = groups.fetch(request, require_stable, hidden);
-        const bool told = p.committed_offset >= 0 || p.error_code != ErrorCode::none;
-        EXPECT_EQ(all.topics.size(), told ? 1u : 0u);
-        if (told && !all.topics.empty()) {
+        const bool listed = p.committed_offset >= 0 || p.error_code != ErrorCode::none;
+        EXPECT_EQ(all.topics.size(), listed ? 1u : 0u);
+        if (listed && !all.topics.empty()) {
             EXPECT_EQ(all.topics[0].partitions.at(0), p);
         }
         return p.error_code == ErrorCode::none ? p.committed_offset
@@ -77,7 +80,7 @@ class PendingOffsetsTest : public GroupTest {
     }
 };
 
-TEST_F(PendingOffsetsTest, APositionCountsOnceItsTransactionIsCommitted) {
+TEST_F(PendingOffsetsTest, AnOffsetTakesEffectOnceItsTransactionIsCommitted) {
     const auto id = commit_in(1, 5, {});
     ASSERT_EQ(writes.size(), 1u);
     EXPECT_EQ(writes[0].producer, (Producer{{1}, 3}));
@@ -97,13 +100,13 @@ TEST_F(PendingOffsetsTest, APositionCountsOnceItsTransactionIsCommitted) {
     EXPECT_EQ(fetched(true), 5) << "that marker ends nothing";
 }
 
-TEST_F(PendingOffsetsTest, AnAbortedTransactionLeavesThePositionAsItWas) {
+TEST_F(PendingOffsetsTest, AnAbortedTransactionLeavesTheOffsetUnchanged) {
     pending(1, 5);
     EXPECT_EQ(groups.size(), 1u);
     end(1, false);
     EXPECT_EQ(fetched(true), -1);
     EXPECT_EQ(groups.size(), 0u) << "there was nothing else of the group";
-    plain(3);
+    commit_plain(3);
     pending(1, 5);
     EXPECT_EQ(fetched(), 3);
     end(1, false);
@@ -118,7 +121,7 @@ TEST_F(PendingOffsetsTest, AFailedWriteIsNotPending) {
     EXPECT_EQ(groups.size(), 0u);
 }
 
-TEST_F(PendingOffsetsTest, TheLastRecordOfAPositionCountsHoweverTransactionsEnd) {
+TEST_F(PendingOffsetsTest, TheLastRecordWinsInWhateverOrderTransactionsEnd) {
     pending(1, 5);
     pending(1, 6);
     pending(2, 7);
@@ -136,14 +139,14 @@ TEST_F(PendingOffsetsTest, TheLastRecordOfAPositionCountsHoweverTransactionsEnd)
     EXPECT_EQ(fetched(true), 11);
 
     pending(1, 20);
-    plain(15);
+    commit_plain(15);
     EXPECT_EQ(fetched(true), 15);
     end(1, true);
     EXPECT_EQ(fetched(true), 15);
     EXPECT_EQ(groups.offsets().pending().size(), 0u);
 }
 
-TEST_F(PendingOffsetsTest, DeletingAPositionOrItsGroupDropsWhatIsPending) {
+TEST_F(PendingOffsetsTest, DeletingAnOffsetOrItsGroupDropsPendingOffsets) {
     pending(1, 5);
     kafka::OffsetDeleteRequest of_topic;
     of_topic.group_id = "g";
@@ -161,7 +164,7 @@ TEST_F(PendingOffsetsTest, DeletingAPositionOrItsGroupDropsWhatIsPending) {
     EXPECT_EQ(groups.size(), 0u);
 }
 
-TEST_F(PendingOffsetsTest, ADeletedTopicTakesItsPendingPositionsAlong) {
+TEST_F(PendingOffsetsTest, DeletingATopicDropsItsPendingOffsets) {
     const auto of_topic = [](int64_t id) {
         return [id](const OffsetKey&, const OffsetCommitValue& value) {
             return value.topic_id == base::Uuid{7, static_cast<uint64_t>(id)};
@@ -179,7 +182,7 @@ TEST_F(PendingOffsetsTest, ADeletedTopicTakesItsPendingPositionsAlong) {
 }
 
 TEST_F(PendingOffsetsTest, NothingExpiresWhileATransactionIsOpen) {
-    plain(3);
+    commit_plain(3);
     pending(1, 5);
     time += 2 * config.retention_ms;
     take(groups.expire(now()));
@@ -208,23 +211,23 @@ TEST_F(PendingOffsetsTest, CommitsAreCheckedAsKafkaDoes) {
     EXPECT_EQ(error_of(commit_in(1, 5, {.member = ids[0], .generation = 1, .metadata = long_text})),
               ErrorCode::offset_metadata_too_large);
     EXPECT_TRUE(writes.empty());
-    pending(1, 5);  // an older client does not say who it is
-    const auto taken = commit_in(1, 5, {.member = ids[0], .generation = 1});
+    pending(1, 5);  // an older client sends no member id
+    const auto accepted = commit_in(1, 5, {.member = ids[0], .generation = 1});
     persist();
-    EXPECT_EQ(error_of(taken), ErrorCode::none);
+    EXPECT_EQ(error_of(accepted), ErrorCode::none);
 }
 
-TEST_F(PendingOffsetsTest, ACommitMayComeWhileItsGroupCompletesARebalance) {
+TEST_F(PendingOffsetsTest, ACommitIsAcceptedWhileItsGroupCompletesARebalance) {
     const auto ids = stable({{.version = 3}});
     const auto again = join({.member = ids[0]});
     ASSERT_EQ(joined(again).generation_id, 2);
     ASSERT_EQ(group().state(), State::completing_rebalance);
-    const auto taken = commit_in(1, 5, {.member = ids[0], .generation = 2});
+    const auto accepted = commit_in(1, 5, {.member = ids[0], .generation = 2});
     persist();
-    EXPECT_EQ(error_of(taken), ErrorCode::none);
+    EXPECT_EQ(error_of(accepted), ErrorCode::none);
 }
 
-TEST_F(PendingOffsetsTest, OpenTransactionsHoldNoMoreThanTheyMay) {
+TEST_F(PendingOffsetsTest, TheNumberOfPendingOffsetsIsLimited) {
     config.pending_offsets_max = 2;
     pending(1, 5);
     pending(2, 5);
@@ -235,7 +238,7 @@ TEST_F(PendingOffsetsTest, OpenTransactionsHoldNoMoreThanTheyMay) {
     EXPECT_EQ(fetched(true), 6);
 }
 
-TEST_F(PendingOffsetsTest, AReplayComesToTheSame) {
+TEST_F(PendingOffsetsTest, AReplayGivesTheSameState) {
     const auto put = [&](int64_t producer, int64_t offset) {
         groups.replay(OffsetRecord{{"g", "t", 0}, OffsetCommitValue{.offset = offset}, {producer}},
                       now());

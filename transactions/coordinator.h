@@ -21,92 +21,91 @@ namespace transactions {
 struct Clocks {
     virtual ~Clocks() = default;
     virtual Now now() = 0;
-    /// The same, but that by its wall clock is decided which ids expire: see io::trusted_clock.
+    /// Like now(), but with the wall clock that decides which ids expire: see io::trusted_clock.
     virtual Now trusted_now() = 0;
 };
 
-/// Of the coordinators on one shard, since the start.
+/// Totals for the coordinators on one shard, since startup.
 struct Counts {
     uint64_t timed_out = 0;  // transactions
     uint64_t refused_ids = 0;
 };
 
-/// Coordinates the transactional ids of one partition of __transaction_state: carries out the
-/// effects of Transactions, whose contract it keeps. Replies come on the shard, perhaps inside the
-/// call.
+/// Coordinates the transactional ids of one partition of __transaction_state. It is the shell of
+/// Transactions, and carries out its effects. Replies run on the shard, possibly inside the call.
 class Coordinator final : public coordination::PartitionCoordinator {
   public:
-    Coordinator(int32_t index, std::unique_ptr<coordination::Journal>, io::Shards&, const Config&,
-                Outside&, Clocks&, Counts&);
+    Coordinator(int32_t index, std::unique_ptr<coordination::CoordinatorLog>, io::Shards&,
+                const Config&, Environment&, Clocks&, Counts&);
 
-    void ask(Request, Requests::Reply);
+    void submit(Request, Requests::Reply);
     std::vector<kafka::ErrorCode> verify(const AddPartitions&) const;
     kafka::DescribeTransactionsResponse::TransactionState describe(const std::string& id) const;
     coordination::Page<ListedTransaction> list(const kafka::ListTransactionsRequest&,
                                                const std::string& from) const;
 
-    /// none, 14 or 16: also where another broker may lead the partition already, as some requests
-    /// are answered without a write.
-    kafka::ErrorCode answering() const;
+    /// Like serving(), but also returns `not_coordinator` if another broker may already lead the
+    /// partition, because some requests complete without a write.
+    kafka::ErrorCode availability() const;
     const Transactions& transactions() const { return *transactions_; }
 
   private:
     class Records;
 
-    /// Why an open transaction is aborted though its client has not asked for it.
+    /// The reason for aborting an open transaction that its client has not ended.
     enum class Fence : uint8_t { none, timed_out, new_producer, by_operator };
     struct Written {
         std::string transactional_id;
         Fence fence = Fence::none;
     };
-    struct Early {
+    struct EarlyRequest {
         Request request;
         Requests::Reply reply;
     };
 
-    void forget(kafka::ErrorCode why) override;
-    std::unique_ptr<coordination::Excerpt> excerpt() override;
+    void unload(kafka::ErrorCode reason) override;
+    std::unique_ptr<coordination::ReplayBuffer> new_replay_buffer() override;
     std::optional<std::string> resume(const Load&, const std::string& from) override;
     void serve(const Load&) override;
-    Swept sweep(const std::string& from) override;
+    SweepStep sweep(const std::string& from) override;
     void flush() override;
     void persisted(WriteId, kafka::ErrorCode) override;
-    void ring() override;
+    void on_timer() override;
 
-    /// With the cluster's level of transaction.version as it is now.
+    /// The state machine, updated with the cluster's current transaction.version.
     Transactions& core();
     void accept(Request, Requests::Reply);
-    /// All that has waited for the ids, loaded or not.
+    /// Accepts all requests that have waited for the load, whether or not it has finished.
     void accept_early();
-    /// What keeps Transactions from being asked.
+    /// The error that keeps a request from being passed to Transactions, if any.
     kafka::ErrorCode refusal(const Request&) const;
-    void put(RequestId);
-    /// What waits for that id.
-    void ask_anew(const std::string& transactional_id);
+    void dispatch(RequestId);
+    /// Dispatches the requests that wait for this id.
+    void resubmit_waiting(const std::string& transactional_id);
     template <class Call>
-    auto in_this_life(Call);
-    /// `fence`: of those that have an open transaction.
+    auto bind_to_incarnation(Call);
+    /// `fence` applies to the writes for ids with an open transaction.
     void carry_out(Effects, Fence fence = Fence::none);
     void write_markers(Markers);
-    /// A partition has not taken the transaction's marker. Tells the log if that goes on.
-    void not_marked(const std::string& transactional_id, kafka::ErrorCode why);
-    void ids_refused(size_t count);
-    /// Tells the log, once it is committed.
-    void note(const Written&);
+    /// A partition failed to write the transaction's marker. Logs a warning if that persists.
+    void on_marker_failed(const std::string& transactional_id, kafka::ErrorCode reason);
+    void on_ids_refused(size_t count);
+    /// Logs a committed write.
+    void log_committed(const Written&);
     void arm();
 
     Config config_;
-    Outside& outside_;
+    Environment& environment_;
     Clocks& clocks_;
     Counts& counts_;
     std::unique_ptr<Transactions> transactions_;
     Requests requests_;
-    std::vector<Early> early_;  // came while the ids were being loaded
+    std::vector<EarlyRequest> early_;  // arrived during the load
     std::unique_ptr<io::Timer> early_timer_;
     std::deque<Write> unflushed_;
     std::map<WriteId, Written> written_;  // neither committed nor failed yet
     base::InstantMs expire_at_ = 0;
-    base::InstantMs next_warning_at_ = 0;  // of markers that can't be written
+    base::InstantMs next_warning_at_ = 0;  // about markers that can't be written
     base::InstantMs next_full_warning_at_ = 0;
 };
 

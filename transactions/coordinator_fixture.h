@@ -19,8 +19,8 @@
 
 namespace transactions {
 
-using coordination::Journal;
-using coordination::journal_of;
+using coordination::coordinator_log_of;
+using coordination::CoordinatorLog;
 using kafka::ErrorCode;
 using std::chrono::milliseconds;
 
@@ -28,11 +28,11 @@ struct TestClocks final : Clocks {
     Now now() override { return {time, 1'700'000'000'000 + time + ahead}; }
     Now trusted_now() override { return {time, 1'700'000'000'000 + time}; }
     base::InstantMs time = 0;
-    base::InstantMs ahead = 0;  // by so much the wall clock is wrong
+    base::InstantMs ahead = 0;  // the error of the wall clock
 };
 
-/// Markers wait until the test answers them.
-struct TestOutside final : Outside {
+/// Holds markers until the test completes them.
+struct TestEnvironment final : Environment {
     using Marked = base::Function<void(const Partition&, ErrorCode)>;
 
     void write_markers(io::Shard&, Markers sent, Marked marked) override {
@@ -41,60 +41,63 @@ struct TestOutside final : Outside {
     void new_producer_id(io::Shard&, base::Function<void(kafka::Outcome<int64_t>)> done) override {
         done(++last_producer);
     }
-    bool exists(const io::Shard&, const Partition& p) const override { return !gone.contains(p); }
+    bool exists(const io::Shard&, const Partition& p) const override {
+        return !missing.contains(p);
+    }
     int16_t transaction_version(const io::Shard&) const override { return version; }
 
     std::deque<std::pair<Markers, Marked>> markers;
-    std::set<Partition> gone;
+    std::set<Partition> missing;
     int64_t last_producer = 100;
     int16_t version = 2;
 };
 
-/// Answers appends as the test wants it.
-class FailingJournal final : public Journal {
+/// Fails appends as the test specifies.
+class FailingLog final : public CoordinatorLog {
   public:
     struct Failure {
         ErrorCode error;
-        bool written = false;  // all the same
+        bool written = false;  // despite the error
     };
 
-    FailingJournal(std::unique_ptr<Journal> of, std::deque<Failure>& failures)
-        : of_(std::move(of)), failures_(failures) {}
+    FailingLog(std::unique_ptr<CoordinatorLog> inner, std::deque<Failure>& failures)
+        : inner_(std::move(inner)), failures_(failures) {}
 
     void append(base::MutableView batch, AppendDone done) override {
-        if (failures_.empty()) return of_->append(batch, std::move(done));
+        if (failures_.empty()) return inner_->append(batch, std::move(done));
         const auto failure = failures_.front();
         failures_.pop_front();
-        if (failure.written) of_->append(batch, [](const auto&) {});
+        if (failure.written) inner_->append(batch, [](const auto&) {});
         done(kafka::Error{failure.error, "as the test wants it"});
     }
     void append_marker(const kafka::TransactionMarker& marker, int16_t transaction_version,
                        AppendDone done) override {
-        of_->append_marker(marker, transaction_version, std::move(done));
+        inner_->append_marker(marker, transaction_version, std::move(done));
     }
     kafka::Outcome<storage::LogRead> read(base::Offset from, base::LeaderEpoch epoch,
                                           uint32_t max_bytes) const override {
-        return of_->read(from, epoch, max_bytes);
+        return inner_->read(from, epoch, max_bytes);
     }
     uint64_t watch(base::Offset offset, base::Function<void()> wake) override {
-        return of_->watch(offset, std::move(wake));
+        return inner_->watch(offset, std::move(wake));
     }
-    void unwatch(uint64_t key) override { of_->unwatch(key); }
-    bool leading() const override { return of_->leading(); }
-    bool is_current() const override { return of_->is_current(); }
-    base::LeaderEpoch epoch() const override { return of_->epoch(); }
-    base::Offset start() const override { return of_->start(); }
-    base::Offset end() const override { return of_->end(); }
-    base::Offset high_watermark() const override { return of_->high_watermark(); }
-    const storage::Forgotten& forgotten() const override { return of_->forgotten(); }
-    io::Shard& shard() override { return of_->shard(); }
+    void unwatch(uint64_t key) override { inner_->unwatch(key); }
+    bool leading() const override { return inner_->leading(); }
+    bool is_current() const override { return inner_->is_current(); }
+    base::LeaderEpoch epoch() const override { return inner_->epoch(); }
+    base::Offset start() const override { return inner_->start(); }
+    base::Offset end() const override { return inner_->end(); }
+    base::Offset high_watermark() const override { return inner_->high_watermark(); }
+    const storage::Forgotten& forgotten() const override { return inner_->forgotten(); }
+    io::Shard& shard() override { return inner_->shard(); }
 
   private:
-    const std::unique_ptr<Journal> of_;
+    const std::unique_ptr<CoordinatorLog> inner_;
     std::deque<Failure>& failures_;
 };
 
-/// A real partition on a disk in memory, one shard run by hand, a client "ord".
+/// A real partition on an in-memory disk, one manually driven shard, and the transactional id
+/// "ord".
 class TransactionCoordinatorTest : public testing::Test {
   protected:
     std::atomic<base::InstantMs> session_end{std::numeric_limits<base::InstantMs>::max()};
@@ -107,7 +110,7 @@ class TransactionCoordinatorTest : public testing::Test {
         auto own = std::make_unique<TestClocks>();
         clocks = own.get();
         coordinators = std::make_unique<Coordinators>(shards, Config{.timeout_check_ms = 1},
-                                                      outside, std::move(own));
+                                                      environment, std::move(own));
         coordinators->topic_exists(1);
         open();
         lead(0);
@@ -128,18 +131,18 @@ class TransactionCoordinatorTest : public testing::Test {
             *std::move(log), shards, shards.at(0), identity, replication::Partition::Options{},
             alone, alone);
     }
-    /// The metadata says so, and nobody else has a replica.
+    /// Makes this broker the leader and only replica.
     void lead(base::LeaderEpoch epoch) {
         partition->assign(replication::testing::led_alone(epoch));
-        coordinators->lead(0, std::make_unique<FailingJournal>(journal_of(*partition), failures),
-                           epoch);
+        coordinators->lead(
+            0, std::make_unique<FailingLog>(coordinator_log_of(*partition), failures), epoch);
         shards.settle();
     }
-    /// To another process with the same disk.
+    /// Fails over to another process with the same disk.
     void fail_over(base::LeaderEpoch epoch) {
         coordinators->remove(0);
         partition->abandon();
-        outside.markers.clear();
+        environment.markers.clear();
         open();
         lead(epoch);
     }
@@ -150,43 +153,43 @@ class TransactionCoordinatorTest : public testing::Test {
             shards.settle();
         }
     }
-    /// The oldest markers are answered so.
-    void mark(ErrorCode answer = ErrorCode::none) {
-        ASSERT_FALSE(outside.markers.empty());
-        auto [sent, marked] = std::move(outside.markers.front());
-        outside.markers.pop_front();
-        for (const auto& p : sent.partitions) marked(p, answer);
+    /// Completes the oldest markers with this result.
+    void mark(ErrorCode result = ErrorCode::none) {
+        ASSERT_FALSE(environment.markers.empty());
+        auto [sent, marked] = std::move(environment.markers.front());
+        environment.markers.pop_front();
+        for (const auto& p : sent.partitions) marked(p, result);
     }
 
-    using Slot = std::shared_ptr<std::optional<Answer>>;
-    std::pair<Slot, base::Function<void(Answer)>> slot() {
-        auto slot = std::make_shared<std::optional<Answer>>();
-        return {slot, [slot](Answer answer) {
+    using Slot = std::shared_ptr<std::optional<Response>>;
+    std::pair<Slot, base::Function<void(Response)>> slot() {
+        auto slot = std::make_shared<std::optional<Response>>();
+        return {slot, [slot](Response response) {
                     EXPECT_FALSE(*slot) << "answered twice";
-                    *slot = answer;
+                    *slot = response;
                 }};
     }
     Slot initialize(Producer expected = {}) {
-        auto [answer, reply] = slot();
+        auto [response, reply] = slot();
         coordinators->initialize(shards.at(0), {"ord", 60'000, expected}, std::move(reply));
-        return answer;
+        return response;
     }
     Slot add(Producer producer, std::set<Partition> partitions) {
-        auto [answer, reply] = slot();
+        auto [response, reply] = slot();
         coordinators->add(shards.at(0), {"ord", producer, std::move(partitions), 2},
                           std::move(reply));
-        return answer;
+        return response;
     }
     Slot end(Producer producer, bool commit = true) {
-        auto [answer, reply] = slot();
+        auto [response, reply] = slot();
         coordinators->end(shards.at(0), {"ord", producer, commit, 2}, std::move(reply));
-        return answer;
+        return response;
     }
-    /// Once there is nothing left to do.
-    Answer settled(const Slot& answer) {
+    /// Runs the shard until it is idle, and returns the response.
+    Response settled(const Slot& response) {
         shards.settle();
-        EXPECT_TRUE(*answer) << "no answer";
-        return answer->value_or(Answer{.error = ErrorCode::unknown_server_error});
+        EXPECT_TRUE(*response) << "no answer";
+        return response->value_or(Response{.error = ErrorCode::unknown_server_error});
     }
     Producer begin(std::set<Partition> partitions = {{"a", 0}}) {
         const auto producer = settled(initialize()).producer;
@@ -215,8 +218,8 @@ class TransactionCoordinatorTest : public testing::Test {
     storage::MemoryStore store;
     io::FakeShards shards;
     replication::Alone alone;
-    TestOutside outside;
-    std::deque<FailingJournal::Failure> failures;
+    TestEnvironment environment;
+    std::deque<FailingLog::Failure> failures;
     TestClocks* clocks = nullptr;
     std::unique_ptr<Coordinators> coordinators;
     std::unique_ptr<replication::Partition> partition;

@@ -12,9 +12,9 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-const std::set<Partition> one{{"a", 0}};
+const std::set<Partition> one_partition{{"a", 0}};
 
-/// What is logged while it lives.
+/// Captures the log during its lifetime.
 class LoggedText {
   public:
     LoggedText() { spdlog::default_logger()->sinks().push_back(sink_); }
@@ -28,25 +28,25 @@ class LoggedText {
     const spdlog::sink_ptr sink_ = std::make_shared<spdlog::sinks::ostream_sink_st>(text_);
 };
 
-TEST_F(TransactionCoordinatorTest, AChangeIsAnsweredOnceItsRecordIsOnDisk) {
+TEST_F(TransactionCoordinatorTest, AChangeIsAcknowledgedOnceItsRecordIsOnDisk) {
     const auto initialized = initialize();
     shards.run_posted();
     EXPECT_FALSE(*initialized);
     EXPECT_EQ(state(), "TRANSACTIONAL_ID_NOT_FOUND");
-    const auto answer = settled(initialized);
-    EXPECT_EQ(answer.error, ErrorCode::none);
-    EXPECT_EQ(answer.producer, (Producer{101, 0}));
+    const auto response = settled(initialized);
+    EXPECT_EQ(response.error, ErrorCode::none);
+    EXPECT_EQ(response.producer, (Producer{101, 0}));
     EXPECT_EQ(state(), "Empty");
 }
 
-TEST_F(TransactionCoordinatorTest, MarkersLeaveOnceTheDecisionIsOnDisk) {
+TEST_F(TransactionCoordinatorTest, MarkersAreSentOnceTheDecisionIsOnDisk) {
     const auto producer = begin({{"a", 0}, {"b", 1}});
     const auto ended = end(producer);
     shards.run_posted();
-    EXPECT_TRUE(outside.markers.empty());
+    EXPECT_TRUE(environment.markers.empty());
     EXPECT_EQ(settled(ended).producer, (Producer{101, 1}));
-    ASSERT_EQ(outside.markers.size(), 1u);
-    const auto& sent = outside.markers.front().first;
+    ASSERT_EQ(environment.markers.size(), 1u);
+    const auto& sent = environment.markers.front().first;
     EXPECT_TRUE(sent.commit);
     EXPECT_EQ(sent.producer, (Producer{101, 1}));
     EXPECT_EQ(sent.partitions.size(), 2u);
@@ -56,9 +56,9 @@ TEST_F(TransactionCoordinatorTest, MarkersLeaveOnceTheDecisionIsOnDisk) {
     EXPECT_EQ(state(), "CompleteCommit");
 }
 
-TEST_F(TransactionCoordinatorTest, WhatComesForABusyIdIsAnsweredAsSoonAsItCan) {
+TEST_F(TransactionCoordinatorTest, ARequestForABusyIdCompletesOnceTheIdIsFree) {
     const auto next = settled(end(begin())).producer;
-    const auto added = add(next, one);
+    const auto added = add(next, one_partition);
     shards.settle();
     EXPECT_FALSE(*added) << "a client would sleep before it asks again";
     const auto before = partition->log().end();
@@ -69,9 +69,9 @@ TEST_F(TransactionCoordinatorTest, WhatComesForABusyIdIsAnsweredAsSoonAsItCan) {
     EXPECT_EQ(state(), "Ongoing");
 }
 
-TEST_F(TransactionCoordinatorTest, ARequestDoesNotWaitForEverForABusyId) {
+TEST_F(TransactionCoordinatorTest, ARequestForABusyIdTimesOut) {
     const auto next = settled(end(begin())).producer;
-    const auto added = add(next, one);
+    const auto added = add(next, one_partition);
     pass(900);
     EXPECT_FALSE(*added);
     pass(200);
@@ -81,19 +81,19 @@ TEST_F(TransactionCoordinatorTest, ARequestDoesNotWaitForEverForABusyId) {
     EXPECT_EQ(state(), "CompleteCommit") << "not asked anew";
 }
 
-/// The leaders of many partitions ask at once when a producer writes to them.
+/// The leaders of all partitions that a producer writes to add them at the same time.
 TEST_F(TransactionCoordinatorTest, PartitionsThatAreAddedTogetherTakeOneRecord) {
     const auto producer = settled(initialize()).producer;
     const auto before = partition->log().end();
-    std::vector<Slot> answers;
-    for (int i = 0; i < 50; ++i) answers.push_back(add(producer, {{"a", i}}));
+    std::vector<Slot> responses;
+    for (int i = 0; i < 50; ++i) responses.push_back(add(producer, {{"a", i}}));
     shards.run_posted();
     EXPECT_EQ(partition->log().end(), before + 1);
-    for (int i = 0; i < 50; ++i) answers.push_back(add(producer, {{"b", i}}));
-    for (const auto& answer : answers) EXPECT_EQ(settled(answer).error, ErrorCode::none);
+    for (int i = 0; i < 50; ++i) responses.push_back(add(producer, {{"b", i}}));
+    for (const auto& response : responses) EXPECT_EQ(settled(response).error, ErrorCode::none);
     EXPECT_EQ(partition->log().end(), before + 2);
     settled(end(producer));
-    EXPECT_EQ(outside.markers.front().first.partitions.size(), 100u);
+    EXPECT_EQ(environment.markers.front().first.partitions.size(), 100u);
 }
 
 TEST_F(TransactionCoordinatorTest, ANewClientWaitsUntilTheOpenTransactionIsRolledBack) {
@@ -101,18 +101,18 @@ TEST_F(TransactionCoordinatorTest, ANewClientWaitsUntilTheOpenTransactionIsRolle
     const auto initialized = initialize();
     shards.settle();
     EXPECT_FALSE(*initialized);
-    EXPECT_FALSE(outside.markers.front().first.commit);
+    EXPECT_FALSE(environment.markers.front().first.commit);
     const auto late = end(fenced);
     mark();
-    const auto answer = settled(initialized);
-    EXPECT_EQ(answer.error, ErrorCode::none);
-    EXPECT_EQ(answer.producer, (Producer{101, 2}));
+    const auto response = settled(initialized);
+    EXPECT_EQ(response.error, ErrorCode::none);
+    EXPECT_EQ(response.producer, (Producer{101, 2}));
     EXPECT_EQ(settled(late).error, ErrorCode::producer_fenced);
 }
 
 TEST_F(TransactionCoordinatorTest, APartitionThatDoesNotExistIsRefused) {
     const auto producer = settled(initialize()).producer;
-    outside.gone = {{"a", 1}};
+    environment.missing = {{"a", 1}};
     EXPECT_EQ(settled(add(producer, {{"a", 0}, {"a", 1}})).error,
               ErrorCode::unknown_topic_or_partition);
     EXPECT_EQ(state(), "Empty");
@@ -127,13 +127,13 @@ TEST_F(TransactionCoordinatorTest, VerifyingDoesNotWait) {
     EXPECT_THAT(errors, ElementsAre(ErrorCode::none, ErrorCode::transaction_abortable));
 }
 
-TEST_F(TransactionCoordinatorTest, TheLevelOfTheClusterHoldsFromTheNextRequestOn) {
+TEST_F(TransactionCoordinatorTest, ANewTransactionVersionAppliesFromTheNextEvent) {
     const auto producer = begin();
-    outside.version = 0;
+    environment.version = 0;
     pass(61'000);
-    ASSERT_EQ(outside.markers.size(), 1u);
-    EXPECT_EQ(outside.markers.front().first.client_version, 0);
-    EXPECT_GT(outside.markers.front().first.producer, producer);
+    ASSERT_EQ(environment.markers.size(), 1u);
+    EXPECT_EQ(environment.markers.front().first.client_version, 0);
+    EXPECT_GT(environment.markers.front().first.producer, producer);
 }
 
 // ------------------------------------------------------------------------------ time and errors
@@ -144,10 +144,10 @@ TEST_F(TransactionCoordinatorTest, ATransactionThatTimesOutIsRolledBackAndItsCli
     EXPECT_EQ(state(), "Ongoing");
     pass(11'000);
     EXPECT_EQ(state(), "PrepareAbort");
-    const auto figures = coordinators->figures(shards.at(0));
-    EXPECT_EQ(figures.open, 1u);
-    EXPECT_NEAR(figures.overdue_ms, 10'000, 100);
-    EXPECT_EQ(figures.timed_out, 1u);
+    const auto stats = coordinators->stats(shards.at(0));
+    EXPECT_EQ(stats.open, 1u);
+    EXPECT_NEAR(stats.overdue_ms, 10'000, 100);
+    EXPECT_EQ(stats.timed_out, 1u);
     mark();
     shards.settle();
     EXPECT_EQ(settled(end(producer)).error, ErrorCode::producer_fenced);
@@ -156,18 +156,18 @@ TEST_F(TransactionCoordinatorTest, ATransactionThatTimesOutIsRolledBackAndItsCli
 TEST_F(TransactionCoordinatorTest, MarkersThatFailAreSentAgain) {
     settled(end(begin({{"a", 0}, {"b", 1}})));
     mark(ErrorCode::leader_not_available);
-    EXPECT_TRUE(outside.markers.empty());
+    EXPECT_TRUE(environment.markers.empty());
     pass(100);
-    ASSERT_EQ(outside.markers.size(), 1u);
+    ASSERT_EQ(environment.markers.size(), 1u);
     mark();
     shards.settle();
     EXPECT_EQ(state(), "CompleteCommit");
 }
 
-TEST_F(TransactionCoordinatorTest, TheLogNamesPartitionsThatTakeNoMarkerNowAndThen) {
+TEST_F(TransactionCoordinatorTest, FailingMarkersAreLoggedPeriodically) {
     settled(end(begin({{"a", 0}, {"b", 1}})));
-    auto [sent, marked] = std::move(outside.markers.front());
-    outside.markers.pop_front();
+    auto [sent, marked] = std::move(environment.markers.front());
+    environment.markers.pop_front();
     marked({"a", 0}, ErrorCode::none);
     marked({"b", 1}, ErrorCode::leader_not_available);
     const LoggedText log;
@@ -180,16 +180,16 @@ TEST_F(TransactionCoordinatorTest, TheLogNamesPartitionsThatTakeNoMarkerNowAndTh
     fail_for(9);
     EXPECT_EQ(log.text(), "") << "another may lead in a moment";
     fail_for(2);
-    const auto told = log.text();
-    EXPECT_THAT(told, HasSubstr("[transactional id ord epoch 1] still in state PrepareCommit"));
-    EXPECT_THAT(told, HasSubstr("failed to write its markers to b-1: LEADER_NOT_AVAILABLE"));
+    const auto warning = log.text();
+    EXPECT_THAT(warning, HasSubstr("[transactional id ord epoch 1] still in state PrepareCommit"));
+    EXPECT_THAT(warning, HasSubstr("failed to write its markers to b-1: LEADER_NOT_AVAILABLE"));
     fail_for(58);
-    EXPECT_EQ(log.text(), told);
+    EXPECT_EQ(log.text(), warning);
     fail_for(3);
-    EXPECT_GT(log.text().size(), told.size());
+    EXPECT_GT(log.text().size(), warning.size());
 }
 
-TEST_F(TransactionCoordinatorTest, TheLogTellsAnOperatorFromANewProducer) {
+TEST_F(TransactionCoordinatorTest, TheLogDistinguishesAnOperatorFromANewProducer) {
     const LoggedText log;
     begin();
     auto [aborted, reply] = slot();
@@ -225,15 +225,15 @@ TEST_F(TransactionCoordinatorTest, AnAppendOfUnknownOutcomeIsLookedUpInTheLog) {
     EXPECT_EQ((*ended)->error, ErrorCode::coordinator_not_available);
     shards.settle();
     EXPECT_EQ(state(), "PrepareCommit");
-    ASSERT_EQ(outside.markers.size(), 1u);
-    EXPECT_TRUE(outside.markers.front().first.commit);
+    ASSERT_EQ(environment.markers.size(), 1u);
+    EXPECT_TRUE(environment.markers.front().first.commit);
     mark();
     EXPECT_EQ(settled(end(producer)).producer, (Producer{101, 1})) << "the client asks again";
 }
 
-TEST_F(TransactionCoordinatorTest, ARecordThatTakesTooLongIsAnsweredButStillCounts) {
+TEST_F(TransactionCoordinatorTest, ASlowWriteFailsItsRequestButStillTakesEffect) {
     const auto initialized = initialize();
-    shards.run_posted();  // the sync does not come back
+    shards.run_posted();  // the sync does not complete
     for (int i = 0; i < 52; ++i) {
         clocks->time += 100;
         shards.pass(milliseconds(100));
@@ -260,18 +260,18 @@ TEST_F(TransactionCoordinatorTest, UnusedIdsExpireByAClockThatCanBeTrusted) {
 
 // ----------------------------------------------------------------------------------- leadership
 
-TEST_F(TransactionCoordinatorTest, TheNextCoordinatorEndsWhatWasDecided) {
+TEST_F(TransactionCoordinatorTest, TheNextCoordinatorCompletesAPreparedTransaction) {
     const auto ended = end(begin());
     settled(ended);
     fail_over(1);
-    ASSERT_EQ(outside.markers.size(), 1u);
-    EXPECT_EQ(outside.markers.front().first.id.coordinator_epoch, 1);
+    ASSERT_EQ(environment.markers.size(), 1u);
+    EXPECT_EQ(environment.markers.front().first.id.coordinator_epoch, 1);
     mark();
     shards.settle();
     EXPECT_EQ(state(), "CompleteCommit");
 }
 
-TEST_F(TransactionCoordinatorTest, ATimeOutGoesOnWithTheNextCoordinator) {
+TEST_F(TransactionCoordinatorTest, ATimeoutSurvivesAFailover) {
     begin();
     pass(40'000);
     fail_over(1);
@@ -280,16 +280,16 @@ TEST_F(TransactionCoordinatorTest, ATimeOutGoesOnWithTheNextCoordinator) {
     EXPECT_EQ(state(), "PrepareAbort");
 }
 
-/// A partition may have seen a marker of the new epoch, and refuses those of the old one.
-TEST_F(TransactionCoordinatorTest, AnotherLeaderEpochBeginsAnotherLife) {
+/// A partition that has seen a marker of the new epoch rejects markers of the old one.
+TEST_F(TransactionCoordinatorTest, ANewLeaderEpochBeginsANewIncarnation) {
     settled(end(begin()));
-    const auto added = add({101, 1}, one);
-    auto [sent, marked] = std::move(outside.markers.front());
-    outside.markers.clear();
+    const auto added = add({101, 1}, one_partition);
+    auto [sent, marked] = std::move(environment.markers.front());
+    environment.markers.clear();
     lead(1);
     EXPECT_EQ(settled(added).error, ErrorCode::not_coordinator);
-    ASSERT_EQ(outside.markers.size(), 1u);
-    EXPECT_EQ(outside.markers.front().first.id.coordinator_epoch, 1);
+    ASSERT_EQ(environment.markers.size(), 1u);
+    EXPECT_EQ(environment.markers.front().first.id.coordinator_epoch, 1);
     marked({"a", 0}, ErrorCode::none);
     shards.settle();
     EXPECT_EQ(state(), "PrepareCommit") << "the outcome is for the one before";
@@ -298,8 +298,8 @@ TEST_F(TransactionCoordinatorTest, AnotherLeaderEpochBeginsAnotherLife) {
     EXPECT_EQ(state(), "CompleteCommit");
 }
 
-// KAFKA-18137: what the leadership before has begun to read is read to its end in the next one.
-TEST_F(TransactionCoordinatorTest, ElectedAgainWhileItLoadsItKeepsItsIds) {
+// KAFKA-18137: a read that began under one leadership completes under the next.
+TEST_F(TransactionCoordinatorTest, KeepsItsIdsWhenReelectedDuringTheLoad) {
     const auto producer = begin();
     coordinators->remove(0);
     coordinators->lead(0, *partition, 0);
@@ -314,10 +314,10 @@ TEST_F(TransactionCoordinatorTest, ElectedAgainWhileItLoadsItKeepsItsIds) {
     EXPECT_EQ(settled(end(producer)).producer, (Producer{101, 1}));
 }
 
-TEST_F(TransactionCoordinatorTest, WhatComesBeforeAllIsLoadedWaitsForThat) {
+TEST_F(TransactionCoordinatorTest, ARequestWaitsForTheLoad) {
     const auto producer = begin();
     coordinators->remove(0);
-    EXPECT_EQ(settled(add(producer, one)).error, ErrorCode::not_coordinator);
+    EXPECT_EQ(settled(add(producer, one_partition)).error, ErrorCode::not_coordinator);
     coordinators->lead(0, *partition, 0);
     EXPECT_EQ(state(), "COORDINATOR_LOAD_IN_PROGRESS");
     const auto ended = end(producer);
@@ -327,12 +327,12 @@ TEST_F(TransactionCoordinatorTest, WhatComesBeforeAllIsLoadedWaitsForThat) {
     EXPECT_EQ(state(), "PrepareCommit");
 }
 
-TEST_F(TransactionCoordinatorTest, ARequestDoesNotWaitForEverForTheLoad) {
+TEST_F(TransactionCoordinatorTest, WaitingForTheLoadTimesOut) {
     const auto producer = begin();
     coordinators->remove(0);
     coordinators->lead(0, *partition, 0);
     const auto ended = end(producer);
-    shards.run_posted();  // the read does not come back
+    shards.run_posted();  // the read does not complete
     shards.pass(milliseconds(499));
     EXPECT_FALSE(*ended);
     shards.pass(milliseconds(1));
@@ -342,7 +342,7 @@ TEST_F(TransactionCoordinatorTest, ARequestDoesNotWaitForEverForTheLoad) {
     EXPECT_EQ(state(), "Ongoing") << "it is not carried out later";
 }
 
-TEST_F(TransactionCoordinatorTest, WhatWaitsForTheLoadIsRefusedWhenThatEnds) {
+TEST_F(TransactionCoordinatorTest, RemovalFailsRequestsThatWaitForTheLoad) {
     const auto producer = begin();
     coordinators->remove(0);
     coordinators->lead(0, *partition, 0);
@@ -354,8 +354,8 @@ TEST_F(TransactionCoordinatorTest, WhatWaitsForTheLoadIsRefusedWhenThatEnds) {
     EXPECT_EQ(shards.timers(), 0u);
 }
 
-/// What it answers without a write would be out of date.
-TEST_F(TransactionCoordinatorTest, ItAnswersNothingWhileAnotherMayLead) {
+/// Responses that need no write could be stale.
+TEST_F(TransactionCoordinatorTest, RejectsRequestsWhileAnotherBrokerMayLead) {
     begin();
     partition->assign(replication::testing::assigned(0, 1, {0, 1}, {0}));
     shards.settle();
@@ -369,9 +369,9 @@ TEST_F(TransactionCoordinatorTest, ItAnswersNothingWhileAnotherMayLead) {
     EXPECT_EQ(state(), "Ongoing");
 }
 
-TEST_F(TransactionCoordinatorTest, ItsEndRefusesAllThatWaits) {
+TEST_F(TransactionCoordinatorTest, RemovalFailsAllWaitingRequests) {
     const auto next = settled(end(begin())).producer;
-    const auto busy = add(next, one);
+    const auto busy = add(next, one_partition);
     auto [other, reply] = slot();
     coordinators->initialize(shards.at(0), {"pay", 60'000}, std::move(reply));
     bool done = false;
@@ -384,7 +384,7 @@ TEST_F(TransactionCoordinatorTest, ItsEndRefusesAllThatWaits) {
     EXPECT_EQ(shards.timers(), 0u);
 }
 
-TEST_F(TransactionCoordinatorTest, AListHasWhatIsServedHere) {
+TEST_F(TransactionCoordinatorTest, ListsTheTransactionsServedHere) {
     begin();
     const auto listed = list({.state_filters = {"Ongoing", "Dead", "Odd"}}).rows();
     ASSERT_EQ(listed.size(), 1u);

@@ -8,9 +8,9 @@
 
 namespace transactions {
 
-using coordination::back_to;
+using coordination::CoordinatorLog;
 using coordination::Gather;
-using coordination::Journal;
+using coordination::reply_on;
 using kafka::ErrorCode;
 
 namespace {
@@ -23,33 +23,34 @@ class RealClocks final : public Clocks {
 
 }  // namespace
 
-Coordinators::Coordinators(io::Shards& shards, const Config& config, Outside& outside,
+Coordinators::Coordinators(io::Shards& shards, const Config& config, Environment& environment,
                            std::unique_ptr<Clocks> clocks)
     : shards_(shards),
       config_(config),
-      outside_(outside),
+      environment_(environment),
       clocks_(clocks ? std::move(clocks) : std::make_unique<RealClocks>()),
       counts_(shards.count()),
-      directory_(shards, [this](int32_t index, std::unique_ptr<Journal> journal) {
-          auto& counts = counts_[journal->shard().index()];
-          return std::make_shared<Coordinator>(index, std::move(journal), shards_, config_,
-                                               outside_, *clocks_, counts);
+      directory_(shards, [this](int32_t index, std::unique_ptr<CoordinatorLog> log) {
+          auto& counts = counts_[log->shard().index()];
+          return std::make_shared<Coordinator>(index, std::move(log), shards_, config_,
+                                               environment_, *clocks_, counts);
       }) {}
 
-void Coordinators::follow(int32_t index, std::unique_ptr<Journal> journal) {
-    directory_.with(index, std::move(journal), [](Coordinator& c) { c.follow(); });
+void Coordinators::follow(int32_t index, std::unique_ptr<CoordinatorLog> log) {
+    directory_.with(index, std::move(log), [](Coordinator& c) { c.follow(); });
 }
 
 void Coordinators::follow(int32_t index, replication::Partition& partition) {
-    follow(index, coordination::journal_of(partition));
+    follow(index, coordination::coordinator_log_of(partition));
 }
 
-void Coordinators::lead(int32_t index, std::unique_ptr<Journal> journal, base::LeaderEpoch epoch) {
-    directory_.with(index, std::move(journal), [epoch](Coordinator& c) { c.lead(epoch); });
+void Coordinators::lead(int32_t index, std::unique_ptr<CoordinatorLog> log,
+                        base::LeaderEpoch epoch) {
+    directory_.with(index, std::move(log), [epoch](Coordinator& c) { c.lead(epoch); });
 }
 
 void Coordinators::lead(int32_t index, replication::Partition& partition, base::LeaderEpoch epoch) {
-    lead(index, coordination::journal_of(partition), epoch);
+    lead(index, coordination::coordinator_log_of(partition), epoch);
 }
 
 void Coordinators::remove(int32_t index, base::Function<void()> done) {
@@ -58,32 +59,32 @@ void Coordinators::remove(int32_t index, base::Function<void()> done) {
 
 // ------------------------------------------------------------------------------------ requests
 
-void Coordinators::ask(io::Shard& from, Request request, Reply<Answer> reply) {
+void Coordinators::submit(io::Shard& from, Request request, Reply<Response> reply) {
     const auto partition = directory_.partition_of(transactional_id_of(request));
     directory_.at(partition, [request = std::move(request),
-                              reply = back_to(from, std::move(reply))](Coordinator* c) mutable {
+                              reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
         if (c == nullptr) return reply({.error = ErrorCode::not_coordinator});
-        c->ask(std::move(request), std::move(reply));
+        c->submit(std::move(request), std::move(reply));
     });
 }
 
-void Coordinators::initialize(io::Shard& from, InitProducerId request, Reply<Answer> reply) {
-    ask(from, std::move(request), std::move(reply));
+void Coordinators::initialize(io::Shard& from, InitProducerId request, Reply<Response> reply) {
+    submit(from, std::move(request), std::move(reply));
 }
 
-void Coordinators::add(io::Shard& from, AddPartitions request, Reply<Answer> reply) {
-    ask(from, std::move(request), std::move(reply));
+void Coordinators::add(io::Shard& from, AddPartitions request, Reply<Response> reply) {
+    submit(from, std::move(request), std::move(reply));
 }
 
-void Coordinators::end(io::Shard& from, EndTransaction request, Reply<Answer> reply) {
-    ask(from, std::move(request), std::move(reply));
+void Coordinators::end(io::Shard& from, EndTransaction request, Reply<Response> reply) {
+    submit(from, std::move(request), std::move(reply));
 }
 
 void Coordinators::verify(io::Shard& from, AddPartitions request,
                           Reply<std::vector<ErrorCode>> reply) {
     const auto partition = directory_.partition_of(request.transactional_id);
     directory_.at(partition, [request = std::move(request),
-                              reply = back_to(from, std::move(reply))](Coordinator* c) mutable {
+                              reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
         reply(c != nullptr ? c->verify(request)
                            : std::vector(request.partitions.size(), ErrorCode::not_coordinator));
     });
@@ -101,7 +102,7 @@ void Coordinators::describe(io::Shard& from, kafka::DescribeTransactionsRequest 
         });
     for (size_t i = 0; i < ids.size(); ++i) {
         auto put =
-            back_to<State>(from, [gather, i](State state) { gather->put(i, std::move(state)); });
+            reply_on<State>(from, [gather, i](State state) { gather->put(i, std::move(state)); });
         const auto partition = directory_.partition_of(ids[i]);
         directory_.at(partition,
                       [id = std::move(ids[i]), put = std::move(put)](Coordinator* c) mutable {
@@ -121,11 +122,11 @@ void Coordinators::list(io::Shard& from, kafka::ListTransactionsRequest request,
         {directory_, from, std::move(request), std::move(keep), std::move(reply)});
 }
 
-Coordinators::Figures Coordinators::figures(const io::Shard& here) const {
-    Figures all;
+Coordinators::Stats Coordinators::stats(const io::Shard& here) const {
+    Stats all;
     for (const auto& [index, coordinator] : directory_.on(here)) {
         if (coordinator->serving() != ErrorCode::none) continue;
-        const auto one = coordinator->transactions().figures(clocks_->now());
+        const auto one = coordinator->transactions().stats(clocks_->now());
         all.ids += one.ids;
         all.open += one.open;
         all.overdue_ms = std::max(all.overdue_ms, one.overdue_ms);

@@ -23,72 +23,73 @@ class Partition;
 namespace transactions {
 
 /// All transaction coordinators of this broker: transactional id -> partition of
-/// __transaction_state -> coordinator, on whichever shard the partition lives. Requests may come
-/// from any shard; the reply runs on that shard, once, and in the order of nothing else.
+/// __transaction_state -> coordinator, on the partition's shard. Requests may come from any shard.
+/// Each reply runs once on the requesting shard, in no particular order.
 ///
-/// A partition that is not led here answers 16, one that is being loaded 14. The broker tells of
-/// each that it has a replica of, whenever the metadata says anew who leads it.
+/// A partition that is not led here returns `not_coordinator`. The broker calls lead() or follow()
+/// for each local replica whenever the metadata announces its leader.
 ///
-/// Where an id is busy with its last change (51), a request waits here for a moment, as its client
-/// would only wait longer: 51 is answered after about a second. So do requests that change an id
-/// which is being loaded: they are answered 14 after half a second at most.
+/// A request for an id whose last change is still in progress waits here, because the client's
+/// back-off would be longer. It fails with `concurrent_transactions` after about a second.
+/// Likewise, a change to a partition that is loading waits for up to half a second, and then fails
+/// with `coordinator_load_in_progress`; queries fail with that error immediately.
 class Coordinators {
   public:
     template <class Response>
     using Reply = base::Function<void(Response)>;
-    struct Figures : Transactions::Figures {
-        uint64_t timed_out = 0;  // transactions since the start
+    struct Stats : Transactions::Stats {
+        uint64_t timed_out = 0;  // transactions, since startup
         uint64_t refused_ids = 0;
     };
 
-    /// `shards` and `outside` must outlive it. `clocks` none: the real ones.
-    Coordinators(io::Shards& shards, const Config& config, Outside& outside,
+    /// `shards` and `environment` must outlive it. A null `clocks` selects the real clocks.
+    Coordinators(io::Shards& shards, const Config& config, Environment& environment,
                  std::unique_ptr<Clocks> clocks = nullptr);
 
-    /// __transaction_state does, with so many partitions. Before any of them is led or followed,
-    /// and by one caller at a time. Until then nobody coordinates.
+    /// Sets the partition count of __transaction_state. Must be called before any partition is led
+    /// or followed, and not concurrently. Until then there are no coordinators.
     void topic_exists(int32_t partitions) { directory_.topic_exists(partitions); }
     int32_t partitions() const { return directory_.partitions(); }
 
-    /// This broker has a replica of the partition, which another one leads, or nobody: replays what
-    /// is committed. From any thread.
-    void follow(int32_t index, std::unique_ptr<coordination::Journal>);
+    /// This broker has a replica of the partition but does not lead it: replays committed records.
+    /// May be called from any thread.
+    void follow(int32_t index, std::unique_ptr<coordination::CoordinatorLog>);
     void follow(int32_t index, replication::Partition&);
-    /// This broker leads it, since that epoch: serves its ids once all is replayed.
-    void lead(int32_t index, std::unique_ptr<coordination::Journal>, base::LeaderEpoch);
+    /// This broker leads the partition from that epoch on: serves its ids once the log is replayed.
+    void lead(int32_t index, std::unique_ptr<coordination::CoordinatorLog>, base::LeaderEpoch);
     void lead(int32_t index, replication::Partition&, base::LeaderEpoch);
-    /// It has no replica of it any longer, or closes. Then `done`, on the partition's shard (on the
-    /// caller's thread if it was not there): the partition is not used any more. Before the shards
-    /// stop, every partition must have been removed.
+    /// This broker no longer has a replica of the partition, or is shutting down. Calls `done` on
+    /// one of the shards once the partition is no longer used. Every partition must be removed
+    /// before the shards stop.
     void remove(int32_t index, base::Function<void()> done = nullptr);
 
-    // What the handler has checked first: authorization. Of the answers `to` means nothing here.
+    // The handler must have authorized these requests. Response::to has no meaning here.
 
-    /// Clients that don't know 90 (`producer_fenced`) yet are told 47 by the handler.
-    void initialize(io::Shard& from, InitProducerId, Reply<Answer>);
-    /// 3 if one of the partitions does not exist: then none is added.
-    void add(io::Shard& from, AddPartitions, Reply<Answer>);
-    /// The error of each partition, in their order.
+    /// The handler maps `producer_fenced` to `invalid_producer_epoch` for older clients.
+    void initialize(io::Shard& from, InitProducerId, Reply<Response>);
+    /// Fails with `unknown_topic_or_partition`, and adds none, if any partition does not exist.
+    void add(io::Shard& from, AddPartitions, Reply<Response>);
+    /// Replies with an error code for each partition, in order.
     void verify(io::Shard& from, AddPartitions, Reply<std::vector<kafka::ErrorCode>>);
-    void end(io::Shard& from, EndTransaction, Reply<Answer>);
+    void end(io::Shard& from, EndTransaction, Reply<Response>);
     void describe(io::Shard& from, kafka::DescribeTransactionsRequest,
                   Reply<kafka::DescribeTransactionsResponse>);
-    /// Of all that are led here, those for which `keep` holds; it is called on `from`, and has to
-    /// apply the request's pattern.
+    /// Lists the transactions of all partitions led here for which `keep` returns true. `keep` runs
+    /// on `from`, and must apply the request's pattern.
     void list(io::Shard& from, kafka::ListTransactionsRequest,
               base::Function<bool(const ListedTransaction&)> keep,
               Reply<coordination::Listing<ListedTransaction>>);
-    /// Of the coordinators on this shard; on it.
-    Figures figures(const io::Shard& here) const;
+    /// The statistics of the coordinators on one shard. Must be called on that shard.
+    Stats stats(const io::Shard& here) const;
 
   private:
-    void ask(io::Shard& from, Request, Reply<Answer>);
+    void submit(io::Shard& from, Request, Reply<Response>);
 
     io::Shards& shards_;
     const Config config_;
-    Outside& outside_;
+    Environment& environment_;
     const std::unique_ptr<Clocks> clocks_;
-    std::vector<Counts> counts_;  // by shard, each touched there only
+    std::vector<Counts> counts_;  // indexed by shard; each is accessed only on its shard
     coordination::Directory<Coordinator> directory_;
 };
 

@@ -19,8 +19,9 @@ Producer producer_after(const TransactionValue& prepared) {
     return prepared.producer;
 }
 
-/// Gives the id to the client of the request, without a transaction.
-Decision hand_over(TransactionValue next, const InitProducerId& request, base::TimestampMs now) {
+/// Assigns the id to the requesting client, with no open transaction.
+Decision assign_to_client(TransactionValue next, const InitProducerId& request,
+                          base::TimestampMs now) {
     next.state = State::empty;
     next.timeout_ms = request.timeout_ms;
     next.last_update = now;
@@ -29,155 +30,162 @@ Decision hand_over(TransactionValue next, const InitProducerId& request, base::T
     return {.producer = producer, .next = std::move(next)};
 }
 
-/// KIP-890: the epoch rises with each end, so that nothing late can touch the next transaction.
-Decision prepare_with_new_epoch(const TransactionValue& held, bool commit, const Given& given) {
-    auto next = held;
+/// KIP-890: each end bumps the epoch, so that a late request can't affect the next transaction.
+Decision prepare_with_new_epoch(const TransactionValue& current, bool commit,
+                                const DecisionContext& context) {
+    auto next = current;
     next.state = commit ? State::prepare_commit : State::prepare_abort;
-    next.last_epoch = held.producer.epoch;
-    next.producer.epoch = next_epoch(held.producer.epoch);
-    const bool used_up = held.producer.epoch >= last_client_epoch;
-    if (used_up) next.next_producer_id = given.new_id;
+    next.last_epoch = current.producer.epoch;
+    next.producer.epoch = next_epoch(current.producer.epoch);
+    const bool exhausted = current.producer.epoch >= last_client_epoch;
+    if (exhausted) next.next_producer_id = context.new_id;
     next.client_version = 2;
-    next.last_update = given.now;
-    if (held.state != State::ongoing) next.start = given.now;
+    next.last_update = context.now;
+    if (current.state != State::ongoing) next.start = context.now;
     const auto producer = producer_after(next);
-    return {.producer = producer, .next = std::move(next), .uses_new_id = used_up};
+    return {.producer = producer, .next = std::move(next), .uses_new_id = exhausted};
 }
 
-/// A repeated request for what has been decided since. A commit that finds an abort has lost
-/// against the coordinator's own: only that one makes them differ (KAFKA-20785).
-Decision repeated_end(const TransactionValue& held, bool commit) {
+/// A retry of an end that has already been decided. A commit can find an abort only if it lost the
+/// race against the coordinator's own abort (KAFKA-20785).
+Decision repeated_end(const TransactionValue& current, bool commit) {
     const bool committed =
-        held.state == State::prepare_commit || held.state == State::complete_commit;
+        current.state == State::prepare_commit || current.state == State::complete_commit;
     if (commit && !committed) return {ErrorCode::producer_fenced};
     if (!commit && committed) return {ErrorCode::invalid_txn_state};
-    if (is_prepared(held.state)) return {ErrorCode::concurrent_transactions};
-    // Fenced at the end of the epochs: the one it was fenced with is for no client.
-    if (held.producer.epoch > last_client_epoch) return {ErrorCode::producer_fenced};
-    return {.producer = held.producer};
+    if (is_prepared(current.state)) return {ErrorCode::concurrent_transactions};
+    // The producer was fenced at the last epoch, and the fencing epoch is never given to a client.
+    if (current.producer.epoch > last_client_epoch) return {ErrorCode::producer_fenced};
+    return {.producer = current.producer};
 }
 
-Decision end_with_new_epoch(const TransactionValue& held, const EndTransaction& request,
-                            const Given& given) {
+Decision end_with_new_epoch(const TransactionValue& current, const EndTransaction& request,
+                            const DecisionContext& context) {
     const auto& [id, epoch] = request.producer;
-    const auto ended_by = is_complete(held.state) ? held.previous_producer_id : held.producer.id;
-    // By the rules of before, the last epoch is that of a client which has been fenced.
-    const bool repeated = (is_prepared(held.state) || is_complete(held.state)) &&
-                          held.client_version >= 2 && epoch >= 0 && epoch == held.last_epoch &&
-                          id == ended_by;
-    if (repeated) return repeated_end(held, request.commit);
-    // Its client has the next epoch already, perhaps of the next producer id.
-    if (is_prepared(held.state)) return {ErrorCode::concurrent_transactions};
-    if (id != held.producer.id) return {ErrorCode::invalid_producer_id_mapping};
-    if (epoch != held.producer.epoch) return {ErrorCode::producer_fenced};
-    return prepare_with_new_epoch(held, request.commit, given);
+    const auto ended_by =
+        is_complete(current.state) ? current.previous_producer_id : current.producer.id;
+    // In the old protocol, the last epoch belongs to a client that has been fenced.
+    const bool repeated = (is_prepared(current.state) || is_complete(current.state)) &&
+                          current.client_version >= 2 && epoch >= 0 &&
+                          epoch == current.last_epoch && id == ended_by;
+    if (repeated) return repeated_end(current, request.commit);
+    // The client already has the next epoch, possibly of the next producer id.
+    if (is_prepared(current.state)) return {ErrorCode::concurrent_transactions};
+    if (id != current.producer.id) return {ErrorCode::invalid_producer_id_mapping};
+    if (epoch != current.producer.epoch) return {ErrorCode::producer_fenced};
+    return prepare_with_new_epoch(current, request.commit, context);
 }
 
-/// Without an epoch of its own, a repeated end can't be told from that of the next transaction.
-Decision end_with_same_epoch(const TransactionValue& held, const EndTransaction& request,
-                             const Given& given) {
-    if (request.producer.id != held.producer.id) return {ErrorCode::invalid_producer_id_mapping};
-    if (request.producer.epoch != held.producer.epoch) return {ErrorCode::producer_fenced};
+/// Without an epoch bump, a retried end is indistinguishable from the next transaction's end.
+Decision end_with_same_epoch(const TransactionValue& current, const EndTransaction& request,
+                             const DecisionContext& context) {
+    if (request.producer.id != current.producer.id) return {ErrorCode::invalid_producer_id_mapping};
+    if (request.producer.epoch != current.producer.epoch) return {ErrorCode::producer_fenced};
     const auto prepared = request.commit ? State::prepare_commit : State::prepare_abort;
     const auto completed = request.commit ? State::complete_commit : State::complete_abort;
-    if (held.state == prepared) return {ErrorCode::concurrent_transactions};
-    if (held.state == completed) return {.producer = held.producer};
-    if (held.state != State::ongoing) return {ErrorCode::invalid_txn_state};
-    auto next = held;
+    if (current.state == prepared) return {ErrorCode::concurrent_transactions};
+    if (current.state == completed) return {.producer = current.producer};
+    if (current.state != State::ongoing) return {ErrorCode::invalid_txn_state};
+    auto next = current;
     next.state = prepared;
     next.client_version = request.client_version;
-    next.last_update = given.now;
-    return {.producer = held.producer, .next = std::move(next)};
+    next.last_update = context.now;
+    return {.producer = current.producer, .next = std::move(next)};
 }
 
 }  // namespace
 
-Decision initialize(const TransactionValue* held, const InitProducerId& request,
-                    const Given& given) {
-    if (held == nullptr) {
-        auto first = hand_over({.producer = {given.new_id, 0}}, request, given.now);
+Decision initialize(const TransactionValue* current, const InitProducerId& request,
+                    const DecisionContext& context) {
+    if (current == nullptr) {
+        auto first = assign_to_client({.producer = {context.new_id, 0}}, request, context.now);
         first.uses_new_id = true;
         return first;
     }
-    if (is_prepared(held->state)) return {ErrorCode::concurrent_transactions};
+    if (is_prepared(current->state)) return {ErrorCode::concurrent_transactions};
     const auto& expected = request.expected;
-    const bool goes_on = expected.id >= 0;
-    // The answer to its last request was lost, perhaps with a new producer id in it.
+    const bool is_resuming = expected.id >= 0;
+    // The response to its last request was lost, possibly with a new producer id in it.
     const bool repeated =
-        goes_on && expected != held->producer && expected.epoch == held->last_epoch &&
-        (expected.id == held->producer.id ||
-         (expected.id == held->previous_producer_id && expected.epoch >= last_client_epoch));
-    if (goes_on && expected != held->producer && !repeated) return {ErrorCode::producer_fenced};
-    if (held->state == State::ongoing) {
-        // It was answered after all, as the client has gone on.
-        if (repeated) return {.producer = held->producer};
-        // The client asks again, and then finds the transaction aborted.
+        is_resuming && expected != current->producer && expected.epoch == current->last_epoch &&
+        (expected.id == current->producer.id ||
+         (expected.id == current->previous_producer_id && expected.epoch >= last_client_epoch));
+    if (is_resuming && expected != current->producer && !repeated)
+        return {ErrorCode::producer_fenced};
+    if (current->state == State::ongoing) {
+        // The client did get the response, as it has begun a transaction since.
+        if (repeated) return {.producer = current->producer};
+        // The client retries, and then finds the transaction aborted.
         return {.error = ErrorCode::concurrent_transactions,
-                .next = fence(*held, expected.epoch, given)};
+                .next = fence(*current, expected.epoch, context)};
     }
-    auto next = *held;
-    if (repeated && held->producer.epoch <= last_client_epoch)
-        return hand_over(std::move(next), request, given.now);
+    auto next = *current;
+    if (repeated && current->producer.epoch <= last_client_epoch)
+        return assign_to_client(std::move(next), request, context.now);
     next.last_epoch = expected.epoch;
-    const bool used_up = held->producer.epoch >= last_client_epoch;
-    if (used_up) {
-        next.previous_producer_id = held->producer.id;
-        next.producer = {given.new_id, 0};
+    const bool exhausted = current->producer.epoch >= last_client_epoch;
+    if (exhausted) {
+        next.previous_producer_id = current->producer.id;
+        next.producer = {context.new_id, 0};
     } else {
-        next.producer.epoch = next_epoch(held->producer.epoch);
+        next.producer.epoch = next_epoch(current->producer.epoch);
     }
-    auto decision = hand_over(std::move(next), request, given.now);
-    decision.uses_new_id = used_up;
+    auto decision = assign_to_client(std::move(next), request, context.now);
+    decision.uses_new_id = exhausted;
     return decision;
 }
 
-Decision add(const TransactionValue& held, const AddPartitions& request, const Given& given) {
-    // First of all: the client may have been given the next producer id already.
-    if (is_prepared(held.state)) return {ErrorCode::concurrent_transactions};
-    if (request.producer.id != held.producer.id) return {ErrorCode::invalid_producer_id_mapping};
-    if (request.producer.epoch != held.producer.epoch) return {ErrorCode::producer_fenced};
-    const bool open = held.state == State::ongoing;
+Decision add(const TransactionValue& current, const AddPartitions& request,
+             const DecisionContext& context) {
+    // Checked first, because the client may already have the next producer id.
+    if (is_prepared(current.state)) return {ErrorCode::concurrent_transactions};
+    if (request.producer.id != current.producer.id) return {ErrorCode::invalid_producer_id_mapping};
+    if (request.producer.epoch != current.producer.epoch) return {ErrorCode::producer_fenced};
+    const bool open = current.state == State::ongoing;
     if (request.partitions.empty() ||
-        (open && std::ranges::includes(held.partitions, request.partitions)))
+        (open && std::ranges::includes(current.partitions, request.partitions)))
         return {};
-    auto next = held;
+    auto next = current;
     next.state = State::ongoing;
     next.partitions.insert(request.partitions.begin(), request.partitions.end());
     next.client_version = request.client_version;
-    next.last_update = given.now;
-    if (!open) next.start = given.now;
+    next.last_update = context.now;
+    if (!open) next.start = context.now;
     return {.next = std::move(next)};
 }
 
-Decision end(const TransactionValue& held, const EndTransaction& request, const Given& given) {
-    return request.client_version >= 2 ? end_with_new_epoch(held, request, given)
-                                       : end_with_same_epoch(held, request, given);
+Decision end(const TransactionValue& current, const EndTransaction& request,
+             const DecisionContext& context) {
+    return request.client_version >= 2 ? end_with_new_epoch(current, request, context)
+                                       : end_with_same_epoch(current, request, context);
 }
 
-ErrorCode verify(const TransactionValue& held, Producer producer) {
-    if (producer.id != held.producer.id) return ErrorCode::invalid_producer_id_mapping;
-    if (producer.epoch != held.producer.epoch) return ErrorCode::producer_fenced;
-    if (is_prepared(held.state)) return ErrorCode::concurrent_transactions;
+ErrorCode verify(const TransactionValue& current, Producer producer) {
+    if (producer.id != current.producer.id) return ErrorCode::invalid_producer_id_mapping;
+    if (producer.epoch != current.producer.epoch) return ErrorCode::producer_fenced;
+    if (is_prepared(current.state)) return ErrorCode::concurrent_transactions;
     return ErrorCode::none;
 }
 
-TransactionValue fence(const TransactionValue& held, int16_t last_epoch, const Given& given) {
-    auto next = held;
+TransactionValue fence(const TransactionValue& current, int16_t last_epoch,
+                       const DecisionContext& context) {
+    auto next = current;
     next.state = State::prepare_abort;
-    // By the rules of before, markers could not tell its next transaction from this one.
-    next.last_epoch = given.transaction_version >= 2 ? last_epoch : int16_t{-1};
-    next.producer.epoch = next_epoch(held.producer.epoch);
-    next.client_version = given.transaction_version >= 2 ? 2 : 0;
-    next.last_update = given.now;
+    // In the old protocol, markers could not distinguish the client's next transaction from this
+    // one.
+    next.last_epoch = context.transaction_version >= 2 ? last_epoch : int16_t{-1};
+    next.producer.epoch = next_epoch(current.producer.epoch);
+    next.client_version = context.transaction_version >= 2 ? 2 : 0;
+    next.last_update = context.now;
     return next;
 }
 
-TransactionValue complete(const TransactionValue& held, base::TimestampMs now) {
-    auto next = held;
+TransactionValue complete(const TransactionValue& current, base::TimestampMs now) {
+    auto next = current;
     next.state =
-        held.state == State::prepare_commit ? State::complete_commit : State::complete_abort;
-    next.previous_producer_id = held.producer.id;
-    next.producer = producer_after(held);
+        current.state == State::prepare_commit ? State::complete_commit : State::complete_abort;
+    next.previous_producer_id = current.producer.id;
+    next.producer = producer_after(current);
     next.next_producer_id = -1;
     next.partitions.clear();
     next.last_update = now;

@@ -1,6 +1,5 @@
-// What a request makes of a transactional id, from its newest committed record alone: nothing is
-// changed here. A decision that changes something is a record to write, and holds once that is
-// committed.
+// Decides requests for a transactional id from its newest committed record alone. Nothing is
+// modified here: a change is returned as a record to write, and takes effect once it is committed.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -12,35 +11,35 @@
 
 namespace transactions {
 
-/// The highest epoch that a client is given: one is left to fence it with.
+/// The highest epoch that a client is given. One more is reserved for fencing it.
 constexpr int16_t last_client_epoch = 32'766;
 
 struct Decision {
-    kafka::ErrorCode error = kafka::ErrorCode::none;  // to answer, after the write if there is one
-    Producer producer = {};                           // to answer
-    std::optional<TransactionValue> next = {};        // to write
-    bool uses_new_id = false;                         // the new producer id that was offered
+    kafka::ErrorCode error = kafka::ErrorCode::none;  // returned after the write, if any
+    Producer producer = {};                           // returned to the client
+    std::optional<TransactionValue> next = {};        // the record to write
+    bool uses_new_id = false;                         // whether it uses DecisionContext::new_id
 };
 
-/// What decisions depend on beside the record and the request.
-struct Given {
+/// The inputs of a decision, other than the record and the request.
+struct DecisionContext {
     base::TimestampMs now = 0;
     int16_t transaction_version = 2;  // of the cluster
-    int64_t new_id = -1;  // that no producer has had, for when the epochs of one are used up
+    int64_t new_id = -1;              // an unused producer id, for when the epochs are exhausted
 };
 
-/// `held` is null for an id that has no record.
-Decision initialize(const TransactionValue* held, const InitProducerId&, const Given&);
-Decision add(const TransactionValue& held, const AddPartitions&, const Given&);
-Decision end(const TransactionValue& held, const EndTransaction&, const Given&);
-/// Whether the producer's transaction is open; not which partitions it has.
-kafka::ErrorCode verify(const TransactionValue& held, Producer);
+/// `current` is null for an id that has no record.
+Decision initialize(const TransactionValue* current, const InitProducerId&, const DecisionContext&);
+Decision add(const TransactionValue& current, const AddPartitions&, const DecisionContext&);
+Decision end(const TransactionValue& current, const EndTransaction&, const DecisionContext&);
+/// Checks that the producer may write. Does not check the transaction's partitions.
+kafka::ErrorCode verify(const TransactionValue& current, Producer);
 
-/// The abort of an open transaction that its client has not asked for: it fences the client.
-/// `last_epoch`: of a client that may come back with it; -1: none may.
-TransactionValue fence(const TransactionValue& held, int16_t last_epoch, const Given&);
-/// Of one in a Prepare state whose partitions all have their markers.
-TransactionValue complete(const TransactionValue& held, base::TimestampMs now);
+/// Aborts an open transaction on the coordinator's initiative, and fences its client. A client may
+/// reinitialize with `last_epoch`; -1 allows none to.
+TransactionValue fence(const TransactionValue& current, int16_t last_epoch, const DecisionContext&);
+/// Completes a prepared transaction whose partitions all have their markers.
+TransactionValue complete(const TransactionValue& current, base::TimestampMs now);
 
 /// Decided, but not all partitions have their markers.
 inline bool is_prepared(State s) { return s == State::prepare_commit || s == State::prepare_abort; }

@@ -11,27 +11,26 @@
 
 namespace transactions {
 
-/// Names a request that waits for its answer; the shell keeps the callback. 0: none.
+/// Identifies a request that awaits its response. The shell keeps the callback. 0: none.
 using RequestId = uint64_t;
-/// Names a record on its way to the log; the shell reports back with Transactions::persisted.
+/// Identifies a write in flight. The shell reports its outcome with Transactions::persisted.
 using WriteId = uint64_t;
 
-/// Both clocks, as told by the shell: deadlines use the first, records the second.
+/// The time, supplied by the shell: deadlines use `instant`, and records use `wall`.
 struct Now {
     base::InstantMs instant = 0;
     base::TimestampMs wall = 0;
 };
 
-// Requests, without what the shell has checked or looked up: authorization, and that the topics
-// exist.
+// Requests. The shell has already authorized them, and checked that their topics exist.
 
 struct InitProducerId {
     std::string transactional_id;
     int32_t timeout_ms = 0;
-    Producer expected;  // the one that the client goes on with; none: a new client
+    Producer expected;  // the client's current id and epoch; unset for a new client
     bool two_phase_commit = false;
     bool keep_prepared = false;
-    bool by_operator = false;  // who only wants to end the open transaction; for the log
+    bool by_operator = false;  // sent only to abort the open transaction; affects logging
 };
 
 /// AddPartitionsToTxn, and AddOffsetsToTxn, which adds the group's partition of __consumer_offsets.
@@ -39,7 +38,7 @@ struct AddPartitions {
     std::string transactional_id;
     Producer producer;
     std::set<Partition> partitions;
-    /// 2 if a partition's leader asks on behalf of a produce (version 4 and above), else 0.
+    /// 2 if a partition's leader sends it on behalf of a produce (version 4 and above), else 0.
     int16_t client_version = 0;
 };
 
@@ -58,16 +57,16 @@ struct Write {
     std::string transactional_id;
 };
 
-/// Of InitProducerId and of EndTxn version 5 `producer` is what the client goes on with. Clients
-/// that don't know 90 (`producer_fenced`) yet are told 47 by the shell.
-struct Answer {
+/// For InitProducerId and EndTxn version 5, the client continues with `producer`. The shell maps
+/// `producer_fenced` to `invalid_producer_epoch` for older clients.
+struct Response {
     RequestId to = 0;
     kafka::ErrorCode error = kafka::ErrorCode::none;
     Producer producer;
 };
 
-/// Names the markers of one transaction: an answer to those of a coordinator in an earlier leader
-/// epoch is none to its successor's. Two Transactions in one epoch may give the same name.
+/// Identifies the markers of one transaction, so that a coordinator ignores results for markers of
+/// an earlier leader epoch. Two Transactions objects in the same epoch may use the same id.
 struct MarkersId {
     base::LeaderEpoch coordinator_epoch = -1;
     uint64_t number = 0;
@@ -75,8 +74,8 @@ struct MarkersId {
     auto operator<=>(const MarkersId&) const = default;
 };
 
-/// End-of-transaction markers to write, one to each of the partitions: WriteTxnMarkers to today's
-/// leaders. The shell tells the outcome of each with Transactions::marked.
+/// Transaction markers to write, one per partition, by WriteTxnMarkers to the current leaders. The
+/// shell reports each outcome with Transactions::marked.
 struct Markers {
     MarkersId id;
     std::string transactional_id;
@@ -86,23 +85,23 @@ struct Markers {
     std::set<Partition> partitions;
 };
 
-/// What shall come of one event. An answer that promises durability is not here: it leaves with the
-/// call to Transactions::persisted that reports its write, and so do markers.
+/// The effects of one event. Markers, and responses that promise durability, are returned only by
+/// the call to Transactions::persisted that reports their write.
 struct Effects {
-    std::vector<Answer> answers;
+    std::vector<Response> responses;
     std::vector<Write> writes;
     std::vector<Markers> markers;
-    size_t new_producer_ids = 0;  // to get from the controller, for Transactions::new_producer_id
-    size_t refused_ids = 0;       // new ones, for which there is no room
+    size_t new_producer_ids = 0;  // to allocate and pass to Transactions::new_producer_id
+    size_t refused_ids = 0;       // new transactional ids rejected for lack of capacity
 };
 
-/// One event being handled.
+/// The state of handling one event.
 struct Turn {
     const Now now;
     Effects effects;
 
-    void answer(RequestId to, kafka::ErrorCode error, Producer producer = {}) {
-        if (to != 0) effects.answers.push_back({to, error, producer});
+    void respond(RequestId to, kafka::ErrorCode error, Producer producer = {}) {
+        if (to != 0) effects.responses.push_back({to, error, producer});
     }
 };
 

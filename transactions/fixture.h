@@ -14,52 +14,51 @@ namespace transactions {
 
 using kafka::ErrorCode;
 
-/// A coordinator with a log that is committed when the test says so, and partitions that take
-/// their markers likewise.
+/// A coordinator whose writes and markers complete only when the test says so.
 class TransactionsTest : public testing::Test {
   protected:
-    TransactionsTest() { take(ids->loaded(now(), epoch)); }
+    TransactionsTest() { collect(ids->loaded(now(), epoch)); }
 
     Now now() const { return {time, 1'700'000'000'000 + time + wall_step}; }
-    void take(Effects effects) {
-        for (const auto& a : effects.answers) {
-            EXPECT_FALSE(answers.contains(a.to)) << "answered twice";
-            answers.emplace(a.to, a);
+    void collect(Effects effects) {
+        for (const auto& a : effects.responses) {
+            EXPECT_FALSE(responses.contains(a.to)) << "answered twice";
+            responses.emplace(a.to, a);
         }
         for (auto& w : effects.writes) writes.push_back(std::move(w));
         for (auto& m : effects.markers) markers.push_back(std::move(m));
         producer_ids += effects.new_producer_ids;
         while (give_producer_ids && producer_ids > 0) {
             --producer_ids;
-            take(ids->new_producer_id(now(), ++last_producer));
+            collect(ids->new_producer_id(now(), ++last_producer));
         }
     }
 
-    /// The oldest write is committed, or has failed.
+    /// Commits or fails the oldest write.
     void persist(ErrorCode error = ErrorCode::none) {
         ASSERT_FALSE(writes.empty());
         auto write = std::move(writes.front());
         writes.pop_front();
         if (error == ErrorCode::none) log.push_back(std::move(write.record));
-        take(ids->persisted(now(), write.id, error));
+        collect(ids->persisted(now(), write.id, error));
     }
     void persist_all() {
         while (!writes.empty()) persist();
     }
-    /// Each partition of the oldest markers answers so.
+    /// Completes the oldest markers with this result for every partition.
     void mark(ErrorCode error = ErrorCode::none) {
         ASSERT_FALSE(markers.empty());
         const auto sent = std::move(markers.front());
         markers.pop_front();
-        for (const auto& p : sent.partitions) take(ids->marked(now(), sent.id, p, error));
+        for (const auto& p : sent.partitions) collect(ids->marked(now(), sent.id, p, error));
     }
     void pass(int64_t ms) {
         for (const auto until = time + ms; time < until;) {
             time = std::min(until, std::max(time + 1, ids->alarm()));
-            take(ids->tick(now()));
+            collect(ids->tick(now()));
         }
     }
-    /// Another coordinator, that has what is committed.
+    /// Replaces the coordinator with a new one that has replayed the committed records.
     void fail_over() {
         ids = std::make_unique<Transactions>(config);
         writes.clear();
@@ -67,31 +66,31 @@ class TransactionsTest : public testing::Test {
         for (const auto& r : log)
             ids->replay(
                 *parse(r.key, r.value ? std::optional<base::View>(*r.value) : std::nullopt));
-        take(ids->loaded(now(), ++epoch));
+        collect(ids->loaded(now(), ++epoch));
     }
 
-    Answer answer(RequestId to) {
-        if (!answers.contains(to)) ADD_FAILURE() << "no answer to " << to;
-        return answers[to];
+    Response response(RequestId to) {
+        if (!responses.contains(to)) ADD_FAILURE() << "no answer to " << to;
+        return responses[to];
     }
-    ErrorCode error(RequestId to) { return answer(to).error; }
+    ErrorCode error(RequestId to) { return response(to).error; }
     RequestId initialize(Producer expected = {}, const std::string& id = "ord") {
-        take(ids->initialize(now(), {id, 60'000, expected}, ++last));
+        collect(ids->initialize(now(), {id, 60'000, expected}, ++last));
         return last;
     }
     RequestId add(Producer producer, std::set<Partition> partitions, int16_t version = 2) {
-        take(ids->add(now(), {"ord", producer, std::move(partitions), version}, ++last));
+        collect(ids->add(now(), {"ord", producer, std::move(partitions), version}, ++last));
         return last;
     }
     RequestId end(Producer producer, bool commit, int16_t version = 2) {
-        take(ids->end(now(), {"ord", producer, commit, version}, ++last));
+        collect(ids->end(now(), {"ord", producer, commit, version}, ++last));
         return last;
     }
     /// A client with an open transaction.
     Producer begin(std::set<Partition> partitions = {{"a", 0}, {"b", 1}}, int16_t version = 2) {
         const auto first = initialize();
         persist();
-        const auto producer = answer(first).producer;
+        const auto producer = response(first).producer;
         const auto added = add(producer, std::move(partitions), version);
         persist();
         EXPECT_EQ(error(added), ErrorCode::none);
@@ -102,16 +101,16 @@ class TransactionsTest : public testing::Test {
 
     Config config{.timeout_check_ms = 1};
     base::InstantMs time = 0;
-    int64_t wall_step = 0;  // by which somebody has set the wall clock
+    int64_t wall_step = 0;  // how far the wall clock has been stepped
     base::LeaderEpoch epoch = 3;
     std::unique_ptr<Transactions> ids = std::make_unique<Transactions>(config);
     RequestId last = 0;
-    std::map<RequestId, Answer> answers;
+    std::map<RequestId, Response> responses;
     std::deque<Write> writes;
     std::deque<Markers> markers;
     std::vector<Record> log;
     bool give_producer_ids = true;
-    size_t producer_ids = 0;  // asked for
+    size_t producer_ids = 0;  // requested but not yet supplied
     int64_t last_producer = 100;
 };
 

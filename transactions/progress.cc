@@ -1,5 +1,5 @@
-// The part of Transactions that goes on without requests: what the log, the partitions and the
-// clock say.
+// The part of Transactions that is driven by the log, marker results and the clock, rather than by
+// requests.
 #include <algorithm>
 
 #include "base/check.h"
@@ -11,16 +11,17 @@ using kafka::ErrorCode;
 
 namespace {
 
-/// What a client is told whose record is certainly not in the log.
-ErrorCode answer_for_failed_write(ErrorCode error) {
+/// The error for a client whose record is certainly not in the log.
+ErrorCode error_for_failed_write(ErrorCode error) {
     return error == ErrorCode::not_enough_replicas ? ErrorCode::coordinator_not_available
                                                    : ErrorCode::unknown_server_error;
 }
 
-/// By the record's start, as the transaction may have begun under another coordinator; but no
-/// later than if it began now, whatever the wall clock has done since. As in Kafka it
-/// takes effect at the next periodic check: applications that overrun a little rely on that.
-base::InstantMs time_out_of(const TransactionValue& value, Now now, const Config& config) {
+/// When a transaction times out. It counts from the start time in the record, as the transaction
+/// may have begun under another coordinator, but is never more than a full timeout away, however
+/// the wall clock has moved. As in Kafka it is rounded up to the next periodic check: applications
+/// that overrun slightly rely on that.
+base::InstantMs deadline_of(const TransactionValue& value, Now now, const Config& config) {
     const int64_t left = value.start + value.timeout_ms - now.wall;
     const base::InstantMs due = now.instant + std::clamp<int64_t>(left, 0, value.timeout_ms);
     const int64_t interval = config.timeout_check_ms;
@@ -29,12 +30,13 @@ base::InstantMs time_out_of(const TransactionValue& value, Now now, const Config
 
 }  // namespace
 
-bool is_marked(ErrorCode answer) {
-    // A partition that can't hold markers has no transactional records either. All else is tried
-    // again, refusals included (47, 52): they tell of a newer coordinator, whose election ends this
-    // one. If there is none, the transaction must still end.
-    return answer == ErrorCode::none || answer == ErrorCode::unsupported_version ||
-           answer == ErrorCode::unsupported_for_message_format;
+bool is_marked(ErrorCode result) {
+    // A partition that can't hold markers has no transactional records either. Every other error is
+    // retried, including `invalid_producer_epoch` and `transaction_coordinator_fenced`. Those
+    // indicate a newer coordinator, whose election stops this one; if there is none, the
+    // transaction must still end.
+    return result == ErrorCode::none || result == ErrorCode::unsupported_version ||
+           result == ErrorCode::unsupported_for_message_format;
 }
 
 // ------------------------------------------------------------------------------------- the log
@@ -52,12 +54,12 @@ Effects Transactions::loaded(Now now, base::LeaderEpoch epoch, const base::KeyRa
         << "loaded() twice, or without an epoch";
     coordinator_epoch_ = epoch;
     Turn turn{now, {}};
-    for (auto& one : base::entries_in(ids_, range)) {
-        auto& entry = one.second;
+    for (auto& item : base::entries_in(ids_, range)) {
+        auto& entry = item.second;
         const auto state = entry.value->state;
-        if (state == State::ongoing) entry.due = time_out_of(*entry.value, now, *config_);
-        if (is_prepared(state)) begin_markers(one, turn);
-        set_alarm(one);
+        if (state == State::ongoing) entry.due = deadline_of(*entry.value, now, *config_);
+        if (is_prepared(state)) begin_markers(item, turn);
+        set_alarm(item);
     }
     return std::move(turn.effects);
 }
@@ -68,63 +70,65 @@ Effects Transactions::persisted(Now now, WriteId write, ErrorCode error) {
     CHECK(!owner.empty()) << "write " << write << " has been reported before, or never made";
     const auto it = ids_.find(owner.mapped());
     if (it == ids_.end()) return {};
-    auto& one = *it;
-    auto& [id, entry] = one;
-    const bool holds = error == ErrorCode::none;
+    auto& item = *it;
+    auto& [id, entry] = item;
+    const bool succeeded = error == ErrorCode::none;
     const bool completes = entry.completing && entry.completing->write == write;
-    auto& told = completes ? entry.completing : entry.pending;
-    if (!told || told->write != write) return {};  // the record after it is committed already
-    auto pending = *std::exchange(told, std::nullopt);
+    auto& reported = completes ? entry.completing : entry.pending;
+    if (!reported || reported->write != write)
+        return {};  // the following record is already committed
+    auto pending = *std::exchange(reported, std::nullopt);
     if (!completes && entry.completing) {
-        if (holds) memory_ -= memory_of(id, entry.completing->next);
+        if (succeeded) memory_ -= memory_of(id, entry.completing->next);
         else entry.pending = std::move(entry.completing);
         entry.completing.reset();
     }
-    if (holds) committed(one, std::move(pending), turn);
-    else failed(one, pending, error, turn);
+    if (succeeded) committed(item, std::move(pending), turn);
+    else failed(item, pending, error, turn);
     return std::move(turn.effects);
 }
 
-void Transactions::committed(One& one, Pending pending, Turn& turn) {
-    auto& [id, entry] = one;
+void Transactions::committed(IdEntry& item, Pending pending, Turn& turn) {
+    auto& [id, entry] = item;
     if (!pending.next) return erase(id);
     const bool was_open = entry.value && entry.value->state == State::ongoing;
-    set_value(one, std::move(pending.next));
-    turn.answer(pending.answer.to, pending.answer.error, pending.answer.producer);
-    if (is_prepared(entry.value->state)) begin_markers(one, turn);
+    set_value(item, std::move(pending.next));
+    turn.respond(pending.response.to, pending.response.error, pending.response.producer);
+    if (is_prepared(entry.value->state)) begin_markers(item, turn);
     else if (entry.value->state != State::ongoing) entry.due = never;
-    else if (!was_open) entry.due = time_out_of(*entry.value, turn.now, *config_);
-    set_alarm(one);
+    else if (!was_open) entry.due = deadline_of(*entry.value, turn.now, *config_);
+    set_alarm(item);
 }
 
-void Transactions::failed(One& one, const Pending& pending, ErrorCode error, Turn& turn) {
-    auto& [id, entry] = one;
-    turn.answer(pending.answer.to, answer_for_failed_write(error));
+void Transactions::failed(IdEntry& item, const Pending& pending, ErrorCode error, Turn& turn) {
+    auto& [id, entry] = item;
+    turn.respond(pending.response.to, error_for_failed_write(error));
     memory_ -= memory_of(id, pending.next);
     if (!entry.value) return erase(id);
-    const auto again = turn.now.instant + config_->write_retry_ms;
-    if (is_prepared(entry.value->state)) entry.due = again;
-    else if (entry.value->state == State::ongoing) entry.due = std::max(entry.due, again);
-    set_alarm(one);
+    const auto retry_at = turn.now.instant + config_->write_retry_ms;
+    if (is_prepared(entry.value->state)) entry.due = retry_at;
+    else if (entry.value->state == State::ongoing) entry.due = std::max(entry.due, retry_at);
+    set_alarm(item);
 }
 
 // ------------------------------------------------------------------------------------- markers
 
-void Transactions::begin_markers(One& one, Turn& turn) {
-    auto& [id, entry] = one;
+void Transactions::begin_markers(IdEntry& item, Turn& turn) {
+    auto& [id, entry] = item;
     const auto& partitions = entry.value->partitions;
-    if (partitions.empty()) return complete(one, turn);
+    if (partitions.empty()) return complete(item, turn);
     entry.due = never;
     entry.marking = Marking{.id = {coordinator_epoch_, ++last_markers_},
                             .left = partitions,
-                            .unasked = {},
+                            .to_resend = {},
                             .retry_ms = config_->marker_retry_ms};
     markings_.emplace(entry.marking->id, id);
-    send_markers(one, partitions, turn);
+    send_markers(item, partitions, turn);
 }
 
-void Transactions::send_markers(const One& one, std::set<Partition> partitions, Turn& turn) const {
-    const auto& [id, entry] = one;
+void Transactions::send_markers(const IdEntry& item, std::set<Partition> partitions,
+                                Turn& turn) const {
+    const auto& [id, entry] = item;
     turn.effects.markers.push_back({.id = entry.marking->id,
                                     .transactional_id = id,
                                     .producer = entry.value->producer,
@@ -137,80 +141,80 @@ Effects Transactions::marked(Now now, const MarkersId& markers, const Partition&
                              ErrorCode error) {
     Turn turn{now, {}};
     const auto owner = markings_.find(markers);
-    if (owner == markings_.end()) return {};  // of an earlier coordinator
-    auto& one = *ids_.find(owner->second);
-    auto& [id, entry] = one;
+    if (owner == markings_.end()) return {};  // sent by an earlier coordinator
+    auto& item = *ids_.find(owner->second);
+    auto& [id, entry] = item;
     auto& marking = *entry.marking;
     if (!marking.left.contains(partition)) return {};
     if (!is_marked(error)) {
-        marking.unasked.insert(partition);
+        marking.to_resend.insert(partition);
         entry.due = std::min(entry.due, now.instant + marking.retry_ms);
     } else {
         marking.left.erase(partition);
-        marking.unasked.erase(partition);
+        marking.to_resend.erase(partition);
         if (marking.left.empty()) {
             markings_.erase(owner);
             entry.marking.reset();
-            complete(one, turn);
+            complete(item, turn);
         }
     }
-    set_alarm(one);
+    set_alarm(item);
     return std::move(turn.effects);
 }
 
-void Transactions::complete(One& one, Turn& turn) {
-    write(one, transactions::complete(*one.second.value, turn.now.wall), {}, turn);
+void Transactions::complete(IdEntry& item, Turn& turn) {
+    write(item, transactions::complete(*item.second.value, turn.now.wall), {}, turn);
 }
 
 // -------------------------------------------------------------------------------------- timing
 
 Effects Transactions::tick(Now now) {
     Turn turn{now, {}};
-    for (size_t left = max_ids_in_a_turn; left > 0 && alarm() <= now.instant; --left) {
-        auto& one = *ids_.find(alarms_.begin()->second);
-        auto& [id, entry] = one;
-        const auto& held = *entry.value;
-        if (held.state == State::ongoing) {
-            write(one, fence(held, held.producer.epoch, given(now)), {}, turn);
+    for (size_t left = max_ids_per_step; left > 0 && alarm() <= now.instant; --left) {
+        auto& item = *ids_.find(alarms_.begin()->second);
+        auto& [id, entry] = item;
+        const auto& current = *entry.value;
+        if (current.state == State::ongoing) {
+            write(item, fence(current, current.producer.epoch, context(now)), {}, turn);
         } else if (entry.marking) {
             auto& marking = *entry.marking;
             marking.retry_ms = std::min(2 * marking.retry_ms, config_->marker_retry_max_ms);
             entry.due = never;
-            send_markers(one, std::exchange(marking.unasked, {}), turn);
+            send_markers(item, std::exchange(marking.to_resend, {}), turn);
         } else {
-            complete(one, turn);
+            complete(item, turn);
         }
-        set_alarm(one);
+        set_alarm(item);
     }
     return std::move(turn.effects);
 }
 
 Effects Transactions::expire(Now now, const base::KeyRange& range) {
     Turn turn{now, {}};
-    for (auto& one : base::entries_in(ids_, range)) {
-        const auto& entry = one.second;
+    for (auto& item : base::entries_in(ids_, range)) {
+        const auto& entry = item.second;
         if (entry.pending) continue;
-        const auto& held = *entry.value;
-        if (held.state != State::empty && !is_complete(held.state)) continue;
-        if (now.wall - held.last_update >= config_->expiration_ms)
-            write(one, std::nullopt, {}, turn);
+        const auto& current = *entry.value;
+        if (current.state != State::empty && !is_complete(current.state)) continue;
+        if (now.wall - current.last_update >= config_->expiration_ms)
+            write(item, std::nullopt, {}, turn);
     }
     return std::move(turn.effects);
 }
 
-Effects Transactions::stop(Now now, ErrorCode why) {
+Effects Transactions::stop(Now now, ErrorCode reason) {
     Turn turn{now, {}};
     for (const auto& [write, id] : writes_) {
         const auto it = ids_.find(id);
         if (it != ids_.end() && it->second.pending && it->second.pending->write == write)
-            turn.answer(it->second.pending->answer.to, why);
+            turn.respond(it->second.pending->response.to, reason);
     }
-    for (const auto& [request, to] : waiting_) turn.answer(to, why);
+    for (const auto& [request, to] : waiting_) turn.respond(to, reason);
     return std::move(turn.effects);
 }
 
-void Transactions::set_alarm(One& one) {
-    auto& [id, entry] = one;
+void Transactions::set_alarm(IdEntry& item) {
+    auto& [id, entry] = item;
     const auto alarm = entry.pending ? never : entry.due;
     if (entry.alarm == alarm) return;
     if (entry.alarm != never) alarms_.erase({entry.alarm, id});

@@ -1,5 +1,5 @@
-// What comes without a request: markers, time-outs, failovers and expiry. Names of Kafka's bugs
-// stand where a test is the story of one.
+// Markers, timeouts, failovers and expiry: everything that happens without a request. A test that
+// reproduces a Kafka bug cites its issue.
 #include "transactions/fixture.h"
 
 namespace transactions {
@@ -10,7 +10,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 // KAFKA-21349: the coordinator's log ended with a Prepare that the next one did not have.
-TEST_F(TransactionsTest, NoMarkerLeavesBeforeItsPrepareIsCommitted) {
+TEST_F(TransactionsTest, NoMarkerIsSentBeforeItsPrepareIsCommitted) {
     const auto p = begin();
     end(p, true);
     EXPECT_THAT(markers, IsEmpty());
@@ -28,7 +28,7 @@ TEST_F(TransactionsTest, NoMarkerLeavesBeforeItsPrepareIsCommitted) {
     EXPECT_EQ(error(end(p, true)), ErrorCode::producer_fenced);
 }
 
-TEST_F(TransactionsTest, WhatWasDecidedIsCarriedOutByTheNextCoordinator) {
+TEST_F(TransactionsTest, TheNextCoordinatorSendsTheMarkersOfAPreparedTransaction) {
     const auto p = begin();
     end(p, true);
     persist();
@@ -39,14 +39,14 @@ TEST_F(TransactionsTest, WhatWasDecidedIsCarriedOutByTheNextCoordinator) {
     EXPECT_EQ(markers[0].partitions, before.partitions);
     EXPECT_TRUE(markers[0].commit);
     EXPECT_EQ(markers[0].id.coordinator_epoch, epoch);
-    // KAFKA-16352: answers to the markers of the coordinator before.
+    // KAFKA-16352: results for the previous coordinator's markers.
     for (const auto& partition : before.partitions)
-        take(ids->marked(now(), before.id, partition, ErrorCode::none));
+        collect(ids->marked(now(), before.id, partition, ErrorCode::none));
     EXPECT_THAT(writes, IsEmpty());
     mark();
     persist();
     EXPECT_EQ(state(), State::complete_commit);
-    EXPECT_EQ(answer(end(p, true)).producer, (Producer{p.id, 1})) << "the client asks again";
+    EXPECT_EQ(response(end(p, true)).producer, (Producer{p.id, 1})) << "the client asks again";
 }
 
 // KAFKA-20090, 20310
@@ -62,16 +62,16 @@ TEST_F(TransactionsTest, ThePreparedProducerIdOutlivesTheCoordinator) {
     fail_over();
     const auto ended = end({7, last_client_epoch}, true);
     persist();
-    const auto next = answer(ended).producer;
+    const auto next = response(ended).producer;
     EXPECT_EQ(next, (Producer{101, 0}));
     fail_over();
     mark();
     persist();
     EXPECT_EQ(producer(), next);
-    EXPECT_EQ(answer(end({7, last_client_epoch}, true)).producer, next);
+    EXPECT_EQ(response(end({7, last_client_epoch}, true)).producer, next);
 }
 
-// KAFKA-20734: a partition without a leader is not one that was deleted.
+// KAFKA-20734: a partition without a leader must not be treated as deleted.
 TEST_F(TransactionsTest, AMarkerIsSentUntilItsPartitionHasIt) {
     using enum ErrorCode;
     const auto p = begin({{"a", 0}, {"b", 1}});
@@ -79,8 +79,8 @@ TEST_F(TransactionsTest, AMarkerIsSentUntilItsPartitionHasIt) {
     persist();
     const auto sent = markers.at(0);
     markers.clear();
-    take(ids->marked(now(), sent.id, {"a", 0}, none));
-    take(ids->marked(now(), sent.id, {"b", 1}, leader_not_available));
+    collect(ids->marked(now(), sent.id, {"a", 0}, none));
+    collect(ids->marked(now(), sent.id, {"b", 1}, leader_not_available));
     for (const auto error :
          {unknown_topic_or_partition, not_leader_or_follower, request_timed_out, network_exception,
           not_enough_replicas, not_enough_replicas_after_append, kafka_storage_error,
@@ -98,7 +98,7 @@ TEST_F(TransactionsTest, AMarkerIsSentUntilItsPartitionHasIt) {
     EXPECT_EQ(state(), State::complete_commit);
 }
 
-TEST_F(TransactionsTest, MarkersAreSentAgainLessAndLessOften) {
+TEST_F(TransactionsTest, MarkerRetriesBackOff) {
     const auto p = begin({{"a", 0}});
     end(p, true);
     persist();
@@ -113,24 +113,24 @@ TEST_F(TransactionsTest, MarkersAreSentAgainLessAndLessOften) {
 }
 
 // KAFKA-10080
-TEST_F(TransactionsTest, OneRecordTellsThatATransactionIsComplete) {
+TEST_F(TransactionsTest, TheCompleteRecordIsWrittenOnce) {
     const auto p = begin({{"a", 0}, {"b", 1}});
     end(p, true);
     persist();
     const auto sent = markers.at(0);
     mark();
     for (const auto& partition : sent.partitions)
-        take(ids->marked(now(), sent.id, partition, ErrorCode::none));
+        collect(ids->marked(now(), sent.id, partition, ErrorCode::none));
     EXPECT_THAT(writes, SizeIs(1));
     persist();
     add({p.id, 1}, {{"a", 0}});
     persist();
-    take(ids->marked(now(), sent.id, {"a", 0}, ErrorCode::none));
+    collect(ids->marked(now(), sent.id, {"a", 0}, ErrorCode::none));
     EXPECT_EQ(state(), State::ongoing);
     EXPECT_THAT(writes, IsEmpty());
 }
 
-TEST_F(TransactionsTest, TheRecordThatItIsCompleteIsWrittenUntilTheLogHasIt) {
+TEST_F(TransactionsTest, TheCompleteRecordIsRetriedUntilItIsCommitted) {
     const auto p = begin();
     end(p, true);
     persist();
@@ -146,7 +146,7 @@ TEST_F(TransactionsTest, TheRecordThatItIsCompleteIsWrittenUntilTheLogHasIt) {
 
 TEST_F(TransactionsTest, TheNextTransactionBeginsWithTheEndOfTheLast) {
     struct Case {
-        ErrorCode completed, added;  // what comes of their writes
+        ErrorCode completed, added;  // the outcomes of the two writes
         State state;
     };
     const auto none = ErrorCode::none, failed = ErrorCode::not_enough_replicas;
@@ -155,7 +155,7 @@ TEST_F(TransactionsTest, TheNextTransactionBeginsWithTheEndOfTheLast) {
                             Case{failed, failed, State::complete_commit}}) {
         const auto ended = end(begin(), true);
         persist();
-        const auto next = answer(ended).producer;
+        const auto next = response(ended).producer;
         const auto early = add(next, {{"c", 0}});
         EXPECT_EQ(error(early), ErrorCode::concurrent_transactions) << "markers are on their way";
         mark();
@@ -164,7 +164,7 @@ TEST_F(TransactionsTest, TheNextTransactionBeginsWithTheEndOfTheLast) {
         EXPECT_EQ(error(add(next, {{"d", 0}})), ErrorCode::concurrent_transactions);
         ASSERT_THAT(writes, SizeIs(2));
         persist(one.completed);
-        EXPECT_FALSE(answers.contains(added));
+        EXPECT_FALSE(responses.contains(added));
         persist(one.added);
         EXPECT_EQ(error(added), one.added == none ? none : ErrorCode::coordinator_not_available);
         pass(config.write_retry_ms);
@@ -213,10 +213,10 @@ TEST_F(TransactionsTest, ATransactionThatTimesOutIsFencedBeforeItIsAborted) {
     EXPECT_EQ(state(), State::complete_abort);
     EXPECT_EQ(error(add(p, {{"a", 0}})), ErrorCode::producer_fenced);
     EXPECT_EQ(error(end(p, true, 0)), ErrorCode::producer_fenced);
-    // It may come back by its name.
+    // The client may reinitialize with its last epoch.
     const auto back = initialize(p);
     persist();
-    EXPECT_EQ(answer(back).producer, (Producer{p.id, 1}));
+    EXPECT_EQ(response(back).producer, (Producer{p.id, 1}));
 }
 
 TEST_F(TransactionsTest, ATimeoutTakesEffectAtTheNextPeriodicCheck) {
@@ -240,7 +240,7 @@ TEST_F(TransactionsTest, AnOverdueTransactionCanCommitBeforeThePeriodicCheck) {
     EXPECT_EQ(error(ended), ErrorCode::none);
 }
 
-TEST_F(TransactionsTest, ATimeOutThatCannotBeWrittenIsTriedAgain) {
+TEST_F(TransactionsTest, AFailedTimeoutWriteIsRetried) {
     const auto p = begin();
     pass(60'000);
     for (int i = 0; i < 3; ++i) {
@@ -252,7 +252,7 @@ TEST_F(TransactionsTest, ATimeOutThatCannotBeWrittenIsTriedAgain) {
     EXPECT_EQ(producer(), (Producer{p.id, 1}));
 }
 
-TEST_F(TransactionsTest, ACommitOnItsWayWinsAgainstTheTimeOut) {
+TEST_F(TransactionsTest, APendingCommitWinsAgainstTheTimeout) {
     const auto p = begin();
     const auto ended = end(p, true);
     pass(60'000);
@@ -264,7 +264,7 @@ TEST_F(TransactionsTest, ACommitOnItsWayWinsAgainstTheTimeOut) {
 }
 
 // KAFKA-8803
-TEST_F(TransactionsTest, TimeOutsComeThoughTheWallClockIsSetBack) {
+TEST_F(TransactionsTest, TimeoutsFireThoughTheWallClockIsSetBack) {
     begin();
     pass(30'000);
     wall_step = -600'000;
@@ -278,7 +278,7 @@ TEST_F(TransactionsTest, TimeOutsComeThoughTheWallClockIsSetBack) {
     EXPECT_EQ(state(), State::complete_abort);
 }
 
-TEST_F(TransactionsTest, ATimeOutGoesOnFromTheTransactionsStart) {
+TEST_F(TransactionsTest, ATimeoutCountsFromTheTransactionsStart) {
     begin();
     pass(50'000);
     fail_over();
@@ -295,30 +295,30 @@ TEST_F(TransactionsTest, PartitionsWithoutAMarkerAreKnown) {
     end(p, true);
     persist();
     const auto sent = markers.at(0);
-    take(ids->marked(now(), sent.id, {"a", 0}, ErrorCode::none));
-    take(ids->marked(now(), sent.id, {"b", 1}, ErrorCode::leader_not_available));
+    collect(ids->marked(now(), sent.id, {"a", 0}, ErrorCode::none));
+    collect(ids->marked(now(), sent.id, {"b", 1}, ErrorCode::leader_not_available));
     ASSERT_NE(ids->unmarked("ord"), nullptr);
     EXPECT_THAT(*ids->unmarked("ord"), ElementsAre(Partition{"b", 1}));
-    take(ids->marked(now(), sent.id, {"b", 1}, ErrorCode::none));
+    collect(ids->marked(now(), sent.id, {"b", 1}, ErrorCode::none));
     EXPECT_EQ(ids->unmarked("ord"), nullptr);
 }
 
-TEST_F(TransactionsTest, AnIdThatNobodyUsesIsDropped) {
+TEST_F(TransactionsTest, AnUnusedIdExpires) {
     begin();
     initialize({}, "idle");
     persist();
     time += config.expiration_ms - 1;
-    take(ids->expire(now()));
+    collect(ids->expire(now()));
     EXPECT_THAT(writes, IsEmpty());
     time += 1;
-    take(ids->expire(now()));
+    collect(ids->expire(now()));
     ASSERT_THAT(writes, SizeIs(1)) << "not the one with an open transaction";
     EXPECT_EQ(writes[0].record, tombstone("idle"));
     EXPECT_EQ(error(initialize({}, "idle")), ErrorCode::concurrent_transactions);
-    // KAFKA-7519: it is as usable as before, and is dropped the next time.
+    // KAFKA-7519: the id remains usable, and expires on the next attempt.
     persist(ErrorCode::not_enough_replicas);
     EXPECT_NE(ids->find("idle"), nullptr);
-    take(ids->expire(now()));
+    collect(ids->expire(now()));
     persist();
     EXPECT_EQ(ids->find("idle"), nullptr);
     fail_over();

@@ -30,7 +30,7 @@ struct Value {
     TransactionValue value;  // its partitions are in `topics`
     std::optional<std::vector<Topic>> topics;
 
-    /// Tag 3 belongs to two-phase commit, which is refused: it is neither written nor read.
+    /// Tag 3 belongs to two-phase commit, which is not supported: it is neither written nor read.
     static void fields(auto& m, auto& f) {
         f("producer_id", m.value.producer.id);
         f.tag(0, "previous_producer_id", m.value.previous_producer_id, kafka::always, -1);
@@ -79,14 +79,14 @@ Record to_record(const std::string& transactional_id, const TransactionValue& va
                  int16_t transaction_version) {
     format::Value message{value, {}};
     message.value.partitions.clear();
-    // Kafka has null here for an id without a transaction, but not for one that has ended.
+    // Kafka writes null here for an id without a transaction, but not for a completed transaction.
     if (value.state != State::empty) message.topics.emplace();
     for (const auto& p : value.partitions) {
         if (message.topics->empty() || message.topics->back().topic != p.topic)
             message.topics->push_back({p.topic, {}});
         message.topics->back().partitions.push_back(p.index);
     }
-    // A client may still go by rules that the cluster has gone back from.
+    // A client may still use the newer protocol after the cluster's level has been lowered.
     const bool flexible = transaction_version >= 1 || value.client_version >= 2;
     return {tombstone(transactional_id).key, versioned(message, flexible ? 1 : 0)};
 }

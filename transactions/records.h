@@ -11,8 +11,7 @@
 
 namespace transactions {
 
-/// Whose writes are accepted: the producer id, and which use of it. A higher epoch fences lower
-/// ones.
+/// A producer id and its epoch. A higher epoch fences lower ones.
 struct Producer {
     int64_t id = -1;
     int16_t epoch = -1;
@@ -27,7 +26,7 @@ struct Partition {
     auto operator<=>(const Partition&) const = default;
 };
 
-/// By Kafka's numbers, which stand in the records.
+/// The values are Kafka's, and are stored in the records.
 enum class State : int8_t {
     empty = 0,
     ongoing = 1,
@@ -37,25 +36,24 @@ enum class State : int8_t {
     complete_abort = 5,
 };
 
-/// What a transactional id's newest record says. Of `client_version` 2 is a transaction that ends
-/// by KIP-890's rules, with an epoch of its own; which rules hold is up to each client, not the
-/// cluster.
+/// The value of a transactional id's newest record. With `client_version` 2 the transaction ends
+/// with an epoch bump (KIP-890). The protocol is chosen per client, not per cluster.
 struct TransactionValue {
     Producer producer;
-    int64_t previous_producer_id = -1;  // that of the last transaction
+    int64_t previous_producer_id = -1;  // used by the last transaction
     int64_t next_producer_id = -1;      // takes over when this transaction is complete
-    int16_t last_epoch = -1;  // that the client had before `producer`; tells a repeated request
+    int16_t last_epoch = -1;            // the client's epoch before `producer`; identifies a retry
     int32_t timeout_ms = 0;
     State state = State::empty;
     std::set<Partition> partitions;
     base::TimestampMs last_update = -1;
-    base::TimestampMs start = -1;  // of the transaction: when its first partition was added
+    base::TimestampMs start = -1;  // when the transaction's first partition was added
     int16_t client_version = 0;
 
     bool operator==(const TransactionValue&) const = default;
 };
 
-/// As it is in the log; no value: a tombstone.
+/// An encoded record. One without a value is a tombstone.
 struct Record {
     base::Bytes key;
     std::optional<base::Bytes> value;
@@ -63,19 +61,19 @@ struct Record {
     bool operator==(const Record&) const = default;
 };
 
-/// As it is read.
+/// A parsed record.
 struct TransactionRecord {
     std::string transactional_id;
     std::optional<TransactionValue> value;
 };
 
-/// As Kafka writes them at that level of `transaction.version`: value version 0 at level 0, which
-/// has no room for the fields after `client_version`, else 1.
+/// Encodes a record as Kafka does at that level of `transaction.version`: value version 0, which
+/// has no tagged fields, at level 0, and version 1 otherwise.
 Record to_record(const std::string& transactional_id, const TransactionValue&,
                  int16_t transaction_version);
 Record tombstone(const std::string& transactional_id);
 
-/// kInvalidArgument, with what is wrong, for an unknown version and for bytes that are no record.
+/// Returns kInvalidArgument, with the reason, for an unknown version or a malformed record.
 base::Result<TransactionRecord> parse(base::View key, std::optional<base::View> value);
 
 }  // namespace transactions

@@ -12,7 +12,7 @@ namespace {
 
 using testing::HasSubstr;
 
-/// Hexadecimal digits; what is between them is for the reader.
+/// Parses hexadecimal digits, ignoring spaces.
 base::Bytes hex(std::string_view text) {
     std::string digits;
     for (const char c : text)
@@ -23,7 +23,7 @@ base::Bytes hex(std::string_view text) {
     return bytes;
 }
 
-// Written down field by field from Kafka's TransactionLogKey.json and TransactionLogValue.json.
+// Transcribed field by field from Kafka's TransactionLogKey.json and TransactionLogValue.json.
 
 const base::Bytes key =
     hex("0000"           // version
@@ -53,7 +53,7 @@ const base::Bytes ongoing_v1 =
         "0000018bcfe5687b 0000018bcfe56864"  // last update, start
         "00");                               // no tags
 
-/// At the end of a producer id's epochs, so that every tag is there.
+/// A producer at its last epoch, so that every tag is present.
 TransactionValue committing() {
     auto value = ongoing();
     value.state = State::prepare_commit;
@@ -95,7 +95,7 @@ TransactionValue empty() {
     return value;
 }
 
-TEST(TransactionRecords, WhatIsWrittenIsByteForByteKafkas) {
+TEST(TransactionRecords, TheEncodingMatchesKafkasByteForByte) {
     EXPECT_EQ(to_record("ord", ongoing(), 0), (Record{key, ongoing_v0}));
     EXPECT_EQ(to_record("ord", ongoing(), 1), (Record{key, ongoing_v1}));
     EXPECT_EQ(to_record("ord", ongoing(), 2), (Record{key, ongoing_v1}));
@@ -112,7 +112,7 @@ TEST(TransactionRecords, AnEndedTransactionHasNoPartitionsButNotNull) {
     EXPECT_EQ(base::load_be<int32_t>(bytes.data() + 17), 0);
 }
 
-TEST(TransactionRecords, TheNextProducerIdIsKeptWhateverLevelTheClusterHasGoneBackTo) {
+TEST(TransactionRecords, TheNextProducerIdSurvivesADowngrade) {
     EXPECT_EQ(to_record("ord", committing(), 0).value, committing_v1);
 }
 
@@ -128,10 +128,10 @@ TEST(TransactionRecords, BothVersionsAreRead) {
     EXPECT_EQ(value_of(committing_v1), committing());
     EXPECT_EQ(value_of(empty_v0), empty());
     EXPECT_EQ(value_of(empty_v1), empty());
-    const auto gone = parse(key, std::nullopt);
-    ASSERT_TRUE(gone.ok());
-    EXPECT_EQ(gone->transactional_id, "ord");
-    EXPECT_FALSE(gone->value.has_value());
+    const auto deleted = parse(key, std::nullopt);
+    ASSERT_TRUE(deleted.ok());
+    EXPECT_EQ(deleted->transactional_id, "ord");
+    EXPECT_FALSE(deleted->value.has_value());
 }
 
 TEST(TransactionRecords, TagsOfLaterVersionsAreSkipped) {
@@ -156,20 +156,20 @@ TEST(TransactionRecords, DamageIsRefused) {
 }
 
 TEST(TransactionRecords, UnknownVersionsAndStatesAreNamed) {
-    const auto why = [](const base::Bytes& k, const base::Bytes& v) {
+    const auto reason = [](const base::Bytes& k, const base::Bytes& v) {
         return std::string(parse(k, v).status().message());
     };
     auto newer = ongoing_v1;
     base::store_be<int16_t>(newer.data(), 2);
-    EXPECT_THAT(why(key, newer), HasSubstr("a value of unknown version 2"));
+    EXPECT_THAT(reason(key, newer), HasSubstr("a value of unknown version 2"));
     auto other = key;
     base::store_be<int16_t>(other.data(), 1);
-    EXPECT_THAT(why(other, ongoing_v1), HasSubstr("a key of unknown version 1"));
+    EXPECT_THAT(reason(other, ongoing_v1), HasSubstr("a key of unknown version 1"));
     // 6 and 7 are states that Kafka has in memory only.
     for (const int status : {-1, 6, 7}) {
         auto strange = ongoing_v0;
         strange[16] = static_cast<std::byte>(status);
-        EXPECT_THAT(why(key, strange), HasSubstr("unknown state " + std::to_string(status)));
+        EXPECT_THAT(reason(key, strange), HasSubstr("unknown state " + std::to_string(status)));
     }
 }
 

@@ -10,12 +10,12 @@ using kafka::ErrorCode;
 
 namespace {
 
-/// Whether one record may add the partitions of both.
-bool go_together(const Request& a, const Request& b) {
-    const auto* one = std::get_if<AddPartitions>(&a);
-    const auto* other = std::get_if<AddPartitions>(&b);
-    return one != nullptr && other != nullptr && one->producer == other->producer &&
-           one->client_version == other->client_version;
+/// Whether one record can add the partitions of both requests.
+bool can_merge(const Request& a, const Request& b) {
+    const auto* first = std::get_if<AddPartitions>(&a);
+    const auto* second = std::get_if<AddPartitions>(&b);
+    return first != nullptr && second != nullptr && first->producer == second->producer &&
+           first->client_version == second->client_version;
 }
 
 }  // namespace
@@ -25,51 +25,51 @@ const std::string& transactional_id_of(const Request& request) {
                       request);
 }
 
-RequestId Requests::take(Request request, Reply reply, base::InstantMs now) {
-    auto& one = *asked_.try_emplace(++last_).first;
-    one.second.request = std::move(request);
-    one.second.waiting.push_back({std::move(reply), now});
-    set_due(one);
+RequestId Requests::add(Request request, Reply reply, base::InstantMs now) {
+    auto& item = *entries_.try_emplace(++last_).first;
+    item.second.request = std::move(request);
+    item.second.waiting.push_back({std::move(reply), now});
+    set_due(item);
     return last_;
 }
 
-base::InstantMs Requests::patience(const Asked& asked) const {
-    return asked.busy ? config_->busy_timeout_ms : config_->write_timeout_ms;
+base::InstantMs Requests::timeout_of(const Entry& entry) const {
+    return entry.busy ? config_->busy_timeout_ms : config_->write_timeout_ms;
 }
 
-void Requests::set_due(All::value_type& one) {
-    auto& [id, asked] = one;
-    due_.erase({asked.due, id});
-    asked.due = asked.waiting.front().since + patience(asked);
-    due_.emplace(asked.due, id);
+void Requests::set_due(Entries::value_type& item) {
+    auto& [id, entry] = item;
+    due_.erase({entry.due, id});
+    entry.due = entry.waiting.front().since + timeout_of(entry);
+    due_.emplace(entry.due, id);
 }
 
-Requests::All::node_type Requests::extract(All::iterator it) {
-    const auto& [id, asked] = *it;
-    due_.erase({asked.due, id});
-    const auto busy = busy_.find(transactional_id_of(asked.request));
-    if (asked.busy && busy != busy_.end()) {
+Requests::Entries::node_type Requests::extract(Entries::iterator it) {
+    const auto& [id, entry] = *it;
+    due_.erase({entry.due, id});
+    const auto busy = busy_.find(transactional_id_of(entry.request));
+    if (entry.busy && busy != busy_.end()) {
         std::erase(busy->second, id);
         if (busy->second.empty()) busy_.erase(busy);
     }
-    return asked_.extract(it);
+    return entries_.extract(it);
 }
 
 void Requests::wait(RequestId id) {
-    auto& one = *asked_.find(id);
-    one.second.busy = true;
-    busy_[transactional_id_of(one.second.request)].push_back(id);
-    set_due(one);
+    auto& item = *entries_.find(id);
+    item.second.busy = true;
+    busy_[transactional_id_of(item.second.request)].push_back(id);
+    set_due(item);
 }
 
-void Requests::answered(const Answer& answer, base::InstantMs now) {
-    const auto it = asked_.find(answer.to);
-    if (it == asked_.end()) return;
-    if (answer.error == ErrorCode::concurrent_transactions &&
+void Requests::on_response(const Response& response, base::InstantMs now) {
+    const auto it = entries_.find(response.to);
+    if (it == entries_.end()) return;
+    if (response.error == ErrorCode::concurrent_transactions &&
         now - it->second.waiting.front().since < config_->busy_timeout_ms)
-        return wait(answer.to);
+        return wait(response.to);
     auto node = extract(it);
-    for (auto& waiting : node.mapped().waiting) waiting.reply(answer);
+    for (auto& waiting : node.mapped().waiting) waiting.reply(response);
 }
 
 std::vector<RequestId> Requests::ready(const std::string& transactional_id) {
@@ -77,19 +77,19 @@ std::vector<RequestId> Requests::ready(const std::string& transactional_id) {
     if (node.empty()) return {};
     std::vector<RequestId> ready;
     for (const auto id : node.mapped()) {
-        const auto it = asked_.find(id);
-        auto& asked = it->second;
+        const auto it = entries_.find(id);
+        auto& entry = it->second;
         const auto first = std::ranges::find_if(ready, [&](RequestId earlier) {
-            return go_together(asked_.at(earlier).request, asked.request);
+            return can_merge(entries_.at(earlier).request, entry.request);
         });
         if (first == ready.end()) {
             ready.push_back(id);
-            asked.busy = false;
+            entry.busy = false;
             set_due(*it);
             continue;
         }
         auto joined = std::move(extract(it).mapped());
-        auto& into = asked_.at(*first);
+        auto& into = entries_.at(*first);
         std::get<AddPartitions>(into.request)
             .partitions.merge(std::get<AddPartitions>(joined.request).partitions);
         std::ranges::move(joined.waiting, std::back_inserter(into.waiting));
@@ -99,15 +99,15 @@ std::vector<RequestId> Requests::ready(const std::string& transactional_id) {
 
 void Requests::tick(base::InstantMs now) {
     while (alarm() <= now) {
-        const auto it = asked_.find(due_.begin()->second);
-        auto& asked = it->second;
-        const Answer answer{.error = asked.busy ? ErrorCode::concurrent_transactions
-                                                : ErrorCode::coordinator_not_available};
-        auto reply = std::move(asked.waiting.front().reply);
-        asked.waiting.erase(asked.waiting.begin());
-        if (asked.waiting.empty()) extract(it);
+        const auto it = entries_.find(due_.begin()->second);
+        auto& entry = it->second;
+        const Response response{.error = entry.busy ? ErrorCode::concurrent_transactions
+                                                    : ErrorCode::coordinator_not_available};
+        auto reply = std::move(entry.waiting.front().reply);
+        entry.waiting.erase(entry.waiting.begin());
+        if (entry.waiting.empty()) extract(it);
         else set_due(*it);
-        reply(answer);
+        reply(response);
     }
 }
 
@@ -115,12 +115,12 @@ base::InstantMs Requests::alarm() const {
     return due_.empty() ? std::numeric_limits<base::InstantMs>::max() : due_.begin()->first;
 }
 
-void Requests::refuse_all(ErrorCode why) {
-    auto refused = std::exchange(asked_, {});
+void Requests::refuse_all(ErrorCode reason) {
+    auto refused = std::exchange(entries_, {});
     due_.clear();
     busy_.clear();
-    for (auto& [id, asked] : refused)
-        for (auto& waiting : asked.waiting) waiting.reply({.error = why});
+    for (auto& [id, entry] : refused)
+        for (auto& waiting : entry.waiting) waiting.reply({.error = reason});
 }
 
 }  // namespace transactions

@@ -16,57 +16,57 @@ namespace transactions {
 
 using Request = std::variant<InitProducerId, AddPartitions, EndTransaction>;
 
-/// The requests that one coordinator has not answered yet.
+/// The requests of one coordinator that await a response.
 ///
-/// Where Transactions says 51, an id is busy with its last change. Kafka's clients would sleep
-/// before they ask again, so the request waits here instead, and is asked anew as soon as the id
-/// has changed. The partitions that one producer adds meanwhile go into one record.
+/// Transactions returns `concurrent_transactions` while an id's last change is in progress. Kafka's
+/// clients would back off before retrying, so the request waits here instead, and is resubmitted as
+/// soon as the id changes. Partitions that a producer adds meanwhile are merged into one record.
 class Requests {
   public:
-    using Reply = base::Function<void(Answer)>;
+    using Reply = base::Function<void(Response)>;
 
     explicit Requests(const Config& config) : config_(&config) {}
 
-    bool full() const { return asked_.size() >= config_->requests_max; }
-    /// To be asked of Transactions under that name.
-    RequestId take(Request, Reply, base::InstantMs now);
-    /// Stays until it is answered.
-    const Request& at(RequestId id) const { return asked_.at(id).request; }
+    bool full() const { return entries_.size() >= config_->requests_max; }
+    /// Returns the id under which to pass the request to Transactions.
+    RequestId add(Request, Reply, base::InstantMs now);
+    /// The reference is valid until the request completes.
+    const Request& at(RequestId id) const { return entries_.at(id).request; }
 
-    /// It waits as if its id were busy.
+    /// Parks the request as if its transactional id were busy.
     void wait(RequestId);
-    /// What Transactions says; nothing happens if the request was answered before.
-    void answered(const Answer&, base::InstantMs now);
-    /// Those that wait for the id, which has changed: to be asked again, in that order.
+    /// Handles a response from Transactions. Does nothing if the request has already completed.
+    void on_response(const Response&, base::InstantMs now);
+    /// Unparks the requests for a transactional id that has changed. Resubmit them in this order.
     std::vector<RequestId> ready(const std::string& transactional_id);
 
-    /// Answers those that have waited too long. None is due before alarm().
+    /// Fails the requests that have timed out. None is due before alarm().
     void tick(base::InstantMs now);
     base::InstantMs alarm() const;
-    void refuse_all(kafka::ErrorCode why);
+    void refuse_all(kafka::ErrorCode reason);
 
   private:
     struct Waiting {
         Reply reply;
         base::InstantMs since = 0;
     };
-    struct Asked {
+    struct Entry {
         Request request;
-        std::vector<Waiting> waiting;  // the one that waits longest is first
-        bool busy = false;             // its id is; else it is with Transactions
-        base::InstantMs due = 0;       // as it stands in due_
+        std::vector<Waiting> waiting;  // oldest first
+        bool busy = false;             // parked on a busy id; else submitted to Transactions
+        base::InstantMs due = 0;       // its key in due_
     };
-    using All = std::map<RequestId, Asked>;
+    using Entries = std::map<RequestId, Entry>;
 
-    base::InstantMs patience(const Asked&) const;
-    void set_due(All::value_type&);
-    All::node_type extract(All::iterator);
+    base::InstantMs timeout_of(const Entry&) const;
+    void set_due(Entries::value_type&);
+    Entries::node_type extract(Entries::iterator);
 
     const Config* config_;
     RequestId last_ = 0;
-    All asked_;
+    Entries entries_;
     std::set<std::pair<base::InstantMs, RequestId>> due_;
-    std::map<std::string, std::vector<RequestId>> busy_;  // by id, in the order of their coming
+    std::map<std::string, std::vector<RequestId>> busy_;  // by transactional id, in arrival order
 };
 
 const std::string& transactional_id_of(const Request&);

@@ -11,7 +11,7 @@ using kafka::ErrorCode;
 
 namespace {
 
-/// What is wrong with the request whatever the id's state is.
+/// The checks that don't depend on the id's state.
 ErrorCode check(const InitProducerId& request, const Config& config) {
     const auto& expected = request.expected;
     if (request.transactional_id.empty()) return ErrorCode::invalid_request;
@@ -23,19 +23,20 @@ ErrorCode check(const InitProducerId& request, const Config& config) {
     return ErrorCode::none;
 }
 
-/// Before KIP-890 a fenced client is told so at once. Since then its epoch may be that which the
-/// record on its way gives it.
-ErrorCode while_pending(const TransactionValue* held, const EndTransaction& request) {
-    if (request.client_version >= 2 || held == nullptr) return ErrorCode::concurrent_transactions;
-    const auto error = verify(*held, request.producer);
+/// The error for EndTxn while a write is pending. In the old protocol a fenced client is rejected
+/// immediately. With KIP-890 its epoch may be the one that the pending record assigns.
+ErrorCode error_while_pending(const TransactionValue* current, const EndTransaction& request) {
+    if (request.client_version >= 2 || current == nullptr)
+        return ErrorCode::concurrent_transactions;
+    const auto error = verify(*current, request.producer);
     return error == ErrorCode::none ? ErrorCode::concurrent_transactions : error;
 }
 
 constexpr std::array<std::string_view, 6> names{"Empty",        "Ongoing",        "PrepareCommit",
                                                 "PrepareAbort", "CompleteCommit", "CompleteAbort"};
 
-/// States that Kafka has beside these, for as long as a record is on its way.
-constexpr std::array<std::string_view, 2> never_held{"Dead", "PrepareEpochFence"};
+/// Kafka's other states, which exist only while a record is in flight.
+constexpr std::array<std::string_view, 2> transient_states{"Dead", "PrepareEpochFence"};
 
 bool is_open(State s) { return s == State::ongoing || is_prepared(s); }
 
@@ -53,7 +54,7 @@ const std::set<Partition>* Transactions::unmarked(const std::string& transaction
     return it == ids_.end() || !it->second.marking ? nullptr : &it->second.marking->left;
 }
 
-Given Transactions::given(Now now) const {
+DecisionContext Transactions::context(Now now) const {
     return {.now = now.wall,
             .transaction_version = config_->transaction_version,
             .new_id = unused_producer_ids_.empty() ? -1 : unused_producer_ids_.back()};
@@ -64,7 +65,7 @@ Given Transactions::given(Now now) const {
 Effects Transactions::initialize(Now now, const InitProducerId& request, RequestId to) {
     Turn turn{now, {}};
     if (const auto error = check(request, *config_); error != ErrorCode::none)
-        turn.answer(to, error);
+        turn.respond(to, error);
     else decide(request, to, turn);
     return std::move(turn.effects);
 }
@@ -72,13 +73,13 @@ Effects Transactions::initialize(Now now, const InitProducerId& request, Request
 void Transactions::decide(const InitProducerId& request, RequestId to, Turn& turn) {
     const auto it = ids_.find(request.transactional_id);
     if (it != ids_.end() && it->second.pending)
-        return turn.answer(to, ErrorCode::concurrent_transactions);
-    if (it == ids_.end() && room_used() >= 1) {
+        return turn.respond(to, ErrorCode::concurrent_transactions);
+    if (it == ids_.end() && capacity_used() >= 1) {
         ++turn.effects.refused_ids;
-        return turn.answer(to, ErrorCode::policy_violation);
+        return turn.respond(to, ErrorCode::policy_violation);
     }
     auto decision =
-        transactions::initialize(find(request.transactional_id), request, given(turn.now));
+        transactions::initialize(find(request.transactional_id), request, context(turn.now));
     if (has_producer_id(decision, request, to, turn))
         carry_out(request.transactional_id, std::move(decision), to, turn);
 }
@@ -86,21 +87,21 @@ void Transactions::decide(const InitProducerId& request, RequestId to, Turn& tur
 Effects Transactions::add(Now now, const AddPartitions& request, RequestId to) {
     Turn turn{now, {}};
     const auto it = ids_.find(request.transactional_id);
-    if (request.transactional_id.empty()) turn.answer(to, ErrorCode::invalid_request);
-    else if (it == ids_.end()) turn.answer(to, ErrorCode::invalid_producer_id_mapping);
+    if (request.transactional_id.empty()) turn.respond(to, ErrorCode::invalid_request);
+    else if (it == ids_.end()) turn.respond(to, ErrorCode::invalid_producer_id_mapping);
     else decide(*it, request, to, turn);
     return std::move(turn.effects);
 }
 
-void Transactions::decide(One& one, const AddPartitions& request, RequestId to, Turn& turn) {
-    auto& [id, entry] = one;
-    // All partitions have the markers of the last transaction: the next one need not wait for the
-    // record that says so, as its own says it too.
+void Transactions::decide(IdEntry& item, const AddPartitions& request, RequestId to, Turn& turn) {
+    auto& [id, entry] = item;
+    // Once all partitions have the previous transaction's markers, the next transaction need not
+    // wait for the Complete* record: its own first record implies it.
     const bool completes = entry.completes();
-    if (entry.pending && !completes) return turn.answer(to, ErrorCode::concurrent_transactions);
+    if (entry.pending && !completes) return turn.respond(to, ErrorCode::concurrent_transactions);
     auto decision = transactions::add(completes ? *entry.pending->next : *entry.value, request,
-                                      given(turn.now));
-    if (completes && !decision.next) return turn.answer(to, ErrorCode::concurrent_transactions);
+                                      context(turn.now));
+    if (completes && !decision.next) return turn.respond(to, ErrorCode::concurrent_transactions);
     carry_out(id, std::move(decision), to, turn);
 }
 
@@ -112,11 +113,11 @@ Effects Transactions::end(Now now, const EndTransaction& request, RequestId to) 
 
 void Transactions::decide(const EndTransaction& request, RequestId to, Turn& turn) {
     const auto it = ids_.find(request.transactional_id);
-    if (request.transactional_id.empty()) return turn.answer(to, ErrorCode::invalid_request);
-    if (it == ids_.end()) return turn.answer(to, ErrorCode::invalid_producer_id_mapping);
+    if (request.transactional_id.empty()) return turn.respond(to, ErrorCode::invalid_request);
+    if (it == ids_.end()) return turn.respond(to, ErrorCode::invalid_producer_id_mapping);
     auto& [id, entry] = *it;
-    if (entry.pending) return turn.answer(to, while_pending(find(id), request));
-    auto decision = transactions::end(*entry.value, request, given(turn.now));
+    if (entry.pending) return turn.respond(to, error_while_pending(find(id), request));
+    auto decision = transactions::end(*entry.value, request, context(turn.now));
     if (has_producer_id(decision, request, to, turn)) carry_out(id, std::move(decision), to, turn);
 }
 
@@ -130,7 +131,7 @@ bool Transactions::has_producer_id(const Decision& decision, NeedsProducerId req
         return true;
     }
     if (waiting_.size() >= config_->waiting_max) {
-        turn.answer(to, ErrorCode::coordinator_load_in_progress);
+        turn.respond(to, ErrorCode::coordinator_load_in_progress);
         return false;
     }
     waiting_.emplace_back(std::move(request), to);
@@ -143,11 +144,11 @@ Effects Transactions::new_producer_id(Now now, kafka::Outcome<int64_t> id) {
     if (id) {
         unused_producer_ids_.push_back(*id);
     } else if (!waiting_.empty()) {
-        // Kafka's own answer here, and one that every client tries again after.
-        turn.answer(waiting_.front().second, ErrorCode::coordinator_load_in_progress);
+        // Kafka returns the same error here, and every client retries it.
+        turn.respond(waiting_.front().second, ErrorCode::coordinator_load_in_progress);
         waiting_.pop_front();
     }
-    // What waits is decided anew: it may not need the id any more.
+    // Waiting requests are decided again, as they may no longer need the id.
     while (!waiting_.empty() && !unused_producer_ids_.empty()) {
         const auto [request, to] = std::move(waiting_.front());
         waiting_.pop_front();
@@ -157,41 +158,41 @@ Effects Transactions::new_producer_id(Now now, kafka::Outcome<int64_t> id) {
 }
 
 void Transactions::carry_out(const std::string& id, Decision decision, RequestId to, Turn& turn) {
-    if (!decision.next) return turn.answer(to, decision.error, decision.producer);
+    if (!decision.next) return turn.respond(to, decision.error, decision.producer);
     write(*ids_.try_emplace(id).first, std::move(decision.next),
           {to, decision.error, decision.producer}, turn);
 }
 
-void Transactions::write(One& one, std::optional<TransactionValue> next, Answer answer,
+void Transactions::write(IdEntry& item, std::optional<TransactionValue> next, Response response,
                          Turn& turn) {
-    auto& [id, entry] = one;
+    auto& [id, entry] = item;
     CHECK(!entry.pending || entry.completes()) << id << " has a record on its way to the log";
     auto record = next ? to_record(id, *next, config_->transaction_version) : tombstone(id);
-    // Only what grows is refused: a transaction must always be able to end.
-    const size_t held = entry.value && !entry.pending ? entry.value->partitions.size() : 0;
+    // Only growth is rejected: a transaction must always be able to end.
+    const size_t current = entry.value && !entry.pending ? entry.value->partitions.size() : 0;
     const Memory memory = memory_of(id, next);
-    if (next && next->partitions.size() > held &&
+    if (next && next->partitions.size() > current &&
         (record.key.size() + record.value->size() > config_->record_max_bytes ||
-         memory_.of_partitions + memory.of_partitions > config_->memory_max_bytes))
-        return turn.answer(answer.to, ErrorCode::policy_violation);
+         memory_.partitions_bytes + memory.partitions_bytes > config_->memory_max_bytes))
+        return turn.respond(response.to, ErrorCode::policy_violation);
     memory_ += memory;
     if (entry.pending) entry.completing = std::move(entry.pending);
-    entry.pending = Pending{++last_write_, std::move(next), answer};
+    entry.pending = Pending{++last_write_, std::move(next), response};
     writes_.emplace(last_write_, id);
     turn.effects.writes.push_back({last_write_, std::move(record), id});
-    set_alarm(one);
+    set_alarm(item);
 }
 
 Transactions::Memory Transactions::memory_of(const std::string& id,
                                              const std::optional<TransactionValue>& value) {
     if (!value) return {};
-    constexpr size_t node = 48;  // of a map or a set, with what the allocator adds
+    constexpr size_t node = 48;  // a map or set node, with allocator overhead
     size_t bytes = 0;
     for (const auto& p : value->partitions) bytes += node + sizeof(Partition) + p.topic.size();
-    return {node + sizeof(One) + id.size() + bytes, bytes};
+    return {node + sizeof(IdEntry) + id.size() + bytes, bytes};
 }
 
-double Transactions::room_used() const {
+double Transactions::capacity_used() const {
     const auto share = [](size_t used, size_t max) {
         return static_cast<double>(used) / static_cast<double>(max);
     };
@@ -199,9 +200,9 @@ double Transactions::room_used() const {
                     share(memory_.all, config_->memory_max_bytes));
 }
 
-void Transactions::set_value(One& one, std::optional<TransactionValue> next) {
-    auto& value = one.second.value;
-    memory_ -= memory_of(one.first, value);
+void Transactions::set_value(IdEntry& item, std::optional<TransactionValue> next) {
+    auto& value = item.second.value;
+    memory_ -= memory_of(item.first, value);
     if (value && is_open(value->state))
         open_until_.erase(open_until_.find(value->start + value->timeout_ms));
     value = std::move(next);
@@ -210,22 +211,23 @@ void Transactions::set_value(One& one, std::optional<TransactionValue> next) {
 
 // ------------------------------------------------------------------------------------- queries
 
-Transactions::Figures Transactions::figures(Now now) const {
-    Figures figures{.ids = ids_.size(), .open = open_until_.size(), .used = room_used()};
+Transactions::Stats Transactions::stats(Now now) const {
+    Stats stats{.ids = ids_.size(), .open = open_until_.size(), .used = capacity_used()};
     if (!open_until_.empty())
-        figures.overdue_ms = std::max<int64_t>(now.wall - *open_until_.begin(), 0);
-    return figures;
+        stats.overdue_ms = std::max<int64_t>(now.wall - *open_until_.begin(), 0);
+    return stats;
 }
 
 std::vector<ErrorCode> Transactions::verify(const AddPartitions& request) const {
-    const auto* held = find(request.transactional_id);
-    const auto error = held == nullptr ? ErrorCode::invalid_producer_id_mapping
-                                       : transactions::verify(*held, request.producer);
+    const auto* current = find(request.transactional_id);
+    const auto error = current == nullptr ? ErrorCode::invalid_producer_id_mapping
+                                          : transactions::verify(*current, request.producer);
     std::vector<ErrorCode> errors;
     for (const auto& partition : request.partitions)
-        errors.push_back(error != ErrorCode::none               ? error
-                         : held->partitions.contains(partition) ? ErrorCode::none
-                                                                : ErrorCode::transaction_abortable);
+        errors.push_back(error != ErrorCode::none ? error
+                         : current->partitions.contains(partition)
+                             ? ErrorCode::none
+                             : ErrorCode::transaction_abortable);
     return errors;
 }
 
@@ -233,18 +235,18 @@ kafka::DescribeTransactionsResponse::TransactionState Transactions::describe(
     const std::string& transactional_id) const {
     kafka::DescribeTransactionsResponse::TransactionState described;
     described.transactional_id = transactional_id;
-    const auto* held = find(transactional_id);
-    if (held == nullptr) {
+    const auto* current = find(transactional_id);
+    if (current == nullptr) {
         described.error_code = transactional_id.empty() ? ErrorCode::invalid_request
                                                         : ErrorCode::transactional_id_not_found;
         return described;
     }
-    described.transaction_state = name(held->state);
-    described.transaction_timeout_ms = held->timeout_ms;
-    described.transaction_start_time_ms = held->start;
-    described.producer_id = held->producer.id;
-    described.producer_epoch = held->producer.epoch;
-    for (const auto& [topic, index] : held->partitions) {
+    described.transaction_state = name(current->state);
+    described.transaction_timeout_ms = current->timeout_ms;
+    described.transaction_start_time_ms = current->start;
+    described.producer_id = current->producer.id;
+    described.producer_epoch = current->producer.epoch;
+    for (const auto& [topic, index] : current->partitions) {
         if (described.topics.empty() || described.topics.back().topic != topic)
             described.topics.push_back({topic, {}});
         described.topics.back().partitions.push_back(index);
@@ -256,27 +258,27 @@ std::vector<std::string> unknown_states(const kafka::ListTransactionsRequest& re
     std::vector<std::string> unknown;
     for (const auto& state : request.state_filters)
         if (std::ranges::find(names, state) == names.end() &&
-            std::ranges::find(never_held, state) == never_held.end())
+            std::ranges::find(transient_states, state) == transient_states.end())
             unknown.push_back(state);
     return unknown;
 }
 
 std::vector<ListedTransaction> Transactions::list(const kafka::ListTransactionsRequest& request,
                                                   Now now, const base::KeyRange& range) const {
-    const auto wanted = [](const auto& filter, const auto& value) {
+    const auto matches = [](const auto& filter, const auto& value) {
         return filter.empty() || std::ranges::find(filter, value) != filter.end();
     };
     std::vector<ListedTransaction> listed;
     for (const auto& [id, entry] : base::entries_in(ids_, range)) {
         if (!entry.value) continue;
-        const auto& held = *entry.value;
-        if (!wanted(request.state_filters, name(held.state)) ||
-            !wanted(request.producer_id_filters, held.producer.id))
+        const auto& current = *entry.value;
+        if (!matches(request.state_filters, name(current.state)) ||
+            !matches(request.producer_id_filters, current.producer.id))
             continue;
         if (request.duration_filter >= 0 &&
-            (!is_open(held.state) || now.wall - held.start <= request.duration_filter))
+            (!is_open(current.state) || now.wall - current.start <= request.duration_filter))
             continue;
-        listed.push_back({id, held.producer.id, std::string(name(held.state))});
+        listed.push_back({id, current.producer.id, std::string(name(current.state))});
     }
     return listed;
 }

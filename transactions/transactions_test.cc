@@ -11,19 +11,19 @@ using testing::SizeIs;
 
 TEST_F(TransactionsTest, ATransactionFromBeginToEnd) {
     const auto first = initialize();
-    EXPECT_FALSE(answers.contains(first)) << "before it is committed";
+    EXPECT_FALSE(responses.contains(first)) << "before it is committed";
     persist();
-    EXPECT_EQ(answer(first).producer, (Producer{101, 0}));
+    EXPECT_EQ(response(first).producer, (Producer{101, 0}));
     const auto added = add({101, 0}, {{"a", 0}, {"a", 1}});
-    EXPECT_FALSE(answers.contains(added));
+    EXPECT_FALSE(responses.contains(added));
     persist();
     EXPECT_EQ(error(added), ErrorCode::none);
 
     const auto ended = end({101, 0}, true);
-    EXPECT_FALSE(answers.contains(ended));
+    EXPECT_FALSE(responses.contains(ended));
     EXPECT_THAT(markers, IsEmpty());
     persist();
-    EXPECT_EQ(answer(ended).producer, (Producer{101, 1}));
+    EXPECT_EQ(response(ended).producer, (Producer{101, 1}));
     ASSERT_THAT(markers, SizeIs(1));
     EXPECT_EQ(markers[0].producer, (Producer{101, 1}));
     EXPECT_TRUE(markers[0].commit);
@@ -55,9 +55,9 @@ TEST_F(TransactionsTest, TheOldProtocolKeepsTheEpoch) {
     EXPECT_EQ(error(end(p, true, 0)), ErrorCode::invalid_txn_state);
 }
 
-TEST_F(TransactionsTest, RequestsThatMakeNoSenseAreRefused) {
+TEST_F(TransactionsTest, InvalidRequestsAreRejected) {
     const auto refused = [&](InitProducerId request) {
-        take(ids->initialize(now(), request, ++last));
+        collect(ids->initialize(now(), request, ++last));
         return error(last);
     };
     EXPECT_EQ(refused({"", 1'000}), ErrorCode::invalid_request);
@@ -71,9 +71,9 @@ TEST_F(TransactionsTest, RequestsThatMakeNoSenseAreRefused) {
               ErrorCode::unsupported_version);
     EXPECT_EQ(error(add({7, 0}, {{"a", 0}})), ErrorCode::invalid_producer_id_mapping);
     EXPECT_EQ(error(end({7, 0}, true)), ErrorCode::invalid_producer_id_mapping);
-    take(ids->add(now(), {"", {7, 0}, {{"a", 0}}}, ++last));
+    collect(ids->add(now(), {"", {7, 0}, {{"a", 0}}}, ++last));
     EXPECT_EQ(error(last), ErrorCode::invalid_request);
-    take(ids->end(now(), {"", {7, 0}, true}, ++last));
+    collect(ids->end(now(), {"", {7, 0}, true}, ++last));
     EXPECT_EQ(error(last), ErrorCode::invalid_request);
     EXPECT_THAT(writes, IsEmpty());
     EXPECT_EQ(ids->size(), 0u);
@@ -94,11 +94,11 @@ TEST_F(TransactionsTest, OneChangeAtATime) {
     EXPECT_EQ(error(more), ErrorCode::none);
 }
 
-TEST_F(TransactionsTest, PartitionsAreVerifiedByWhatIsCommitted) {
+TEST_F(TransactionsTest, PartitionsAreVerifiedAgainstCommittedState) {
     using enum ErrorCode;
     const auto p = begin({{"a", 0}});
-    const auto verify = [&](Producer who) {
-        return ids->verify({"ord", who, {{"a", 0}, {"b", 0}}});
+    const auto verify = [&](Producer producer_to_check) {
+        return ids->verify({"ord", producer_to_check, {{"a", 0}, {"b", 0}}});
     };
     EXPECT_THAT(verify(p), ElementsAre(none, transaction_abortable));
     EXPECT_THAT(verify({p.id, 9}), ElementsAre(producer_fenced, producer_fenced));
@@ -110,7 +110,7 @@ TEST_F(TransactionsTest, PartitionsAreVerifiedByWhatIsCommitted) {
 }
 
 // KAFKA-14880
-TEST_F(TransactionsTest, AnIdWhoseFirstRecordFailedIsAsIfNobodyHadAsked) {
+TEST_F(TransactionsTest, AFailedFirstRecordLeavesNoId) {
     const auto first = initialize();
     persist(ErrorCode::not_enough_replicas);
     EXPECT_EQ(error(first), ErrorCode::coordinator_not_available);
@@ -141,29 +141,29 @@ TEST_F(TransactionsTest, RequestsWaitForProducerIds) {
     const auto b = initialize({}, "b");
     const auto c = initialize({}, "c");
     EXPECT_EQ(producer_ids, 3u);
-    take(ids->new_producer_id(now(), 500));
+    collect(ids->new_producer_id(now(), 500));
     persist();
-    EXPECT_EQ(answer(a).producer, (Producer{500, 0}));
-    take(ids->new_producer_id(now(), kafka::Error{ErrorCode::request_timed_out, ""}));
+    EXPECT_EQ(response(a).producer, (Producer{500, 0}));
+    collect(ids->new_producer_id(now(), kafka::Error{ErrorCode::request_timed_out, ""}));
     EXPECT_EQ(error(b), ErrorCode::coordinator_load_in_progress);
-    take(ids->new_producer_id(now(), 501));
+    collect(ids->new_producer_id(now(), 501));
     persist();
-    EXPECT_EQ(answer(c).producer, (Producer{501, 0}));
+    EXPECT_EQ(response(c).producer, (Producer{501, 0}));
 
-    // Asked twice, so one is left for whoever is next.
+    // Two ids are allocated, so one is left for the next request.
     const auto d = initialize({}, "d");
     const auto again = initialize({}, "d");
-    take(ids->new_producer_id(now(), 502));
-    take(ids->new_producer_id(now(), 503));
+    collect(ids->new_producer_id(now(), 502));
+    collect(ids->new_producer_id(now(), 503));
     EXPECT_EQ(error(again), ErrorCode::concurrent_transactions);
     persist();
-    EXPECT_EQ(answer(d).producer, (Producer{502, 0}));
+    EXPECT_EQ(response(d).producer, (Producer{502, 0}));
     const auto e = initialize({}, "e");
     persist();
-    EXPECT_EQ(answer(e).producer, (Producer{503, 0}));
+    EXPECT_EQ(response(e).producer, (Producer{503, 0}));
 }
 
-TEST_F(TransactionsTest, WhatClientsMayMakeItHoldIsBounded) {
+TEST_F(TransactionsTest, IdsRecordsAndWaitingRequestsAreBounded) {
     config.ids_max = 2;
     config.record_max_bytes = 200;
     config.waiting_max = 1;
@@ -172,7 +172,7 @@ TEST_F(TransactionsTest, WhatClientsMayMakeItHoldIsBounded) {
     persist();
     EXPECT_EQ(error(initialize({}, "third")), ErrorCode::policy_violation);
     EXPECT_EQ(error(add(p, {{std::string(200, 'x'), 0}})), ErrorCode::policy_violation);
-    // What is there may go on, however little the bound has become.
+    // An open transaction can still end, however low the limit is.
     config.record_max_bytes = 1;
     const auto ended = end(p, true);
     persist();
@@ -192,7 +192,8 @@ TEST_F(TransactionsTest, TheMemoryOfAllIdsTogetherIsBounded) {
     EXPECT_EQ(error(add(p, many)), ErrorCode::policy_violation);
     config.memory_max_bytes = 100;
     EXPECT_EQ(error(initialize({}, "second")), ErrorCode::policy_violation);
-    // What has ended or failed counts no more, nor does what an earlier coordinator had.
+    // Memory is released for completed transactions and failed writes, and recounted after a
+    // failover.
     config.memory_max_bytes = 3'000;
     for (int i = 0; i < 20; ++i) {
         end(p, true);
@@ -201,7 +202,7 @@ TEST_F(TransactionsTest, TheMemoryOfAllIdsTogetherIsBounded) {
         persist();
         mark();
         persist();
-        p = answer(ended).producer;
+        p = response(ended).producer;
         if (i == 10) fail_over();
         const auto added = add(p, {{"a", i}});
         persist();
@@ -213,14 +214,14 @@ TEST_F(TransactionsTest, UnusedIdsDoNotStopARunningProducer) {
     config.memory_max_bytes = 10'000;
     const auto first = initialize();
     persist();
-    for (int i = 0; ids->figures(now()).used < 1; ++i) {
+    for (int i = 0; ids->stats(now()).used < 1; ++i) {
         initialize({}, "unused-" + std::to_string(i));
         persist();
     }
     EXPECT_EQ(error(initialize({}, "new")), ErrorCode::policy_violation);
-    const auto restarted = initialize(answer(first).producer);
+    const auto restarted = initialize(response(first).producer);
     persist();
-    const auto added = add(answer(restarted).producer, {{"a", 0}});
+    const auto added = add(response(restarted).producer, {{"a", 0}});
     persist();
     EXPECT_EQ(error(added), ErrorCode::none);
 }
@@ -252,12 +253,12 @@ TEST_F(TransactionsTest, DescribesAndListsWhatIsCommitted) {
     EXPECT_THAT(unknown_states({.state_filters = {"Open", "Empty", "Dead"}}), ElementsAre("Open"));
 }
 
-TEST_F(TransactionsTest, WhoeverWaitsIsToldWhenTheCoordinatorLeaves) {
+TEST_F(TransactionsTest, StoppingFailsWaitingRequests) {
     const auto p = begin();
     const auto ended = end(p, true);
     give_producer_ids = false;
     const auto waits = initialize({}, "new");
-    take(ids->stop(now(), ErrorCode::not_coordinator));
+    collect(ids->stop(now(), ErrorCode::not_coordinator));
     EXPECT_EQ(error(ended), ErrorCode::not_coordinator);
     EXPECT_EQ(error(waits), ErrorCode::not_coordinator);
 }

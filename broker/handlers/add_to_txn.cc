@@ -91,7 +91,7 @@ void add_partitions(const CallPtr& call, AddRequest::Transaction asked,
         return coordinators.add(
             shard, std::move(add),
             [call, topics = std::move(asked.topics),
-             done = std::move(done)](const transactions::Answer& answer) mutable {
+             done = std::move(done)](const transactions::Response& answer) mutable {
                 const auto error = told(answer.error, call->version, with_fencing);
                 done(results_of(topics, [error](const TransactionPartition&) { return error; }));
             });
@@ -176,7 +176,7 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
                                         .partitions = {{std::string(offsets_topic), index}}};
         auto& coordinators = call->services.transactions;
         coordinators.add(call->local.shard, std::move(add),
-                         [call, reply = std::move(reply)](const transactions::Answer& a) mutable {
+                         [call, reply = std::move(reply)](const transactions::Response& a) mutable {
                              kafka::AddOffsetsToTxnResponse response;
                              response.error_code = told(a.error, call->version, with_fencing);
                              reply(response);

@@ -18,14 +18,15 @@ void end_txn(CallPtr call, kafka::EndTxnRequest request, Reply<kafka::EndTxnResp
         .commit = request.committed,
         .client_version = call->version >= with_new_epoch ? int16_t{2} : int16_t{0}};
     auto& coordinators = call->services.transactions;
-    coordinators.end(call->local.shard, std::move(end),
-                     [call, reply = std::move(reply)](const transactions::Answer& answer) mutable {
-                         kafka::EndTxnResponse response;
-                         response.error_code = told(answer.error, call->version, with_fencing);
-                         response.producer_id = answer.producer.id;
-                         response.producer_epoch = answer.producer.epoch;
-                         reply(response);
-                     });
+    coordinators.end(
+        call->local.shard, std::move(end),
+        [call, reply = std::move(reply)](const transactions::Response& answer) mutable {
+            kafka::EndTxnResponse response;
+            response.error_code = told(answer.error, call->version, with_fencing);
+            response.producer_id = answer.producer.id;
+            response.producer_epoch = answer.producer.epoch;
+            reply(response);
+        });
 }
 
 }  // namespace broker::handlers

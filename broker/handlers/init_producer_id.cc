@@ -41,7 +41,7 @@ void init_transactional(const CallPtr& call, kafka::InitProducerIdRequest reques
     auto& coordinators = call->services.transactions;
     coordinators.initialize(
         call->local.shard, std::move(init),
-        [call, reply = std::move(reply)](const transactions::Answer& answer) mutable {
+        [call, reply = std::move(reply)](const transactions::Response& answer) mutable {
             reply(given(told(answer.error, call->version, with_fencing), answer.producer));
         });
 }

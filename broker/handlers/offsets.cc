@@ -152,7 +152,7 @@ void txn_offset_commit(CallPtr call, kafka::TxnOffsetCommitRequest request,
                     return services.groups.commit(from, std::move(request), client,
                                                   std::move(done));
                 const auto error = groups::answer_for_failed_write(refused);
-                coordination::back_to(from, std::move(done))(groups::refuse(request, error));
+                coordination::reply_on(from, std::move(done))(groups::refuse(request, error));
             };
             services.transaction_links.gate().enter(std::move(question), std::move(then));
         });

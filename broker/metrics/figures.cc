@@ -76,7 +76,7 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
     });
     services.groups.each_serving(local.shard,
                                  [&](const groups::Groups& groups) { add_groups(out, groups); });
-    const auto transactions = services.transactions.figures(local.shard);
+    const auto transactions = services.transactions.stats(local.shard);
     out.transactions = {.ids = transactions.ids,
                         .open = transactions.open,
                         .overdue_ms = transactions.overdue_ms,

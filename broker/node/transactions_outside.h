@@ -11,7 +11,7 @@
 namespace broker {
 
 /// The broker's services for transaction coordinators.
-class TransactionsOutside final : public transactions::Outside {
+class TransactionsOutside final : public transactions::Environment {
   public:
     /// All arguments must outlive this object. `locals` is indexed by shard.
     TransactionsOutside(const std::vector<std::unique_ptr<Local>>& locals,

@@ -58,7 +58,7 @@ class MarkerSender {
                  MarkerWriter&, rpc::TransactionCalls&, LeaderWatch&);
     ~MarkerSender();
 
-    /// As transactions::Outside::write_markers. On `from`.
+    /// As transactions::Environment::write_markers. On `from`.
     void send(io::Shard& from, transactions::Markers, Marked marked);
     /// How many were sent before. From any shard.
     uint64_t sent() const { return sent_.load(std::memory_order_acquire); }

@@ -58,7 +58,7 @@ class TransactionLinks final : private TransactionGate::Outside {
 
     TransactionGate& gate() { return gate_; }
     MarkerWriter& writer() { return *writer_; }
-    /// For transactions::Outside::write_markers.
+    /// For transactions::Environment::write_markers.
     void send(io::Shard& from, transactions::Markers markers, MarkerSender::Marked marked) {
         sender_.send(from, std::move(markers), std::move(marked));
     }

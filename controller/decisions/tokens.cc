@@ -135,7 +135,8 @@ Decision<kafka::CreateDelegationTokenResponse> create_token(
 
     token.issue_time = caller.now;
     token.max_time = timestamp_after(caller.now, lifetime(state, request.max_lifetime_ms));
-    token.expiry_time = std::min(token.max_time, timestamp_after(caller.now, time_to_expiry(state, 0)));
+    token.expiry_time =
+        std::min(token.max_time, timestamp_after(caller.now, time_to_expiry(state, 0)));
     out.issue_timestamp_ms = token.issue_time;
     out.expiry_timestamp_ms = token.expiry_time;
     out.max_timestamp_ms = token.max_time;

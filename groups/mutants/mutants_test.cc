@@ -1,4 +1,4 @@
-// Each planted fault is noticed, by its seed. To find seeds for new ones:
+// The simulation detects each mutant with the mutant's seed. To find seeds for new mutants:
 //     group_mutants_test --seeds A..B
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 
 namespace groups {
 
-int mutant = 0;  // the one that is on; 0: none
+int mutant = 0;  // the active mutant; 0: none
 
 namespace {
 
@@ -15,8 +15,8 @@ TEST(GroupMutants, AreNoticed) {
     const std::vector<base::sim::Mutant> planted{
 #include "mutants.inc"
     };
-    base::sim::expect_noticed(planted, mutant, [](const base::sim::Mutant& one) {
-        return sim::Simulation(one.seed, false).run();
+    base::sim::expect_noticed(planted, mutant, [](const base::sim::Mutant& entry) {
+        return sim::Simulation(entry.seed, false).run();
     });
 }
 

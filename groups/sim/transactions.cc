@@ -1,4 +1,4 @@
-// Positions that clients commit in transactions, and the markers that end these.
+// Offsets that clients commit in transactions, and the markers that end those transactions.
 #include "groups/sim/simulation.h"
 
 namespace groups::sim {
@@ -15,11 +15,11 @@ void Simulation::commit_in_transaction(const Client& client) {
             end_transaction(producer, number, world_.chance(70));
         });
     }
-    const bool of_member = world_.chance(70);
+    const bool as_member = world_.chance(70);
     kafka::TxnOffsetCommitRequest request;
     request.producer_id = producer.value;
-    request.group_id = of_member || world_.chance(50) ? client.traits().group : "alone";
-    if (of_member) {
+    request.group_id = as_member || world_.chance(50) ? client.traits().group : "alone";
+    if (as_member) {
         request.member_id = client.member_id();
         request.generation_id_or_member_epoch = client.generation() - (world_.chance(10) ? 1 : 0);
     }
@@ -40,7 +40,7 @@ void Simulation::commit_in_transaction(const Client& client) {
               });
 }
 
-/// The partition's leader has asked whether the transaction is open, and no marker has come since.
+/// Models a leader that has verified that the transaction is open, and has seen no marker since.
 Effects Simulation::serve(const kafka::TxnOffsetCommitRequest& request, uint64_t number,
                           RequestId id, int16_t version) {
     const auto& transaction = transactions_.at({request.producer_id});
@@ -66,8 +66,7 @@ void Simulation::end_transaction(base::ProducerId producer, uint64_t number, boo
     bring_marker(producer, number);
 }
 
-/// Until the coordinator says that it is durable: there may be two, and then the second ends
-/// nothing.
+/// Resends the marker until the coordinator reports it durable. A duplicate marker ends nothing.
 void Simulation::bring_marker(base::ProducerId producer, uint64_t number) {
     const auto& transaction = transactions_.at(producer);
     if (transaction.state != Transaction::ending || transaction.number != number) return;
@@ -75,11 +74,11 @@ void Simulation::bring_marker(base::ProducerId producer, uint64_t number) {
     if (!groups_) return;
     Call call;
     call.reply = [=, this](const Answer::Body* body) {
-        auto& asked = transactions_.at(producer);
-        if (std::get<ErrorCode>(*body) != ErrorCode::none || asked.number != number ||
-            asked.state != Transaction::ending)
+        auto& current = transactions_.at(producer);
+        if (std::get<ErrorCode>(*body) != ErrorCode::none || current.number != number ||
+            current.state != Transaction::ending)
             return;
-        asked.state = Transaction::ended;
+        current.state = Transaction::ended;
         ++totals_.transactions;
     };
     const auto id = ++last_request_;

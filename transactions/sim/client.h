@@ -11,26 +11,26 @@
 
 namespace transactions::sim {
 
-/// What a client asks of the cluster: each call brings at most one reply (null: timed out).
+/// The cluster as a client sees it. Each request gets at most one reply; null means a timeout.
 class Cluster {
   public:
-    using Reply = std::function<void(const Answer*)>;
+    using Reply = std::function<void(const Response*)>;
 
     virtual ~Cluster() = default;
-    virtual void ask(InitProducerId, int16_t client_version, Reply) = 0;
-    virtual void ask(AddPartitions, Reply) = 0;
-    virtual void ask(EndTransaction, Reply) = 0;
-    virtual void ask(Produce, Reply) = 0;
+    virtual void submit(InitProducerId, int16_t client_version, Reply) = 0;
+    virtual void submit(AddPartitions, Reply) = 0;
+    virtual void submit(EndTransaction, Reply) = 0;
+    virtual void submit(Produce, Reply) = 0;
 
     virtual uint64_t new_transaction() = 0;
     virtual uint64_t new_value() = 0;
-    /// What the client wants of its transaction, and what it was told in the end.
-    virtual void wanted(uint64_t transaction, bool commit) = 0;
-    virtual void told(uint64_t transaction, bool commit) = 0;
+    /// Record the outcome that the client requested, and the one that was acknowledged to it.
+    virtual void requested(uint64_t transaction, bool commit) = 0;
+    virtual void acknowledged(uint64_t transaction, bool commit) = 0;
 };
 
-/// A transactional producer: initializes, writes to some partitions, commits or aborts, and so on,
-/// until it is fenced or ends without a word. Those of the old protocol add partitions themselves.
+/// A transactional producer. It initializes, then repeatedly writes to some partitions and commits
+/// or aborts, until it is fenced or crashes. Clients of the old protocol add partitions themselves.
 class Client {
   public:
     struct Traits {
@@ -44,10 +44,10 @@ class Client {
     Client(World& world, Cluster& cluster, Traits traits)
         : world_(world), cluster_(cluster), traits_(std::move(traits)) {}
 
-    /// As a new process.
+    /// Starts as a new process.
     void start();
     void crash();
-    /// Hears and does nothing for so long, then goes on as if nothing had been.
+    /// Freezes the client for `ms`. It then resumes, unaware of the pause.
     void pause(int64_t ms) { paused_until_ = world_.now() + ms; }
     /// Begins no further transaction.
     void retire() { retired_ = true; }
@@ -58,34 +58,34 @@ class Client {
 
   private:
     void initialize();
-    void initialized(const Answer*);
+    void initialized(const Response*);
     void begin();
-    void go_on();
-    void added(const Answer*);
+    void advance();
+    void added(const Response*);
     void produce();
-    void produced(const Answer*);
+    void produced(const Response*);
     void end(bool commit);
     void commit() { end(true); }
     void abort() { end(false); }
-    void ended(const Answer*);
+    void ended(const Response*);
     void give_up(kafka::ErrorCode);
-    /// Whether the answer asks for patience.
-    static bool is_to_retry(const Answer*);
+    /// Whether the request should be retried.
+    static bool should_retry(const Response*);
     void later(int64_t delay, void (Client::*)());
-    Cluster::Reply expect(void (Client::*)(const Answer*));
+    Cluster::Reply expect(void (Client::*)(const Response*));
 
     World& world_;
     Cluster& cluster_;
     const Traits traits_;
     bool up_ = false, retired_ = false;
-    uint64_t step_ = 0;  // a reply reaches it only in the step that asked for it
+    uint64_t step_ = 0;  // replies to requests of earlier steps are ignored
     base::InstantMs paused_until_ = 0;
     Producer producer_;
     uint64_t transaction_ = 0, value_ = 0;
-    std::vector<int32_t> left_;  // partitions to write to
+    std::vector<int32_t> remaining_;  // partitions to write to
     std::set<int32_t> added_;
     bool commit_ = false;
-    bool unsure_ = false;  // a record of this transaction may still arrive
+    bool record_in_doubt_ = false;  // a record of this transaction may still arrive
     uint64_t commits_ = 0;
 };
 

@@ -15,7 +15,7 @@ bool may_follow(State before, State now) {
     switch (now) {
         case State::empty:
             return idle;
-        case State::ongoing:  // it may stand for the record that the last one is complete, too
+        case State::ongoing:  // this record may also complete the previous transaction
             return idle || before == State::ongoing || is_prepared(before);
         case State::prepare_commit:
         case State::prepare_abort:
@@ -30,7 +30,7 @@ bool may_follow(State before, State now) {
 
 }  // namespace
 
-Ghost::Broken Ghost::committed(const Record& record) {
+Ghost::Violation Ghost::committed(const Record& record) {
     ++records_;
     const auto parsed =
         parse(record.key, record.value ? std::optional<base::View>(*record.value) : std::nullopt);
@@ -46,15 +46,15 @@ Ghost::Broken Ghost::committed(const Record& record) {
         return {};
     }
     const auto& now = *parsed->value;
-    if (auto broken = follows(id, before, now)) return id + ": " + *broken;
+    if (auto violation = follows(id, before, now)) return id + ": " + *violation;
     if (is_prepared(now.state)) marked_[id].clear();
     producer_ids_.insert(now.producer.id);
     ids_[id] = now;
     return {};
 }
 
-Ghost::Broken Ghost::follows(const std::string& id, const TransactionValue* before,
-                             const TransactionValue& now) const {
+Ghost::Violation Ghost::follows(const std::string& id, const TransactionValue* before,
+                                const TransactionValue& now) const {
     if (before == nullptr || now.producer.id != before->producer.id) {
         if (producer_ids_.contains(now.producer.id))
             return "producer id " + std::to_string(now.producer.id) + " is given twice";
@@ -83,7 +83,7 @@ Ghost::Broken Ghost::follows(const std::string& id, const TransactionValue* befo
     return {};
 }
 
-Ghost::Broken Ghost::sent(const Markers& markers) const {
+Ghost::Violation Ghost::sent(const Markers& markers) const {
     const auto it = ids_.find(markers.transactional_id);
     const auto prepared = markers.commit ? State::prepare_commit : State::prepare_abort;
     if (it == ids_.end() || it->second.state != prepared || it->second.producer != markers.producer)
@@ -93,33 +93,33 @@ Ghost::Broken Ghost::sent(const Markers& markers) const {
     return {};
 }
 
-Ghost::Broken Ghost::appended(const Produce& record) const {
+Ghost::Violation Ghost::appended(const Produce& record) const {
     const auto& id = record.transactional_id;
     const auto it = ids_.find(id);
     if (it == ids_.end() || !it->second.partitions.contains({"t", record.partition}))
         return id + ": data in a partition that its transaction does not have";
     const auto newest = newest_.find(id);
-    // Producer ids are given out in order.
+    // Producer ids are allocated in increasing order.
     if (newest != newest_.end() && record.producer < newest->second)
         return id + ": " + text(record.producer) + " writes after " + text(newest->second) +
                " was given out";
     return {};
 }
 
-Ghost::Broken Ghost::marked(const Markers& markers, const Partition& partition,
-                            const std::vector<uint64_t>& transactions) {
+Ghost::Violation Ghost::marked(const Markers& markers, const Partition& partition,
+                               const std::vector<uint64_t>& transactions) {
     const auto& id = markers.transactional_id;
     const auto it = ids_.find(id);
     if (it != ids_.end() && it->second.producer == markers.producer) marked_[id].insert(partition);
     for (const auto transaction : transactions)
-        if (auto broken = outcome(transaction, markers.commit)) return id + ": " + *broken;
+        if (auto violation = outcome(transaction, markers.commit)) return id + ": " + *violation;
     return {};
 }
 
-/// All partitions and the client must come to know the same, and a commit only if it wanted one.
-Ghost::Broken Ghost::outcome(uint64_t transaction, bool commit) {
+/// All partitions and the client must see the same outcome, and a commit only if it was requested.
+Ghost::Violation Ghost::outcome(uint64_t transaction, bool commit) {
     const auto name = "transaction " + std::to_string(transaction);
-    if (commit && !wanted_.contains({transaction, true}))
+    if (commit && !requested_.contains({transaction, true}))
         return name + " is committed, which its client has not asked for";
     const auto [it, first] = outcomes_.emplace(transaction, commit);
     if (it->second != commit) return name + " is both committed and aborted";

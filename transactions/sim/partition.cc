@@ -24,7 +24,7 @@ DataPartition::Marked DataPartition::mark(const Markers& marker) {
     const auto epoch = marker.producer.epoch;
     if (marker.id.coordinator_epoch < producer.coordinator_epoch)
         return {ErrorCode::transaction_coordinator_fenced, {}};
-    // By KIP-890 a marker has an epoch above that of the records, but for a repeated one.
+    // With KIP-890 a marker's epoch is above that of the records, unless it is a duplicate.
     const bool repeated = epoch == producer.epoch && producer.open.empty();
     const bool last = epoch == std::numeric_limits<int16_t>::max();
     if (epoch < producer.epoch ||

@@ -11,21 +11,22 @@
 
 namespace transactions::sim {
 
-/// One record that a client writes in a transaction of its own.
+/// One record that a client writes in a transaction.
 struct Produce {
     std::string transactional_id;
     Producer producer;
     int32_t partition = 0;
-    uint64_t transaction = 0;  // counts those of all clients
+    uint64_t transaction = 0;  // unique across clients
     uint64_t value = 0;        // unique
     int16_t client_version = 0;
 };
 
-/// What a leader does with transactional records and markers: Kafka's rules.
+/// Models how a partition leader handles transactional records and markers, by Kafka's rules.
 class DataPartition {
   public:
-    /// For a record of a producer without an open transaction here: the coordinator is asked, and
-    /// the record appended with this guard, unless a marker comes in between.
+    /// For a producer without an open transaction here, the leader first checks with the
+    /// coordinator. The guard lets it append the record afterwards, unless a marker has arrived in
+    /// between.
     uint64_t new_guard(const Producer& p) { return producers_[p.id].guard = ++last_guard_; }
     bool has_open(const Producer& p) const {
         const auto it = producers_.find(p.id);
@@ -36,7 +37,7 @@ class DataPartition {
 
     struct Marked {
         kafka::ErrorCode error = kafka::ErrorCode::none;
-        std::vector<uint64_t> transactions;  // whose records it has ended
+        std::vector<uint64_t> transactions;  // ended by the marker
     };
     Marked mark(const Markers&);
     /// Transactions with records that no marker has followed.

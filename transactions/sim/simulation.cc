@@ -8,22 +8,22 @@ namespace transactions::sim {
 using kafka::ErrorCode;
 
 namespace {
-constexpr base::InstantMs unrest_until = 60'000;
-/// By then no request of before is under way any more.
-constexpr int64_t calm_after = 21'000;
+constexpr base::InstantMs faults_until = 60'000;
+/// After this long, no earlier request is still in flight.
+constexpr int64_t drain_time = 21'000;
 constexpr base::InstantMs last_begin = 100'000;
 constexpr base::InstantMs settled_by = 140'000;
 }  // namespace
 
 Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
-    // Swarm: each run has its own mix of troubles.
+    // Swarm testing: each run has its own mix of faults.
     loss_ = world_.chance(30) ? 0 : world_.below(8);
-    slowest_ = 5 + world_.below(world_.chance(20) ? 500 : 50);
+    max_delay_ = 5 + world_.below(world_.chance(20) ? 500 : 50);
     late_ = world_.chance(50) ? world_.below(10) : 0;
     slow_disk_ = 1 + world_.below(world_.chance(30) ? 500 : 20);
     failing_disk_ = world_.chance(40) ? world_.below(25) : 0;
     crashes_ = world_.chance(60) ? world_.below(8) : 0;
-    unrest_ = 1 + world_.below(15);
+    client_faults_ = 1 + world_.below(15);
     clocks_ = world_.chance(30) ? 5 : 0;
     if (world_.chance(30)) config_.expiration_ms = 3'000;
     const auto partitions = static_cast<size_t>(1 + world_.below(4));
@@ -44,7 +44,7 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
                                   .last_update = world_.clocks().wall},
                                  2));
         }
-        // Each id has a process, and another that takes over while the first may still live.
+        // Each id has two processes. One may take over while the other is still alive.
         for (int twin = 0; twin < 2; ++twin) {
             traits.index = static_cast<int>(clients_.size());
             traits.client_version = world_.chance(60) ? 2 : 0;
@@ -61,9 +61,9 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
 
 Simulation::~Simulation() = default;
 
-void Simulation::told(uint64_t transaction, bool commit) {
+void Simulation::acknowledged(uint64_t transaction, bool commit) {
     totals_.commits += commit ? 1 : 0;
-    check(ghost_.told(transaction, commit));
+    check(ghost_.acknowledged(transaction, commit));
 }
 
 // --------------------------------------------------------------------------------- coordinator
@@ -75,39 +75,39 @@ void Simulation::carry_out(Effects effects) {
         send(markers);
     }
     for (; effects.new_producer_ids > 0; --effects.new_producer_ids)
-        world_.after(delay(), [this, life = epoch_] {
-            if (life != epoch_ || !ids_) return;
+        world_.after(delay(), [this, started_in = epoch_] {
+            if (started_in != epoch_ || !ids_) return;
             if (lost())
                 return carry_out(ids_->new_producer_id(
                     world_.clocks(), kafka::Error{ErrorCode::request_timed_out, ""}));
             carry_out(ids_->new_producer_id(world_.clocks(), ++last_producer_));
         });
-    for (const auto& answer : effects.answers) {
-        auto call = calls_.extract(answer.to);
+    for (const auto& response : effects.responses) {
+        auto call = calls_.extract(response.to);
         if (call.empty()) check("two answers to one request");
-        else call.mapped()(answer);
+        else call.mapped()(response);
     }
     wake();
 }
 
 void Simulation::append(Write write) {
     if (!quiet_ && world_.chance(failing_disk_)) {
-        // Refused for certain. The news may come at once or late, but the log never had it.
+        // A definite failure: it may be reported late, but the record never reaches the log.
         world_.after(
-            world_.below(2) * world_.below(slow_disk_), [this, id = write.id, life = epoch_] {
-                if (life != epoch_ || !ids_) return;
+            world_.below(2) * world_.below(slow_disk_), [this, id = write.id, started_in = epoch_] {
+                if (started_in != epoch_ || !ids_) return;
                 carry_out(ids_->persisted(world_.clocks(), id, ErrorCode::not_enough_replicas));
             });
         return;
     }
     tail_.push_back(std::move(write));
     world_.after(1 + world_.below(quiet_ ? 5 : slow_disk_),
-                 [this, life = epoch_] { commit_tail(life); });
+                 [this, started_in = epoch_] { commit_tail(started_in); });
 }
 
-/// The high watermark moves past what was appended so far, or some of it.
-void Simulation::commit_tail(uint64_t life) {
-    if (life != static_cast<uint64_t>(epoch_) || !ids_ || tail_.empty()) return;
+/// Advances the high watermark past some or all of the appended records.
+void Simulation::commit_tail(uint64_t started_in) {
+    if (started_in != static_cast<uint64_t>(epoch_) || !ids_ || tail_.empty()) return;
     for (auto left = 1 + world_.below(static_cast<int64_t>(tail_.size())); left > 0; --left) {
         const auto write = std::move(tail_.front());
         tail_.pop_front();
@@ -116,7 +116,7 @@ void Simulation::commit_tail(uint64_t life) {
     }
     if (!tail_.empty())
         world_.after(1 + world_.below(quiet_ ? 5 : slow_disk_),
-                     [this, life] { commit_tail(life); });
+                     [this, started_in] { commit_tail(started_in); });
 }
 
 void Simulation::add_to_log(const Record& record) {
@@ -129,14 +129,14 @@ void Simulation::wake() {
     const auto at = ids_->alarm();
     if (at == Transactions::never || at >= woken_at_) return;
     woken_at_ = at;
-    world_.after(std::max<int64_t>(at - world_.now(), 0), [this, at, life = epoch_] {
-        if (life != epoch_ || !ids_ || woken_at_ != at) return;
+    world_.after(std::max<int64_t>(at - world_.now(), 0), [this, at, started_in = epoch_] {
+        if (started_in != epoch_ || !ids_ || woken_at_ != at) return;
         woken_at_ = Transactions::never;
         carry_out(ids_->tick(world_.clocks()));
     });
 }
 
-/// Another one leads; what was appended but not committed is kept from the front, or lost.
+/// Leadership moves. A prefix of the uncommitted records survives, and the rest is lost.
 void Simulation::end_coordinator(bool loses_tail) {
     world_.trace("coordinator %d ends, %zu records not committed", epoch_, tail_.size());
     ++totals_.failovers;
@@ -194,7 +194,7 @@ void Simulation::chaos() {
         if (world_.chance(30)) client.start();
         return;
     }
-    if (!world_.chance(unrest_)) return;
+    if (!world_.chance(client_faults_)) return;
     switch (world_.below(4)) {
         case 0:
             return client.crash();
@@ -205,15 +205,15 @@ void Simulation::chaos() {
             leaderless_until_[static_cast<size_t>(partition)] = world_.now() + world_.below(3'000);
             return;
         }
-        case 3: {  // somebody else ends what is open
-            const auto& whose = client.traits().transactional_id;
-            const auto* held = ids_ ? ids_->find(whose) : nullptr;
-            if (held == nullptr || held->state != State::ongoing) return;
-            const InitProducerId request{whose, held->timeout_ms, held->producer};
+        case 3: {  // another client aborts the open transaction
+            const auto& transactional_id = client.traits().transactional_id;
+            const auto* current = ids_ ? ids_->find(transactional_id) : nullptr;
+            if (current == nullptr || current->state != State::ongoing) return;
+            const InitProducerId request{transactional_id, current->timeout_ms, current->producer};
             const auto fence = [&](RequestId id) {
                 return ids_->initialize(world_.clocks(), request, id);
             };
-            return at_coordinator([](const Answer*) {}, fence);
+            return at_coordinator([](const Response*) {}, fence);
         }
     }
 }
@@ -223,20 +223,20 @@ void Simulation::maintain() {
     if (ids_) carry_out(ids_->expire(world_.clocks()));
 }
 
-/// At most one for each id: two would go on to fence each other. What the client of an id without
-/// one has left open must time out.
+/// Restarts at most one client per id, as two would keep fencing each other. A transaction left
+/// open on an id without a client must time out.
 void Simulation::restart_clients() {
     for (auto& client : clients_) client->crash();
     for (size_t i = 0; i < clients_.size(); i += 2)
         if (i == 0 || world_.chance(50))
-            world_.after(calm_after, [client = clients_[i].get()] { client->start(); });
+            world_.after(drain_time, [client = clients_[i].get()] { client->start(); });
 }
 
 std::optional<std::string> Simulation::run() {
     const auto until = [this](base::InstantMs time) {
-        while (!broken_ && world_.step(time)) ++totals_.events;
+        while (!violation_ && world_.step(time)) ++totals_.events;
     };
-    until(unrest_until);
+    until(faults_until);
     quiet_ = true;
     world_.trace("quiet");
     if (!ids_) load();
@@ -251,10 +251,10 @@ std::optional<std::string> Simulation::run() {
     if (totals_.commits == all_commits) check("nobody can commit");
     for (auto& client : clients_) client->retire();
     until(settled_by);
-    if (!broken_) check_settled();
+    if (!violation_) check_settled();
     totals_.records = ghost_.records();
     totals_.transactions = ghost_.transactions();
-    return broken_;
+    return violation_;
 }
 
 void Simulation::check_settled() {

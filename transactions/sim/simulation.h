@@ -15,11 +15,11 @@
 
 namespace transactions::sim {
 
-/// Clients of the old protocol and the new one, some of which share a transactional id; partitions
-/// that lose their leaders; a network that loses, repeats and delays; wall clocks that are set; and
-/// one coordinator whose writes fail, and that is followed at any point by another, which has what
-/// is committed. After every event the invariants are checked; in the end, with the faults over,
-/// clients must commit, and no transaction may stay open.
+/// Simulates clients of both protocols, some sharing a transactional id; partitions that lose their
+/// leaders; a network that drops, duplicates and delays messages; wall clocks that jump; and a
+/// coordinator whose writes fail, and that may be replaced at any time by one that has the
+/// committed log. The invariants are checked after every event. Once the faults stop, clients must
+/// be able to commit, and no transaction may stay open.
 class Simulation final : public Cluster {
   public:
     struct Totals {
@@ -28,35 +28,37 @@ class Simulation final : public Cluster {
 
     Simulation(uint64_t seed, bool trace);
     ~Simulation() override;
-    /// What went wrong, or nothing.
+    /// Returns the first violation, or nullopt.
     std::optional<std::string> run();
     const Totals& totals() const { return totals_; }
 
   private:
     using Serve = std::function<void(Reply)>;
-    using Call = std::function<void(const Answer&)>;
+    using Call = std::function<void(const Response&)>;
 
-    void ask(InitProducerId, int16_t client_version, Reply) override;
-    void ask(AddPartitions, Reply) override;
-    void ask(EndTransaction, Reply) override;
-    void ask(Produce, Reply) override;
+    void submit(InitProducerId, int16_t client_version, Reply) override;
+    void submit(AddPartitions, Reply) override;
+    void submit(EndTransaction, Reply) override;
+    void submit(Produce, Reply) override;
     uint64_t new_transaction() override { return ++last_transaction_; }
     uint64_t new_value() override { return ++last_value_; }
-    void wanted(uint64_t transaction, bool commit) override { ghost_.wanted(transaction, commit); }
-    void told(uint64_t transaction, bool commit) override;
+    void requested(uint64_t transaction, bool commit) override {
+        ghost_.requested(transaction, commit);
+    }
+    void acknowledged(uint64_t transaction, bool commit) override;
 
     // network.cc
     bool lost() { return !quiet_ && world_.chance(loss_); }
-    int64_t delay() { return 1 + world_.below(quiet_ ? 10 : slowest_); }
-    /// By what one that arrives after its sender has given it up is told from those of the next
-    /// transaction; where by nothing, none does.
-    enum class Told : uint8_t { by_nothing, by_epoch };
-    static Told told_by(int16_t client_version) {
-        return client_version >= 2 ? Told::by_epoch : Told::by_nothing;
+    int64_t delay() { return 1 + world_.below(quiet_ ? 10 : max_delay_); }
+    /// How a request that arrives after its sender has timed out is distinguished from those of the
+    /// next transaction. If it can't be, the network never delivers it late.
+    enum class LateDetection : uint8_t { none, by_epoch };
+    static LateDetection late_detection_of(int16_t client_version) {
+        return client_version >= 2 ? LateDetection::by_epoch : LateDetection::none;
     }
-    /// Takes a request there and its answer back.
-    void transport(Told, Reply, Serve);
-    /// At the coordinator; `serve` is given the id that its answer will have.
+    /// Delivers a request, and carries its response back.
+    void transport(LateDetection, Reply, Serve);
+    /// Runs `serve` at the coordinator, with the id that its response will have.
     void at_coordinator(const Reply&, const std::function<Effects(RequestId)>& serve);
     void lead(const Produce&, const Reply&, base::InstantMs until);
     void append(const Produce&, uint64_t guard, const Reply&);
@@ -66,7 +68,7 @@ class Simulation final : public Cluster {
     // simulation.cc
     void carry_out(Effects);
     void append(Write);
-    void commit_tail(uint64_t life);
+    void commit_tail(uint64_t started_in);
     void add_to_log(const Record&);
     void wake();
     void end_coordinator(bool loses_tail);
@@ -77,8 +79,9 @@ class Simulation final : public Cluster {
     void maintain();
     void restart_clients();
     void check_settled();
-    void check(Ghost::Broken what) {
-        if (what && !broken_) broken_ = "t=" + std::to_string(world_.now()) + ": " + *what;
+    void check(Ghost::Violation violation) {
+        if (violation && !violation_)
+            violation_ = "t=" + std::to_string(world_.now()) + ": " + *violation;
     }
 
     World world_;
@@ -87,10 +90,10 @@ class Simulation final : public Cluster {
     std::vector<std::unique_ptr<Client>> clients_;
     std::vector<DataPartition> partitions_;
     std::vector<base::InstantMs> leaderless_until_;
-    std::unique_ptr<Transactions> ids_;  // none: down
+    std::unique_ptr<Transactions> ids_;  // null while the coordinator is down
     std::unique_ptr<Transactions> replica_;
     size_t replica_next_ = 0;
-    base::LeaderEpoch epoch_ = 0;  // of the coordinator; counts their lives
+    base::LeaderEpoch epoch_ = 0;  // the coordinator's; rises with each load
     std::vector<Record> log_;      // committed
     std::deque<Write> tail_;       // appended, not committed yet
     std::map<RequestId, Call> calls_;
@@ -99,9 +102,9 @@ class Simulation final : public Cluster {
     int64_t last_producer_ = 0;
     base::InstantMs woken_at_ = Transactions::never;
     bool quiet_ = false;
-    int64_t loss_ = 0, slowest_ = 0, late_ = 0, slow_disk_ = 0, failing_disk_ = 0, crashes_ = 0,
-            unrest_ = 0, clocks_ = 0;
-    std::optional<std::string> broken_;
+    int64_t loss_ = 0, max_delay_ = 0, late_ = 0, slow_disk_ = 0, failing_disk_ = 0, crashes_ = 0,
+            client_faults_ = 0, clocks_ = 0;
+    std::optional<std::string> violation_;
     Totals totals_;
 };
 

@@ -1,6 +1,6 @@
 // Runs seeds of the transaction simulation:
 //     transaction_sim (--seeds A..B | --fresh N)... [--trace]
-// Prints what broke, with its seed, and totals; exits with 1 if anything did.
+// Prints each violation with its seed, then totals. Exits with 1 if there was a violation.
 #include "base/sim/seeds.h"
 #include "transactions/sim/simulation.h"
 
@@ -9,14 +9,14 @@ int main(int argc, char** argv) {
     Simulation::Totals all;
     const auto run = [&](uint64_t seed, bool trace) {
         Simulation simulation(seed, trace);
-        auto what = simulation.run();
+        auto violation = simulation.run();
         const auto& t = simulation.totals();
         all.events += t.events;
         all.records += t.records;
         all.transactions += t.transactions;
         all.commits += t.commits;
         all.failovers += t.failovers;
-        return what;
+        return violation;
     };
     const auto totals = [&] {
         return std::vector<base::sim::Total>{{all.events, "events"},

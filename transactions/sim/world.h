@@ -4,7 +4,7 @@
 
 namespace transactions::sim {
 
-/// With both of the clocks that coordinators are told, one of which is set now and then.
+/// Adds the two clocks that coordinators use. The wall clock jumps occasionally.
 class World : public base::sim::World {
   public:
     using base::sim::World::World;
