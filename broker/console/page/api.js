@@ -1,42 +1,42 @@
-// Requests to the broker. Few at a time: where users log in, each takes a while to check.
+// Requests to the broker. Concurrency is limited, because checking a log-in takes time for each request.
 import { address } from "./dom.js";
 import { warn } from "./status.js";
 
-const most = 3;
-let asking = 0;
+const maxConcurrent = 3;
+let inFlight = 0;
 const waiting = [];
 
-async function turn() {
-  if (asking >= most) await new Promise((resolve) => waiting.push(resolve));
-  else asking += 1;
+async function acquireSlot() {
+  if (inFlight >= maxConcurrent) await new Promise((resolve) => waiting.push(resolve));
+  else inFlight += 1;
 }
 
-function over() {
+function releaseSlot() {
   const next = waiting.shift();
   if (next) next();
-  else asking -= 1;
+  else inFlight -= 1;
 }
 
-/** By the value of the header Moldau-Stale. */
+/** Warnings, keyed by the value of the Moldau-Stale header. */
 const staleness = {
   "no-controller": "No controller is active, or this broker can't reach it.",
   "no-session": "This broker has lost its session with the controller.",
 };
 
-async function exchange(path, { signal, timeoutMs = 35000, ...how }) {
+async function exchange(path, { signal, timeoutMs = 35000, ...init }) {
   const timeout = AbortSignal.timeout(timeoutMs);
   try {
     const response = await fetch(`api/${path}`, {
-      ...how, signal: signal ? AbortSignal.any([signal, timeout]) : timeout, headers: { "X-Requested-With": "moldau-console" } });
+      ...init, signal: signal ? AbortSignal.any([signal, timeout]) : timeout, headers: { "X-Requested-With": "moldau-console" } });
     return [response, await response.text()];
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new Error(`The broker does not respond.${how.method === "POST" ? " The change may or may not have been applied." : ""}`);
+    throw new Error(`The broker does not respond.${init.method === "POST" ? " The change may or may not have been applied." : ""}`);
   }
 }
 
-async function send(path, how) {
-  const [response, text] = await exchange(path, how);
+async function send(path, init) {
+  const [response, text] = await exchange(path, init);
   const stale = staleness[response.headers.get("Moldau-Stale")];
   if (stale || response.ok) warn("cluster", stale ? `${stale} Pages show the last known state.` : "");
   let json;
@@ -49,29 +49,29 @@ async function send(path, how) {
   return json;
 }
 
-async function request(path, how) {
-  await turn();
+async function request(path, init) {
+  await acquireSlot();
   try {
-    return await send(path, how);
+    return await send(path, init);
   } finally {
-    over();
+    releaseSlot();
   }
 }
 
-/** The JSON at a path below api/; throws an Error with a sentence for people. */
-export const ask = (path, query = {}, signal = undefined) => request(address(path, query), { signal });
+/** Fetches the JSON at a path below api/. Throws an Error whose message can be shown to the user. */
+export const getJson = (path, query = {}, signal = undefined) => request(address(path, query), { signal });
 
 export const post = (path, body) => request(path, { method: "POST", body: JSON.stringify(body) });
 
-let me;
-/** Who looks, at which broker, and whether changes can be made here. */
-export function visitor() {
-  me ??= ask("visitor").catch((error) => {
-    me = undefined;
+let cachedSession;
+/** The user, the broker, and whether changes can be made through it. Cached. */
+export function sessionInfo() {
+  cachedSession ??= getJson("visitor").catch((error) => {
+    cachedSession = undefined;
     throw error;
   });
-  return me;
+  return cachedSession;
 }
 
-/** The same, fresh. It does not wait behind other requests, which may hang. */
+/** Like sessionInfo(), but uncached. It bypasses the queue, where other requests may hang. */
 export const ping = () => send("visitor", { timeoutMs: 5000 });

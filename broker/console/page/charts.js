@@ -1,5 +1,5 @@
 // Small charts of the last hour. Where a value is unknown, the line has a gap.
-import { ask } from "./api.js";
+import { getJson } from "./api.js";
 import { bytes, el, number, svg, time } from "./dom.js";
 
 const hourMs = 3600e3;
@@ -45,7 +45,7 @@ function pointAt({ points, interval_ms: interval }, agoMs) {
 
 /**
  * `lines`: [key of a point, name]. Where a point has `knownBy` but not the key of a line, its value is `absent`.
- * The legend has the latest values, or those under the pointer.
+ * The legend shows the latest values, or those under the pointer.
  */
 function chart(data, spec) {
   const { title, source, lines, format, knownBy, absent } = spec;
@@ -92,7 +92,7 @@ export function brokerCharts(data) {
 }
 
 export async function lagChart(group, signal) {
-  const data = await ask("group-chart", { group }, signal);
+  const data = await getJson("group-chart", { group }, signal);
   const { points, broker, partitions, local_partitions: local } = data;
   if (points.length === 0) return el("p", { class: "muted" }, `Broker ${broker} has no history of this group's lag. Other brokers may have one.`);
   return chart(data, {

@@ -1,13 +1,13 @@
-// The cluster as a whole: what is wrong, brokers, the last hour, controllers.
-import { ask } from "./api.js";
+// Cluster pages: problems, brokers, the last hour, controllers.
+import { getJson } from "./api.js";
 import { brokerCharts } from "./charts.js";
 import { configs } from "./configs.js";
-import { badge, el, figure, link, named, number, panel, svg, table, time } from "./dom.js";
+import { badge, el, link, named, number, panel, statCard, svg, table, time } from "./dom.js";
 
 const states = { serving: "good", drained: "warn", stopping: "warn", fenced: "bad" };
 const state = (name) => badge(states[name] ?? "", name === "fenced" ? "out of service" : name);
 
-/** A sentence whose end may be a command. */
+/** Renders advice that may end in a command. */
 function advice(text) {
   const [, before, command] = text.match(/^(.*: )(moldau [^.]*)$/) ?? [null, text, null];
   return el("p", { class: "muted" }, before, command && el("code", {}, command));
@@ -18,22 +18,22 @@ function problem({ level, what, to_do: todo, see }) {
 }
 
 export async function overview({ signal }) {
-  const [now, past, charts] = await Promise.all(["overview", "timeline", "charts"].map((route) => ask(route, {}, signal)));
+  const [now, past, charts] = await Promise.all(["overview", "timeline", "charts"].map((route) => getJson(route, {}, signal)));
   const serving = now.brokers.filter((b) => b.state !== "fenced").length;
   const problems = now.problems.length
     ? now.problems.map(problem)
     : el("li", { class: "panel good" }, el("strong", {}, "All is well."), el("p", { class: "muted" }, "Every partition has a leader, and all replicas are in sync."));
   return {
     title: "Overview",
-    every: 5000,
+    refreshMs: 5000,
     content: [
       el("div", { class: "title" }, el("h1", { tabindex: "-1" }, "Overview"), el("span", { class: "muted" }, "cluster ", now.cluster)),
       el("ul", { class: "problems" }, problems),
       el("dl", { class: "figures" },
-        figure("Brokers in service", now.stale ? "unknown" : `${serving} of ${now.brokers.length}`),
-        figure("Active controller", now.controller === null ? "none" : `node ${now.controller}`),
-        figure("Topics", number(now.topics)),
-        figure("Partitions", number(now.partitions))),
+        statCard("Brokers in service", now.stale ? "unknown" : `${serving} of ${now.brokers.length}`),
+        statCard("Active controller", now.controller === null ? "none" : `node ${now.controller}`),
+        statCard("Topics", number(now.topics)),
+        statCard("Partitions", number(now.partitions))),
       brokerCharts(charts),
       panel(now.stale ? "Brokers, as last known" : "Brokers", table("Brokers",
         [{ text: "Broker" }, { text: "State" }, { text: "Leads", number: true }, { text: "Replicas", number: true, wide: true },
@@ -58,7 +58,7 @@ function events(entries) {
 
 const hour = 3600e3;
 
-/** When a broker was out of service, as [from, to] in milliseconds before now. */
+/** The periods in which a broker was out of service, as [from, to] in milliseconds before now. */
 function outages(broker, { now, since, entries }, serving) {
   const out = [];
   let end = serving ? null : 0;
@@ -76,7 +76,7 @@ function outages(broker, { now, since, entries }, serving) {
   return out;
 }
 
-/** When this broker knew of no active controller, and so of no change, in the same form. */
+/** The periods in which this broker knew no active controller and so saw no changes, in the same form. */
 function withoutController({ now, entries }) {
   const changes = entries.flatMap((entry) => entry.changes.filter(({ kind }) => kind === "controller").map(({ broker }) => [broker, now - entry.at]));
   return changes.flatMap(([id, ago], i) => (id < 0 ? [[ago, changes[i - 1]?.[1] ?? 0]] : []));
@@ -100,13 +100,13 @@ function marks(past, kinds) {
 }
 
 export async function timeline({ signal }) {
-  const [past, now] = await Promise.all([ask("timeline", {}, signal), ask("overview", {}, signal)]);
+  const [past, now] = await Promise.all([getJson("timeline", {}, signal), getJson("overview", {}, signal)]);
   const blind = withoutController(past).map((span) => ["unknown", ...span]);
   const brokers = now.brokers.slice(0, 50).map((b) =>
     lane(`Broker ${b.broker}`, [...blind, ...outages(b.broker, past, b.state !== "fenced").map((span) => ["down", ...span])], past));
   return {
     title: "Timeline",
-    every: 10000,
+    refreshMs: 10000,
     content: [
       el("h1", { tabindex: "-1" }, "The last hour"),
       panel(null, el("div", { class: "lanes" }, brokers,
@@ -123,10 +123,10 @@ export async function timeline({ signal }) {
 const roles = { active: "good", voter: "", observer: "" };
 
 export async function controllers({ signal }) {
-  const quorum = await ask("controllers", {}, signal);
+  const quorum = await getJson("controllers", {}, signal);
   return {
     title: "Controllers",
-    every: 5000,
+    refreshMs: 5000,
     content: [
       el("h1", { tabindex: "-1" }, "Controllers"),
       el("p", { class: "muted" }, "They decide on topics, leaders and settings. A majority of the voters has to run."),

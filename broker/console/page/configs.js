@@ -1,5 +1,5 @@
-// Options with their values, what they mean and where the values come from.
-import { ask, post, visitor } from "./api.js";
+// Configs with their values, documentation and sources.
+import { getJson, post, sessionInfo } from "./api.js";
 import { badge, check, el, field, named, panel, table, update } from "./dom.js";
 import { changeButton, input } from "./forms.js";
 import { refreshFailed } from "./status.js";
@@ -34,21 +34,21 @@ function editButton(topic, { name, value: current, means, source }, changed) {
   }));
 }
 
-/** `of`: {topic} or {broker}. */
-export async function configs(of, signal) {
-  const load = async () => (await ask("configs", of, signal)).configs.sort((a, b) => b.set - a.set);
+/** `resource`: {topic} or {broker}. */
+export async function configs(resource, signal) {
+  const load = async () => (await getJson("configs", resource, signal)).configs.sort((a, b) => b.set - a.set);
   let all = await load();
-  const editable = Boolean(of.topic) && (await visitor()).write;
+  const editable = Boolean(resource.topic) && (await sessionInfo()).write;
   const changed = () => load().then((fresh) => {
     all = fresh;
     show();
   }, refreshFailed);
   const columns = [{ text: "Option", name: true }, { text: "Value", name: true }, { text: "Comes from" }];
   if (editable) columns.push({ text: "Actions", number: true });
-  const cells = (config) => (editable ? [...row(config), !config.read_only && editButton(of.topic, config, changed)] : row(config));
-  const some = !editable && all.some((config) => config.set);
+  const cells = (config) => (editable ? [...row(config), !config.read_only && editButton(resource.topic, config, changed)] : row(config));
+  const onlySet = !editable && all.some((config) => config.set);
   const find = el("input", { type: "search", oninput: () => show() });
-  const set = check("Only what is set", { checked: some, onchange: () => show() });
+  const set = check("Only what is set", { checked: onlySet, onchange: () => show() });
   const results = el("div", { class: "options" });
   const show = () => {
     const part = find.value.toLowerCase();

@@ -1,4 +1,4 @@
-// Bytes of messages as people read them. Nothing here makes elements: the result is text.
+// Formats message bytes for display. Everything here returns text, never elements.
 
 export function bytesOf(base64) {
   const text = atob(base64);
@@ -9,10 +9,10 @@ export function base64Of(text) {
   return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
 }
 
-/** Null if the bytes are no text. `cut`: the last character may be a part of one. */
-export function textOf(bytes, cut = false) {
+/** Returns null if the bytes are not text. `truncated`: the last character may be incomplete. */
+export function textOf(bytes, truncated = false) {
   try {
-    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: cut });
+    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: truncated });
     // eslint-disable-next-line no-control-regex
     return /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/.test(text) ? null : text;
   } catch {
@@ -31,11 +31,11 @@ export function hexOf(bytes) {
   return lines.join("\n");
 }
 
-/** JSON in lines, with its numbers as they are written, however long; null if it is none. */
+/** Pretty-prints JSON, keeping numbers exactly as written. Returns null if the text is not JSON. */
 export function jsonOf(text) {
-  const most = 1 << 20;
+  const maxLength = 1 << 20;
   try {
-    if (text === null || text.length > most || typeof JSON.parse(text) !== "object") return null;
+    if (text === null || text.length > maxLength || typeof JSON.parse(text) !== "object") return null;
   } catch {
     return null;
   }
@@ -57,9 +57,9 @@ export function jsonOf(text) {
   return out;
 }
 
-/** `as`: "text", "json", "hex", or what fits best. */
-export function readable(bytes, as, cut = false) {
-  const text = as === "hex" ? null : textOf(bytes, cut);
+/** `as`: "text", "json" or "hex"; anything else picks the best fit. */
+export function readable(bytes, as, truncated = false) {
+  const text = as === "hex" ? null : textOf(bytes, truncated);
   if (as === "text") return text ?? new TextDecoder().decode(bytes);
   return (text !== null && (jsonOf(text) ?? text)) || (text === "" ? "" : hexOf(bytes));
 }

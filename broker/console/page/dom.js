@@ -1,11 +1,11 @@
-// Elements for the pages. What users have written becomes text nodes, whatever it holds.
+// DOM helpers for the pages. User data always becomes text nodes, never markup.
 
 /** el("a", {href, class, onclick}, "text", other, [more]): null and false are left out. */
 export function el(tag, attributes = {}, ...children) {
   return fill(document.createElement(tag), attributes, children);
 }
 
-/** The same for drawings. */
+/** Like el(), for SVG elements. */
 export function svg(tag, attributes = {}, ...children) {
   return fill(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
 }
@@ -19,7 +19,7 @@ function fill(element, attributes, children) {
   return element;
 }
 
-/** Gives `parent` that content. Children that are the same stay, and what was open or focused is so again. */
+/** Replaces the content of `parent`. Unchanged children stay, and open and focused elements are restored. */
 export function update(parent, content) {
   const fresh = el("div", {}, content);
   const open = [...parent.querySelectorAll("details[open][data-key]")].map((one) => one.dataset.key);
@@ -39,7 +39,7 @@ export function update(parent, content) {
     [...parent.querySelectorAll("a, [aria-label]")].find((one) => identity(one) === focused)?.focus({ preventScroll: true });
 }
 
-/** A name that users chose, which may be written from right to left. */
+/** Isolates a user-chosen name, which may be written from right to left. */
 export const named = (text) => el("bdi", {}, text);
 
 const digits = new Intl.NumberFormat();
@@ -58,7 +58,7 @@ export const badge = (level, text) => el("span", { class: `badge ${level}` }, te
 const clock = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
 const day = new Intl.DateTimeFormat(undefined, { year: "numeric", month: "short", day: "numeric" });
 
-/** Milliseconds since 1970 as a time, with the day unless that is today. */
+/** Formats milliseconds since 1970 as a time, with the date unless it is today. */
 export function time(ms) {
   if (ms === null || ms === undefined || ms < 0) return "–";
   const date = new Date(ms);
@@ -68,7 +68,7 @@ export function time(ms) {
 }
 
 /**
- * A table in a part of the page that scrolls. Columns: {text, number, wide}; `wide` ones are left out on a
+ * A table in a scrolling region. Columns: {text, number, wide}; `wide` ones are left out on a
  * phone. Rows: lists of cells.
  */
 export function table(caption, columns, rows) {
@@ -80,8 +80,8 @@ export function table(caption, columns, rows) {
       el("tbody", {}, rows.map((row) => el("tr", {}, row.map((cell, i) => el("td", { class: kind(columns[i]) }, cell)))))));
 }
 
-/** For a <dl class="figures">. */
-export const figure = (name, value) => el("div", { class: "panel" }, el("dt", {}, name), el("dd", {}, value));
+/** One entry of a <dl class="figures">. */
+export const statCard = (name, value) => el("div", { class: "panel" }, el("dt", {}, name), el("dd", {}, value));
 
 export const panel = (title, ...content) => el("section", { class: "panel" }, title && el("h2", {}, title), content);
 
@@ -106,11 +106,11 @@ export const check = (label, attributes) => el("label", { class: "check" }, el("
 export const options = (choices, chosen) =>
   choices.map(([value, text]) => el("option", { value, selected: String(value) === String(chosen) }, text));
 
-/** "path?a=1" of "path", {a: 1}; what is empty is left out. */
+/** address("path", {a: 1}) is "path?a=1". Empty values are left out. */
 export function address(path, query) {
-  const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== "" && value !== null && value !== undefined)).toString();
-  return asked ? `${path}?${asked}` : path;
+  const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== "" && value !== null && value !== undefined)).toString();
+  return search ? `${path}?${search}` : path;
 }
 
-/** "#/topic/a%2Fb?from=end" of ["topic", "a/b"], {from: "end"}. */
+/** link(["topic", "a/b"], {from: "end"}) is "#/topic/a%2Fb?from=end". */
 export const link = (parts, query = {}) => address(`#/${parts.map(encodeURIComponent).join("/")}`, query);

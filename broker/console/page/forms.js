@@ -3,7 +3,7 @@ import { dialog, el } from "./dom.js";
 
 /**
  * A button that opens a dialog with the `fields()`. `send(values, pressed)` gets their FormData and the text of the
- * button that was pressed, `action` or `other`. The dialog closes if it succeeds, and otherwise shows why not.
+ * button that was pressed, `action` or `other`. The dialog closes on success, and otherwise shows the error.
  */
 export function changeButton(text, { title, fields, action, other, send, danger = false }) {
   const open = () => {
@@ -31,5 +31,5 @@ export function changeButton(text, { title, fields, action, other, send, danger 
 
 export const input = (name, attributes = {}) => el("input", { name, autocomplete: "off", spellcheck: "false", ...attributes });
 
-/** Shows the page again, with what was changed. */
+/** Renders the current page again, to show a change. */
 export const reload = () => dispatchEvent(new Event("hashchange"));

@@ -1,15 +1,15 @@
-// Consumer groups, and how far they are behind.
-import { ask, visitor } from "./api.js";
+// Consumer groups and their lag.
+import { getJson, sessionInfo } from "./api.js";
 import { lagChart } from "./charts.js";
 import { badge, el, field, link, named, number, panel, table } from "./dom.js";
 import { reload } from "./forms.js";
 import { resetDialog } from "./reset.js";
-import { search, steps } from "./topics.js";
+import { pagination, search } from "./topics.js";
 
 const levels = { Stable: "good", Empty: "", Dead: "bad" };
 const state = (name) => badge(levels[name] ?? "warn", name);
 
-/** The lag of a group, which is a lower bound at best while that of a partition is unknown. */
+/** The lag of a group. It is only a lower bound while the lag of any partition is unknown. */
 function totalLag({ known_lag: known, unknown_partitions: unknown, uncommitted_partitions: uncommitted, partition_count: count }) {
   if (count > 0 && unknown + uncommitted === 0) return number(known);
   return badge(unknown ? "bad" : "warn", known ? `at least ${number(known)}` : "unknown");
@@ -26,17 +26,17 @@ function partitionLag({ committed, end, lag: behind, error }) {
   return committed > end ? badge("warn", "past the end") : number(behind);
 }
 
-/** Filled in later, one after the other: each group has another coordinator. */
+/** A cell that is filled in later, with one request per group, because groups have different coordinators. */
 function lag(group, signal) {
   const cell = el("span", { "aria-busy": "true" }, "…");
-  ask("group", { group }, signal)
+  getJson("group", { group }, signal)
     .then((found) => cell.replaceChildren(totalLag(found)), (error) => cell.replaceChildren(el("span", { title: error.message }, badge("bad", "unknown"))))
     .finally(() => cell.removeAttribute("aria-busy"));
   return cell;
 }
 
 export async function groups({ query, signal }) {
-  const { groups: found, next, incomplete } = await ask("groups", query, signal);
+  const { groups: found, next, incomplete } = await getJson("groups", query, signal);
   return {
     title: "Groups",
     content: [
@@ -46,20 +46,20 @@ export async function groups({ query, signal }) {
       panel(null, found.length === 0 ? el("p", { class: "muted" }, "No group was found.") : table("Groups",
         [{ text: "Group", name: true }, { text: "State" }, { text: "Lag", number: true }],
         found.map((g) => [el("a", { href: link(["group", g.group]) }, named(g.group)), state(g.state), lag(g.group, signal)]))),
-      steps(["groups"], query, next),
+      pagination(["groups"], query, next),
     ],
   };
 }
 
 export async function group({ parts: [name], signal }) {
-  const [found, { write }, chart] = await Promise.all([ask("group", { group: name }, signal), visitor(), lagChart(name, signal)]);
+  const [found, { write }, chart] = await Promise.all([getJson("group", { group: name }, signal), sessionInfo(), lagChart(name, signal)]);
   const reset = () => resetDialog(name, [...new Set(found.partitions.map((p) => p.topic))])
     .addEventListener("close", reload);
   const client = new Map(found.members.map((m) => [m.member, m.client]));
   const more = (all, rows) => all > rows.length && el("p", { class: "muted" }, `${number(all - rows.length)} more are not shown.`);
   return {
     title: name,
-    every: 5000,
+    refreshMs: 5000,
     content: [
       el("div", { class: "title" }, el("h1", { tabindex: "-1" }, named(name)), state(found.state),
         el("span", {}, "Lag: ", totalLag(found)),

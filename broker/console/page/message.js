@@ -1,4 +1,4 @@
-// One message as a row that opens, and what can be done with it.
+// One message as an expandable row, with its actions.
 import { bytesOf, readable, recordLine, textOf } from "./decode.js";
 import { badge, el, field, named, number, options, time } from "./dom.js";
 import { copyDialog } from "./produce.js";
@@ -27,15 +27,15 @@ function preview(base64, name, search) {
   return named(text === null ? [...bytes.subarray(0, 40)].map((b) => b.toString(16).padStart(2, "0")).join(" ") : excerpt(text, search));
 }
 
-/** `size`: in the log; null if `base64` is all that is known. */
+/** `size`: the full size in the log, or null if only `base64` is known. */
 function content(base64, size, format) {
   if (!base64) return el("span", { class: "none" }, base64 === null ? "null" : "empty");
   const bytes = bytesOf(base64);
   const shown = bytes.subarray(0, maxShownBytes);
   size ??= bytes.length;
-  const cut = shown.length < size;
-  return [el("pre", { dir: "auto", tabindex: "0" }, readable(shown, format, cut)),
-    cut && el("p", { class: "muted" }, `The first ${number(shown.length)} of ${number(size)} bytes.`)];
+  const truncated = shown.length < size;
+  return [el("pre", { dir: "auto", tabindex: "0" }, readable(shown, format, truncated)),
+    truncated && el("p", { class: "muted" }, `The first ${number(shown.length)} of ${number(size)} bytes.`)];
 }
 
 function fields(message, format) {

@@ -1,5 +1,5 @@
 // The messages of a topic: pages, a search and a live tail.
-import { visitor } from "./api.js";
+import { sessionInfo } from "./api.js";
 import { badge, check, el, field, link, number, options, time } from "./dom.js";
 import { actionButton, download, messageHeads, messageRow } from "./message.js";
 import { produceForm } from "./produce.js";
@@ -14,7 +14,7 @@ const starts = [["", "newest first"], ["15m", "last 15 minutes"], ["1h", "last h
 
 const startOf = (query) => (query.live ? "" : query.from ?? (query.offset ? "offset" : ""));
 
-/** What the address asks for, with "last hour" counted from now. */
+/** The selection that the URL describes, with "last hour" counted from now. */
 function selectionOf(query) {
   const from = startOf(query);
   const since = from === "time" ? new Date(query.at).getTime() : periods.has(from) ? Date.now() - periods.get(from) : undefined;
@@ -36,7 +36,7 @@ function partitionNames(rows) {
   return rows.length === 1 ? `Partition ${names}` : `Partitions ${names}${rows.length > 20 ? ` and ${number(rows.length - 20)} more` : ""}`;
 }
 
-/** Why messages may be missing from the list. */
+/** Explains why messages may be missing from the list. */
 function warnings({ offsets, unavailable }, reader) {
   const failed = [...unavailable, ...reader.failures];
   const held = offsets.filter((bounds) => bounds.stable < bounds.end);
@@ -47,7 +47,7 @@ function warnings({ offsets, unavailable }, reader) {
   ];
 }
 
-/** The rows, and a bar above them with the state of the reading. */
+/** The rows, with a status bar above them. */
 class MessageList {
   #view;
   #rows = new Map();
@@ -99,7 +99,7 @@ class MessageList {
   }
 }
 
-/** Runs `work(signal, stop)`. If that fails or is stopped, the list says so and offers to continue. */
+/** Runs `work(signal, stop)`. If it fails or is stopped, the list reports that and offers to continue. */
 async function stoppable(list, outer, stoppedText, work) {
   if (outer.aborted) return;
   const running = new AbortController();
@@ -108,8 +108,8 @@ async function stoppable(list, outer, stoppedText, work) {
   try {
     await work(running.signal, stop);
   } catch (error) {
-    const [why, button] = running.signal.aborted ? [stoppedText(), "Continue"] : [[badge("bad", "Failed"), ` ${error.message}`], "Try again"];
-    if (!outer.aborted) list.report(why, { control: [button, () => stoppable(list, outer, stoppedText, work)] });
+    const [reason, button] = running.signal.aborted ? [stoppedText(), "Continue"] : [[badge("bad", "Failed"), ` ${error.message}`], "Try again"];
+    if (!outer.aborted) list.report(reason, { control: [button, () => stoppable(list, outer, stoppedText, work)] });
   } finally {
     outer.removeEventListener("abort", stop);
   }
@@ -124,7 +124,7 @@ function pageSummary({ filter, backward }, reader, first, count, incomplete) {
   return [`${filtered ? "Matches" : "Messages"} ${number(first + 1)} to ${number(first + count)}${total}`, since, backward ? ", newest first." : ", oldest first.", searched];
 }
 
-/** Pages of the messages that the topic has now. */
+/** Pages through the messages that the topic has now. */
 function browse(topic, query, list, outer) {
   const pages = [];
   let selection, bounds, reader;
@@ -166,7 +166,7 @@ function browse(topic, query, list, outer) {
   showPage(0);
 }
 
-/** Each second, the newest page of what has arrived since the last one. */
+/** Every second, shows the newest page of the messages that arrived since the last poll. */
 function tail(topic, query, list, outer) {
   const selection = selectionOf(query);
   const positions = new Map();
@@ -174,7 +174,7 @@ function tail(topic, query, list, outer) {
   async function poll(signal) {
     const bounds = await loadOffsets(topic, selection.bounds, signal);
     const ranges = bounds.offsets.map((one) => rangeOf(one, positions.get(one.partition) ?? 0));
-    // A search of all that is stored could take long: it begins with what arrives from now on.
+    // Searching all stored messages could be slow, so a search covers only those that arrive from now on.
     const skipped = positions.size === 0 && (query.search || query.key);
     const reader = new Reader(topic, skipped ? [] : ranges, true, selection.filter);
     const messages = await reader.nextPage(signal);
@@ -223,7 +223,7 @@ function searchForm(topic, query, reload) {
 }
 
 export async function messages(topic, query, signal) {
-  const { write } = await visitor();
+  const { write } = await sessionInfo();
   const list = new MessageList({ search: query.search, write, format: "" });
   let reading;
   function reload() {
@@ -237,7 +237,7 @@ export async function messages(topic, query, signal) {
   signal.addEventListener("abort", () => reading?.abort());
   reload();
   const saved = el("span", { role: "status" });
-  // In the order of the log, which `moldau produce` then keeps.
+  // Saves in log order, which `moldau produce` then preserves.
   const save = () => download(selectionOf(query).backward ? [...list.messages].reverse() : list.messages, topic);
   return [
     write && produceForm(topic, reload),

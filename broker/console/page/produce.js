@@ -7,8 +7,8 @@ import { nameInput } from "./reset.js";
 const partitionInput = () => el("input", { name: "partition", type: "number", min: "0", placeholder: "by the key" });
 const partitionIn = (form) => (form.get("partition") === "" ? null : Number(form.get("partition")));
 
-export function produceForm(topic, written) {
-  const told = el("p", { role: "status" });
+export function produceForm(topic, onWritten) {
+  const status = el("p", { role: "status" });
   const send = async (event) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
@@ -22,10 +22,10 @@ export function produceForm(topic, written) {
         key: form.get("key") === "" ? null : base64Of(form.get("key")),
         value: form.get("null") ? null : base64Of(form.get("value").replaceAll("\r\n", "\n")),
       });
-      told.replaceChildren(badge("good", "Written"), ` to partition ${partition}, offset ${offset}`);
-      written();
+      status.replaceChildren(badge("good", "Written"), ` to partition ${partition}, offset ${offset}`);
+      onWritten();
     } catch (error) {
-      told.replaceChildren(badge("bad", "Not written"), ` ${error.message}`);
+      status.replaceChildren(badge("bad", "Not written"), ` ${error.message}`);
     }
   };
   return el("details", { class: "panel", "data-key": "produce" }, el("summary", {}, "Write a message"),
@@ -34,10 +34,10 @@ export function produceForm(topic, written) {
       field("Value", el("textarea", { name: "value", spellcheck: "false" })),
       el("label", { class: "check" }, el("input", { type: "checkbox", name: "null" }), "No value: deletes the key in a compacted topic"),
       field("Headers, a line each: name: value", el("textarea", { name: "headers", class: "small", spellcheck: "false" })),
-      el("div", { class: "next" }, el("button", { class: "main" }, "Write"), told)));
+      el("div", { class: "next" }, el("button", { class: "main" }, "Write"), status)));
 }
 
-/** The broker reads the original, so the copy has its bytes whatever the page shows of them. */
+/** The broker reads the original, so the copy is exact even if the page shows only a preview. */
 export function copyDialog({ topic, partition, offset }) {
   const status = el("p", { role: "status" });
   const button = el("button", { class: "main" }, "Copy");

@@ -1,5 +1,5 @@
 // Reads ranges of many partitions as one list, a page at a time. The broker keeps no state for it.
-import { ask } from "./api.js";
+import { getJson } from "./api.js";
 
 const pageSize = 50;
 const rangesPerRequest = 100;
@@ -9,7 +9,7 @@ export async function loadOffsets(topic, query, signal) {
   const all = { offsets: [], unavailable: [] };
   for (;;) {
     const first = all.offsets.length + all.unavailable.length;
-    const found = await ask("offsets", { topic, first, ...query }, signal);
+    const found = await getJson("offsets", { topic, first, ...query }, signal);
     all.offsets.push(...found.offsets);
     all.unavailable.push(...found.unavailable);
     if (query.partition !== undefined || all.offsets.length + all.unavailable.length >= found.partition_count) return all;
@@ -36,7 +36,7 @@ export class Reader {
     this.#backward = backward;
     this.#filter = filter;
     const span = filter.search || filter.key ? 256 : 8;
-    // `from` and `end` enclose what is unread; `buffer` is read, but on no page yet.
+    // `from` and `end` enclose the unread offsets; `buffer` has messages that are read but not yet on a page.
     this.#sources = ranges.filter((range) => range.from < range.end).map((range) => ({ ...range, buffer: [], span, window: null, error: null }));
     this.total = this.unread;
   }
@@ -55,7 +55,7 @@ export class Reader {
     return this.#sources.filter((source) => source.error);
   }
 
-  /** The next page. `onProgress` gets it as far as it is known. After an abort, another call continues. */
+  /** Returns the next page. `onProgress` gets partial results. After an abort, another call continues. */
   async nextPage(signal, onProgress = () => {}) {
     for (;;) {
       const { messages, starved, used } = this.#merge();
@@ -68,7 +68,7 @@ export class Reader {
     }
   }
 
-  /** The page that the buffers give, and partitions whose unread messages could change it. */
+  /** Returns the page merged from the buffers, and the partitions whose unread messages could change it. */
   #merge() {
     const sign = this.#backward ? -1 : 1;
     const compare = (a, b) => (a.time - b.time || a.offset - b.offset || a.partition - b.partition) * sign;
@@ -97,7 +97,7 @@ export class Reader {
     // Small windows first, so that a search sees the newest messages of all partitions early.
     const sources = starved.sort((a, b) => a.span - b.span).slice(0, rangesPerRequest);
     const starts = sources.map((source) => (this.#backward ? openWindow(source, limit).next : source.from));
-    const { scanned, ranges } = await ask("scan", {
+    const { scanned, ranges } = await getJson("scan", {
       topic: this.#topic, ...this.#filter, limit, keep: this.#backward ? "last" : "first",
       ranges: sources.map((source, i) => `${source.partition}:${starts[i]}:${source.end}`).join(","),
     }, signal);
@@ -112,7 +112,7 @@ export class Reader {
     if (this.#stalls >= 3) sources[0].error = "the leader returns no messages";
   }
 
-  /** Retention may have moved the start since the range was chosen. False if it has not. */
+  /** Skips offsets that retention has deleted since the range was chosen. Returns false if there are none. */
   async #skipDeleted(source, signal) {
     const { offsets: [bounds] } = await loadOffsets(this.#topic, { partition: source.partition }, signal);
     if (!bounds || bounds.start <= source.from) return false;
@@ -154,7 +154,7 @@ export async function loadWhole(message) {
   if (!message.truncated) return message;
   const { topic, partition, offset } = message;
   const query = { topic, ranges: `${partition}:${offset}:${offset + 1}`, isolation: "read_uncommitted", payload: "whole" };
-  const { ranges: [range] } = await ask("scan", query);
+  const { ranges: [range] } = await getJson("scan", query);
   if (range.messages.length === 0) throw new Error(`Offset ${offset} of partition ${partition} was not read: ${range.error ?? "it is no longer in the log"}.`);
   return { ...range.messages[0], topic, partition };
 }

@@ -1,5 +1,5 @@
-// Resets the offsets of a group: first a preview, then exactly what it shows.
-import { ask, post } from "./api.js";
+// Resets a group's offsets: shows a preview, then commits exactly the previewed offsets.
+import { getJson, post } from "./api.js";
 import { badge, dialog, el, field, link, named, number, options, table } from "./dom.js";
 
 const maxPreviewRows = 200;
@@ -13,7 +13,7 @@ export function nameInput(kind) {
     latest?.abort();
     latest = new AbortController();
     // Suggestions are optional: a name can be typed without them.
-    const found = await ask(`${kind}s`, { find: event.currentTarget.value }, latest.signal).catch(() => null);
+    const found = await getJson(`${kind}s`, { find: event.currentTarget.value }, latest.signal).catch(() => null);
     if (found) list.replaceChildren(...found[`${kind}s`].map((row) => el("option", { value: row[kind] })));
   };
   return [el("input", { name: kind, list: list.id, required: true, autocomplete: "off", onfocus: suggest, oninput: suggest }), list];
@@ -55,7 +55,7 @@ function confirmation(group, rows) {
     el("button", { type: "button", class: "main", disabled: usable.length === 0, onclick: commit }, `Reset ${partitions(usable.length)}`), status);
 }
 
-/** `queryOf` makes the parameters of api/reset-preview from the values of the fields. */
+/** `queryOf` builds the parameters of api/reset-preview from the values of the fields. */
 function resetForm(intro, fields, queryOf) {
   const result = el("div", { class: "stack preview" });
   let latest;
@@ -70,7 +70,7 @@ function resetForm(intro, fields, queryOf) {
     const { signal } = latest;
     const query = queryOf(Object.fromEntries(new FormData(event.currentTarget)));
     try {
-      const { partitions: rows } = await ask("reset-preview", query, signal);
+      const { partitions: rows } = await getJson("reset-preview", query, signal);
       result.append(el("div", {}, previewTable(rows)), confirmation(query.group, rows));
     } catch (error) {
       if (!signal.aborted) result.append(el("p", { role: "alert" }, badge("bad", "Not possible"), ` ${error.message}`));

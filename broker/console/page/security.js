@@ -1,5 +1,5 @@
 // Users that log in by SCRAM, and ACLs.
-import { ask, post, visitor } from "./api.js";
+import { getJson, post, sessionInfo } from "./api.js";
 import { badge, check, el, field, named, number, options, panel, table } from "./dom.js";
 import { changeButton, input, reload } from "./forms.js";
 import { search } from "./topics.js";
@@ -13,7 +13,7 @@ function passwordFields() {
   return el("div", { class: "pair" }, field("Password", input("password", attributes)), field("Password again", input("again", attributes)));
 }
 
-/** A request may name a user only once, so each mechanism has its own. */
+/** A request may name a user only once, so each mechanism needs a separate request. */
 async function setPassword(user, mechanisms, values) {
   if (values.get("password") !== values.get("again")) throw new Error("The two passwords differ.");
   for (const mechanism of mechanisms) await post("set-password", { user, mechanism, password: values.get("password") });
@@ -29,7 +29,7 @@ const createUser = () => changeButton("Create a user…", {
   send: async (values) => {
     const name = values.get("user").trim();
     // The request would replace the password of an existing user.
-    if ((await ask("users")).users.some(({ user }) => user === name)) throw new Error(`There is a user ${name} already.`);
+    if ((await getJson("users")).users.some(({ user }) => user === name)) throw new Error(`There is a user ${name} already.`);
     await setPassword(name, [values.get("mechanism")], values);
   },
 });
@@ -38,7 +38,7 @@ const userActions = ({ user, mechanisms }, me) => el("div", { class: "actions" }
   changeButton("Password…", {
     title: `Change the password of ${user}`,
     action: "Change",
-    // So that a password manager does not take it for the password of the user who is logged in.
+    // Keeps password managers from saving this as the password of the logged-in user.
     fields: () => [input("user", { value: user, autocomplete: "username", hidden: true }), passwordFields()],
     send: (values) => setPassword(user, mechanisms, values),
   }),
@@ -65,7 +65,7 @@ function usersPanel(all, find, me) {
     cutOff(found.length, rows.length));
 }
 
-/** Those that mean something for each type of resource. */
+/** The operations that apply to each resource type. */
 const operations = {
   TOPIC: ["READ", "WRITE", "DESCRIBE", "CREATE", "DELETE", "ALTER", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "ALL"],
   GROUP: ["READ", "DESCRIBE", "DELETE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "ALL"],
@@ -128,13 +128,13 @@ function aclsPanel({ acls, total }, me) {
 }
 
 export async function security({ query: { find = "" }, signal }) {
-  const me = await visitor();
+  const me = await sessionInfo();
   const title = el("h1", { tabindex: "-1" }, "Users and ACLs");
   if (!me.user) {
     return { title: "Security", content: [title, panel(null, el("p", {}, "This cluster has no authorizer, so ACLs do not apply and nobody logs in to the console. ",
       "To manage users and ACLs here, set ", el("code", {}, "authorizer.class.name"), "."))] };
   }
-  const [{ users }, acls] = await Promise.all([ask("users", {}, signal), ask("acls", { find }, signal)]);
+  const [{ users }, acls] = await Promise.all([getJson("users", {}, signal), getJson("acls", { find }, signal)]);
   return {
     title: "Security",
     content: [title, search("security", field("Part of a user or resource", el("input", { type: "search", name: "find", value: find }))),

@@ -1,4 +1,4 @@
-// The banner that says when a page may be outdated. While it shows, nothing on the page is green.
+// The banner that warns when a page may be outdated. While it shows, nothing on the page is green.
 
 const banner = document.getElementById("status");
 const warnings = { broker: "", cluster: "", page: "" };

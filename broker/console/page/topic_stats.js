@@ -1,5 +1,5 @@
-// Size, rate and reading groups of topics. They come from all brokers, so they are filled in after the page shows.
-import { ask, visitor } from "./api.js";
+// Size, rate and consumer groups of topics. They come from all brokers, so they are filled in after the page shows.
+import { getJson, sessionInfo } from "./api.js";
 import { bytes, el, link, named, number } from "./dom.js";
 import { pause } from "./status.js";
 
@@ -7,27 +7,27 @@ const rateWindowMs = 60000;
 const perSecond = new Intl.NumberFormat(undefined, { maximumSignificantDigits: 3 });
 
 const loading = () => el("span", { class: "muted", "aria-busy": "true" }, "…");
-const unknown = (why, text = "unknown") => el("span", { class: "none", title: why }, text);
+const unknown = (reason, text = "unknown") => el("span", { class: "none", title: reason }, text);
 const partitionMissing = "A partition has no leader, or its leader did not respond.";
 
-/** The entry of a topic, also of one named "constructor". */
+/** Looks up a topic's entry. Safe for names such as "constructor". */
 const entry = (response, topic) => (response?.topics && Object.hasOwn(response.topics, topic) ? response.topics[topic] : undefined);
 
-export class TopicFigures {
+export class TopicStats {
   #ends = []; // responses of the last minute, each with its time as `at`
   #sizes;
   #readers;
 
-  /** Loads those of the topics that `query` selects until `signal` aborts, and calls `changed` with each response. */
+  /** Polls the topics that `query` selects until `signal` aborts, and calls `changed` after each response. */
   async watch(query, signal, changed) {
-    const load = (route) => ask(route, query, signal).catch((error) => ({ error: error.message }));
+    const load = (route) => getJson(route, query, signal).catch((error) => ({ error: error.message }));
     for (let round = 0; !signal.aborted; round += 1) {
       const ends = { ...(await load("topic-ends")), at: performance.now() };
       this.#ends = [...this.#ends.filter(({ at }) => ends.at - at < rateWindowMs), ends];
       changed();
       // These two cost the cluster more, so they are repeated less often unless they failed.
       if (round % 3 === 0 || this.#sizes.error) {
-        const me = await visitor().catch(() => null);
+        const me = await sessionInfo().catch(() => null);
         this.#sizes = me?.describes_cluster === false ? { error: "Sizes need DESCRIBE on the cluster." } : await load("topic-sizes");
         changed();
       }
@@ -49,7 +49,7 @@ export class TopicFigures {
     const last = this.#ends.at(-1);
     const end = entry(last, topic);
     if (last?.error || end === null) return unknown(last.error ?? partitionMissing);
-    // An end above the last one is of a deleted topic with the same name.
+    // An end offset above the latest one belongs to a deleted topic with the same name.
     const first = this.#ends.find((ends) => (entry(ends, topic) ?? Infinity) <= end);
     if (!first || first === last) return loading();
     return perSecond.format((1000 * (end - entry(first, topic))) / (last.at - first.at));

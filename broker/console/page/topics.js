@@ -1,20 +1,20 @@
-// Topics, and what one of them has: messages, partitions, configuration.
-import { ask, post, visitor } from "./api.js";
+// The list of topics, and each topic's messages, partitions and configuration.
+import { getJson, post, sessionInfo } from "./api.js";
 import { configs } from "./configs.js";
-import { badge, check, el, field, figure, link, named, number, panel, table, update } from "./dom.js";
+import { badge, check, el, field, link, named, number, panel, statCard, table, update } from "./dom.js";
 import { changeButton, input, reload } from "./forms.js";
 import { messages } from "./messages.js";
 import { keepFresh } from "./status.js";
-import { TopicFigures } from "./topic_stats.js";
+import { TopicStats } from "./topic_stats.js";
 
-/** How partitions do, by counts of what is wrong. */
+/** A badge for the worst problem among a topic's partitions. */
 function health({ offline, under_min_isr: under, under_replicated: behind }) {
   if (offline) return badge("bad", `${number(offline)} without a leader`);
   if (under) return badge("bad", `${number(under)} under min ISR`);
   return behind ? badge("warn", `${number(behind)} not in sync`) : badge("good", "in sync");
 }
 
-/** A form whose fields become the query of the address. */
+/** A form whose fields become the URL's query. */
 export function search(page, fields) {
   const apply = (event) => {
     event.preventDefault();
@@ -23,14 +23,14 @@ export function search(page, fields) {
   return el("form", { class: "tools", role: "search", onsubmit: apply }, fields, el("button", {}, "Find"));
 }
 
-/** To the next rows, and back to the first. */
-export function steps(page, query, next) {
+/** Links to the next page and back to the first. */
+export function pagination(page, query, next) {
   return (next || query.after) && el("p", { class: "next" },
     query.after && el("a", { href: link(page, { ...query, after: null }) }, "First"),
     next && el("a", { href: link(page, { ...query, after: next }) }, "Next"));
 }
 
-/** {name: value} of lines NAME=VALUE. */
+/** Parses NAME=VALUE lines into {name: value}. */
 function parseOptions(text) {
   return Object.fromEntries(text.split("\n").map((line) => line.trim()).filter(Boolean).map((line) => {
     const [, name, value] = line.match(/^([^=]+?)\s*=\s*(.*)$/) ?? [];
@@ -55,38 +55,38 @@ const createButton = () => changeButton("Create a topic…", {
   },
 });
 
-/** An element that shows `draw(response of api/topics, figures)` for the topics that `query` selects, and stays current. */
+/** An element that shows `draw(response of api/topics, stats)` for the topics that `query` selects, and stays current. */
 async function liveTopics(query, signal, draw) {
   const element = el("div", { class: "stack" });
-  const figures = new TopicFigures();
+  const stats = new TopicStats();
   let listed;
-  const redraw = () => update(element, draw(listed, figures));
+  const redraw = () => update(element, draw(listed, stats));
   const load = async () => {
-    listed = await ask("topics", query, signal);
+    listed = await getJson("topics", query, signal);
     redraw();
   };
   await load();
   keepFresh(load, 5000, signal);
-  figures.watch(query, signal, redraw);
+  stats.watch(query, signal, redraw);
   return element;
 }
 
-function topicTable(found, figures) {
+function topicTable(found, stats) {
   return table("Topics",
     [{ text: "Topic", name: true }, { text: "State" }, { text: "Partitions", number: true, wide: true }, { text: "Replicas", number: true, wide: true },
       { text: "Size", number: true }, { text: "Messages/s", number: true, wide: true }, { text: "Read by", name: true, wide: true }],
     found.map((t) => [[el("a", { href: link(["topic", t.topic]) }, named(t.topic)), t.internal && [" ", badge("plain", "internal")]],
-      health(t), number(t.partitions), number(t.replicas), figures.size(t.topic), figures.rate(t.topic), figures.readers(t.topic, 3)]));
+      health(t), number(t.partitions), number(t.replicas), stats.size(t.topic), stats.rate(t.topic), stats.readers(t.topic, 3)]));
 }
 
 export async function topics({ query, signal }) {
   const { find, state, after, internal } = query;
   // An internal topic with a problem is never hidden from a search for problems.
   const selection = { find, state, after, internal: internal || state ? null : "hide" };
-  const [{ write }, list] = await Promise.all([visitor(), liveTopics(selection, signal, ({ topics: found, next, hidden }, figures) => [
-    panel(null, found.length ? topicTable(found, figures) : el("p", { class: "muted" }, "No topic was found."),
+  const [{ write }, list] = await Promise.all([sessionInfo(), liveTopics(selection, signal, ({ topics: found, next, hidden }, stats) => [
+    panel(null, found.length ? topicTable(found, stats) : el("p", { class: "muted" }, "No topic was found."),
       hidden > 0 && el("p", { class: "muted" }, hidden === 1 ? "1 internal topic is hidden." : `${hidden} internal topics are hidden.`)),
-    steps(["topics"], query, next)])]);
+    pagination(["topics"], query, next)])]);
   return {
     title: "Topics",
     content: [
@@ -117,18 +117,18 @@ function partitionTable(found, topic, offsets = new Map()) {
       ...(topic ? [number(offsets.get(p.partition)?.start), number(offsets.get(p.partition)?.end)] : [])]));
 }
 
-const wrong = { offline: "without a leader", "under-min-isr": "with too few replicas in sync", "under-replicated": "with replicas that are not in sync" };
+const problemLabels = { offline: "without a leader", "under-min-isr": "with too few replicas in sync", "under-replicated": "with replicas that are not in sync" };
 
-/** Those of all topics that have the same problem. */
+/** Lists the partitions of all topics that have the same problem. */
 export async function partitions({ query, signal }) {
-  const { partitions: found, next } = await ask("partitions", { ...query, limit: 200 }, signal);
+  const { partitions: found, next } = await getJson("partitions", { ...query, limit: 200 }, signal);
   return {
     title: "Partitions",
-    every: 5000,
+    refreshMs: 5000,
     content: [
-      el("h1", { tabindex: "-1" }, `Partitions ${wrong[query.state] ?? ""}`),
+      el("h1", { tabindex: "-1" }, `Partitions ${problemLabels[query.state] ?? ""}`),
       panel(null, found.length ? partitionTable(found) : el("p", { class: "muted" }, "There is none.")),
-      steps(["partitions"], query, next),
+      pagination(["partitions"], query, next),
     ],
   };
 }
@@ -145,22 +145,22 @@ const addPartitionsButton = (topic) => changeButton("Add partitions…", {
 async function partitionsOf(topic, query, signal) {
   const element = el("div", { class: "stack" });
   const load = async () => {
-    const { partitions: found, next } = await ask("partitions", { topic, after: query.after, limit: 200 }, signal);
+    const { partitions: found, next } = await getJson("partitions", { topic, after: query.after, limit: 200 }, signal);
     if (found.length === 0) throw new Error(`There is no topic ${topic}.`);
-    const { offsets } = await ask("offsets", { topic, first: found[0].partition }, signal);
+    const { offsets } = await getJson("offsets", { topic, first: found[0].partition }, signal);
     update(element, [panel(null, partitionTable(found, topic, new Map(offsets.map((o) => [o.partition, o])))),
-      steps(["topic", topic, "partitions"], query, next)]);
+      pagination(["topic", topic, "partitions"], query, next)]);
   };
-  const [{ write }] = await Promise.all([visitor(), load()]);
+  const [{ write }] = await Promise.all([sessionInfo(), load()]);
   keepFresh(load, 5000, signal);
   return [write && el("div", {}, addPartitionsButton(topic)), element];
 }
 
-function summary({ topics: [t] }, figures) {
+function summary({ topics: [t] }, stats) {
   if (!t) return el("p", {}, badge("bad", "deleted"), " This topic no longer exists.");
   return el("dl", { class: "figures summary" },
-    figure("Partitions", [number(t.partitions), " ", health(t)]), figure("Size", figures.size(t.topic)),
-    figure("Messages/s", figures.rate(t.topic)), figure("Read by", figures.readers(t.topic, 20)));
+    statCard("Partitions", [number(t.partitions), " ", health(t)]), statCard("Size", stats.size(t.topic)),
+    statCard("Messages/s", stats.rate(t.topic)), statCard("Read by", stats.readers(t.topic, 20)));
 }
 
 export async function topic({ parts: [name, part = "messages"], query, signal }) {
