@@ -37,9 +37,9 @@ std::vector<rights::Acl> matching_acls(const kafka::DescribeAclsResponse& respon
     return acls;
 }
 
-http::Response acls_answer(const kafka::DescribeAclsResponse& response, const TextSearch& search) {
+http::Response acls_response(const kafka::DescribeAclsResponse& response, const TextSearch& search) {
     if (response.error_code != kafka::ErrorCode::none)
-        return refusal_for(response.error_code, response.error_message);
+        return error_response_for(response.error_code, response.error_message);
     const auto acls = matching_acls(response, search);
     auto rows = Json::array();
     for (const auto& acl : acls) {
@@ -52,7 +52,7 @@ http::Response acls_answer(const kafka::DescribeAclsResponse& response, const Te
                         {"resource", acl.pattern.name},
                         {"pattern_type", std::string(rights::name(acl.pattern.kind))}});
     }
-    return answer({{"acls", std::move(rows)}, {"total", acls.size()}});
+    return json_response({{"acls", std::move(rows)}, {"total", acls.size()}});
 }
 
 template <class Code>
@@ -73,11 +73,11 @@ base::Result<rights::Acl> posted_acl(const Body& body) {
     ASSIGN_OR_RETURN(acl.pattern.name, body.text("resource"));
     ASSIGN_OR_RETURN(acl.pattern.kind, posted_code(body, "pattern_type", rights::pattern_type));
     // Rejects ANY and MATCH too, with which a deletion would match other ACLs.
-    if (const auto why = rights::validation_error(acl); !why.empty()) return base::invalid(why);
+    if (const auto reason = rights::validation_error(acl); !reason.empty()) return base::invalid(reason);
     return acl;
 }
 
-/// A creation and a filter of a deletion have the same fields.
+/// CreateAcls rows and DeleteAcls filters have the same fields.
 template <class Row>
 Row acl_row(const rights::Acl& acl) {
     return {static_cast<int8_t>(acl.pattern.type),
@@ -103,14 +103,14 @@ http::Response acl_deletion_outcome(const kafka::DeleteAclsResponse& response) {
     auto outcome = change_outcome(response.filter_results);
     if (outcome.status != 200) return outcome;
     const auto& deleted = response.filter_results.front().matching_acls;
-    return deleted.empty() ? refusal(404, "there is no such ACL") : change_outcome(deleted);
+    return deleted.empty() ? error_response(404, "there is no such ACL") : change_outcome(deleted);
 }
 
 }  // namespace
 
 void list_acls(const Session& session, const Query& query, Reply reply) {
-    const auto search = TextSearch::compile(text_in(query, "find"));
-    if (!search.ok()) return reply(refusal_for(search.status()));
+    const auto search = TextSearch::compile(text_parameter(query, "find"));
+    if (!search.ok()) return reply(error_response_for(search.status()));
     constexpr int8_t any = 1;
     const kafka::DescribeAclsRequest request{.resource_type_filter = any,
                                              .resource_name_filter = std::nullopt,
@@ -120,7 +120,7 @@ void list_acls(const Session& session, const Query& query, Reply reply) {
                                              .operation = any,
                                              .permission_type = any};
     session.respond<kafka::DescribeAclsResponse>(
-        request, [search = *search](const auto& response) { return acls_answer(response, search); },
+        request, [search = *search](const auto& response) { return acls_response(response, search); },
         std::move(reply));
 }
 

@@ -3,12 +3,12 @@
 
 #include "broker/console/session.h"
 
-/// ACLs as JSON objects with `principal`, `host`, `permission`, `operation`, `resource_type`,
-/// `resource` and `pattern_type`, in the words of kafka-acls.
+/// ACLs are JSON objects with `principal`, `host`, `permission`, `operation`, `resource_type`,
+/// `resource` and `pattern_type`, spelled as in kafka-acls.
 namespace broker::console {
 
-/// Ordered by principal. `find`: a part of the principal or the resource, in any letter case.
-/// `total` counts all that match, of which the first 500 are listed.
+/// Lists the first 500 matching ACLs, ordered by principal; `total` counts all matches. `find` is a
+/// case-insensitive substring of the principal or the resource.
 void list_acls(const Session&, const Query&, Reply);
 void create_acl(const Session&, const std::string& posted, Reply);
 /// Deletes exactly that ACL: no field is a filter.

@@ -13,9 +13,9 @@ class Body {
   public:
     static base::Result<Body> parse(const std::string& posted);
 
-    /// A string that is not empty.
+    /// Returns a required, non-empty string.
     base::Result<std::string> text(const char* name) const;
-    /// An integer from `min` to `max`; nothing if the field is absent or null.
+    /// Returns an integer from `min` to `max`, or nullopt if the field is absent or null.
     base::Result<std::optional<int64_t>> integer(const char* name, int64_t min = 0,
                                                  int64_t max = INT64_MAX) const;
     const nlohmann::json& json() const { return json_; }
@@ -26,7 +26,7 @@ class Body {
     nlohmann::json json_;
 };
 
-/// Body::integer for an object inside a body.
+/// Like Body::integer, for an object nested in a body.
 base::Result<std::optional<int64_t>> integer_field(const nlohmann::json& object, const char* name,
                                                    int64_t min = 0, int64_t max = INT64_MAX);
 

@@ -7,15 +7,15 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/session.h"
 
-/// What the routes that change topics, users and ACLs have in common.
+/// Code shared by the routes that change topics, users and ACLs.
 namespace broker::console {
 
-/// For the controller, which then answers before the console gives up.
+/// The controller's timeout, chosen so that it responds before the console's request times out.
 inline constexpr int32_t kChangeTimeoutMs = 8000;
 
-/// For a change that was sent, and may have been applied.
-inline http::Response unknown_outcome(const std::string& why) {
-    return refusal(503, "the change may or may not have been applied: " + why);
+/// The response for a change that was sent, and may have been applied.
+inline http::Response unknown_outcome(const std::string& reason) {
+    return error_response(503, "the change may or may not have been applied: " + reason);
 }
 
 /// The outcome of a request for one resource, from the rows of its response.
@@ -23,21 +23,21 @@ template <class Rows>
 http::Response change_outcome(const Rows& rows) {
     if (rows.empty()) return unknown_outcome("the response has no result");
     const auto& row = rows.front();
-    if (row.error_code == kafka::ErrorCode::none) return answer(Json::object());
+    if (row.error_code == kafka::ErrorCode::none) return json_response(Json::object());
     if (row.error_code == kafka::ErrorCode::request_timed_out)
         return unknown_outcome("no controller has confirmed it in time");
-    return refusal_for(row.error_code, row.error_message);
+    return error_response_for(row.error_code, row.error_message);
 }
 
-/// Sends, as the visitor, the request that `build` makes of the posted JSON, and replies with
+/// Builds a request from the posted JSON, sends it as the console's user, and replies with
 /// `outcome(response)`.
 template <class Response, class Request, class Outcome>
 void submit_change(const Session& session, const std::string& posted,
                    base::Result<Request> (*build)(const Body&), Outcome outcome, Reply reply) {
     const auto body = Body::parse(posted);
     const auto request = body.ok() ? build(*body) : base::Result<Request>(body.status());
-    if (!request.ok()) return reply(refusal(400, base::message(request.status())));
-    session.ask<Response>(
+    if (!request.ok()) return reply(error_response(400, base::message(request.status())));
+    session.send<Response>(
         *request, Request::api.versions.to,
         [outcome, reply = std::move(reply)](const base::Result<Response>& response) mutable {
             reply(response.ok() ? outcome(*response)

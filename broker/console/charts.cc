@@ -41,7 +41,7 @@ void Charts::add_traffic(const Sample& sample, Point& point) {
     const auto before = std::exchange(
         previous_, Counters{point.at, sample.bytes_in, sample.bytes_out, sample.produce_us});
     const auto elapsed_ms = before ? point.at - before->at : 0;
-    // An average over a time without samples would hide that the broker stood still.
+    // Averaging over a period without samples would hide that the broker stalled.
     if (elapsed_ms <= 0 || elapsed_ms >= 2 * interval_ms) return;
     const auto rate = [elapsed_ms](uint64_t bytes) {
         return static_cast<int64_t>(bytes) * 1000 / elapsed_ms;
@@ -111,7 +111,7 @@ std::optional<int64_t> Charts::add_lag(const Sample& sample, const metadata::Ima
 }
 
 void Charts::expire(base::InstantMs now) {
-    const auto oldest = now - kept_ms;
+    const auto oldest = now - retention_ms;
     while (points_.front().at < oldest) points_.pop_front();
     if (partial_at_ && *partial_at_ < oldest) partial_at_.reset();
     for (auto& [name, series] : groups_)
@@ -135,11 +135,11 @@ Json Charts::json(base::InstantMs now) const {
             {"points", std::move(points)}};
 }
 
-Json Charts::group_json(const std::string& group, const monitor::Sees& sees,
+Json Charts::group_json(const std::string& group, const monitor::Sees& is_visible,
                         base::InstantMs now) const {
     Json out{{"broker", self_.value}, {"interval_ms", interval_ms}, {"points", Json::array()}};
     const auto found = groups_.find(group);
-    if (found == groups_.end() || !std::ranges::all_of(found->second.latest.topics, sees))
+    if (found == groups_.end() || !std::ranges::all_of(found->second.latest.topics, is_visible))
         return out;
     const auto& series = found->second;
     for (const auto& [at, lag] : series.points)

@@ -41,23 +41,24 @@ struct Sample {
 };
 
 /// Throughput, produce latency and consumer lag of the last hour, from this broker's samples. Pure.
-/// What is unknown is null, never 0: the page draws a gap.
+/// Unknown values are null, never 0, so that the page draws a gap.
 class Charts {
   public:
     static constexpr base::InstantMs interval_ms = 15'000;
-    static constexpr base::InstantMs kept_ms = 3'600'000;
-    /// With a chart of their own, of about 4 kB each. The total has all groups.
+    static constexpr base::InstantMs retention_ms = 3'600'000;
+    /// Limits the groups that have their own chart, of about 4 kB each. The total includes all
+    /// groups.
     static constexpr size_t max_groups = 1000;
 
     explicit Charts(base::BrokerId self) : self_(self) {}
 
-    /// `stale`: the image may be outdated, and with it the replicas that it calls in sync.
+    /// `stale`: the image, and with it the ISRs, may be outdated.
     void add(const Sample&, const metadata::Image&, bool stale, base::InstantMs now);
 
     /// Points are ordered by time, and have their age as `ago_ms`.
     Json json(base::InstantMs now) const;
-    /// Has no points if the group reads a topic that `sees` rejects.
-    Json group_json(const std::string& group, const monitor::Sees& sees, base::InstantMs now) const;
+    /// Has no points if the group reads a topic that `is_visible` rejects.
+    Json group_json(const std::string& group, const monitor::Sees& is_visible, base::InstantMs now) const;
 
   private:
     struct Point {
@@ -74,7 +75,7 @@ class Charts {
         uint64_t bytes_out = 0;
         base::Histogram produce_us;
     };
-    /// Of one group.
+    /// The lag of one group.
     struct Lag {
         std::optional<int64_t> records = 0;
         size_t partitions = 0;        // with a committed offset

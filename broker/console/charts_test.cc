@@ -19,7 +19,7 @@ class ConsoleChartsTest : public testing::Test {
         sample.groups = {{"billing", 0, {{first, 3}, {second, 17}}}};
         sample.high_watermarks = {{first, 10}, {second, 20}};
     }
-    /// The point that a sample adds after that time.
+    /// Advances the clock, adds a sample, and returns the new point.
     Json step(base::InstantMs after_ms = Charts::interval_ms, bool stale = false) {
         now += after_ms;
         charts.add(sample, *cluster.image, stale, now);
@@ -43,7 +43,7 @@ class ConsoleChartsTest : public testing::Test {
     base::InstantMs now = 0;
 };
 
-TEST_F(ConsoleChartsTest, RatesAndLatencyAreOfOneInterval) {
+TEST_F(ConsoleChartsTest, RatesAndLatencyCoverOneInterval) {
     sample.bytes_in = 1'000'000;
     sample.produce_us.add(900'000);
     EXPECT_TRUE(step()["bytes_in"].is_null()) << "one sample gives no rate";
@@ -79,7 +79,7 @@ TEST_F(ConsoleChartsTest, LagIsUnknownRatherThanTooSmall) {
     EXPECT_EQ(group()["points"].size(), 1);
 }
 
-TEST_F(ConsoleChartsTest, SaysWhenLagLacksPartitionsOfOtherBrokers) {
+TEST_F(ConsoleChartsTest, ReportsWhenLagOmitsPartitionsOfOtherBrokers) {
     step();
     EXPECT_EQ(charts.json(now)["lag_covers_cluster"], true);
     change(second, [](metadata::Partition& row) { row.replicas = row.isr = {TestCluster::b2}; });

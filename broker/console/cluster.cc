@@ -22,59 +22,59 @@ using metadata::PartitionState;
 
 using Ids = std::set<BrokerId>;
 
-/// What a broker has to do.
-struct Load {
+/// The partition counts of one broker.
+struct BrokerLoad {
     size_t leads = 0;
     size_t replicas = 0;
     size_t out_of_sync = 0;
 };
 
-/// One look at all partitions.
+/// Counts from one pass over all partitions.
 struct Totals {
     size_t partitions = 0;
     size_t offline = 0;
     size_t under_min_isr = 0;     // with a leader
-    size_t under_replicated = 0;  // and nothing worse
+    size_t under_replicated = 0;  // and neither offline nor under min ISR
     size_t moving = 0;
-    size_t alone = 0;        // with one replica
-    Ids awaited;             // any of these can lead what is offline
-    bool may_force = false;  // an unclean election would give some of those a leader
+    size_t single_replica = 0;        // partitions
+    Ids awaited;             // brokers that could lead the offline partitions
+    bool can_elect_unclean = false;  // an unclean election would give some of them a leader
     size_t offline_replicas = 0;
     std::string first_offline_replica;  // "orders-3 on broker 2"
-    Ids missing;                        // whose replicas are not in sync
-    std::map<BrokerId, Load> loads;
+    Ids out_of_sync_brokers;                        // of under-replicated partitions
+    std::map<BrokerId, BrokerLoad> loads;
 };
 
-void count(const Partition& p, const PartitionState& state, Totals& out) {
+void add_to_totals(const Partition& p, const PartitionState& state, Totals& out) {
     ++out.partitions;
     if (state.offline) {
         ++out.offline;
         const auto awaited = metadata::awaited_replicas(p);
         out.awaited.insert(awaited.begin(), awaited.end());
-        if (!p.log_reports.empty()) out.may_force = true;
+        if (!p.log_reports.empty()) out.can_elect_unclean = true;
     } else if (state.under_min_isr) {
         ++out.under_min_isr;
     } else if (state.under_replicated) {
         ++out.under_replicated;
     }
     if (!p.adding_replicas.empty() || !p.removing_replicas.empty()) ++out.moving;
-    if (p.replicas.size() == 1) ++out.alone;
+    if (p.replicas.size() == 1) ++out.single_replica;
     if (!state.offline) ++out.loads[p.leader].leads;
     for (const auto id : p.replicas) {
         auto& load = out.loads[id];
         ++load.replicas;
         if (std::ranges::find(p.isr, id) != p.isr.end()) continue;
         ++load.out_of_sync;
-        if (state.under_replicated) out.missing.insert(id);
+        if (state.under_replicated) out.out_of_sync_brokers.insert(id);
     }
 }
 
-Totals count(const Image& image, const config::Configs& static_configs) {
+Totals compute_totals(const Image& image, const config::Configs& static_configs) {
     Totals out;
     const metadata::PartitionStates states(image, static_configs);
     for (const auto& [name, topic] : image.topics())
         for (const auto& p : topic->partitions) {
-            count(*p, states.of(*topic, *p), out);
+            add_to_totals(*p, states.of(*topic, *p), out);
             for (const auto id : p->replicas)
                 if ((p->is_offline(id) || p->is_corrupt(id)) && out.offline_replicas++ == 0)
                     out.first_offline_replica =
@@ -83,66 +83,66 @@ Totals count(const Image& image, const config::Configs& static_configs) {
     return out;
 }
 
-/// "2, 3 and 4".
-std::string listed(const Ids& ids, const char* last) {
+/// Formats ids as "2, 3 and 4".
+std::string join_ids(const Ids& ids, const char* last_separator) {
     std::string out;
-    size_t left = ids.size();
+    size_t remaining = ids.size();
     for (const auto id : ids) {
         out += std::to_string(id.value);
-        --left;
-        if (left > 0) out += left == 1 ? last : ", ";
+        --remaining;
+        if (remaining > 0) out += remaining == 1 ? last_separator : ", ";
     }
     return out;
 }
-std::string brokers(const Ids& ids) {
-    return (ids.size() == 1 ? "broker " : "brokers ") + listed(ids, " and ");
+std::string broker_phrase(const Ids& ids) {
+    return (ids.size() == 1 ? "broker " : "brokers ") + join_ids(ids, " and ");
 }
 
-std::string capital(std::string text) {
+std::string capitalize(std::string text) {
     text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
     return text;
 }
 
-std::string partitions(size_t count, const char* one, const char* more) {
-    return count == 1 ? fmt::format("1 partition {}", one)
-                      : fmt::format("{} partitions {}", count, more);
+std::string partition_phrase(size_t count, const char* singular, const char* plural) {
+    return count == 1 ? fmt::format("1 partition {}", singular)
+                      : fmt::format("{} partitions {}", count, plural);
 }
 
-/// What is wrong, the worst first.
+/// Collects the cluster's problems, the most severe first.
 class Problems {
   public:
-    void bad(const std::string& what, const std::string& to_do, const char* see) {
-        add("bad", what, to_do, see);
+    void bad(const std::string& summary, const std::string& advice, const char* link) {
+        add("bad", summary, advice, link);
     }
-    void warn(const std::string& what, const std::string& to_do, const char* see) {
-        add("warn", what, to_do, see);
+    void warn(const std::string& summary, const std::string& advice, const char* link) {
+        add("warn", summary, advice, link);
     }
-    void note(const std::string& what, const std::string& to_do, const char* see) {
-        add("info", what, to_do, see);
+    void note(const std::string& summary, const std::string& advice, const char* link) {
+        add("info", summary, advice, link);
     }
-    Json take() { return std::move(all_); }
+    Json release() { return std::move(all_); }
 
   private:
-    void add(const char* level, const std::string& what, const std::string& to_do,
-             const char* see) {
-        all_.push_back({{"level", level}, {"what", what}, {"to_do", to_do}, {"see", see}});
+    void add(const char* level, const std::string& summary, const std::string& advice,
+             const char* link) {
+        all_.push_back({{"level", level}, {"what", summary}, {"to_do", advice}, {"see", link}});
     }
     Json all_ = Json::array();
 };
 
-std::string how_to_get_leaders(const Totals& totals) {
+std::string leader_recovery_advice(const Totals& totals) {
     std::string out = totals.awaited.empty()
                           ? "Bring back the brokers that have their replicas."
                           : fmt::format("Bring back broker {}: they recover by themselves then.",
-                                        listed(totals.awaited, " or "));
-    if (totals.may_force)
+                                        join_ids(totals.awaited, " or "));
+    if (totals.can_elect_unclean)
         out +=
             " To go on with the longest log in service, and accept that records may be lost: "
             "moldau partition elect TOPIC --unclean";
     return out;
 }
 
-void add_staleness(const Contact& contact, Problems& out) {
+void add_staleness(const ControllerContact& contact, Problems& out) {
     if (contact.controller < 0)
         out.bad("No controller is active.",
                 "Start controllers until a majority of them runs: they elect the active one by "
@@ -160,17 +160,17 @@ void add_staleness(const Contact& contact, Problems& out) {
                 "");
 }
 
-Json problems(const Image& image, const Totals& totals, const Contact& contact) {
+Json problems(const Image& image, const Totals& totals, const ControllerContact& contact) {
     Problems out;
     add_staleness(contact, out);
-    Ids away, drained;
+    Ids fenced, drained;
     for (const auto& [id, broker] : image.brokers()) {
-        if (broker->fenced) away.insert(id);
+        if (broker->fenced) fenced.insert(id);
         else if (metadata::drained(image, id)) drained.insert(id);
     }
     if (totals.offline > 0)
-        out.bad(partitions(totals.offline, "has", "have") + " no leader, and can't be used.",
-                how_to_get_leaders(totals), "partitions?state=offline");
+        out.bad(partition_phrase(totals.offline, "has", "have") + " no leader, and can't be used.",
+                leader_recovery_advice(totals), "partitions?state=offline");
     if (totals.offline_replicas > 0)
         out.bad(totals.offline_replicas == 1
                     ? fmt::format("The replica of {} is offline.", totals.first_offline_replica)
@@ -179,44 +179,44 @@ Json problems(const Image& image, const Totals& totals, const Contact& contact) 
                 "A replica is offline when its log can't be opened, has failed or has a corrupt "
                 "segment. Its broker's log has the cause.",
                 "");
-    if (!away.empty())
-        out.bad(capital(brokers(away)) + (away.size() == 1 ? " is" : " are") + " out of service.",
+    if (!fenced.empty())
+        out.bad(capitalize(broker_phrase(fenced)) + (fenced.size() == 1 ? " is" : " are") + " out of service.",
                 "Start what is not running. Where a process runs, the end of its log says what it "
                 "waits for. To remove a broker for good: moldau broker decommission ID",
                 "");
-    const std::string wait =
-        totals.missing.empty()
+    const std::string out_of_sync_note =
+        totals.out_of_sync_brokers.empty()
             ? ""
-            : fmt::format("Replicas on {} are not in sync. ", brokers(totals.missing));
+            : fmt::format("Replicas on {} are not in sync. ", broker_phrase(totals.out_of_sync_brokers));
     if (totals.under_min_isr > 0)
-        out.bad(partitions(totals.under_min_isr, "has", "have") +
+        out.bad(partition_phrase(totals.under_min_isr, "has", "have") +
                     " too few replicas in sync, so acks=all is refused.",
-                wait +
+                out_of_sync_note +
                     "What was acknowledged is safe. If the brokers don't come back soon, move "
                     "their partitions: moldau partition move --from ID",
                 "partitions?state=under-min-isr");
     if (totals.under_replicated > 0)
         out.warn(
-            partitions(totals.under_replicated, "has", "have") + " a replica that is not in sync.",
-            wait + (contact.stale() ? "Further replicas may have failed since."
+            partition_phrase(totals.under_replicated, "has", "have") + " a replica that is not in sync.",
+            out_of_sync_note + (contact.stale() ? "Further replicas may have failed since."
                                     : "Nothing is refused, but one more failure may change that."),
             "partitions?state=under-replicated");
     if (totals.moving > 0)
-        out.note(partitions(totals.moving, "moves", "move") + " to other brokers.",
+        out.note(partition_phrase(totals.moving, "moves", "move") + " to other brokers.",
                  "To see how far: moldau partition status --watch", "");
     if (!drained.empty())
-        out.note(capital(brokers(drained)) + (drained.size() == 1 ? " is" : " are") + " drained.",
+        out.note(capitalize(broker_phrase(drained)) + (drained.size() == 1 ? " is" : " are") + " drained.",
                  "It leads only what no other broker can. To end that: moldau broker undrain ID",
                  "");
-    if (totals.alone > 0 && image.brokers().size() > 1)
-        out.note(partitions(totals.alone, "has", "have") + " a single replica.",
+    if (totals.single_replica > 0 && image.brokers().size() > 1)
+        out.note(partition_phrase(totals.single_replica, "has", "have") + " a single replica.",
                  "Nobody can take over if its broker dies. To give it more: moldau partition move "
                  "TOPIC:PARTITION --to ID,ID,ID",
                  "");
-    return out.take();
+    return out.release();
 }
 
-Json broker_row(const Image& image, const metadata::Broker& broker, const Load& load) {
+Json broker_row(const Image& image, const metadata::Broker& broker, const BrokerLoad& load) {
     auto listeners = Json::array();
     for (const auto& at : broker.endpoints)
         listeners.push_back(at.listener + "://" + io::host_port(at.host, at.port));
@@ -232,12 +232,12 @@ Json broker_row(const Image& image, const metadata::Broker& broker, const Load& 
 }  // namespace
 
 http::Response overview(const Image& image, const config::Configs& static_configs,
-                        const Contact& contact) {
-    auto totals = count(image, static_configs);
+                        const ControllerContact& contact) {
+    auto totals = compute_totals(image, static_configs);
     auto rows = Json::array();
     for (const auto& [id, broker] : image.brokers())
         rows.push_back(broker_row(image, *broker, totals.loads[id]));
-    return answer({{"cluster", image.cluster_id()},
+    return json_response({{"cluster", image.cluster_id()},
                    {"controller", contact.controller < 0 ? Json() : Json(contact.controller)},
                    {"stale", contact.stale()},
                    {"topics", image.topics().size()},

@@ -4,11 +4,11 @@
 #include "broker/console/json.h"
 #include "metadata/image.h"
 
-/// The cluster as its metadata has it, for the console.
+/// The console's overview of the cluster, based on the metadata.
 namespace broker::console {
 
 /// Whether this broker would learn of a change in the cluster.
-struct Contact {
+struct ControllerContact {
     int32_t controller = -1;  // the active one; -1: none is known
     bool in_session = true;
 
@@ -16,8 +16,8 @@ struct Contact {
     bool stale() const { return controller < 0 || !in_session; }
 };
 
-/// Brokers and what they have to do, and what is wrong, with what to do about it.
+/// Lists the brokers with their load, and the cluster's problems with advice on each.
 http::Response overview(const metadata::Image&, const config::Configs& static_configs,
-                        const Contact&);
+                        const ControllerContact&);
 
 }  // namespace broker::console

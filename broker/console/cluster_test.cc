@@ -24,12 +24,12 @@ class ConsoleClusterTest : public testing::Test {
         cluster.add_topic("orders", 1, 4);
         cluster.add_topic("<b>", 2, 1);
     }
-    Json look(const Contact& contact = {.controller = 0}) {
+    Json get_overview(const ControllerContact& contact = {.controller = 0}) {
         return Json::parse(overview(*cluster.image, {}, contact).body);
     }
     Json find(
-        const Query& query, const monitor::Sees& sees = [](const auto&) { return true; }) {
-        const auto page = select_topics(*cluster.image, {}, query, sees);
+        const Query& query, const monitor::Sees& is_visible = [](const auto&) { return true; }) {
+        const auto page = select_topics(*cluster.image, {}, query, is_visible);
         return Json::parse(topics(*cluster.image, {}, page.value()).body);
     }
 
@@ -37,41 +37,41 @@ class ConsoleClusterTest : public testing::Test {
 };
 
 TEST_F(ConsoleClusterTest, AHealthyClusterHasNoProblems) {
-    const auto told = look();
-    EXPECT_EQ(told["problems"], Json::array());
-    EXPECT_EQ(told["partitions"], 5);
-    EXPECT_EQ(told["brokers"][2]["leads"], 5);
-    EXPECT_EQ(told["brokers"][0]["replicas"], 5);
+    const auto json = get_overview();
+    EXPECT_EQ(json["problems"], Json::array());
+    EXPECT_EQ(json["partitions"], 5);
+    EXPECT_EQ(json["brokers"][2]["leads"], 5);
+    EXPECT_EQ(json["brokers"][0]["replicas"], 5);
 }
 
-TEST_F(ConsoleClusterTest, SaysWhatIsWrongAndWhatToDo) {
-    cluster.lose_last(1);
-    const auto problems = look()["problems"];
+TEST_F(ConsoleClusterTest, ReportsProblemsWithAdvice) {
+    cluster.fail_last_broker(1);
+    const auto problems = get_overview()["problems"];
     EXPECT_THAT(values(problems, "what"),
                 ElementsAre("Broker 2 is out of service.",
                             "4 partitions have a replica that is not in sync."));
     EXPECT_THAT(values(problems, "to_do"), testing::Each(testing::Not(IsEmpty())));
     EXPECT_THAT(problems[1]["to_do"].get<std::string>(), HasSubstr("on broker 2 are not in sync"));
-    EXPECT_EQ(look()["brokers"][2]["out_of_sync"], 4);
+    EXPECT_EQ(get_overview()["brokers"][2]["out_of_sync"], 4);
 }
 
-TEST_F(ConsoleClusterTest, PromisesNothingWhileTheMetadataMayBeOutdated) {
+TEST_F(ConsoleClusterTest, MakesNoClaimsWhileTheMetadataMayBeStale) {
     constexpr auto unknown = "The current state of brokers and partitions is unknown.";
-    const Contact no_controller{.controller = -1}, no_session{.controller = 0, .in_session = false};
-    EXPECT_EQ(look()["stale"], false);
-    EXPECT_THAT(values(look(no_controller)["problems"], "what"),
+    const ControllerContact no_controller{.controller = -1}, no_session{.controller = 0, .in_session = false};
+    EXPECT_EQ(get_overview()["stale"], false);
+    EXPECT_THAT(values(get_overview(no_controller)["problems"], "what"),
                 ElementsAre("No controller is active.", unknown));
-    EXPECT_THAT(values(look(no_session)["problems"], "what"),
+    EXPECT_THAT(values(get_overview(no_session)["problems"], "what"),
                 ElementsAre(HasSubstr("lost its session"), unknown));
-    cluster.lose_last(1);
-    EXPECT_THAT(look().dump(), HasSubstr("Nothing is refused"));
+    cluster.fail_last_broker(1);
+    EXPECT_THAT(get_overview().dump(), HasSubstr("Nothing is refused"));
     for (const auto& contact : {no_controller, no_session}) {
-        EXPECT_EQ(look(contact)["stale"], true);
-        EXPECT_THAT(look(contact).dump(), testing::Not(HasSubstr("Nothing is refused")));
+        EXPECT_EQ(get_overview(contact)["stale"], true);
+        EXPECT_THAT(get_overview(contact).dump(), testing::Not(HasSubstr("Nothing is refused")));
     }
 }
 
-TEST_F(ConsoleClusterTest, NamesWhoCanLeadWhatIsOffline) {
+TEST_F(ConsoleClusterTest, NamesTheBrokersThatCanLeadOfflinePartitions) {
     cluster.change([&](metadata::Delta& delta) {
         auto row = *cluster.image->topic({1, 2})->partitions[0];
         row.leader = metadata::kNoBroker;
@@ -79,7 +79,7 @@ TEST_F(ConsoleClusterTest, NamesWhoCanLeadWhatIsOffline) {
         row.elr = {TestCluster::b2};
         TestCluster::replay(delta, metadata::partition_record({1, 2}, row));
     });
-    const auto first = look()["problems"][0];
+    const auto first = get_overview()["problems"][0];
     EXPECT_EQ(first["what"], "1 partition has no leader, and can't be used.");
     EXPECT_THAT(first["to_do"].get<std::string>(), HasSubstr("Bring back broker 1 or 2:"));
     EXPECT_THAT(values(find({{"state", "unhealthy"}})["topics"], "topic"), ElementsAre("<b>"));
@@ -93,8 +93,8 @@ TEST_F(ConsoleClusterTest, TopicsAreFoundInPages) {
     const auto second = find({{"limit", "1"}, {"after", first["next"].get<std::string>()}});
     EXPECT_THAT(values(second["topics"], "topic"), ElementsAre("orders"));
     EXPECT_TRUE(second["next"].is_null());
-    const auto seen = find({}, [](const std::string& topic) { return topic != "orders"; });
-    EXPECT_THAT(values(seen["topics"], "topic"), ElementsAre("<b>"));
+    const auto visible = find({}, [](const std::string& topic) { return topic != "orders"; });
+    EXPECT_THAT(values(visible["topics"], "topic"), ElementsAre("<b>"));
     EXPECT_FALSE(select_topics(*cluster.image, {}, {{"limit", "0"}}, nullptr).ok());
 }
 

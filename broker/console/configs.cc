@@ -32,11 +32,11 @@ const char* source_name(int8_t source) {
 
 Json value_json(const std::optional<std::string>& value) { return value ? Json(*value) : Json(); }
 
-http::Response configs_answer(const kafka::DescribeConfigsResponse& response) {
-    if (response.results.empty()) return refusal(503, "nobody answered for it");
+http::Response configs_response(const kafka::DescribeConfigsResponse& response) {
+    if (response.results.empty()) return error_response(503, "nobody answered for it");
     const auto& result = response.results[0];
     if (result.error_code != kafka::ErrorCode::none)
-        return refusal_for(result.error_code, result.error_message);
+        return error_response_for(result.error_code, result.error_message);
     auto out = Json::array();
     for (const auto& config : result.configs) {
         auto others = Json::array();
@@ -53,31 +53,31 @@ http::Response configs_answer(const kafka::DescribeConfigsResponse& response) {
                        {"means", value_json(config.documentation)},
                        {"otherwise", std::move(others)}});
     }
-    return answer({{"configs", std::move(out)}});
+    return json_response({{"configs", std::move(out)}});
 }
 
 }  // namespace
 
-void tell_configs(const Session& session, const Query& query, Reply reply) {
-    kafka::DescribeConfigsRequest::DescribeConfigsResource wanted;
-    wanted.configuration_keys.reset();
+void describe_configs(const Session& session, const Query& query, Reply reply) {
+    kafka::DescribeConfigsRequest::DescribeConfigsResource resource;
+    resource.configuration_keys.reset();
     if (const auto topic = query.find("topic"); topic != query.end()) {
-        wanted.resource_type = handlers::resource::topic;
-        wanted.resource_name = topic->second;
+        resource.resource_type = handlers::resource::topic;
+        resource.resource_name = topic->second;
     } else if (const auto broker = query.find("broker"); broker != query.end()) {
-        wanted.resource_type = handlers::resource::broker;
-        wanted.resource_name = broker->second;
+        resource.resource_type = handlers::resource::broker;
+        resource.resource_name = broker->second;
         int32_t id = -1;
         if (absl::SimpleAtoi(broker->second, &id) && !session.image().active(base::BrokerId{id}))
-            return reply(refusal(503, "no broker " + broker->second + " is in service"));
+            return reply(error_response(503, "no broker " + broker->second + " is in service"));
     } else {
-        return reply(refusal(400, "a topic or a broker has to be named"));
+        return reply(error_response(400, "a topic or a broker has to be named"));
     }
     kafka::DescribeConfigsRequest request;
-    request.resources.push_back(std::move(wanted));
+    request.resources.push_back(std::move(resource));
     request.include_synonyms = true;
     request.include_documentation = true;
-    session.respond<kafka::DescribeConfigsResponse>(request, configs_answer, std::move(reply));
+    session.respond<kafka::DescribeConfigsResponse>(request, configs_response, std::move(reply));
 }
 
 }  // namespace broker::console

@@ -3,7 +3,7 @@
 
 namespace broker::console {
 
-/// The options of `topic` or `broker`, with what they mean and where each value comes from.
-void tell_configs(const Session&, const Query&, Reply);
+/// Describes the configs of `topic` or `broker`, with the documentation and source of each value.
+void describe_configs(const Session&, const Query&, Reply);
 
 }  // namespace broker::console

@@ -20,7 +20,7 @@
 
 namespace broker::console {
 
-// The files of page/ and of base/look/, as CMake compiles them in.
+// The files of page/ and base/look/, embedded by CMake.
 extern const std::string_view api_js, charts_js, cluster_js, configs_js, console_css, console_html,
     console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, look_css, message_js, messages_js,
     produce_js, reader_js, reset_js, security_js, status_js, topic_stats_js, topics_js;
@@ -30,8 +30,8 @@ namespace {
 using rights::Operation;
 using rights::ResourceType;
 
-/// Each may hold a few megabytes.
-constexpr size_t kMostAnswering = 16;
+/// Each request may hold a few megabytes.
+constexpr size_t kMaxConcurrentRequests = 16;
 
 struct File {
     std::string_view path;
@@ -63,12 +63,12 @@ constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
                            {"/console/topic_stats.js", topic_stats_js, kScript},
                            {"/console/topics.js", topics_js, kScript}};
 
-http::Response response(const File& file) {
+http::Response file_response(const File& file) {
     return {.body = std::string(file.text), .type = file.type};
 }
 
 http::Response wrong_method(const std::string& allowed) {
-    auto response = refusal(405, "use " + allowed);
+    auto response = error_response(405, "use " + allowed);
     response.headers.emplace_back("Allow", allowed);
     return response;
 }
@@ -81,12 +81,12 @@ const File* file_at(const std::string& path) {
 }  // namespace
 
 struct Console::Route {
-    enum Needs : uint8_t {
-        nothing,  // or what Kafka's APIs ask for
-        cluster,  // to describe it
-        topic,    // to describe the one in the query, if there is one
-        /// Without an authorizer the Kafka port may still ask for a log-in, which this one does
-        /// not.
+    enum Requirement : uint8_t {
+        none,  // apart from the checks of Kafka's APIs
+        cluster,  // DESCRIBE on the cluster
+        topic,    // DESCRIBE on the topic in the query, if any
+        /// An authorizer. Without one the console has no log-in, although the Kafka port may
+        /// require one.
         login,
     };
     enum Kind : uint8_t {
@@ -95,86 +95,86 @@ struct Console::Route {
         writes,  // by POST, which the server passes on only with console.write
     };
     std::string_view path;  // below /console/api/
-    Needs needs;
-    void (*answer)(Console&, const Visit&, Reply);
+    Requirement requirement;
+    void (*handler)(Console&, const RequestContext&, Reply);
     Kind kind = reads;
 };
 
 const std::vector<Console::Route>& Console::routes() {
     using Self = Console&;
-    using One = const Visit&;
+    using Context = const RequestContext&;
     static const std::vector<Route> all{
-        {"visitor", Route::nothing,
-         [](Self c, One v, Reply r) { c.tell_visitor(v, std::move(r)); }},
+        {"visitor", Route::none,
+         [](Self c, Context v, Reply r) { c.serve_session(v, std::move(r)); }},
         {"overview", Route::cluster,
-         [](Self c, One v, Reply r) { c.tell_overview(v, std::move(r)); }},
-        {"charts", Route::cluster, [](Self c, One v, Reply r) { c.tell_charts(v, std::move(r)); }},
-        {"group-chart", Route::nothing,
-         [](Self c, One v, Reply r) { c.tell_group_chart(v, std::move(r)); }},
+         [](Self c, Context v, Reply r) { c.serve_overview(v, std::move(r)); }},
+        {"charts", Route::cluster, [](Self c, Context v, Reply r) { c.serve_charts(v, std::move(r)); }},
+        {"group-chart", Route::none,
+         [](Self c, Context v, Reply r) { c.serve_group_chart(v, std::move(r)); }},
         {"timeline", Route::cluster,
-         [](Self c, One v, Reply r) { c.tell_timeline(v, std::move(r)); }},
-        {"topics", Route::nothing, [](Self c, One v, Reply r) { c.tell_topics(v, std::move(r)); }},
+         [](Self c, Context v, Reply r) { c.serve_timeline(v, std::move(r)); }},
+        {"topics", Route::none, [](Self c, Context v, Reply r) { c.serve_topics(v, std::move(r)); }},
         {"topic-sizes", Route::cluster,
-         [](Self c, One v, Reply r) { c.tell_figures(v, topic_sizes, std::move(r)); }},
-        {"topic-ends", Route::nothing,
-         [](Self c, One v, Reply r) { c.tell_figures(v, topic_ends, std::move(r)); }},
-        {"topic-readers", Route::nothing,
-         [](Self c, One v, Reply r) { c.tell_figures(v, topic_readers, std::move(r)); }},
-        {"create-topic", Route::nothing, posted<create_topic>, Route::writes},
-        {"configure-topic", Route::nothing, posted<configure_topic>, Route::writes},
-        {"add-partitions", Route::nothing, posted<add_partitions>, Route::writes},
-        {"users", Route::login, [](Self, One v, Reply r) { list_users(v.session, std::move(r)); }},
-        {"set-password", Route::login, posted<set_password>, Route::writes},
-        {"delete-password", Route::login, posted<delete_password>, Route::writes},
+         [](Self c, Context v, Reply r) { c.serve_topic_stats(v, topic_sizes, std::move(r)); }},
+        {"topic-ends", Route::none,
+         [](Self c, Context v, Reply r) { c.serve_topic_stats(v, topic_ends, std::move(r)); }},
+        {"topic-readers", Route::none,
+         [](Self c, Context v, Reply r) { c.serve_topic_stats(v, topic_readers, std::move(r)); }},
+        {"create-topic", Route::none, with_body<create_topic>, Route::writes},
+        {"configure-topic", Route::none, with_body<configure_topic>, Route::writes},
+        {"add-partitions", Route::none, with_body<add_partitions>, Route::writes},
+        {"users", Route::login, [](Self, Context v, Reply r) { list_users(v.session, std::move(r)); }},
+        {"set-password", Route::login, with_body<set_password>, Route::writes},
+        {"delete-password", Route::login, with_body<delete_password>, Route::writes},
         {"acls", Route::login,
-         [](Self, One v, Reply r) { list_acls(v.session, v.query(), std::move(r)); }},
-        {"create-acl", Route::login, posted<create_acl>, Route::writes},
-        {"delete-acl", Route::login, posted<delete_acl>, Route::writes},
+         [](Self, Context v, Reply r) { list_acls(v.session, v.query(), std::move(r)); }},
+        {"create-acl", Route::login, with_body<create_acl>, Route::writes},
+        {"delete-acl", Route::login, with_body<delete_acl>, Route::writes},
         {"partitions", Route::topic,
-         [](Self c, One v, Reply r) { c.tell_partitions(v, std::move(r)); }},
+         [](Self c, Context v, Reply r) { c.serve_partitions(v, std::move(r)); }},
         {"offsets", Route::topic,
-         [](Self, One v, Reply r) { tell_offsets(v.session, v.query(), std::move(r)); }},
+         [](Self, Context v, Reply r) { list_offsets(v.session, v.query(), std::move(r)); }},
         {"messages", Route::topic,
-         [](Self, One v, Reply r) { tell_messages(v.session, v.query(), std::move(r)); },
+         [](Self, Context v, Reply r) { list_messages(v.session, v.query(), std::move(r)); },
          Route::reads_records},
         {"scan", Route::topic,
-         [](Self, One v, Reply r) { scan_messages(v.session, v.query(), std::move(r)); },
+         [](Self, Context v, Reply r) { scan_messages(v.session, v.query(), std::move(r)); },
          Route::reads_records},
-        {"copy", Route::nothing,
-         [](Self, One v, Reply r) { copy_message(v.session, *v.request.posted, std::move(r)); },
+        {"copy", Route::none,
+         [](Self, Context v, Reply r) { copy_message(v.session, *v.request.posted, std::move(r)); },
          Route::writes},
         {"reset-preview", Route::topic,
-         [](Self, One v, Reply r) { preview_reset(v.session, v.query(), std::move(r)); }},
-        {"reset", Route::nothing,
-         [](Self, One v, Reply r) { reset_offsets(v.session, *v.request.posted, std::move(r)); },
+         [](Self, Context v, Reply r) { preview_reset(v.session, v.query(), std::move(r)); }},
+        {"reset", Route::none,
+         [](Self, Context v, Reply r) { reset_offsets(v.session, *v.request.posted, std::move(r)); },
          Route::writes},
-        {"groups", Route::nothing,
-         [](Self, One v, Reply r) { tell_groups(v.session, v.query(), std::move(r)); }},
-        {"group", Route::nothing,
-         [](Self, One v, Reply r) { tell_group(v.session, v.query(), std::move(r)); }},
-        {"configs", Route::nothing,
-         [](Self, One v, Reply r) { tell_configs(v.session, v.query(), std::move(r)); }},
+        {"groups", Route::none,
+         [](Self, Context v, Reply r) { list_groups(v.session, v.query(), std::move(r)); }},
+        {"group", Route::none,
+         [](Self, Context v, Reply r) { describe_group(v.session, v.query(), std::move(r)); }},
+        {"configs", Route::none,
+         [](Self, Context v, Reply r) { describe_configs(v.session, v.query(), std::move(r)); }},
         {"controllers", Route::cluster,
-         [](Self c, One v, Reply r) {
+         [](Self c, Context v, Reply r) {
              if (c.contact_.controller < 0) return r(no_quorum(c.settings_.cluster.voters));
-             tell_controllers(v.session, std::move(r));
+             describe_controllers(v.session, std::move(r));
          }},
-        {"produce", Route::nothing,
-         [](Self, One v, Reply r) { produce(v.session, *v.request.posted, std::move(r)); },
+        {"produce", Route::none,
+         [](Self, Context v, Reply r) { produce(v.session, *v.request.posted, std::move(r)); },
          Route::writes},
     };
     return all;
 }
 
 Console::Console(const Services& services, const std::vector<std::unique_ptr<Local>>& locals,
-                 io::Shards& own, KafkaClient& kafka)
+                 io::Shards& monitor_shards, KafkaClient& kafka)
     : settings_(services.settings),
-      own_(own),
+      monitor_shards_(monitor_shards),
       kafka_(std::make_shared<KafkaClient*>(&kafka)),
       timeline_(io::wall_clock()),
       charts_(settings_.id) {
     if (settings_.authorizer) authorizer_.emplace(*settings_.authorizer, nullptr);
-    sampler_.emplace(own.at(0), services, locals, [this](const Sample& sample) {
+    sampler_.emplace(monitor_shards.at(0), services, locals, [this](const Sample& sample) {
         charts_.add(sample, *image_, contact_.stale(), io::monotonic_clock());
     });
 }
@@ -187,7 +187,7 @@ void Console::let_go() {
 void Console::take(const metadata::ImagePtr& image, const metadata::Delta& delta) {
     image_ = image;
     if (authorizer_) authorizer_->use(image->acls());
-    timeline_.take(*image, delta, io::wall_clock());
+    timeline_.apply(*image, delta, io::wall_clock());
 }
 
 void Console::set_controller(int32_t id) {
@@ -197,131 +197,132 @@ void Console::set_controller(int32_t id) {
 
 bool Console::open_to_all(const std::string& path) const { return file_at(path) != nullptr; }
 
-std::optional<std::string> Console::why_refused(const http::Request& request) const {
+std::optional<std::string> Console::origin_error(const http::Request& request) const {
     if (request.posted)
-        if (auto why = forged(request)) return why;
-    if (authorizer_) return std::nullopt;  // whoever logs in means to
+        if (auto reason = csrf_error(request)) return reason;
+    if (authorizer_) return std::nullopt;  // a log-in shows that the user meant this host
     auto known = config::ConfigView(*image_, settings_.id, settings_.static_configs)
                      .broker_list("console.hosts");
     known.push_back(io::host_name());
     for (const auto& [id, broker] : image_->brokers())
         for (const auto& at : broker->endpoints) known.push_back(at.host);
-    if (is_own_name(request.host, known)) return std::nullopt;
+    if (is_trusted_host(request.host, known)) return std::nullopt;
     return "the name " + request.host +
            " is not known to be this cluster's. To allow it: console.hosts";
 }
 
-void Console::answer(const http::Request& request, std::shared_ptr<const Who> who, Reply reply) {
+void Console::answer(const http::Request& request, std::shared_ptr<const Who> principal, Reply reply) {
     constexpr std::string_view api = "/console/api/";
-    const auto to = std::make_shared<Reply>(std::move(reply));  // of many ways one is taken
-    const auto tell = [to](http::Response response) { (*to)(guarded(std::move(response))); };
+    // exactly one path below calls it
+    const auto shared_reply = std::make_shared<Reply>(std::move(reply));
+    const auto send = [shared_reply](http::Response response) { (*shared_reply)(with_security_headers(std::move(response))); };
     const std::string_view path = request.target.path;
-    if (const auto* file = file_at(request.target.path)) return tell(response(*file));
-    if (path == "/console") return tell({.status = 302, .headers = {{"Location", "console/"}}});
-    if (path == kPage.path) return tell(response(kPage));
+    if (const auto* file = file_at(request.target.path)) return send(file_response(*file));
+    if (path == "/console") return send({.status = 302, .headers = {{"Location", "console/"}}});
+    if (path == kPage.path) return send(file_response(kPage));
     const auto& all = routes();
-    const auto route = std::ranges::find_if(all, [&](const Route& one) {
-        return path.starts_with(api) && path.substr(api.size()) == one.path;
+    const auto route = std::ranges::find_if(all, [&](const Route& candidate) {
+        return path.starts_with(api) && path.substr(api.size()) == candidate.path;
     });
-    if (route == all.end()) return tell(refusal(404, "there is no such page"));
-    if (const auto why = why_refused(request)) return tell(refusal(403, *why));
-    if (answering_ >= kMostAnswering)
-        return tell(refusal(503, "too much is asked for at once; try again"));
-    ++answering_;
-    const Visit visit{request, who, Session(kafka_, own_, image_, {who, request.peer})};
-    give(visit, *route, [this, tell](http::Response response) {
-        --answering_;
+    if (route == all.end()) return send(error_response(404, "there is no such page"));
+    if (const auto reason = origin_error(request)) return send(error_response(403, *reason));
+    if (in_flight_ >= kMaxConcurrentRequests)
+        return send(error_response(503, "too much is asked for at once; try again"));
+    ++in_flight_;
+    const RequestContext context{request, principal, Session(kafka_, monitor_shards_, image_, {principal, request.peer})};
+    dispatch(context, *route, [this, send](http::Response response) {
+        --in_flight_;
         if (contact_.stale())
             response.headers.emplace_back("Moldau-Stale",
                                           contact_.controller < 0 ? "no-controller" : "no-session");
-        tell(std::move(response));
+        send(std::move(response));
     });
 }
 
-void Console::give(const Visit& visit, const Route& route, Reply reply) {
-    if ((route.kind == Route::writes) != visit.request.posted.has_value())
+void Console::dispatch(const RequestContext& context, const Route& route, Reply reply) {
+    if ((route.kind == Route::writes) != context.request.posted.has_value())
         return reply(wrong_method(route.kind == Route::writes ? "POST" : "GET"));
-    if (route.needs == Route::login && !authorizer_)
-        return reply(refusal(403,
+    if (route.requirement == Route::login && !authorizer_)
+        return reply(error_response(403,
                              "users and ACLs are managed here only by users who log in, "
                              "which needs authorizer.class.name"));
-    const auto& principal = visit.who->principal;
-    if (route.needs == Route::cluster &&
-        !may(visit, Operation::describe, ResourceType::cluster, rights::kClusterName))
-        return reply(refusal(403, principal + " may not describe the cluster"));
-    const auto topic = visit.query().find("topic");
-    if (route.needs == Route::topic && topic != visit.query().end() && !sees(visit)(topic->second))
-        return reply(refusal(403, principal + " may not describe such a topic"));
+    const auto& principal = context.principal->principal;
+    if (route.requirement == Route::cluster &&
+        !is_allowed(context, Operation::describe, ResourceType::cluster, rights::kClusterName))
+        return reply(error_response(403, principal + " may not describe the cluster"));
+    const auto topic = context.query().find("topic");
+    if (route.requirement == Route::topic && topic != context.query().end() && !topic_visibility(context)(topic->second))
+        return reply(error_response(403, principal + " may not describe such a topic"));
     if (route.kind != Route::reads)
-        if (const auto why = why_no_messages(visit)) return reply(refusal(403, *why));
-    route.answer(*this, visit, std::move(reply));
+        if (const auto reason = message_access_error(context)) return reply(error_response(403, *reason));
+    route.handler(*this, context, std::move(reply));
 }
 
-std::optional<std::string> Console::why_no_messages(const Visit& visit) const {
+std::optional<std::string> Console::message_access_error(const RequestContext& context) const {
     if (authorizer_) return std::nullopt;
     const config::ConfigView view(*image_, settings_.id, settings_.static_configs);
-    return too_far_for_messages(visit.request.peer, view.broker_bool("console.messages"));
+    return remote_access_error(context.request.peer, view.broker_bool("console.messages"));
 }
 
-bool Console::may(const Visit& visit, Operation operation, ResourceType type,
+bool Console::is_allowed(const RequestContext& context, Operation operation, ResourceType type,
                   std::string_view name) const {
-    return !authorizer_ || authorizer_->decide({visit.who->principal,
-                                                io::host_of(visit.request.peer), visit.who->groups},
+    return !authorizer_ || authorizer_->decide({context.principal->principal,
+                                                io::host_of(context.request.peer), context.principal->groups},
                                                operation, type, name);
 }
 
-monitor::Sees Console::sees(const Visit& visit) const {
-    return [this, &visit](const std::string& topic) {
-        return may(visit, Operation::describe, ResourceType::topic, topic);
+monitor::Sees Console::topic_visibility(const RequestContext& context) const {
+    return [this, &context](const std::string& topic) {
+        return is_allowed(context, Operation::describe, ResourceType::topic, topic);
     };
 }
 
-void Console::tell_visitor(const Visit& visit, Reply reply) {
+void Console::serve_session(const RequestContext& context, Reply reply) {
     reply(
-        console::answer({{"user", authorizer_ ? Json(visit.who->principal) : Json()},
+        console::json_response({{"user", authorizer_ ? Json(context.principal->principal) : Json()},
                          {"broker", settings_.id.value},
                          {"cluster", image_->cluster_id()},
-                         {"write", console_writes(settings_) && !why_no_messages(visit)},
-                         {"describes_cluster", may(visit, Operation::describe,
+                         {"write", console_writes(settings_) && !message_access_error(context)},
+                         {"describes_cluster", is_allowed(context, Operation::describe,
                                                    ResourceType::cluster, rights::kClusterName)}}));
 }
 
-void Console::tell_overview(const Visit&, Reply reply) {
+void Console::serve_overview(const RequestContext&, Reply reply) {
     reply(overview(*image_, settings_.static_configs, contact_));
 }
 
-void Console::tell_topics(const Visit& visit, Reply reply) {
-    const auto page = select_topics(*image_, settings_.static_configs, visit.query(), sees(visit));
+void Console::serve_topics(const RequestContext& context, Reply reply) {
+    const auto page = select_topics(*image_, settings_.static_configs, context.query(), topic_visibility(context));
     reply(page.ok() ? topics(*image_, settings_.static_configs, *page)
-                    : refusal(400, base::message(page.status())));
+                    : error_response(400, base::message(page.status())));
 }
 
-void Console::tell_figures(const Visit& visit, TopicFigures figures, Reply reply) {
-    const auto page = select_topics(*image_, settings_.static_configs, visit.query(), sees(visit));
-    if (!page.ok()) return reply(refusal(400, base::message(page.status())));
-    figures(visit.session, page->topics, std::move(reply));
+void Console::serve_topic_stats(const RequestContext& context, TopicStatsHandler handler, Reply reply) {
+    const auto page = select_topics(*image_, settings_.static_configs, context.query(), topic_visibility(context));
+    if (!page.ok()) return reply(error_response(400, base::message(page.status())));
+    handler(context.session, page->topics, std::move(reply));
 }
 
-void Console::tell_charts(const Visit&, Reply reply) {
-    reply(console::answer(charts_.json(io::monotonic_clock())));
+void Console::serve_charts(const RequestContext&, Reply reply) {
+    reply(console::json_response(charts_.json(io::monotonic_clock())));
 }
 
-void Console::tell_group_chart(const Visit& visit, Reply reply) {
-    const auto group = text_in(visit.query(), "group");
-    if (!may(visit, Operation::describe, ResourceType::group, group))
-        return reply(refusal(403, visit.who->principal + " may not describe such a group"));
-    reply(console::answer(charts_.group_json(group, sees(visit), io::monotonic_clock())));
+void Console::serve_group_chart(const RequestContext& context, Reply reply) {
+    const auto group = text_parameter(context.query(), "group");
+    if (!is_allowed(context, Operation::describe, ResourceType::group, group))
+        return reply(error_response(403, context.principal->principal + " may not describe such a group"));
+    reply(console::json_response(charts_.group_json(group, topic_visibility(context), io::monotonic_clock())));
 }
 
-void Console::tell_partitions(const Visit& visit, Reply reply) {
+void Console::serve_partitions(const RequestContext& context, Reply reply) {
     auto found =
-        monitor::partitions_json(*image_, settings_.static_configs, visit.query(), sees(visit));
-    if (!found.ok()) return reply(refusal(400, base::message(found.status())));
+        monitor::partitions_json(*image_, settings_.static_configs, context.query(), topic_visibility(context));
+    if (!found.ok()) return reply(error_response(400, base::message(found.status())));
     reply({.body = *std::move(found), .type = "application/json"});
 }
 
-void Console::tell_timeline(const Visit&, Reply reply) {
-    reply(console::answer(timeline_.json(io::wall_clock())));
+void Console::serve_timeline(const RequestContext&, Reply reply) {
+    reply(console::json_response(timeline_.json(io::wall_clock())));
 }
 
 }  // namespace broker::console

@@ -19,12 +19,12 @@
 
 namespace broker::console {
 
-/// Pages for people at /console: see docs/console.md. Nothing is computed until somebody looks, but
-/// for the timeline and the samples of the charts.
+/// Serves the web console at /console: see docs/console.md. Apart from the timeline and the charts'
+/// samples, everything is computed on request.
 class Console final : public Guest {
   public:
-    /// `own`: the monitor's. The broker's parts are used until let_go().
-    Console(const Services&, const std::vector<std::unique_ptr<Local>>& locals, io::Shards& own,
+    /// Uses the broker's services and shards until the monitor detaches it from the broker.
+    Console(const Services&, const std::vector<std::unique_ptr<Local>>& locals, io::Shards& monitor_shards,
             KafkaClient&);
 
     bool open_to_all(const std::string& path) const override;
@@ -35,49 +35,50 @@ class Console final : public Guest {
     void let_go() override;
 
   private:
-    /// One request, as long as it is answered.
-    struct Visit {
+    /// The context of one HTTP request while its handler runs.
+    struct RequestContext {
         const http::Request& request;
-        const std::shared_ptr<const Who>& who;
+        const std::shared_ptr<const Who>& principal;
         Session session;
 
         const Query& query() const { return request.target.query; }
     };
     struct Route;
     static const std::vector<Route>& routes();
-    /// The handler of a route that writes.
+    /// Adapts a function of the posted body to a route handler.
     template <void (*change)(const Session&, const std::string& posted, Reply)>
-    static void posted(Console&, const Visit& visit, Reply reply) {
-        change(visit.session, *visit.request.posted, std::move(reply));
+    static void with_body(Console&, const RequestContext& context, Reply reply) {
+        change(context.session, *context.request.posted, std::move(reply));
     }
 
-    std::optional<std::string> why_refused(const http::Request&) const;
-    bool may(const Visit&, rights::Operation, rights::ResourceType, std::string_view name) const;
-    monitor::Sees sees(const Visit&) const;
-    /// Why the visitor neither reads nor writes messages; nothing: Kafka's APIs decide.
-    std::optional<std::string> why_no_messages(const Visit&) const;
-    void give(const Visit&, const Route&, Reply);
+    std::optional<std::string> origin_error(const http::Request&) const;
+    bool is_allowed(const RequestContext&, rights::Operation, rights::ResourceType, std::string_view name) const;
+    monitor::Sees topic_visibility(const RequestContext&) const;
+    /// Why the user may neither read nor write messages; nullopt leaves the decision to Kafka's
+    /// APIs.
+    std::optional<std::string> message_access_error(const RequestContext&) const;
+    void dispatch(const RequestContext&, const Route&, Reply);
 
-    void tell_visitor(const Visit&, Reply);
-    void tell_overview(const Visit&, Reply);
-    void tell_topics(const Visit&, Reply);
-    using TopicFigures = void (*)(const Session&, const TopicList&, Reply);
-    void tell_figures(const Visit&, TopicFigures, Reply);
-    void tell_partitions(const Visit&, Reply);
-    void tell_timeline(const Visit&, Reply);
-    void tell_charts(const Visit&, Reply);
-    void tell_group_chart(const Visit&, Reply);
+    void serve_session(const RequestContext&, Reply);
+    void serve_overview(const RequestContext&, Reply);
+    void serve_topics(const RequestContext&, Reply);
+    using TopicStatsHandler = void (*)(const Session&, const TopicList&, Reply);
+    void serve_topic_stats(const RequestContext&, TopicStatsHandler, Reply);
+    void serve_partitions(const RequestContext&, Reply);
+    void serve_timeline(const RequestContext&, Reply);
+    void serve_charts(const RequestContext&, Reply);
+    void serve_group_chart(const RequestContext&, Reply);
 
     const Settings& settings_;
-    io::Shards& own_;
+    io::Shards& monitor_shards_;
     const std::shared_ptr<KafkaClient*> kafka_;
-    std::optional<rights::Authorizer> authorizer_;  // nothing: everybody may see everything
+    std::optional<rights::Authorizer> authorizer_;  // unset: every user may see everything
     metadata::ImagePtr image_ = metadata::Image::empty();
-    Contact contact_;
+    ControllerContact contact_;
     Timeline timeline_;
     Charts charts_;
-    std::optional<Sampler> sampler_;  // nothing after let_go()
-    size_t answering_ = 0;
+    std::optional<Sampler> sampler_;  // unset once the broker stops
+    size_t in_flight_ = 0;
 };
 
 }  // namespace broker::console

@@ -15,23 +15,23 @@ namespace {
 
 using Quorum = kafka::DescribeQuorumResponse;
 
-/// Members answer several heartbeats a second.
+/// Members respond to several heartbeats a second.
 constexpr base::TimestampMs kSilentAfterMs = 3000;
 
-http::Response quorum_answer(const Quorum& response) {
+http::Response quorum_response(const Quorum& response) {
     if (response.error_code != kafka::ErrorCode::none)
-        return refusal(403, told(response.error_code, response.error_message));
+        return error_response(403, error_text(response.error_code, response.error_message));
     if (response.topics.empty() || response.topics[0].partitions.empty())
-        return refusal(503, "the quorum is missing in the answer");
+        return error_response(503, "the quorum is missing in the answer");
     const auto& quorum = response.topics[0].partitions[0];
     if (quorum.error_code != kafka::ErrorCode::none)
-        return refusal(503, told(quorum.error_code, quorum.error_message));
+        return error_response(503, error_text(quorum.error_code, quorum.error_message));
     std::map<int32_t, std::string> addresses;
     for (const auto& node : response.nodes)
         if (!node.listeners.empty())
             addresses[node.node_id] = io::host_port(node.listeners[0].host, node.listeners[0].port);
     int64_t end = quorum.high_watermark;
-    base::TimestampMs now = 0;  // by the leader's clock, as all times here
+    base::TimestampMs now = 0;  // by the leader's clock, like all times here
     for (const auto& voter : quorum.current_voters) {
         if (voter.replica_id != quorum.leader_id) continue;
         end = std::max(end, voter.log_end_offset);
@@ -54,7 +54,7 @@ http::Response quorum_answer(const Quorum& response) {
     };
     add(quorum.current_voters, "voter");
     add(quorum.observers, "observer");
-    return answer({{"leader", quorum.leader_id},
+    return json_response({{"leader", quorum.leader_id},
                    {"epoch", quorum.leader_epoch},
                    {"high_watermark", quorum.high_watermark},
                    {"members", std::move(members)}});
@@ -63,19 +63,19 @@ http::Response quorum_answer(const Quorum& response) {
 }  // namespace
 
 http::Response no_quorum(const std::vector<VoterSettings>& voters) {
-    std::string why = "no controller is active, or this broker can't reach it";
+    std::string reason = "no controller is active, or this broker can't reach it";
     const char* separator = ". Start a majority of the voters: ";
     for (const auto& voter : voters)
-        why += fmt::format("{}node {} at {}", std::exchange(separator, ", "), voter.id.value,
+        reason += fmt::format("{}node {} at {}", std::exchange(separator, ", "), voter.id.value,
                            voter.address);
-    return refusal(503, why);
+    return error_response(503, reason);
 }
 
-void tell_controllers(const Session& session, Reply reply) {
+void describe_controllers(const Session& session, Reply reply) {
     kafka::DescribeQuorumRequest request;
     request.topics.push_back(
         {.topic_name = "__cluster_metadata", .partitions = {{.partition_index = 0}}});
-    session.respond<Quorum>(request, quorum_answer, std::move(reply));
+    session.respond<Quorum>(request, quorum_response, std::move(reply));
 }
 
 }  // namespace broker::console

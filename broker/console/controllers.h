@@ -6,9 +6,9 @@
 
 namespace broker::console {
 
-/// The quorum of controllers: who leads it, who votes, and how far each is.
-void tell_controllers(const Session&, Reply);
-/// In its place while no controller is active, where a request would wait for its timeout.
+/// Describes the controller quorum: its leader, its voters, and the lag of each member.
+void describe_controllers(const Session&, Reply);
+/// The response while no controller is active, when DescribeQuorum would only time out.
 http::Response no_quorum(const std::vector<VoterSettings>& voters);
 
 }  // namespace broker::console

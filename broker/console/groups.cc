@@ -23,8 +23,8 @@ using kafka::DescribeGroupsResponse;
 using kafka::ListGroupsResponse;
 using kafka::OffsetFetchResponse;
 
-/// More than that are counted, not shown.
-constexpr size_t most_rows = 2000;
+/// Further members and partitions are counted, but not shown.
+constexpr size_t max_group_rows = 2000;
 
 Json page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const std::string& after,
              const TextSearch& search, size_t limit) {
@@ -44,7 +44,7 @@ Json page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const std::str
     return {{"groups", std::move(rows)}, {"left", groups.size()}, {"next", next}};
 }
 
-/// No broker lists the groups of such a partition, and none reports an error for them.
+/// No broker lists the groups of a leaderless offsets partition, or reports an error for them.
 bool has_offline_coordinator(const metadata::Image& image) {
     const auto topic = image.topic(offsets_topic);
     if (!topic) return false;
@@ -56,7 +56,7 @@ bool has_offline_coordinator(const metadata::Image& image) {
 Json members_json(const Group& group) {
     auto out = Json::array();
     for (const auto& member : group.members) {
-        if (out.size() == most_rows) break;
+        if (out.size() == max_group_rows) break;
         out.push_back(
             {{"member", member.member_id},
              {"instance", member.group_instance_id ? Json(*member.group_instance_id) : Json()},
@@ -83,8 +83,8 @@ base::Result<GroupState> described_group(const DescribeGroupsResponse& response)
     RETURN_IF_ERROR(group_status(group.error_code, group.error_message));
     if (group.group_state == "Dead") return group_status(kafka::ErrorCode::group_id_not_found);
     for (const auto& member : group.members)
-        for (const auto& place : kafka::assigned_partitions(member.member_assignment))
-            out.partitions[place].member = member.member_id;
+        for (const auto& tp : kafka::assigned_partitions(member.member_assignment))
+            out.partitions[tp].member = member.member_id;
     return out;
 }
 
@@ -99,11 +99,12 @@ base::Result<GroupState> with_commits(GroupState group, const OffsetFetchRespons
     return group;
 }
 
-/// They count towards the lag. Only of topics with a committed offset, which the user may describe.
+/// Adds partitions without a committed offset, which count towards the lag. Only topics with a
+/// committed offset are considered, because the user is known to be allowed to describe those.
 void add_unread_partitions(GroupState& group, const metadata::Image& image) {
     std::set<std::string> names;
-    for (const auto& [place, partition] : group.partitions)
-        if (partition.committed) names.insert(place.first);
+    for (const auto& [tp, partition] : group.partitions)
+        if (partition.committed) names.insert(tp.first);
     for (const std::string& name : names)
         if (const auto topic = image.topic(name))
             for (const auto& partition : topic->partitions)
@@ -114,9 +115,9 @@ void load_commits(const Session& session, GroupState group, GroupLoaded done) {
     kafka::OffsetFetchRequest request;
     request.group_id = group.description.group_id;
     request.topics.reset();
-    constexpr kafka::Version of_one_group = 7;
-    session.ask<OffsetFetchResponse>(
-        request, of_one_group,
+    constexpr kafka::Version single_group_version = 7;
+    session.send<OffsetFetchResponse>(
+        request, single_group_version,
         [group = std::move(group)](const OffsetFetchResponse& response) mutable {
             return with_commits(std::move(group), response);
         },
@@ -126,11 +127,11 @@ void load_commits(const Session& session, GroupState group, GroupLoaded done) {
         });
 }
 
-Json group_partition_json(const Place& place, const GroupState::Partition& partition,
+Json group_partition_json(const NamedPartition& tp, const GroupState::Partition& partition,
                           const Bounds& bounds, std::optional<int64_t> lag) {
     const bool known = bounds.error.ok();
-    return {{"topic", place.first},
-            {"partition", place.second},
+    return {{"topic", tp.first},
+            {"partition", tp.second},
             {"committed", partition.committed ? Json(*partition.committed) : Json()},
             {"end", known ? Json(bounds.end) : Json()},
             {"lag", lag ? Json(*lag) : Json()},
@@ -144,7 +145,7 @@ void load_group(const Session& session, const std::string& name, GroupLoaded don
     if (name.size() > INT16_MAX) return done(base::invalid("the group's name is too long"));
     kafka::DescribeGroupsRequest request;
     request.groups.push_back(name);
-    session.ask<DescribeGroupsResponse>(
+    session.send<DescribeGroupsResponse>(
         request, kafka::DescribeGroupsRequest::api.versions.to, &described_group,
         [session, done = std::move(done)](base::Result<GroupState> group) mutable {
             // The first group creates the topic, so without it there is no coordinator to wait for.
@@ -155,20 +156,20 @@ void load_group(const Session& session, const std::string& name, GroupLoaded don
         });
 }
 
-Json group_json(const GroupState& state, const BoundsByPlace& ends) {
+Json group_json(const GroupState& state, const BoundsByPartition& ends) {
     auto rows = Json::array();
     int64_t known_lag = 0;
     size_t unknown = 0;
     size_t uncommitted = 0;
-    for (const auto& [place, partition] : state.partitions) {
-        const auto& bounds = ends.at(place);
+    for (const auto& [tp, partition] : state.partitions) {
+        const auto& bounds = ends.at(tp);
         std::optional<int64_t> lag;
         if (!partition.committed) uncommitted += !bounds.error.ok() || bounds.end > 0 ? 1 : 0;
         else if (!bounds.error.ok()) ++unknown;
         else lag = std::max<int64_t>(0, bounds.end - *partition.committed);
         known_lag += lag.value_or(0);
-        if (rows.size() < most_rows)
-            rows.push_back(group_partition_json(place, partition, bounds, lag));
+        if (rows.size() < max_group_rows)
+            rows.push_back(group_partition_json(tp, partition, bounds, lag));
     }
     const auto& group = state.description;
     return {{"group", group.group_id},
@@ -185,38 +186,38 @@ Json group_json(const GroupState& state, const BoundsByPlace& ends) {
             {"partition_count", state.partitions.size()}};
 }
 
-void tell_groups(const Session& session, const Query& query, Reply reply) {
+void list_groups(const Session& session, const Query& query, Reply reply) {
     const auto limit = integer_parameter(query, "limit", 1, 500);
-    if (!limit.ok()) return reply(refusal_for(limit.status()));
-    const auto search = TextSearch::compile(text_in(query, "find"));
-    if (!search.ok()) return reply(refusal_for(search.status()));
-    session.ask<ListGroupsResponse>(
+    if (!limit.ok()) return reply(error_response_for(limit.status()));
+    const auto search = TextSearch::compile(text_parameter(query, "find"));
+    if (!search.ok()) return reply(error_response_for(search.status()));
+    session.send<ListGroupsResponse>(
         kafka::ListGroupsRequest{}, kafka::ListGroupsRequest::api.versions.to,
-        [after = text_in(query, "after"), search = *search,
+        [after = text_parameter(query, "after"), search = *search,
          limit = static_cast<size_t>(limit->value_or(25)),
          offline = has_offline_coordinator(session.image()),
          reply = std::move(reply)](base::Result<ListGroupsResponse> response) mutable {
-            if (!response.ok()) return reply(refusal(503, base::message(response.status())));
+            if (!response.ok()) return reply(error_response(503, base::message(response.status())));
             // Some coordinators may still be loading: the groups of the others are worth showing.
             const bool failed = response->error_code != kafka::ErrorCode::none;
             if (failed && response->groups.empty())
-                return reply(refusal(503, told(response->error_code)));
+                return reply(error_response(503, error_text(response->error_code)));
             auto page = page_of(std::move(response->groups), after, search, limit);
             page["incomplete"] = failed || offline;
-            reply(answer(page));
+            reply(json_response(page));
         });
 }
 
-void tell_group(const Session& session, const Query& query, Reply reply) {
-    load_group(session, text_in(query, "group"),
+void describe_group(const Session& session, const Query& query, Reply reply) {
+    load_group(session, text_parameter(query, "group"),
                [session, reply = std::move(reply)](base::Result<GroupState> group) mutable {
-                   if (!group.ok()) return reply(refusal_for(group.status()));
-                   std::vector<Place> places;
-                   for (const auto& entry : group->partitions) places.push_back(entry.first);
-                   find_bounds(session, places, {.start = false},
+                   if (!group.ok()) return reply(error_response_for(group.status()));
+                   std::vector<NamedPartition> partitions;
+                   for (const auto& entry : group->partitions) partitions.push_back(entry.first);
+                   find_bounds(session, partitions, {.start = false},
                                [state = *std::move(group),
-                                reply = std::move(reply)](const BoundsByPlace& ends) mutable {
-                                   reply(answer(group_json(state, ends)));
+                                reply = std::move(reply)](const BoundsByPartition& ends) mutable {
+                                   reply(json_response(group_json(state, ends)));
                                });
                });
 }

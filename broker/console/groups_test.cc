@@ -6,13 +6,13 @@ namespace broker::console {
 namespace {
 
 TEST(ConsoleGroupsTest, LagIsUnknownWhileAPartitionHasNoLeader) {
-    const Place first{"t", 0}, second{"t", 1}, uncommitted{"t", 2};
+    const NamedPartition first{"t", 0}, second{"t", 1}, uncommitted{"t", 2};
     GroupState group;
     group.partitions[first].committed = 3;
     group.partitions[second].committed = 0;
     group.partitions[uncommitted].member = "m";
-    BoundsByPlace ends;
-    for (const auto& place : {first, second, uncommitted}) ends[place].end = 10;
+    BoundsByPartition ends;
+    for (const auto& tp : {first, second, uncommitted}) ends[tp].end = 10;
     EXPECT_EQ(group_json(group, ends)["lag"], 17);
 
     ends[second].error = base::unavailable("no leader");

@@ -49,7 +49,7 @@ Json messages_json(const ScanRange& range) {
 http::Response scan_response(const Scan& scan) {
     auto ranges = Json::array();
     for (const auto& range : scan.ranges) {
-        if (absl::IsPermissionDenied(range.error)) return refusal_for(range.error);
+        if (absl::IsPermissionDenied(range.error)) return error_response_for(range.error);
         ranges.push_back({{"partition", range.partition},
                           {"next", range.next},
                           {"dropped", range.dropped},
@@ -57,14 +57,14 @@ http::Response scan_response(const Scan& scan) {
                           {"out_of_range", absl::IsOutOfRange(range.error)},
                           {"messages", messages_json(range)}});
     }
-    return answer({{"scanned", scan.scanned}, {"ranges", std::move(ranges)}});
+    return json_response({{"scanned", scan.scanned}, {"ranges", std::move(ranges)}});
 }
 
 base::Result<std::vector<ScanRange>> parse_ranges(const std::string& text) {
     constexpr size_t max_ranges = 100;
     std::vector<ScanRange> out;
-    for (const auto one : absl::StrSplit(text, ',')) {
-        const std::vector<std::string> parts = absl::StrSplit(one, ':');
+    for (const auto entry : absl::StrSplit(text, ',')) {
+        const std::vector<std::string> parts = absl::StrSplit(entry, ':');
         ScanRange range;
         if (parts.size() != 3 || !absl::SimpleAtoi(parts[0], &range.partition) ||
             !absl::SimpleAtoi(parts[1], &range.next) || !absl::SimpleAtoi(parts[2], &range.end) ||
@@ -82,36 +82,36 @@ base::Result<MessageFilter> parse_message_filter(const Query& query) {
     using Part = MessageFilter::Part;
     const std::map<std::string, Part> parts{
         {"", Part::any}, {"key", Part::key}, {"value", Part::value}, {"headers", Part::headers}};
-    const auto part = parts.find(text_in(query, "in"));
+    const auto part = parts.find(text_parameter(query, "in"));
     if (part == parts.end()) return base::invalid("in must be key, value or headers");
     MessageFilter out;
     out.part = part->second;
     if (query.contains("key")) out.key = query.at("key");
-    if (const auto text = text_in(query, "search"); !text.empty()) {
+    if (const auto text = text_parameter(query, "search"); !text.empty()) {
         ASSIGN_OR_RETURN(out.text, TextSearch::compile(text));
     }
     ASSIGN_OR_RETURN(out.since, integer_parameter(query, "since"));
     return out;
 }
 
-Scan partition_scan(const MessagesWanted& wanted, const Bounds& bounds) {
-    const auto newest = bounds.end - static_cast<base::Offset>(wanted.limit);
-    const auto first = wanted.time ? bounds.at_time : wanted.offset.value_or(newest);
-    Scan scan{.topic = wanted.topic,
-              .ranges = {{wanted.partition, std::max(first, bounds.start), bounds.end}},
+Scan partition_scan(const MessagesRequest& request, const Bounds& bounds) {
+    const auto newest = bounds.end - static_cast<base::Offset>(request.limit);
+    const auto first = request.time ? bounds.at_time : request.offset.value_or(newest);
+    Scan scan{.topic = request.topic,
+              .ranges = {{request.partition, std::max(first, bounds.start), bounds.end}},
               .read_committed = false,
-              .limit = wanted.limit};
-    scan.filter.key = wanted.key;
-    if (wanted.limit == 1) scan.limits.field_bytes = 1 << 20;
+              .limit = request.limit};
+    scan.filter.key = request.key;
+    if (request.limit == 1) scan.limits.field_bytes = 1 << 20;
     return scan;
 }
 
 http::Response partition_response(const Scan& scan, const Bounds& bounds) {
     const auto& range = scan.ranges[0];
     if (!range.error.ok())
-        return refusal(absl::IsPermissionDenied(range.error) ? 403 : 503,
+        return error_response(absl::IsPermissionDenied(range.error) ? 403 : 503,
                        base::message(range.error));
-    return answer({{"start", bounds.start},
+    return json_response({{"start", bounds.start},
                    {"end", bounds.end},
                    {"next", range.next},
                    {"scanned", scan.scanned},
@@ -120,35 +120,35 @@ http::Response partition_response(const Scan& scan, const Bounds& bounds) {
 
 }  // namespace
 
-base::Result<MessagesWanted> messages_wanted(const Query& query) {
-    MessagesWanted out;
+base::Result<MessagesRequest> parse_messages_request(const Query& query) {
+    MessagesRequest out;
     const auto number = [](const std::string& text, auto& to) {
         return absl::SimpleAtoi(text, &to) && to >= 0;
     };
     for (const auto& [name, value] : query) {
-        bool good = true;
+        bool valid = true;
         if (name == "topic") out.topic = value;
-        else if (name == "partition") good = number(value, out.partition);
-        else if (name == "offset") good = number(value, out.offset.emplace());
-        else if (name == "time") good = number(value, out.time.emplace());
+        else if (name == "partition") valid = number(value, out.partition);
+        else if (name == "offset") valid = number(value, out.offset.emplace());
+        else if (name == "time") valid = number(value, out.time.emplace());
         else if (name == "key") out.key = value;
         else if (name == "limit")
-            good = absl::SimpleAtoi(value, &out.limit) && out.limit >= 1 && out.limit <= 500;
-        else good = false;
-        if (!good) return base::invalid(name + "=" + value + " is not understood");
+            valid = absl::SimpleAtoi(value, &out.limit) && out.limit >= 1 && out.limit <= 500;
+        else valid = false;
+        if (!valid) return base::invalid(name + "=" + value + " is not understood");
     }
     return out;
 }
 
-void tell_messages(const Session& session, const Query& query, Reply reply) {
-    const auto wanted = messages_wanted(query);
-    if (!wanted.ok()) return reply(refusal_for(wanted.status()));
+void list_messages(const Session& session, const Query& query, Reply reply) {
+    const auto request = parse_messages_request(query);
+    if (!request.ok()) return reply(error_response_for(request.status()));
     find_bounds(
-        session, {Place{wanted->topic, wanted->partition}}, {.time = wanted->time},
-        [session, wanted = *wanted, reply = std::move(reply)](const BoundsByPlace& found) mutable {
+        session, {NamedPartition{request->topic, request->partition}}, {.time = request->time},
+        [session, request = *request, reply = std::move(reply)](const BoundsByPartition& found) mutable {
             const auto& bounds = found.begin()->second;
-            if (!bounds.error.ok()) return reply(refusal(503, base::message(bounds.error)));
-            run_scan(session, partition_scan(wanted, bounds),
+            if (!bounds.error.ok()) return reply(error_response(503, base::message(bounds.error)));
+            run_scan(session, partition_scan(request, bounds),
                      [bounds, reply = std::move(reply)](const Scan& scan) mutable {
                          reply(partition_response(scan, bounds));
                      });
@@ -157,8 +157,8 @@ void tell_messages(const Session& session, const Query& query, Reply reply) {
 
 base::Result<Scan> parse_scan(const Query& query) {
     Scan out;
-    out.topic = text_in(query, "topic");
-    ASSIGN_OR_RETURN(out.ranges, parse_ranges(text_in(query, "ranges")));
+    out.topic = text_parameter(query, "topic");
+    ASSIGN_OR_RETURN(out.ranges, parse_ranges(text_parameter(query, "ranges")));
     ASSIGN_OR_RETURN(out.filter, parse_message_filter(query));
     ASSIGN_OR_RETURN(const auto limit, integer_parameter(query, "limit", 1, 500));
     if (limit) out.limit = static_cast<size_t>(*limit);
@@ -173,7 +173,7 @@ base::Result<Scan> parse_scan(const Query& query) {
 
 void scan_messages(const Session& session, const Query& query, Reply reply) {
     auto scan = parse_scan(query);
-    if (!scan.ok()) return reply(refusal_for(scan.status()));
+    if (!scan.ok()) return reply(error_response_for(scan.status()));
     run_scan(session, *std::move(scan), [reply = std::move(reply)](const Scan& finished) mutable {
         reply(scan_response(finished));
     });

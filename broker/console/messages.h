@@ -7,20 +7,20 @@
 
 namespace broker::console {
 
-/// What to look for in a partition.
-struct MessagesWanted {
+/// Selects messages of one partition.
+struct MessagesRequest {
     std::string topic;
     base::PartitionIndex partition = 0;
-    /// Where to begin; nothing: `limit` before the end.
+    /// The first offset; by default `limit` before the end.
     std::optional<base::Offset> offset;
-    std::optional<base::TimestampMs> time;  // instead: with the first message from then on
-    std::optional<std::string> key;         // only messages with this one
+    std::optional<base::TimestampMs> time;  // instead: start at this timestamp
+    std::optional<std::string> key;         // only messages with this key
     size_t limit = 50;                      // 1 to 500
 };
-base::Result<MessagesWanted> messages_wanted(const Query&);
+base::Result<MessagesRequest> parse_messages_request(const Query&);
 
 /// api/messages: one partition, with uncommitted records. `next` is where to continue.
-void tell_messages(const Session&, const Query&, Reply);
+void list_messages(const Session&, const Query&, Reply);
 
 /// The parameters of api/scan:
 ///

@@ -25,15 +25,15 @@ TEST(ConsoleMessagesTest, RejectsBadScans) {
         EXPECT_FALSE(parse_scan({{"ranges", "0:0:1"}, {name, value}}).ok()) << name;
 }
 
-TEST(ConsoleMessagesTest, UnderstandsWhatIsAsked) {
-    const auto wanted =
-        messages_wanted({{"topic", "t"}, {"partition", "3"}, {"offset", "5"}, {"limit", "500"}});
-    ASSERT_TRUE(wanted.ok()) << wanted.status();
-    EXPECT_EQ(wanted->partition, 3);
-    EXPECT_EQ(wanted->offset, 5);
+TEST(ConsoleMessagesTest, ParsesAMessagesRequest) {
+    const auto request =
+        parse_messages_request({{"topic", "t"}, {"partition", "3"}, {"offset", "5"}, {"limit", "500"}});
+    ASSERT_TRUE(request.ok()) << request.status();
+    EXPECT_EQ(request->partition, 3);
+    EXPECT_EQ(request->offset, 5);
     for (const auto& [key, value] :
          Query{{"partition", "-1"}, {"offset", "x"}, {"limit", "501"}, {"colour", "red"}})
-        EXPECT_FALSE(messages_wanted({{key, value}}).ok()) << key;
+        EXPECT_FALSE(parse_messages_request({{key, value}}).ok()) << key;
 }
 
 }  // namespace

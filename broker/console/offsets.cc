@@ -18,12 +18,12 @@ using kafka::ListOffsetsResponse;
 /// later rounds, so a leader that hangs costs one timeout.
 class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
   public:
-    BoundsLookup(Session session, const std::vector<Place>& places, const BoundsQuery& query,
-                 base::Function<void(BoundsByPlace)> done)
+    BoundsLookup(Session session, const std::vector<NamedPartition>& partitions, const BoundsQuery& query,
+                 base::Function<void(BoundsByPartition)> done)
         : session_(std::move(session)), done_(std::move(done)) {
         constexpr int64_t latest = -1, earliest = -2;
-        for (const auto& place : places) found_[place] = {};
-        // In this order, as all of them only grow: none is then past the end.
+        for (const auto& tp : partitions) found_[tp] = {};
+        // Offsets only grow, so in this order none of them can be past the end.
         if (query.start) rounds_.push_back({earliest, 0, &Bounds::start});
         if (query.stable) rounds_.push_back({latest, 1, &Bounds::stable});
         rounds_.push_back({latest, 0, &Bounds::end});
@@ -36,7 +36,7 @@ class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
         if (requests.empty()) return done_(std::move(found_));
         pending_ = requests.size();
         for (const auto& entry : requests)
-            session_.ask<ListOffsetsResponse>(
+            session_.send<ListOffsetsResponse>(
                 entry.second, ListOffsetsRequest::api.versions.to,
                 [self = shared_from_this(), round,
                  topics = entry.second.topics](const base::Result<ListOffsetsResponse>& response) {
@@ -53,19 +53,19 @@ class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
         base::Offset Bounds::*field;
     };
 
-    /// Partitions without a leader, and unknown ones, are sent too: the handler checks the
-    /// visitor's rights before it says which it is.
+    /// Leaderless and unknown partitions are sent too: the handler authorizes the user before it
+    /// reveals which of the two applies.
     std::map<base::BrokerId, ListOffsetsRequest> requests_by_leader(const Round& round) const {
         std::map<base::BrokerId, ListOffsetsRequest> out;
-        for (const auto& [place, bounds] : found_) {
+        for (const auto& [tp, bounds] : found_) {
             if (!bounds.error.ok()) continue;
-            auto& request = out[leader_of(session_.image(), place.first, place.second)];
+            auto& request = out[leader_of(session_.image(), tp.first, tp.second)];
             request.replica_id = -1;
             request.isolation_level = round.isolation_level;
-            if (request.topics.empty() || request.topics.back().name != place.first)
-                request.topics.push_back({.name = place.first, .partitions = {}});
+            if (request.topics.empty() || request.topics.back().name != tp.first)
+                request.topics.push_back({.name = tp.first, .partitions = {}});
             request.topics.back().partitions.push_back(
-                {.partition_index = place.second, .timestamp = round.timestamp});
+                {.partition_index = tp.second, .timestamp = round.timestamp});
         }
         return out;
     }
@@ -89,14 +89,14 @@ class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
     }
 
     const Session session_;
-    base::Function<void(BoundsByPlace)> done_;
+    base::Function<void(BoundsByPartition)> done_;
     std::vector<Round> rounds_;
-    BoundsByPlace found_;
+    BoundsByPartition found_;
     size_t pending_ = 0;
 };
 
 struct OffsetsRequest {
-    std::vector<Place> places;
+    std::vector<NamedPartition> partitions;
     BoundsQuery bounds;
 };
 
@@ -113,20 +113,20 @@ base::Result<OffsetsRequest> parse_offsets_request(const Query& query,
     if (only && *only >= count) return base::not_found("the topic has no such partition");
     const int64_t from = only.value_or(first.value_or(0));
     for (auto index = from; index < std::min(from + (only ? 1 : max_partitions), count); ++index)
-        out.places.emplace_back(topic.name, static_cast<base::PartitionIndex>(index));
+        out.partitions.emplace_back(topic.name, static_cast<base::PartitionIndex>(index));
     return out;
 }
 
-Json offsets_json(const BoundsByPlace& found, const BoundsQuery& query, size_t partition_count) {
+Json offsets_json(const BoundsByPartition& found, const BoundsQuery& query, size_t partition_count) {
     auto offsets = Json::array();
     auto unavailable = Json::array();
-    for (const auto& [place, bounds] : found) {
+    for (const auto& [tp, bounds] : found) {
         if (!bounds.error.ok()) {
             unavailable.push_back(
-                {{"partition", place.second}, {"error", base::message(bounds.error)}});
+                {{"partition", tp.second}, {"error", base::message(bounds.error)}});
             continue;
         }
-        Json row{{"partition", place.second}, {"start", bounds.start}, {"end", bounds.end}};
+        Json row{{"partition", tp.second}, {"start", bounds.start}, {"end", bounds.end}};
         if (query.stable) row["stable"] = bounds.stable;
         if (query.time) row["at_time"] = bounds.at_time;
         offsets.push_back(std::move(row));
@@ -145,20 +145,20 @@ base::BrokerId leader_of(const metadata::Image& image, const std::string& topic,
     return partition == nullptr ? metadata::kNoBroker : partition->leader;
 }
 
-void find_bounds(const Session& session, const std::vector<Place>& places, const BoundsQuery& query,
-                 base::Function<void(BoundsByPlace)> done) {
-    std::make_shared<BoundsLookup>(session, places, query, std::move(done))->run();
+void find_bounds(const Session& session, const std::vector<NamedPartition>& partitions, const BoundsQuery& query,
+                 base::Function<void(BoundsByPartition)> done) {
+    std::make_shared<BoundsLookup>(session, partitions, query, std::move(done))->run();
 }
 
-void tell_offsets(const Session& session, const Query& query, Reply reply) {
-    const auto topic = session.image().topic(text_in(query, "topic"));
-    if (!topic) return reply(refusal(404, "there is no such topic"));
+void list_offsets(const Session& session, const Query& query, Reply reply) {
+    const auto topic = session.image().topic(text_parameter(query, "topic"));
+    if (!topic) return reply(error_response(404, "there is no such topic"));
     const auto request = parse_offsets_request(query, *topic);
-    if (!request.ok()) return reply(refusal_for(request.status()));
-    find_bounds(session, request->places, request->bounds,
+    if (!request.ok()) return reply(error_response_for(request.status()));
+    find_bounds(session, request->partitions, request->bounds,
                 [bounds = request->bounds, count = topic->partitions.size(),
-                 reply = std::move(reply)](const BoundsByPlace& found) mutable {
-                    reply(answer(offsets_json(found, bounds, count)));
+                 reply = std::move(reply)](const BoundsByPartition& found) mutable {
+                    reply(json_response(offsets_json(found, bounds, count)));
                 });
 }
 

@@ -11,19 +11,19 @@
 
 namespace broker::console {
 
-using Place = std::pair<std::string, base::PartitionIndex>;  // topic and partition
+using NamedPartition = std::pair<std::string, base::PartitionIndex>;  // topic and partition
 
-/// kNoBroker if the partition has none, or does not exist.
+/// Returns kNoBroker if the partition has no leader, or does not exist.
 base::BrokerId leader_of(const metadata::Image&, const std::string& topic, base::PartitionIndex);
 
-/// Which offsets to look up beside the end.
+/// Selects the offsets to look up in addition to the end.
 struct BoundsQuery {
     bool start = true;
     bool stable = false;
     std::optional<base::TimestampMs> time = {};
 };
 
-/// Offsets of one partition. They mean nothing unless `error` is OK.
+/// Offsets of one partition. They are valid only if `error` is OK.
 struct Bounds {
     base::Offset start = 0;
     base::Offset at_time = 0;  // of the first record from that time on, or else `end`
@@ -31,15 +31,15 @@ struct Bounds {
     base::Offset end = 0;      // the high watermark
     base::Status error = {};
 };
-using BoundsByPlace = std::map<Place, Bounds>;
+using BoundsByPartition = std::map<NamedPartition, Bounds>;
 
-/// Sends ListOffsets to the leaders. The result has every place, with its offsets or an error.
-void find_bounds(const Session&, const std::vector<Place>&, const BoundsQuery&,
-                 base::Function<void(BoundsByPlace)> done);
+/// Sends ListOffsets to the leaders. The result has every partition, with its offsets or an error.
+void find_bounds(const Session&, const std::vector<NamedPartition>&, const BoundsQuery&,
+                 base::Function<void(BoundsByPartition)> done);
 
-/// Where up to 1,000 partitions of `topic` start and end, from the partition `first` on, or only
-/// `partition`. `time` adds the offset at that time, `isolation=read_committed` the last stable
-/// offset. Partitions whose offsets are unknown are in `unavailable`.
-void tell_offsets(const Session&, const Query&, Reply);
+/// Lists the start and end offsets of up to 1,000 partitions of `topic`, from partition `first` on,
+/// or of `partition` alone. `time` adds the offset at that time, `isolation=read_committed` the
+/// last stable offset. Partitions whose offsets are unknown are in `unavailable`.
+void list_offsets(const Session&, const Query&, Reply);
 
 }  // namespace broker::console

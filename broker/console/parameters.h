@@ -9,7 +9,7 @@
 
 namespace broker::console {
 
-/// An integer parameter from `min` to `max`; nothing if the query does not have it.
+/// Parses an integer parameter from `min` to `max`; nullopt if it is absent.
 inline base::Result<std::optional<int64_t>> integer_parameter(const Query& query, const char* name,
                                                               int64_t min = 0,
                                                               int64_t max = INT64_MAX) {
@@ -22,7 +22,7 @@ inline base::Result<std::optional<int64_t>> integer_parameter(const Query& query
     return std::optional(value);
 }
 
-/// Whether a parameter that is either `on` or `off` is `on`; `fallback` if it is absent.
+/// Parses a parameter whose value is either `on` or `off`; `fallback` if it is absent.
 inline base::Result<bool> switch_parameter(const Query& query, const char* name,
                                            const std::string& on, const std::string& off,
                                            bool fallback) {

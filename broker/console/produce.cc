@@ -26,12 +26,12 @@ constexpr base::PartitionIndex kNoSuchPartition = -1;
 struct Message {
     std::string topic;
     std::optional<base::PartitionIndex> partition;
-    std::optional<base::TimestampMs> timestamp;  // nothing: now
+    std::optional<base::TimestampMs> timestamp;  // unset: now
     Payload payload;
 };
 
-/// Null, or what is there in base64.
-base::Result<Text> bytes_at(const nlohmann::json& object, const char* name) {
+/// Decodes a field that is null or base64.
+base::Result<Text> base64_field(const nlohmann::json& object, const char* name) {
     const auto at = object.find(name);
     if (at == object.end() || at->is_null()) return Text();
     std::string out;
@@ -40,21 +40,21 @@ base::Result<Text> bytes_at(const nlohmann::json& object, const char* name) {
     return Text(std::move(out));
 }
 
-base::Result<Message> message_in(const std::string& posted) {
+base::Result<Message> parse_message(const std::string& posted) {
     ASSIGN_OR_RETURN(const auto body, Body::parse(posted));
     const auto& json = body.json();
     Message out;
     ASSIGN_OR_RETURN(out.topic, body.text("topic"));
     ASSIGN_OR_RETURN(out.partition, body.integer("partition", 0, INT32_MAX));
-    ASSIGN_OR_RETURN(out.payload.key, bytes_at(json, "key"));
-    ASSIGN_OR_RETURN(out.payload.value, bytes_at(json, "value"));
+    ASSIGN_OR_RETURN(out.payload.key, base64_field(json, "key"));
+    ASSIGN_OR_RETURN(out.payload.value, base64_field(json, "value"));
     const auto headers = json.find("headers");
     if (headers == json.end()) return out;
     if (!headers->is_array()) return base::invalid("headers are no list");
     for (const auto& header : *headers) {
         if (!header.is_object() || !header.contains("key") || !header["key"].is_string())
             return base::invalid("a header has no key");
-        ASSIGN_OR_RETURN(auto value, bytes_at(header, "value"));
+        ASSIGN_OR_RETURN(auto value, base64_field(header, "value"));
         out.payload.headers.emplace_back(header["key"].get<std::string>(), std::move(value));
     }
     return out;
@@ -64,7 +64,7 @@ std::optional<base::View> view(const Text& text) {
     return text ? std::optional(base::as_bytes(*text)) : std::nullopt;
 }
 
-base::Bytes batch_of(const Payload& payload, base::TimestampMs timestamp) {
+base::Bytes build_batch(const Payload& payload, base::TimestampMs timestamp) {
     std::vector<kafka::RecordHeader> headers;
     for (const auto& [key, value] : payload.headers) headers.push_back({key, view(value)});
     kafka::BatchBuilder builder;
@@ -75,7 +75,7 @@ base::Bytes batch_of(const Payload& payload, base::TimestampMs timestamp) {
     return std::move(builder).build();
 }
 
-base::PartitionIndex choose(const Message& message, const metadata::Topic& topic,
+base::PartitionIndex choose_partition(const Message& message, const metadata::Topic& topic,
                             base::TimestampMs now) {
     const auto count = static_cast<int32_t>(topic.partitions.size());
     if (message.partition) return *message.partition;
@@ -85,18 +85,18 @@ base::PartitionIndex choose(const Message& message, const metadata::Topic& topic
 
 void send_message(const Session& session, const Message& message, Reply reply) {
     if (controller::refused_name(message.topic))
-        return reply(refusal(404, "there is no such topic"));
+        return reply(error_response(404, "there is no such topic"));
     const auto topic = session.image().topic(message.topic);
     const auto now = io::wall_clock();
-    // A request for an unknown target is sent too, to a partition that no topic has: the broker
-    // checks the right to write first, and only a user who has it may learn what exists.
-    base::PartitionIndex partition = topic ? choose(message, *topic, now) : kNoSuchPartition;
+    // A request for an unknown target is sent too, to a partition that no topic has. The broker
+    // checks the right to write first, so only an authorized user learns whether the target exists.
+    base::PartitionIndex partition = topic ? choose_partition(message, *topic, now) : kNoSuchPartition;
     const char* missing = nullptr;
     if (!topic || topic->partition(partition) == nullptr) {
         missing = topic ? "the topic has no such partition" : "there is no such topic";
         partition = kNoSuchPartition;
     }
-    const auto batch = batch_of(message.payload, message.timestamp.value_or(now));
+    const auto batch = build_batch(message.payload, message.timestamp.value_or(now));
     kafka::ProduceRequest request;
     request.acks = -1;
     request.timeout_ms = 5000;
@@ -104,21 +104,21 @@ void send_message(const Session& session, const Message& message, Reply reply) {
         {.name = message.topic,
          .topic_id = {},
          .partition_data = {{.index = partition, .records = kafka::Records(batch)}}});
-    constexpr kafka::Version by_name = 12;
-    session.ask<kafka::ProduceResponse>(
-        request, by_name,
+    constexpr kafka::Version topic_name_version = 12;
+    session.send<kafka::ProduceResponse>(
+        request, topic_name_version,
         [partition, missing,
          reply = std::move(reply)](const base::Result<kafka::ProduceResponse>& response) mutable {
-            if (!response.ok()) return reply(refusal(503, base::message(response.status())));
+            if (!response.ok()) return reply(error_response(503, base::message(response.status())));
             if (response->responses.empty() || response->responses[0].partition_responses.empty())
-                return reply(refusal(503, "the partition is missing in the answer"));
-            const auto& done = response->responses[0].partition_responses[0];
+                return reply(error_response(503, "the partition is missing in the answer"));
+            const auto& result = response->responses[0].partition_responses[0];
             if (missing != nullptr &&
-                done.error_code != kafka::ErrorCode::topic_authorization_failed)
-                return reply(refusal(404, missing));
-            if (done.error_code != kafka::ErrorCode::none)
-                return reply(refusal(409, told(done.error_code, done.error_message)));
-            reply(answer({{"partition", partition}, {"offset", done.base_offset}}));
+                result.error_code != kafka::ErrorCode::topic_authorization_failed)
+                return reply(error_response(404, missing));
+            if (result.error_code != kafka::ErrorCode::none)
+                return reply(error_response(409, error_text(result.error_code, result.error_message)));
+            reply(json_response({{"partition", partition}, {"offset", result.base_offset}}));
         });
 }
 
@@ -160,18 +160,18 @@ base::Status check_original(const ScanRange& range) {
 }  // namespace
 
 void produce(const Session& session, const std::string& body, Reply reply) {
-    const auto message = message_in(body);
-    if (!message.ok()) return reply(refusal_for(message.status()));
+    const auto message = parse_message(body);
+    if (!message.ok()) return reply(error_response_for(message.status()));
     send_message(session, *message, std::move(reply));
 }
 
 void copy_message(const Session& session, const std::string& body, Reply reply) {
     auto request = parse_copy_request(body);
-    if (!request.ok()) return reply(refusal_for(request.status()));
+    if (!request.ok()) return reply(error_response_for(request.status()));
     run_scan(session, std::move(request->source),
              [session, copy = request->target, reply = std::move(reply)](Scan scan) mutable {
                  if (const auto status = check_original(scan.ranges[0]); !status.ok())
-                     return reply(refusal_for(status));
+                     return reply(error_response_for(status));
                  auto& original = scan.ranges[0].messages[0];
                  copy.payload = std::move(original.payload);
                  if (!copy.timestamp) copy.timestamp = original.timestamp;

@@ -5,8 +5,8 @@
 
 namespace broker::console {
 
-/// Produces one message, with acks=all. `body` is JSON: topic, partition (null: as Java's clients
-/// choose it), key, value (null, or in base64) and headers (a list of {key, value}).
+/// Produces one message, with acks=all. `body` is JSON: topic, partition (null: chosen as by the
+/// Java client), key, value (null or base64) and headers (a list of {key, value}).
 void produce(const Session&, const std::string& body, Reply);
 
 /// Produces a copy of a message with the same key, value and headers. `body` is JSON: topic,

@@ -40,11 +40,11 @@ struct OffsetChange {
 
 struct ResetRequest {
     std::string group;
-    std::map<Place, OffsetChange> changes;
+    std::map<NamedPartition, OffsetChange> changes;
 };
 
-std::optional<base::Offset> committed_in(const GroupState& group, const Place& place) {
-    const auto found = group.partitions.find(place);
+std::optional<base::Offset> committed_in(const GroupState& group, const NamedPartition& tp) {
+    const auto found = group.partitions.find(tp);
     return found == group.partitions.end() ? std::nullopt : found->second.committed;
 }
 
@@ -58,7 +58,7 @@ base::Status check_no_members(const base::Result<GroupState>& group) {
 
 base::Result<ResetTarget> parse_reset_target(const Query& query) {
     ResetTarget out;
-    out.to = text_in(query, "to");
+    out.to = text_parameter(query, "to");
     ASSIGN_OR_RETURN(out.offset, integer_parameter(query, "offset"));
     ASSIGN_OR_RETURN(out.time, integer_parameter(query, "time"));
     if (out.to == "earliest" || out.to == "latest" || (out.to == "offset" && out.offset) ||
@@ -67,10 +67,10 @@ base::Result<ResetTarget> parse_reset_target(const Query& query) {
     return base::invalid("to must be earliest, latest, time with a time, or offset with an offset");
 }
 
-base::Result<std::vector<Place>> places_to_reset(const Query& query, const GroupState& group,
+base::Result<std::vector<NamedPartition>> partitions_to_reset(const Query& query, const GroupState& group,
                                                  const metadata::Image& image) {
     ASSIGN_OR_RETURN(const auto only, integer_parameter(query, "partition", 0, INT32_MAX));
-    std::vector<Place> out;
+    std::vector<NamedPartition> out;
     if (!query.contains("topic")) {
         if (only) return base::invalid("a partition needs its topic");
         for (const auto& entry : group.partitions) out.push_back(entry.first);
@@ -84,12 +84,12 @@ base::Result<std::vector<Place>> places_to_reset(const Query& query, const Group
     return out;
 }
 
-Json preview_json(const GroupState& group, const ResetTarget& target, const BoundsByPlace& found) {
+Json preview_json(const GroupState& group, const ResetTarget& target, const BoundsByPartition& found) {
     auto rows = Json::array();
-    for (const auto& [place, bounds] : found) {
-        const auto committed = committed_in(group, place);
-        Json row{{"topic", place.first},
-                 {"partition", place.second},
+    for (const auto& [tp, bounds] : found) {
+        const auto committed = committed_in(group, tp);
+        Json row{{"topic", tp.first},
+                 {"partition", tp.second},
                  {"committed", committed ? Json(*committed) : Json()}};
         if (bounds.error.ok()) {
             const auto requested = target.requested(bounds);
@@ -133,13 +133,13 @@ base::Result<ResetRequest> parse_reset_request(const std::string& posted) {
 }
 
 base::Status check_changes(const ResetRequest& request, const GroupState& group,
-                           const BoundsByPlace& found) {
-    for (const auto& [place, change] : request.changes) {
-        const auto& bounds = found.at(place);
-        const auto name = fmt::format("{}-{}", place.first, place.second);
+                           const BoundsByPartition& found) {
+    for (const auto& [tp, change] : request.changes) {
+        const auto& bounds = found.at(tp);
+        const auto name = fmt::format("{}-{}", tp.first, tp.second);
         if (!bounds.error.ok())
             return {bounds.error.code(), name + ": " + base::message(bounds.error)};
-        if (change.committed != committed_in(group, place))
+        if (change.committed != committed_in(group, tp))
             return base::precondition(name + ": the group's offset has changed since the preview");
         if (change.offset < bounds.start || change.offset > bounds.end)
             return base::precondition(fmt::format("{}: offset {} is outside the log, {} to {}",
@@ -164,40 +164,40 @@ http::Response commit_response(const kafka::OffsetCommitResponse& response) {
                     code, fmt::format("{}-{}: {}", topic.name, partition.partition_index,
                                       kafka::name(code))));
         }
-    if (error.ok()) return answer({{"partitions", committed}});
-    if (committed == 0) return refusal_for(error);
-    return refusal_for({error.code(), fmt::format("only {} of the partitions were reset; {}",
+    if (error.ok()) return json_response({{"partitions", committed}});
+    if (committed == 0) return error_response_for(error);
+    return error_response_for({error.code(), fmt::format("only {} of the partitions were reset; {}",
                                                   committed, base::message(error))});
 }
 
 void commit_changes(const Session& session, const ResetRequest& reset, Reply reply) {
     kafka::OffsetCommitRequest request;
     request.group_id = reset.group;
-    for (const auto& [place, change] : reset.changes) {
-        if (request.topics.empty() || request.topics.back().name != place.first)
-            request.topics.emplace_back().name = place.first;
+    for (const auto& [tp, change] : reset.changes) {
+        if (request.topics.empty() || request.topics.back().name != tp.first)
+            request.topics.emplace_back().name = tp.first;
         request.topics.back().partitions.push_back(
-            {.partition_index = place.second, .committed_offset = change.offset});
+            {.partition_index = tp.second, .committed_offset = change.offset});
     }
     constexpr kafka::Version by_topic_name = 8;
-    session.ask<kafka::OffsetCommitResponse>(
+    session.send<kafka::OffsetCommitResponse>(
         request, by_topic_name,
         [reply =
              std::move(reply)](const base::Result<kafka::OffsetCommitResponse>& response) mutable {
             reply(response.ok() ? commit_response(*response)
-                                : refusal(503, base::message(response.status()) +
+                                : error_response(503, base::message(response.status()) +
                                                    "; the offsets may have been reset"));
         });
 }
 
 void check_and_commit(const Session& session, ResetRequest request, GroupState group, Reply reply) {
-    std::vector<Place> places;
-    for (const auto& entry : request.changes) places.push_back(entry.first);
-    find_bounds(session, places, {},
+    std::vector<NamedPartition> partitions;
+    for (const auto& entry : request.changes) partitions.push_back(entry.first);
+    find_bounds(session, partitions, {},
                 [session, request = std::move(request), group = std::move(group),
-                 reply = std::move(reply)](const BoundsByPlace& found) mutable {
+                 reply = std::move(reply)](const BoundsByPartition& found) mutable {
                     if (const auto status = check_changes(request, group, found); !status.ok())
-                        return reply(refusal_for(status));
+                        return reply(error_response_for(status));
                     commit_changes(session, request, std::move(reply));
                 });
 }
@@ -206,30 +206,30 @@ void check_and_commit(const Session& session, ResetRequest request, GroupState g
 
 void preview_reset(const Session& session, const Query& query, Reply reply) {
     const auto target = parse_reset_target(query);
-    if (!target.ok()) return reply(refusal_for(target.status()));
-    load_group(session, text_in(query, "group"),
+    if (!target.ok()) return reply(error_response_for(target.status()));
+    load_group(session, text_parameter(query, "group"),
                [session, query, target = *target,
                 reply = std::move(reply)](base::Result<GroupState> group) mutable {
                    if (const auto status = check_no_members(group); !status.ok())
-                       return reply(refusal_for(status));
-                   const auto places = places_to_reset(query, *group, session.image());
-                   if (!places.ok()) return reply(refusal_for(places.status()));
-                   find_bounds(session, *places, {.time = target.time},
+                       return reply(error_response_for(status));
+                   const auto partitions = partitions_to_reset(query, *group, session.image());
+                   if (!partitions.ok()) return reply(error_response_for(partitions.status()));
+                   find_bounds(session, *partitions, {.time = target.time},
                                [state = *std::move(group), target,
-                                reply = std::move(reply)](const BoundsByPlace& found) mutable {
-                                   reply(answer(preview_json(state, target, found)));
+                                reply = std::move(reply)](const BoundsByPartition& found) mutable {
+                                   reply(json_response(preview_json(state, target, found)));
                                });
                });
 }
 
 void reset_offsets(const Session& session, const std::string& body, Reply reply) {
     const auto request = parse_reset_request(body);
-    if (!request.ok()) return reply(refusal_for(request.status()));
+    if (!request.ok()) return reply(error_response_for(request.status()));
     load_group(session, request->group,
                [session, request = *request,
                 reply = std::move(reply)](base::Result<GroupState> group) mutable {
                    if (const auto status = check_no_members(group); !status.ok())
-                       return reply(refusal_for(status));
+                       return reply(error_response_for(status));
                    check_and_commit(session, std::move(request), *std::move(group),
                                     std::move(reply));
                });

@@ -3,8 +3,8 @@
 
 #include "broker/console/session.h"
 
-/// Resets the offsets of a group in two steps, so that what is committed is what the user has seen.
-/// Both refuse a group that does not exist (404) or has members (409).
+/// Resets a group's offsets in two steps, so that exactly the previewed offsets are committed. Both
+/// steps reject a group that does not exist (404) or has members (409).
 namespace broker::console {
 
 /// Changes nothing. Parameters: group; topic (default: each partition with a committed offset);

@@ -12,9 +12,9 @@ namespace broker::console {
 
 namespace {
 
-/// Of "Example.org.:9644" the plain "example.org"; of "[::1]:9644" "[::1]". The port may be
-/// missing.
-std::string name_in(const std::string& host) {
+/// Strips the optional port and normalizes: "Example.org.:9644" becomes "example.org", and
+/// "[::1]:9644" becomes "[::1]".
+std::string hostname_of(const std::string& host) {
     if (host.starts_with('[')) return host.substr(0, host.find(']') + 1);
     auto name = absl::AsciiStrToLower(host.substr(0, host.find(':')));
     if (name.ends_with('.')) name.pop_back();
@@ -22,13 +22,13 @@ std::string name_in(const std::string& host) {
 }
 
 bool is_address(std::string_view host) {
-    const auto of_ipv4 = [](char c) { return c == '.' || (c >= '0' && c <= '9'); };
-    return host.starts_with('[') || std::ranges::all_of(host, of_ipv4);
+    const auto is_ipv4_char = [](char c) { return c == '.' || (c >= '0' && c <= '9'); };
+    return host.starts_with('[') || std::ranges::all_of(host, is_ipv4_char);
 }
 
 }  // namespace
 
-http::Response guarded(http::Response response) {
+http::Response with_security_headers(http::Response response) {
     response.headers.insert(
         response.headers.end(),
         {{"Content-Security-Policy",
@@ -41,23 +41,23 @@ http::Response guarded(http::Response response) {
     return response;
 }
 
-bool is_own_name(const std::string& host, const std::vector<std::string>& known) {
-    const auto name = name_in(host);
-    // Who sends none is no browser.
+bool is_trusted_host(const std::string& host, const std::vector<std::string>& known) {
+    const auto name = hostname_of(host);
+    // An empty Host is allowed, because browsers always send one.
     if (is_address(name) || name.find('.') == std::string::npos) return true;
-    for (const std::string_view end : {".localhost", ".local", ".internal", ".svc"})
-        if (name.ends_with(end)) return true;
-    return std::ranges::any_of(known, [&](const auto& one) { return name == name_in(one); });
+    for (const std::string_view suffix : {".localhost", ".local", ".internal", ".svc"})
+        if (name.ends_with(suffix)) return true;
+    return std::ranges::any_of(known, [&](const auto& known_host) { return name == hostname_of(known_host); });
 }
 
-std::optional<std::string> too_far_for_messages(const std::string& peer, bool to_all) {
-    if (to_all || io::is_loopback(io::host_of(peer))) return std::nullopt;
+std::optional<std::string> remote_access_error(const std::string& peer, bool allow_remote) {
+    if (allow_remote || io::is_loopback(io::host_of(peer))) return std::nullopt;
     return "without a log-in, messages are read and changes are made only on the broker's own "
            "machine. To allow it to everybody who reaches this port: console.messages=true";
 }
 
-std::optional<std::string> forged(const http::Request& request) {
-    // A browser lets no other site's page send this header.
+std::optional<std::string> csrf_error(const http::Request& request) {
+    // Browsers don't let a page of another site send this header.
     if (request.requested_with != "moldau-console")
         return "the header X-Requested-With: moldau-console is missing";
     if (request.origin.empty()) return std::nullopt;

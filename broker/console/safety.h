@@ -5,23 +5,25 @@
 
 #include "io/http/server.h"
 
-/// What keeps other sites, open in the same browser, from reading or writing here. Pure.
+/// Keeps other sites that are open in the same browser from reading or writing through the console.
+/// Pure.
 namespace broker::console {
 
-/// For each answer: a page runs nothing but its own files, asks nobody else, and is in no frame.
-http::Response guarded(http::Response);
+/// Applied to every response: a page may run only its own scripts, may contact no other origin, and
+/// may not be framed.
+http::Response with_security_headers(http::Response);
 
-/// Whether a browser can only have come to this Host (a header, with or without a port) because its
-/// user meant to. A name that somebody else owns may lead here too (DNS rebinding), so it has to be
-/// an address, a name that is not for sale, or one of `known`. Needed where nobody logs in.
-bool is_own_name(const std::string& host, const std::vector<std::string>& known);
+/// Guards against DNS rebinding where there is no log-in. A name that a third party owns may
+/// resolve to this broker too, so the Host header (with or without a port) must be an IP address, a
+/// name that can't be registered, or one of `known`.
+bool is_trusted_host(const std::string& host, const std::vector<std::string>& known);
 
-/// Why nobody reads messages or changes anything from `peer` (ADDRESS:PORT) without a log-in;
-/// nothing: they may. `to_all`: console.messages. The port for probes and metrics often is open to
-/// more than clients.
-std::optional<std::string> too_far_for_messages(const std::string& peer, bool to_all);
+/// Returns why an anonymous client at `peer` (ADDRESS:PORT) may not read messages or make changes,
+/// or nullopt if it may. `allow_remote` is console.messages. The port for probes and metrics is
+/// often reachable more widely than the Kafka port.
+std::optional<std::string> remote_access_error(const std::string& peer, bool allow_remote);
 
-/// Why a request that writes may be another site's doing; nothing: it is not.
-std::optional<std::string> forged(const http::Request&);
+/// Returns why a write request may be a cross-site forgery, or nullopt if it is not.
+std::optional<std::string> csrf_error(const http::Request&);
 
 }  // namespace broker::console

@@ -14,7 +14,7 @@ namespace broker::console {
 
 namespace {
 
-/// Of one shard, so that a sample does not delay its requests.
+/// Per shard, so that sampling does not delay the shard's requests.
 constexpr size_t kMaxSampledOffsets = 20'000;
 constexpr std::chrono::milliseconds kSampleTimeout{2000};
 
@@ -40,11 +40,11 @@ Sample sample_shard(const Services& services, const Local& local) {
                   .bytes_out = local.counters.all().bytes_out,
                   .produce_us = local.counters.requests()[produce_row]};
     if (!local.image->topic(offsets_topic)) return sample;
-    size_t room = kMaxSampledOffsets;
+    size_t budget = kMaxSampledOffsets;
     services.groups.each_replayed(local.shard, [&](int32_t index, const groups::Groups& groups) {
         const size_t count = groups.offsets().durable().size();
-        if (count > room) return;
-        room -= count;
+        if (count > budget) return;
+        budget -= count;
         sample_groups(groups.offsets(), index, *local.image, sample);
     });
     services.partitions.each(local.shard, [&](const base::TopicPartition& id, size_t,
@@ -62,23 +62,23 @@ std::vector<Survey<Sample>::Thread> sampled_shards(
         threads.push_back(
             {std::to_string(local->shard.index()),
              [&shard = local->shard](base::Function<void()> work) { shard.post(std::move(work)); },
-             [&services, &of = *local] { return sample_shard(services, of); }});
+             [&services, &sampled = *local] { return sample_shard(services, sampled); }});
     return threads;
 }
 
 }  // namespace
 
-Sampler::Sampler(io::Shard& here, const Services& services,
+Sampler::Sampler(io::Shard& shard, const Services& services,
                  const std::vector<std::unique_ptr<Local>>& locals,
                  base::Function<void(const Sample&)> on_sample)
-    : here_(here),
+    : shard_(shard),
       on_sample_(std::move(on_sample)),
-      survey_(here, kSampleTimeout, sampled_shards(services, locals)) {
+      survey_(shard, kSampleTimeout, sampled_shards(services, locals)) {
     sample();
 }
 
 void Sampler::sample() {
-    timer_ = here_.after(std::chrono::milliseconds(Charts::interval_ms), [this] { sample(); });
+    timer_ = shard_.after(std::chrono::milliseconds(Charts::interval_ms), [this] { sample(); });
     survey_.ask([this](const Survey<Sample>::Answers& shards) {
         Sample all;
         for (const auto& shard : shards) {

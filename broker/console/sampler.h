@@ -14,17 +14,18 @@ struct Services;
 
 namespace broker::console {
 
-/// Takes a sample of all shards at the start, and then every Charts::interval_ms. There is none
-/// while a shard hangs. Lives on the monitor's shard, and goes before the others stop.
+/// Samples all shards at the start, and then every Charts::interval_ms. A sample is skipped while
+/// any shard hangs. Runs on the monitor's shard, and must be destroyed before the other shards
+/// stop.
 class Sampler {
   public:
-    Sampler(io::Shard& here, const Services&, const std::vector<std::unique_ptr<Local>>& locals,
+    Sampler(io::Shard& shard, const Services&, const std::vector<std::unique_ptr<Local>>& locals,
             base::Function<void(const Sample&)> on_sample);
 
   private:
     void sample();
 
-    io::Shard& here_;
+    io::Shard& shard_;
     base::Function<void(const Sample&)> on_sample_;
     Survey<Sample> survey_;  // after on_sample_: it calls back when it is destroyed
     std::unique_ptr<io::Timer> timer_;

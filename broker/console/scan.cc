@@ -49,7 +49,7 @@ ScannedMessage copy_record(const kafka::Record& record, const PayloadLimits& lim
     return out;
 }
 
-/// Roughly what the message adds to a response.
+/// Estimates the bytes that the message adds to a response.
 size_t kept_size(const Payload& payload) {
     constexpr size_t per_message = 128, per_header = 32;
     const auto size = [](const Payload::Field& field) { return field ? field->size() : 0; };
@@ -67,7 +67,7 @@ void keep_match(ScannedMessage message, ScanRange& range, Scan& scan) {
     range.dropped = true;
 }
 
-/// Leaves `range.next` inside the batch if the scan has enough.
+/// Leaves `range.next` inside the batch if the scan stops early.
 base::Status scan_batch(const kafka::BatchView& batch, ScanRange& range, Scan& scan) {
     const auto codec = batch.codec();
     if (!codec) return base::data_loss("a batch has an unknown compression type");
@@ -99,7 +99,7 @@ base::Status scan_batch(const kafka::BatchView& batch, ScanRange& range, Scan& s
 
 base::Status scan_partition(const FetchedPartition& fetched, ScanRange& range, Scan& scan) {
     RETURN_IF_ERROR(status_of_code(fetched.error_code));
-    // Otherwise no records only means that other partitions filled the response.
+    // Below the end, a lack of records only means that other partitions filled the response.
     if (range.next >= (scan.read_committed ? fetched.last_stable_offset : fetched.high_watermark))
         return absl::OutOfRangeError("the offset is past the end of the log");
     auto transactions = fetched.aborted_transactions.value_or(std::vector<AbortedTransaction>());
@@ -116,7 +116,7 @@ base::Status scan_partition(const FetchedPartition& fetched, ScanRange& range, S
     return base::ok();
 }
 
-/// One fetch at a time, so that a scan holds one response, and only one thread uses it.
+/// Runs one fetch at a time, so that a scan holds one response, and only one thread uses it.
 class ScanRun : public std::enable_shared_from_this<ScanRun> {
   public:
     ScanRun(Session session, Scan scan, base::Function<void(Scan)> done)
@@ -126,10 +126,10 @@ class ScanRun : public std::enable_shared_from_this<ScanRun> {
         auto ranges = next_ranges();
         if (ranges.empty()) return done_(std::move(scan_));
         const auto request = request_for(ranges);
-        // With later versions a follower may respond, which does not have the newest records yet.
-        constexpr kafka::Version from_leaders = 10;
-        session_.ask<kafka::FetchResponse>(
-            request, from_leaders,
+        // With later versions a follower may respond, and it may lack the newest records.
+        constexpr kafka::Version leader_only_version = 10;
+        session_.send<kafka::FetchResponse>(
+            request, leader_only_version,
             [scan = &scan_](const kafka::FetchResponse& response) {
                 apply_fetch(response, *scan);
                 return response.error_code;
@@ -144,8 +144,8 @@ class ScanRun : public std::enable_shared_from_this<ScanRun> {
 
   private:
     void resume() {
-        const bool late = io::monotonic_clock() - started_ > kScanTimeoutMs;
-        if (late || scan_.budget_used()) done_(std::move(scan_));
+        const bool timed_out = io::monotonic_clock() - started_ > kScanTimeoutMs;
+        if (timed_out || scan_.budget_used()) done_(std::move(scan_));
         else fetch();
     }
 
@@ -188,7 +188,7 @@ bool MessageFilter::matches(const kafka::Record& record) const {
     if (since && record.timestamp < *since) return false;
     if (key && (!record.key || base::as_text(*record.key) != *key)) return false;
     if (!text) return true;
-    const auto searched = [this](Part one) { return part == Part::any || part == one; };
+    const auto searched = [this](Part candidate) { return part == Part::any || part == candidate; };
     const auto found = [this](const std::optional<base::View>& bytes) {
         return bytes && text->found_in(base::as_text(*bytes));
     };

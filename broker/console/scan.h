@@ -14,7 +14,7 @@
 
 namespace broker::console {
 
-/// Key, value and headers of a record; nothing stands for null.
+/// Key, value and headers of a record; nullopt stands for null.
 struct Payload {
     using Field = std::optional<std::string>;
     Field key;
@@ -28,7 +28,7 @@ struct ScannedMessage {
     Payload payload;
     size_t key_bytes = 0;  // in the log
     size_t value_bytes = 0;
-    bool truncated = false;  // `payload` lacks something
+    bool truncated = false;  // `payload` is incomplete
     bool transactional = false;
 };
 
@@ -86,7 +86,7 @@ struct Scan {
 /// Advances the ranges by a response to a fetch from their `next`.
 void apply_fetch(const kafka::FetchResponse&, Scan&);
 
-/// Fetches as the visitor. Records are decompressed and searched off the event loops.
+/// Fetches as the console's user. Records are decompressed and searched off the event loops.
 void run_scan(const Session&, Scan, base::Function<void(Scan)> done);
 
 }  // namespace broker::console

@@ -122,7 +122,7 @@ TEST_F(ConsoleScanTest, HidesMarkersAndAbortedTransactions) {
     EXPECT_EQ(range().next, 5);
 }
 
-TEST_F(ConsoleScanTest, PassesGapsThatCompactionLeft) {
+TEST_F(ConsoleScanTest, SkipsGapsLeftByCompaction) {
     end = 100;
     append_values({"kept"});
     EXPECT_THAT(run(0, 50), IsEmpty());

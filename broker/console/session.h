@@ -18,84 +18,84 @@ namespace broker::console {
 
 using Visitor = KafkaClient::Visitor;
 
-/// What a function finds whose result may be a base::Result of it.
+/// Maps both T and base::Result<T> to T.
 template <class T>
-struct Finding {
+struct UnwrapResult {
     using type = T;
 };
 template <class T>
-struct Finding<base::Result<T>> {
+struct UnwrapResult<base::Result<T>> {
     using type = T;
 };
 
-/// What one request of a visitor is answered with; on the monitor's shard. Copies are cheap.
+/// Sends Kafka requests on behalf of one HTTP request. Used on the monitor's shard; cheap to copy.
 class Session {
   public:
-    /// `kafka` points to null once the broker stops. `own`: the monitor's.
-    Session(std::shared_ptr<KafkaClient*> kafka, io::Shards& own, metadata::ImagePtr image,
-            Visitor visitor)
+    /// `*kafka` becomes null when the broker stops.
+    Session(std::shared_ptr<KafkaClient*> kafka, io::Shards& monitor_shards, metadata::ImagePtr image,
+            Visitor client_info)
         : kafka_(std::move(kafka)),
-          own_(&own),
+          monitor_shards_(&monitor_shards),
           image_(std::move(image)),
-          visitor_(std::move(visitor)) {}
+          client_info_(std::move(client_info)) {}
 
     const metadata::Image& image() const { return *image_; }
 
-    /// Asks the cluster as the visitor. What `read` makes of the response, beside the shard, is
-    /// what `done` is given, on it: base::Result of that.
+    /// Sends a request as the console's user. `read` converts the response on the thread pool, and
+    /// `done` receives a base::Result of its value on the shard.
     template <class Response, class Request, class Read, class Done>
-    void ask(const Request& request, kafka::Version version, Read read, Done done) const {
-        using Found = typename Finding<std::invoke_result_t<Read&, const Response&>>::type;
+    void send(const Request& request, kafka::Version version, Read read, Done done) const {
+        using Value = typename UnwrapResult<std::invoke_result_t<Read&, const Response&>>::type;
         if (*kafka_ == nullptr)
-            return done(base::Result<Found>(base::unavailable("the broker is stopping")));
+            return done(base::Result<Value>(base::unavailable("the broker is stopping")));
         auto frame = kafka::encode_request(0, "moldau-console", request, version);
-        auto answered = [own = own_, version, read = std::move(read),
-                         done = std::move(done)](base::Result<base::Bytes> answer) mutable {
-            own->block([own, version, read = std::move(read), done = std::move(done),
-                        answer = std::move(answer)]() mutable {
-                auto found = answer.ok() ? read_answer<Found, Response>(*answer, version, read)
-                                         : base::Result<Found>(answer.status());
-                own->at(0).post([done = std::move(done), found = std::move(found)]() mutable {
-                    done(std::move(found));
+        auto on_response = [monitor_shards = monitor_shards_, version, read = std::move(read),
+                         done = std::move(done)](base::Result<base::Bytes> bytes) mutable {
+            monitor_shards->block([monitor_shards, version, read = std::move(read), done = std::move(done),
+                        bytes = std::move(bytes)]() mutable {
+                auto result = bytes.ok() ? decode_and_read<Value, Response>(*bytes, version, read)
+                                         : base::Result<Value>(bytes.status());
+                monitor_shards->at(0).post([done = std::move(done), result = std::move(result)]() mutable {
+                    done(std::move(result));
                 });
             });
         };
-        (*kafka_)->ask(visitor_, std::move(frame.bytes), std::move(answered));
+        (*kafka_)->ask(client_info_, std::move(frame.bytes), std::move(on_response));
     }
-    /// The same with the response itself, which has no records.
+    /// Passes the response itself to `done`. Only for responses without records.
     template <class Response, class Request, class Done>
-    void ask(const Request& request, kafka::Version version, Done done) const {
-        ask<Response>(
+    void send(const Request& request, kafka::Version version, Done done) const {
+        send<Response>(
             request, version, [](const Response& response) { return response; }, std::move(done));
     }
 
-    /// Replies with `to_http(response)`, which runs beside the shard, or with 503.
+    /// Replies with `to_http(response)`, which runs on the thread pool, or with 503.
     template <class Response, class Request, class ToHttp>
     void respond(const Request& request, ToHttp to_http, http::Server::Reply reply) const {
-        ask<Response>(
+        send<Response>(
             request, Request::api.versions.to, std::move(to_http),
-            [reply = std::move(reply)](base::Result<http::Response> made) mutable {
-                reply(made.ok() ? *std::move(made) : refusal(503, base::message(made.status())));
+            [reply = std::move(reply)](base::Result<http::Response> result) mutable {
+                reply(result.ok() ? *std::move(result) : error_response(503, base::message(result.status())));
             });
     }
 
   private:
-    template <class Found, class Response, class Read>
-    static base::Result<Found> read_answer(base::View bytes, kafka::Version version, Read& read) {
+    template <class Value, class Response, class Read>
+    static base::Result<Value> decode_and_read(base::View bytes, kafka::Version version, Read& read) {
         ASSIGN_OR_RETURN(const Response response, kafka::decode_response<Response>(bytes, version));
         return read(response);
     }
 
     std::shared_ptr<KafkaClient*> kafka_;
-    io::Shards* own_;
+    io::Shards* monitor_shards_;
     metadata::ImagePtr image_;
-    Visitor visitor_;
+    Visitor client_info_;
 };
 
 using Reply = http::Server::Reply;
 
-/// What people are told of an error of the protocol.
-inline std::string told(kafka::ErrorCode code, const std::optional<std::string>& message = {}) {
+/// The text to show to the user for a Kafka error.
+inline std::string error_text(kafka::ErrorCode code, const std::optional<std::string>& message = {}) {
     return message && !message->empty() ? *message : std::string(kafka::name(code));
 }
 

@@ -10,7 +10,7 @@
 
 namespace broker::console {
 
-/// A cluster of three brokers, as records change it.
+/// The metadata of a cluster of three brokers, changed by replaying records.
 class TestCluster {
   public:
     static constexpr base::BrokerId b0{0}, b1{1}, b2{2};
@@ -39,7 +39,7 @@ class TestCluster {
         image = delta_->apply();
         return *delta_;
     }
-    /// Partitions that all brokers have, led by the last.
+    /// Adds a topic whose partitions are on all brokers, and led by the last.
     void add_topic(const std::string& name, uint64_t id, int32_t partitions) {
         change([&](metadata::Delta& delta) {
             replay(delta, metadata::topic_record(name, {1, id}));
@@ -51,8 +51,8 @@ class TestCluster {
             }
         });
     }
-    /// The last broker goes, and the second one leads.
-    const metadata::Delta& lose_last(uint64_t topic) {
+    /// Fences the last broker, and makes the second one the topic's leader.
+    const metadata::Delta& fail_last_broker(uint64_t topic) {
         return change([&](metadata::Delta& delta) {
             replay(delta, metadata::broker_record(broker(b2, true)));
             for (auto p : image->topic({1, topic})->partitions) {

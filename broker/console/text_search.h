@@ -11,8 +11,8 @@ class RE2;
 
 namespace broker::console {
 
-/// Finds a text in any letter case, beyond ASCII too, in time linear in the bytes searched. These
-/// need not be UTF-8. Copies are cheap, and any thread may use one.
+/// A case-insensitive, Unicode-aware substring search in linear time. The searched bytes need not
+/// be UTF-8. Thread-safe and cheap to copy.
 class TextSearch {
   public:
     static base::Result<TextSearch> compile(const std::string& text);

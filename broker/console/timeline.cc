@@ -15,8 +15,8 @@ namespace {
 
 std::string leader_name(int32_t id) { return id < 0 ? "none" : std::to_string(id); }
 
-/// Why another one leads than before; empty: that is not known.
-std::string why_moved(const metadata::Image& image, const metadata::Partition& before,
+/// Returns why the leader changed, or an empty string if that is unknown.
+std::string leader_change_reason(const metadata::Image& image, const metadata::Partition& before,
                       const metadata::Partition& after) {
     if (before.leader == metadata::kNoBroker) return "";
     const auto* old = image.broker(before.leader);
@@ -28,7 +28,7 @@ std::string why_moved(const metadata::Image& image, const metadata::Partition& b
 
 }  // namespace
 
-void Timeline::take(const metadata::Image& image, const metadata::Delta& delta,
+void Timeline::apply(const metadata::Image& image, const metadata::Delta& delta,
                     base::TimestampMs now) {
     Entry entry{.at = now, .until = now};
     for (const auto id : delta.brokers())
@@ -49,29 +49,29 @@ void Timeline::take(const metadata::Image& image, const metadata::Delta& delta,
 
 void Timeline::compare(const metadata::Broker* before, const metadata::Broker* after,
                        Entry& entry) {
-    const auto note = [&](Kind kind) {
+    const auto record = [&](Kind kind) {
         ++entry.changes[{kind, (after != nullptr ? after : before)->id.value}];
     };
-    if (after == nullptr) return note(Kind::removed);
-    if (before == nullptr || before->epoch != after->epoch) return note(Kind::started);
-    if (after->in_controlled_shutdown && !before->in_controlled_shutdown) note(Kind::stopping);
+    if (after == nullptr) return record(Kind::removed);
+    if (before == nullptr || before->epoch != after->epoch) return record(Kind::started);
+    if (after->in_controlled_shutdown && !before->in_controlled_shutdown) record(Kind::stopping);
     if (after->fenced && !before->fenced)
-        note(before->in_controlled_shutdown || after->in_controlled_shutdown ? Kind::stopped
+        record(before->in_controlled_shutdown || after->in_controlled_shutdown ? Kind::stopped
                                                                              : Kind::lost);
-    if (!after->fenced && before->fenced) note(Kind::serving);
+    if (!after->fenced && before->fenced) record(Kind::serving);
 }
 
 void Timeline::compare(const metadata::Image& image, const std::string& topic,
                        const metadata::Partition& before, const metadata::Partition& after,
                        Entry& entry) {
-    const bool led = after.leader != before.leader;
-    bool changed = led;
-    if (led) {
+    const bool leader_changed = after.leader != before.leader;
+    bool changed = leader_changed;
+    if (leader_changed) {
         const auto kind = after.leader == metadata::kNoBroker            ? Kind::offline
                           : metadata::is_unclean_election(before, after) ? Kind::unclean
                                                                          : Kind::led;
         ++entry.changes[{kind, after.leader.value, before.leader.value,
-                         kind == Kind::led ? why_moved(image, before, after) : ""}];
+                         kind == Kind::led ? leader_change_reason(image, before, after) : ""}];
     }
     for (const auto id : before.isr)
         if (!metrics::has(after.isr, id)) {
@@ -85,9 +85,9 @@ void Timeline::compare(const metadata::Image& image, const std::string& topic,
         }
     if (!changed) return;
     ++entry.partitions;
-    if (entry.examples.size() >= most_partitions) return;
+    if (entry.examples.size() >= max_examples) return;
     auto example = fmt::format("{}-{}: ", topic, after.index);
-    if (led)
+    if (leader_changed)
         example += fmt::format("leader {} → {}, ", leader_name(before.leader.value),
                                leader_name(after.leader.value));
     example +=
@@ -103,23 +103,24 @@ void Timeline::set_controller(int32_t id, base::TimestampMs now) {
     add(std::move(entry));
 }
 
-void Timeline::forget(base::TimestampMs now) {
+void Timeline::expire(base::TimestampMs now) {
     while (!entries_.empty() &&
-           (entries_.size() > most_entries || entries_.front().until < now - kept_ms))
+           (entries_.size() > max_entries || entries_.front().until < now - retention_ms))
         entries_.pop_front();
 }
 
-/// Replicas that catch up after a restart, say, come one after the other.
+/// Merges consecutive entries with the same changes, such as replicas that catch up one by one
+/// after a restart.
 void Timeline::add(Entry entry) {
     if (entry.changes.empty()) return;
     const auto same = [](const auto& a, const auto& b) { return a.first == b.first; };
     if (!entries_.empty() && entry.partitions > 0) {
         auto& last = entries_.back();
-        if (entry.at - last.until < apart_ms &&
+        if (entry.at - last.until < merge_window_ms &&
             std::ranges::equal(last.changes, entry.changes, same)) {
             for (const auto& [change, count] : entry.changes) last.changes[change] += count;
             for (auto& example : entry.examples)
-                if (last.examples.size() < most_partitions)
+                if (last.examples.size() < max_examples)
                     last.examples.push_back(std::move(example));
             last.partitions += entry.partitions;
             last.until = entry.until;
@@ -128,13 +129,13 @@ void Timeline::add(Entry entry) {
     }
     const auto now = entry.at;
     entries_.push_back(std::move(entry));
-    forget(now);
+    expire(now);
 }
 
 std::string Timeline::text_of(const Change& change, size_t partitions) {
     const auto name = "Broker " + std::to_string(change.broker);
     const auto count = partitions == 1 ? "1 partition" : std::to_string(partitions) + " partitions";
-    const auto& why = change.why;
+    const auto& reason = change.reason;
     switch (change.kind) {
         case Kind::started:
             return name + " has started";
@@ -158,9 +159,9 @@ std::string Timeline::text_of(const Change& change, size_t partitions) {
         case Kind::led: {
             auto text =
                 fmt::format("{}: leader {} → {}", count, leader_name(change.before), change.broker);
-            if (why == "preferred") return text + ", the preferred one";
-            if (why == "stops") return text + fmt::format(", as broker {} stops", change.before);
-            if (!why.empty()) text += fmt::format(", as broker {} is {}", change.before, why);
+            if (reason == "preferred") return text + ", the preferred one";
+            if (reason == "stops") return text + fmt::format(", as broker {} stops", change.before);
+            if (!reason.empty()) text += fmt::format(", as broker {} is {}", change.before, reason);
             return text;
         }
         case Kind::unclean:
@@ -170,9 +171,9 @@ std::string Timeline::text_of(const Change& change, size_t partitions) {
             return fmt::format("{} without a leader, which was {}", count, change.before);
         case Kind::left:
             return fmt::format("{}: broker {} is no longer in sync, as it {}", count, change.broker,
-                               why == "fenced"     ? "is out of service"
-                               : why == "shutdown" ? "stops"
-                               : why == "moved"    ? "has no replica any more"
+                               reason == "fenced"     ? "is out of service"
+                               : reason == "shutdown" ? "stops"
+                               : reason == "moved"    ? "has no replica any more"
                                                    : "fell behind");
         case Kind::joined:
             return fmt::format("{}: broker {} is back in sync", count, change.broker);
@@ -187,7 +188,7 @@ const char* Timeline::level_of(const Change& change) {
         case Kind::offline:
             return "bad";
         case Kind::left:
-            return change.why == "moved" ? "info" : "warn";
+            return change.reason == "moved" ? "info" : "warn";
         case Kind::serving:
         case Kind::joined:
             return "good";
@@ -206,7 +207,7 @@ const char* Timeline::name_of(Kind kind) {
 }
 
 Json Timeline::json(base::TimestampMs now) {
-    forget(now);
+    expire(now);
     auto entries = Json::array();
     for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
         auto changes = Json::array();
@@ -222,7 +223,7 @@ Json Timeline::json(base::TimestampMs now) {
                            {"examples", entry->examples}});
     }
     return {
-        {"now", now}, {"since", std::max(since_, now - kept_ms)}, {"entries", std::move(entries)}};
+        {"now", now}, {"since", std::max(since_, now - retention_ms)}, {"entries", std::move(entries)}};
 }
 
 }  // namespace broker::console

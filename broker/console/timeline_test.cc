@@ -15,16 +15,16 @@ std::vector<std::string> texts(const Json& entry) {
     return out;
 }
 
-TEST(ConsoleTimelineTest, TellsWhatAFailureDidAndWhy) {
+TEST(ConsoleTimelineTest, ReportsTheEffectsAndCauseOfAFailure) {
     TestCluster cluster;
     cluster.add_topic("orders", 1, 30);
     Timeline timeline(1000);
-    const auto& lost = cluster.lose_last(1);
-    timeline.take(*cluster.image, lost, 5000);
-    const auto told = timeline.json(6000);
-    EXPECT_EQ(told["since"], 1000);
-    ASSERT_EQ(told["entries"].size(), 1u);
-    const auto& entry = told["entries"][0];
+    const auto& lost = cluster.fail_last_broker(1);
+    timeline.apply(*cluster.image, lost, 5000);
+    const auto json = timeline.json(6000);
+    EXPECT_EQ(json["since"], 1000);
+    ASSERT_EQ(json["entries"].size(), 1u);
+    const auto& entry = json["entries"][0];
     EXPECT_EQ(entry["at"], 5000);
     EXPECT_THAT(
         texts(entry),
@@ -32,11 +32,11 @@ TEST(ConsoleTimelineTest, TellsWhatAFailureDidAndWhy) {
                     "30 partitions: leader 2 → 1, as broker 2 is out of service",
                     "30 partitions: broker 2 is no longer in sync, as it is out of service"));
     EXPECT_EQ(entry["partitions"], 30);
-    ASSERT_EQ(entry["examples"].size(), Timeline::most_partitions);
+    ASSERT_EQ(entry["examples"].size(), Timeline::max_examples);
     EXPECT_EQ(entry["examples"][0], "orders-0: leader 2 → 1, in sync 2,1,0 → 1,0");
 }
 
-TEST(ConsoleTimelineTest, NewTopicsAreNoNews) {
+TEST(ConsoleTimelineTest, IgnoresNewTopics) {
     TestCluster cluster;
     Timeline timeline(0);
     const auto& created = cluster.change([](metadata::Delta& delta) {
@@ -46,14 +46,14 @@ TEST(ConsoleTimelineTest, NewTopicsAreNoNews) {
                                                                 .isr = {TestCluster::b0},
                                                                 .leader = TestCluster::b0}));
     });
-    timeline.take(*cluster.image, created, 1);
+    timeline.apply(*cluster.image, created, 1);
     EXPECT_TRUE(timeline.json(2)["entries"].empty());
 }
 
-TEST(ConsoleTimelineTest, WhatComesOneAfterTheOtherIsOneEntry) {
+TEST(ConsoleTimelineTest, MergesConsecutiveChangesIntoOneEntry) {
     TestCluster cluster;
     cluster.add_topic("a", 1, 3);
-    cluster.lose_last(1);
+    cluster.fail_last_broker(1);
     Timeline timeline(0);
     for (size_t i = 0; i < 3; ++i) {
         const auto& joined = cluster.change([&](metadata::Delta& delta) {
@@ -61,7 +61,7 @@ TEST(ConsoleTimelineTest, WhatComesOneAfterTheOtherIsOneEntry) {
             row.isr.push_back(TestCluster::b2);
             TestCluster::replay(delta, metadata::partition_record({1, 1}, row));
         });
-        timeline.take(*cluster.image, joined, static_cast<int64_t>(1000 * i));
+        timeline.apply(*cluster.image, joined, static_cast<int64_t>(1000 * i));
     }
     const auto entries = timeline.json(3000)["entries"];
     ASSERT_EQ(entries.size(), 1u);
@@ -69,18 +69,18 @@ TEST(ConsoleTimelineTest, WhatComesOneAfterTheOtherIsOneEntry) {
     EXPECT_EQ(entries[0]["until"], 2000);
 }
 
-TEST(ConsoleTimelineTest, KeepsAnHourAndNoMoreThanItHasRoomFor) {
+TEST(ConsoleTimelineTest, KeepsAnHourAndBoundsTheEntries) {
     Timeline timeline(0);
-    timeline.set_controller(0, 0);  // nobody was there before that this could be a change from
+    timeline.set_controller(0, 0);  // the first controller is not a change
     for (int i = 1; i <= 1000; ++i) timeline.set_controller(i, i);
-    auto told = timeline.json(1000);
-    EXPECT_EQ(told["entries"].size(), Timeline::most_entries);
-    EXPECT_THAT(texts(told["entries"][0]), ElementsAre("Node 1000 is the active controller"));
-    timeline.set_controller(-1, Timeline::kept_ms + 990);
-    told = timeline.json(Timeline::kept_ms + 990);
-    EXPECT_EQ(told["since"], 990);
-    EXPECT_EQ(told["entries"].size(), 12u);
-    EXPECT_EQ(told["entries"][0]["changes"][0]["level"], "bad");
+    auto json = timeline.json(1000);
+    EXPECT_EQ(json["entries"].size(), Timeline::max_entries);
+    EXPECT_THAT(texts(json["entries"][0]), ElementsAre("Node 1000 is the active controller"));
+    timeline.set_controller(-1, Timeline::retention_ms + 990);
+    json = timeline.json(Timeline::retention_ms + 990);
+    EXPECT_EQ(json["since"], 990);
+    EXPECT_EQ(json["entries"].size(), 12u);
+    EXPECT_EQ(json["entries"][0]["changes"][0]["level"], "bad");
 }
 
 }  // namespace

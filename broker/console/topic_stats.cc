@@ -20,9 +20,9 @@ namespace broker::console {
 
 namespace {
 
-using ByPartition = std::map<Place, int64_t>;
+using ByPartition = std::map<NamedPartition, int64_t>;
 
-http::Response sums_answer(const TopicList& list, const ByPartition& values) {
+http::Response sums_response(const TopicList& list, const ByPartition& values) {
     auto sums = Json::object();
     for (const auto& topic : list) {
         int64_t sum = 0;
@@ -32,16 +32,16 @@ http::Response sums_answer(const TopicList& list, const ByPartition& values) {
             sum += at->second;
         sums[topic->name] = known == topic->partitions.size() ? Json(sum) : Json();
     }
-    return answer({{"topics", std::move(sums)}});
+    return json_response({{"topics", std::move(sums)}});
 }
 
-http::Response sizes_answer(const kafka::DescribeLogDirsResponse& response, const TopicList& list) {
-    if (response.error_code != kafka::ErrorCode::none) return refusal_for(response.error_code);
+http::Response sizes_response(const kafka::DescribeLogDirsResponse& response, const TopicList& list) {
+    if (response.error_code != kafka::ErrorCode::none) return error_response_for(response.error_code);
     std::map<std::string, const metadata::Topic*> listed;
     for (const auto& topic : list) listed[topic->name] = topic.get();
     ByPartition sizes;
     for (const auto& dir : response.results) {
-        // The directories of all brokers come as "BROKER:PATH".
+        // Directories from all brokers are named "BROKER:PATH".
         const auto broker = std::strtol(dir.log_dir.c_str(), nullptr, 10);
         for (const auto& logs : dir.topics) {
             const auto topic = listed.find(logs.name);
@@ -53,7 +53,7 @@ http::Response sizes_answer(const kafka::DescribeLogDirsResponse& response, cons
             }
         }
     }
-    return sums_answer(list, sizes);
+    return sums_response(list, sizes);
 }
 
 /// Finds the topics of all groups, a batch of groups at a time so that responses stay small.
@@ -65,10 +65,10 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
     }
 
     void start() {
-        session_.ask<kafka::ListGroupsResponse>(
+        session_.send<kafka::ListGroupsResponse>(
             kafka::ListGroupsRequest{}, kafka::ListGroupsRequest::api.versions.to,
             [self = shared_from_this()](const base::Result<kafka::ListGroupsResponse>& listed) {
-                if (!listed.ok()) return self->reply_(refusal(503, base::message(listed.status())));
+                if (!listed.ok()) return self->reply_(error_response(503, base::message(listed.status())));
                 self->plan(*listed);
                 self->next();
             });
@@ -80,7 +80,7 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
     /// Pairs of topic and group; kUnavailable if a group is missing.
     using Found = base::Result<std::set<std::pair<std::string, std::string>>>;
 
-    /// An OffsetFetch goes to one coordinator.
+    /// Batches the groups by coordinator, because an OffsetFetch goes to only one.
     void plan(const kafka::ListGroupsResponse& listed) {
         complete_ = listed.error_code == kafka::ErrorCode::none;
         const auto offsets = session_.image().topic(offsets_topic);
@@ -106,7 +106,7 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
         for (const auto& group : response.groups) {
             if (group.error_code == kafka::ErrorCode::group_authorization_failed) continue;
             if (group.error_code != kafka::ErrorCode::none)
-                return base::unavailable(told(group.error_code));
+                return base::unavailable(error_text(group.error_code));
             for (const auto& topic : group.topics) found.emplace(topic.name, group.group_id);
         }
         return found;
@@ -116,8 +116,8 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
         std::set<std::pair<std::string, std::string>> found;
         for (const auto& group : response.groups)
             for (const auto& member : group.members)
-                for (const auto& place : kafka::assigned_partitions(member.member_assignment))
-                    found.emplace(place.first, group.group_id);
+                for (const auto& tp : kafka::assigned_partitions(member.member_assignment))
+                    found.emplace(tp.first, group.group_id);
         return found;
     }
 
@@ -126,23 +126,23 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
         kafka::OffsetFetchRequest fetch;
         kafka::DescribeGroupsRequest describe;
         for (const auto& group : batches_.back()) {
-            auto& wanted = fetch.groups.emplace_back();
-            wanted.group_id = group.group_id;
-            wanted.topics.reset();
+            auto& requested = fetch.groups.emplace_back();
+            requested.group_id = group.group_id;
+            requested.topics.reset();
             if (group.group_state != "Empty") describe.groups.push_back(group.group_id);
         }
         batches_.pop_back();
-        const auto take = [self = shared_from_this()](const Found& found) { self->take(found); };
-        constexpr kafka::Version many_groups_by_name = 8;
+        const auto on_response = [self = shared_from_this()](const Found& found) { self->add_readers(found); };
+        constexpr kafka::Version multi_group_version = 8;
         pending_ = describe.groups.empty() ? 1 : 2;
-        session_.ask<kafka::OffsetFetchResponse>(fetch, many_groups_by_name, committed_topics,
-                                                 take);
+        session_.send<kafka::OffsetFetchResponse>(fetch, multi_group_version, committed_topics,
+                                                 on_response);
         if (!describe.groups.empty())
-            session_.ask<kafka::DescribeGroupsResponse>(
-                describe, kafka::DescribeGroupsRequest::api.versions.to, assigned_topics, take);
+            session_.send<kafka::DescribeGroupsResponse>(
+                describe, kafka::DescribeGroupsRequest::api.versions.to, assigned_topics, on_response);
     }
 
-    void take(const Found& found) {
+    void add_readers(const Found& found) {
         if (found.ok()) {
             for (const auto& [topic, group] : *found)
                 if (const auto at = readers_.find(topic); at != readers_.end())
@@ -163,7 +163,7 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
                 if (named.size() < max_named) named.push_back(group);
             rows[topic] = {{"count", groups.size()}, {"groups", std::move(named)}};
         }
-        reply_(answer({{"topics", std::move(rows)}, {"complete", complete_}}));
+        reply_(json_response({{"topics", std::move(rows)}, {"complete", complete_}}));
     }
 
     const Session session_;
@@ -180,21 +180,21 @@ void topic_sizes(const Session& session, const TopicList& list, Reply reply) {
     kafka::DescribeLogDirsRequest request;
     request.topics.reset();  // brokers would search a list of partitions once for each log
     session.respond<kafka::DescribeLogDirsResponse>(
-        request, [list](const auto& response) { return sizes_answer(response, list); },
+        request, [list](const auto& response) { return sizes_response(response, list); },
         std::move(reply));
 }
 
 void topic_ends(const Session& session, const TopicList& list, Reply reply) {
-    std::vector<Place> places;
+    std::vector<NamedPartition> partitions;
     for (const auto& topic : list)
         for (const auto& partition : topic->partitions)
-            places.emplace_back(topic->name, partition->index);
-    find_bounds(session, places, {.start = false},
-                [list, reply = std::move(reply)](const BoundsByPlace& found) mutable {
+            partitions.emplace_back(topic->name, partition->index);
+    find_bounds(session, partitions, {.start = false},
+                [list, reply = std::move(reply)](const BoundsByPartition& found) mutable {
                     ByPartition ends;
-                    for (const auto& [place, bounds] : found)
-                        if (bounds.error.ok()) ends.emplace_hint(ends.end(), place, bounds.end);
-                    reply(sums_answer(list, ends));
+                    for (const auto& [tp, bounds] : found)
+                        if (bounds.error.ok()) ends.emplace_hint(ends.end(), tp, bounds.end);
+                    reply(sums_response(list, ends));
                 });
 }
 

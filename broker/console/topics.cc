@@ -61,7 +61,7 @@ struct TopicHealth {
 
 base::Result<TopicPage> select_topics(const metadata::Image& image,
                                       const config::Configs& static_configs, const Query& query,
-                                      const monitor::Sees& sees) {
+                                      const monitor::Sees& is_visible) {
     ASSIGN_OR_RETURN(const auto filter, parse_topic_filter(query));
     ASSIGN_OR_RETURN(const auto search, TextSearch::compile(filter.part));
     const metadata::PartitionStates states(image, static_configs);
@@ -71,7 +71,7 @@ base::Result<TopicPage> select_topics(const metadata::Image& image,
         const auto& topic = *at->value;
         if (topic.name == filter.after || (!filter.name.empty() && topic.name != filter.name))
             continue;
-        if (!search.found_in(topic.name) || !sees(topic.name)) continue;
+        if (!search.found_in(topic.name) || !topic_visibility(topic.name)) continue;
         if (filter.unhealthy && TopicHealth(states, topic).ok()) continue;
         if (filter.hide_internal && internal_topic(topic.name)) ++page.hidden;
         else if (page.topics.size() == filter.limit) page.more = true;
@@ -97,7 +97,7 @@ http::Response topics(const metadata::Image& image, const config::Configs& stati
                         {"under_min_isr", health.under_min_isr},
                         {"under_replicated", health.under_replicated}});
     }
-    return answer({{"topics", std::move(rows)},
+    return json_response({{"topics", std::move(rows)},
                    {"next", page.more ? Json(page.topics.back()->name) : Json()},
                    {"hidden", page.hidden}});
 }

@@ -13,18 +13,19 @@ namespace broker::console {
 using TopicList = std::vector<std::shared_ptr<const metadata::Topic>>;
 
 struct TopicPage {
-    TopicList topics;   // in the order of their names
-    bool more = false;  // follow the last one
-    size_t hidden = 0;  // internal topics that match but for `internal=hide`
+    TopicList topics;   // in name order
+    bool more = false;  // more topics follow the last one
+    size_t hidden = 0;  // matching topics omitted by `internal=hide`
 };
 
-/// `query` may have `topic`, a whole name; `find`, a part of it in any letter case;
+/// `query` may have `topic`, an exact name; `find`, a case-insensitive substring;
 /// `state=unhealthy`; `internal=hide`; `after`, a name; and `limit`, 100 by default and at most
-/// 500. Topics that `sees` rejects are left out.
+/// 500. Topics that `is_visible` rejects are left out.
 base::Result<TopicPage> select_topics(const metadata::Image&, const config::Configs& static_configs,
-                                      const Query& query, const monitor::Sees& sees);
+                                      const Query& query, const monitor::Sees& is_visible);
 
-/// The topics with the state of their partitions, and `next` for `after` if there are more.
+/// Lists the topics with the state of their partitions. If there are more, `next` is the value to
+/// pass as `after`.
 http::Response topics(const metadata::Image&, const config::Configs& static_configs,
                       const TopicPage&);
 

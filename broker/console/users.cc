@@ -18,9 +18,9 @@ using AlterUsers = kafka::AlterUserScramCredentialsRequest;
 using AlteredUsers = kafka::AlterUserScramCredentialsResponse;
 using DescribedUsers = kafka::DescribeUserScramCredentialsResponse;
 
-http::Response users_answer(DescribedUsers response) {
+http::Response users_response(DescribedUsers response) {
     if (response.error_code != kafka::ErrorCode::none)
-        return refusal_for(response.error_code, response.error_message);
+        return error_response_for(response.error_code, response.error_message);
     std::ranges::sort(response.results, {}, [](const auto& result) { return result.user; });
     auto users = Json::array();
     for (const auto& result : response.results) {
@@ -32,7 +32,7 @@ http::Response users_answer(DescribedUsers response) {
                                      : "SCRAM-SHA-512");
         users.push_back({{"user", result.user}, {"mechanisms", std::move(mechanisms)}});
     }
-    return answer({{"users", std::move(users)}});
+    return json_response({{"users", std::move(users)}});
 }
 
 base::Result<identity::Hash> posted_mechanism(const Body& body) {
@@ -74,7 +74,7 @@ http::Response user_outcome(const AlteredUsers& response) {
 void list_users(const Session& session, Reply reply) {
     kafka::DescribeUserScramCredentialsRequest request;
     request.users.reset();
-    session.respond<DescribedUsers>(request, users_answer, std::move(reply));
+    session.respond<DescribedUsers>(request, users_response, std::move(reply));
 }
 
 void set_password(const Session& session, const std::string& posted, Reply reply) {

@@ -6,11 +6,11 @@
 /// Users that log in by SCRAM.
 namespace broker::console {
 
-/// All of them in the order of their names, each with its mechanisms.
+/// Lists all users in name order, each with its mechanisms.
 void list_users(const Session&, Reply);
 /// `posted`: {user, mechanism, password}. Creates the user if there is none of that name.
 void set_password(const Session&, const std::string& posted, Reply);
-/// `posted`: {user, mechanism}. A user is gone with its last password.
+/// `posted`: {user, mechanism}. Deleting a user's last password deletes the user.
 void delete_password(const Session&, const std::string& posted, Reply);
 
 }  // namespace broker::console
