@@ -73,7 +73,8 @@ base::Result<rights::Acl> posted_acl(const Body& body) {
     ASSIGN_OR_RETURN(acl.pattern.name, body.text("resource"));
     ASSIGN_OR_RETURN(acl.pattern.kind, posted_code(body, "pattern_type", rights::pattern_type));
     // Rejects ANY and MATCH too, with which a deletion would match other ACLs.
-    if (const auto reason = rights::validation_error(acl); !reason.empty()) return base::invalid(reason);
+    if (const auto reason = rights::validation_error(acl); !reason.empty())
+        return base::invalid(reason);
     return acl;
 }
 

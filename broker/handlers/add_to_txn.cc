@@ -50,7 +50,7 @@ std::map<std::string, ErrorCode> refusals(const Call& call, const TopicsToAdd& t
     if (call.version >= of_leaders) return out;
     for (const auto& topic : topics)
         out[topic.name] = internal_topic(topic.name) ? ErrorCode::topic_authorization_failed
-                                                     : refusal(call, to_write, topic.name);
+                                                     : authorize(call, to_write, topic.name);
     return out;
 }
 
@@ -121,7 +121,7 @@ void add_partitions_to_txn(CallPtr call, AddRequest request, Reply<AddResponse> 
     constexpr auto to_lead = kafka::right(ApiKey::add_partitions_to_txn, Operation::cluster_action,
                                           ResourceType::cluster);
     if (call->version < of_leaders) {
-        const auto code = refusal(*call, to_write, request.v3_and_below_transactional_id);
+        const auto code = authorize(*call, to_write, request.v3_and_below_transactional_id);
         if (code != ErrorCode::none) {
             AddResponse response;
             response.results_by_topic_v3_and_below = results_of(

@@ -21,7 +21,7 @@ template <kafka::ApiKey api, rights::Operation operation>
 std::optional<kafka::Error> why_configs_refused(const Call& call, int8_t type,
                                                 const std::string& name) {
     const auto [right, resource_name] = kafka::config_right<api, operation>(type, name);
-    return why_refused(call, right, resource_name);
+    return authorization_error(call, right, resource_name);
 }
 
 }  // namespace broker::handlers

@@ -26,7 +26,7 @@ void leave_out_configs(const Call& call, kafka::CreateTopicsResponse& response) 
     constexpr auto to_see =
         kafka::right(ApiKey::create_topics, Operation::describe_configs, ResourceType::topic);
     for (auto& topic : response.topics) {
-        if (topic.error_code != kafka::ErrorCode::none || may(call, to_see, topic.name)) continue;
+        if (topic.error_code != kafka::ErrorCode::none || is_authorized(call, to_see, topic.name)) continue;
         topic.topic_config_error_code = to_see.refusal;
         topic.num_partitions = -1;
         topic.replication_factor = -1;
@@ -43,7 +43,7 @@ void throttle(const Call& call, Response& response, Reply<Response>& reply) {
     if (std::ranges::any_of(controller::resource_results(response), [](const auto& row) {
             return row.error_code == kafka::ErrorCode::throttling_quota_exceeded;
         }))
-        reply.let_go_on();
+        reply.skip_pause();
 }
 
 template <class Request>
@@ -79,7 +79,7 @@ void change(CallPtr call, Request request, Reply<Response> reply) {
 /// What needs nothing but a right to the cluster, and the controller's answer.
 template <class Request, class Response>
 void pass_on(CallPtr call, const kafka::Right& right, Request request, Reply<Response> reply) {
-    if (const auto why = why_refused(*call, right)) return reply(refused(request, *why));
+    if (const auto why = authorization_error(*call, right)) return reply(refused(request, *why));
     ask_controller(
         call, std::move(request),
         [reply = std::move(reply)](Response response) mutable { reply(response); }, call->version);
@@ -95,7 +95,7 @@ bool has_unresolved_topic(const Call& call, const kafka::DeleteTopicsRequest& re
     const auto unresolved_name = [&](const std::string& name) {
         constexpr auto to_see =
             kafka::right(ApiKey::delete_topics, Operation::describe, ResourceType::topic);
-        return !call.local.image->topic(name) && may(call, to_see, name);
+        return !call.local.image->topic(name) && is_authorized(call, to_see, name);
     };
     return std::ranges::any_of(request.topic_names, unresolved_name) ||
            std::ranges::any_of(request.topics, [&](const auto& topic) {
@@ -128,12 +128,12 @@ void when_metadata_is_current(const CallPtr& call, base::InstantMs deadline,
 }  // namespace
 
 bool BrokerCheck::may(const kafka::Right& right, std::string_view name) const {
-    return broker::may(call_, right, name);
+    return broker::is_authorized(call_, right, name);
 }
 
 std::optional<kafka::Error> BrokerCheck::why_refused(const kafka::Right& right,
                                                      std::string_view name) {
-    if (auto why = broker::why_refused(call_, right, name)) return why;
+    if (auto why = broker::authorization_error(call_, right, name)) return why;
     // The partition count of __consumer_offsets decides where each group's offsets are stored.
     if (right.on != ResourceType::topic || right.operation == Operation::alter_configs ||
         !internal_topic(name))

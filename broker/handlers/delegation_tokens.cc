@@ -20,7 +20,7 @@ using rights::ResourceType;
 namespace {
 
 /// Unauthenticated clients, whose traffic others may read, and token holders can't use these APIs.
-bool may_have_tokens(const Call& call) { return call.who->known && !call.who->by_token; }
+bool may_have_tokens(const Call& call) { return call.principal->known && !call.principal->by_token; }
 
 template <class Request, class Response>
 void change_token(const CallPtr& call, Request request, Reply<Response> reply) {
@@ -44,8 +44,8 @@ bool may_see_token(const Call& call, const std::string& id,
                                             ResourceType::delegation_token);
     constexpr auto those_of_owner = kafka::right(ApiKey::describe_delegation_token,
                                                  Operation::describe_tokens, ResourceType::user);
-    return token.is_visible_to(call.who->principal) || may(call, the_token, id) ||
-           may(call, those_of_owner, token.owner);
+    return token.is_visible_to(call.principal->principal) || is_authorized(call, the_token, id) ||
+           is_authorized(call, those_of_owner, token.owner);
 }
 
 kafka::DescribeDelegationTokenResponse::DescribedDelegationToken described_token(
@@ -74,7 +74,7 @@ void create_delegation_token(CallPtr call, kafka::CreateDelegationTokenRequest r
                              Reply<kafka::CreateDelegationTokenResponse> reply) {
     // A token carries no groups, so it would evade the ACLs that deny something to the user's
     // groups.
-    if (!may_have_tokens(*call) || !call->who->groups.empty())
+    if (!may_have_tokens(*call) || !call->principal->groups.empty())
         return reply(refused(request, {ErrorCode::delegation_token_request_not_allowed, {}}));
     BrokerCheck check(*call);
     if (const auto why = controller::why_unauthorized(check, request))

@@ -15,7 +15,7 @@ namespace broker::handlers {
 template <class Response>
 bool turned_away(const Call& call, const kafka::Right& right, std::string_view name,
                  Reply<Response>& reply) {
-    const auto why = why_refused(call, right, name);
+    const auto why = authorization_error(call, right, name);
     if (!why) return false;
     Response response;
     response.error_code = why->code;
@@ -30,7 +30,7 @@ std::vector<Row> take_refused(const Call& call, const kafka::Right& right,
                               std::vector<std::string>& names, std::string Row::*name_of) {
     std::vector<Row> out;
     std::erase_if(names, [&](const std::string& name) {
-        const auto code = refusal(call, right, name);
+        const auto code = authorize(call, right, name);
         if (code == kafka::ErrorCode::none) return false;
         Row& row = out.emplace_back();
         row.*name_of = name;

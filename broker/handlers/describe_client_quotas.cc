@@ -92,7 +92,7 @@ void describe_client_quotas(CallPtr call, kafka::DescribeClientQuotasRequest req
     constexpr auto right =
         kafka::right(kafka::ApiKey::describe_client_quotas, rights::Operation::describe_configs,
                      rights::ResourceType::cluster);
-    if (const auto code = broker::refusal(*call, right); code != ErrorCode::none)
+    if (const auto code = broker::authorize(*call, right); code != ErrorCode::none)
         return refuse({code, "Cluster authorization failed."});
     const auto components = components_of(request.components);
     if (!components) return refuse(components.error());

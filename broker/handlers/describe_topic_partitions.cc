@@ -37,7 +37,7 @@ std::set<std::string> names(const Call& call, const DescribeTopicPartitionsReque
     for (const auto& asked : request.topics) out.insert(asked.name);
     if (request.topics.empty())
         for (const auto& [name, topic] : call.local.image->topics())
-            if (may(call, to_see_partitions, name)) out.insert(name);
+            if (is_authorized(call, to_see_partitions, name)) out.insert(name);
     if (request.cursor) out.erase(out.begin(), out.lower_bound(request.cursor->topic_name));
     return out;
 }
@@ -62,7 +62,7 @@ void describe_topic_partitions(CallPtr call, DescribeTopicPartitionsRequest requ
         }
         auto& out = response.topics.emplace_back();
         out.name = name;
-        out.error_code = refusal(*call, to_see_partitions, name);
+        out.error_code = authorize(*call, to_see_partitions, name);
         if (out.error_code != ErrorCode::none) continue;
         const auto topic = image.topic(name);
         if (!topic) {

@@ -49,7 +49,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         else if (opened.create && may_have_session())
             session_ = sessions.create(by_id(), call_->local.random(), io::monotonic_clock());
         full_ = !opened.session;
-        most_by_quota_ = most_at_once(*call_, rights::Quota::consumer_byte_rate);
+        most_by_quota_ = max_burst(*call_, rights::Quota::consumer_byte_rate);
         collect();
         // One more, for the part of a millisecond that has gone by already.
         deadline_ = io::monotonic_clock() + request_.max_wait_ms + 1;
@@ -116,7 +116,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
                                  {t.name, t.topic, by_id()}, t.index, call_->services.settings.id);
             item.error = item.place.error;
             if (const auto& view = call_->leader_view; view && view->watches_topics())
-                view->used(item.place.id.topic, io::monotonic_clock());
+                view->on_topic_used(item.place.id.topic, io::monotonic_clock());
             const auto forbidden = refused == ErrorCode::none ? refusal_of(item) : refused;
             if (forbidden != ErrorCode::none) item.error = forbidden;
             else if (request_.max_bytes < 0 || item.want.max_bytes < 0)
@@ -131,15 +131,15 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         const int32_t replica =
             call_->version >= 15 ? request_.replica_state.replica_id : request_.replica_id;
         if (replica < 0) return ErrorCode::none;
-        const auto refused = refusal(*call_, to_replicate);
+        const auto refused = authorize(*call_, to_replicate);
         return refused == ErrorCode::none ? ErrorCode::cluster_authorization_failed : refused;
     }
 
     /// Whether there is such a topic or not. Only of an id that no topic has that is told.
     ErrorCode refusal_of(const Item& item) const {
-        if (!by_id()) return refusal(*call_, to_fetch, item.want.target.name);
+        if (!by_id()) return authorize(*call_, to_fetch, item.want.target.name);
         const auto& topic = item.place.topic;
-        return topic ? refusal(*call_, to_fetch, topic->name) : ErrorCode::none;
+        return topic ? authorize(*call_, to_fetch, topic->name) : ErrorCode::none;
     }
 
     /// KIP-392: whoever has a replica may serve a consumer what is committed.
@@ -152,7 +152,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
             item.error = ErrorCode::none;
             item.from_follower = true;
         } else if (item.error == ErrorCode::none && selects_by_rack()) {
-            item.nearer = replicas_in(request_.rack_id, *call_->local.image, *p, self);
+            item.nearer = replicas_in_rack(request_.rack_id, *call_->local.image, *p, self);
         }
     }
 
@@ -206,7 +206,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
                 const auto read = [self, &here, from, i, nearer] {
                     auto found = read_of(here, from);
                     base::BrokerId there{-1};
-                    if (found.ok() && !nearer.empty()) there = preferred(nearer, here, from.offset);
+                    if (found.ok() && !nearer.empty()) there = preferred_read_replica(nearer, here, from.offset);
                     self->have_read(i, std::move(found), there);
                 };
                 // Whoever reads to the end takes an empty answer for it.
@@ -238,7 +238,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         fit();
         const auto now = io::monotonic_clock();
         if (enough_ || now >= deadline_) return complete();
-        if (!reply_.wanted()) return;
+        if (!reply_.is_open()) return;
         wait(deadline_ - now);
     }
 

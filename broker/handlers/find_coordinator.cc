@@ -51,11 +51,11 @@ std::optional<kafka::Error> why_forbidden(const Call& call, int8_t key_type,
         kafka::right(ApiKey::find_coordinator, Operation::cluster_action, ResourceType::cluster);
     switch (key_type) {
         case group:
-            return why_refused(call, of_group, key);
+            return authorization_error(call, of_group, key);
         case transaction:
-            return why_refused(call, of_id, key);
+            return authorization_error(call, of_id, key);
         case share_group:
-            return why_refused(call, of_share_groups);
+            return authorization_error(call, of_share_groups);
         default:
             return std::nullopt;
     }

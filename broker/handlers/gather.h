@@ -14,17 +14,17 @@ namespace broker::handlers {
 /// Takes one broker's part of an answer. If that does not come, neither does the answer, and the
 /// client's connection is closed: it asks again.
 template <class Response>
-class PartFromHere final : public Taker<Response> {
+class PartFromHere final : public ResponseSink<Response> {
   public:
     using Done = base::Function<void(const Response&)>;
     explicit PartFromHere(Done done) : done_(std::move(done)) {}
 
-    void take(const Response& response, std::vector<std::vector<storage::FileSlice>>) override {
+    void receive(const Response& response, std::vector<std::vector<storage::FileSlice>>) override {
         done_(response);
     }
-    void no_answer() override {}
+    void no_response() override {}
     void close(const std::string&) override {}
-    bool wanted() const override { return true; }
+    bool is_open() const override { return true; }
 
   private:
     Done done_;
@@ -32,19 +32,19 @@ class PartFromHere final : public Taker<Response> {
 
 /// The same for one that comes as another broker has sent it.
 template <class Response>
-class PartFromThere final : public Answers {
+class PartFromThere final : public Responder {
   public:
     using Done = base::Function<void(const Response&)>;
     PartFromThere(kafka::Version version, Done done) : version_(version), done_(std::move(done)) {}
 
-    void answer(Frame frame) override {
+    void respond(Frame frame) override {
         const auto response = kafka::decode_response<Response>(frame.bytes, version_);
         if (response.ok()) done_(*response);
     }
-    void answer(kafka::Encoded, std::vector<std::vector<storage::FileSlice>>) override {}
-    void no_answer() override {}
+    void respond(kafka::Encoded, std::vector<std::vector<storage::FileSlice>>) override {}
+    void no_response() override {}
     void close(const std::string&) override {}
-    bool wanted() const override { return true; }
+    bool is_open() const override { return true; }
 
   private:
     const kafka::Version version_;

@@ -79,7 +79,7 @@ void list_own_groups(CallPtr call, kafka::ListGroupsRequest request,
     auto& coordinators = call->services.groups;
     coordinators.list(
         call->local.shard, std::move(request),
-        [call, to_see](const auto& group) { return may(*call, to_see, group.group_id); },
+        [call, to_see](const auto& group) { return is_authorized(*call, to_see, group.group_id); },
         [call, reply = std::move(reply)](auto listing) mutable {
             const size_t rows = listing.size;
             reply.build(*call, rows, [listing = std::move(listing)]() mutable {

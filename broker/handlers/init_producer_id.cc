@@ -55,12 +55,12 @@ void init_producer_id(CallPtr call, kafka::InitProducerIdRequest request,
     constexpr auto to_write_anywhere =
         kafka::right(kafka::ApiKey::init_producer_id, Operation::write, ResourceType::topic);
     if (request.transactional_id) {
-        const auto refused = refusal(*call, to_write_as_id, *request.transactional_id);
+        const auto refused = authorize(*call, to_write_as_id, *request.transactional_id);
         if (refused != ErrorCode::none) return reply(given(refused));
         if (request.transactional_id->empty()) return reply(given(ErrorCode::invalid_request));
         return init_transactional(call, std::move(request), std::move(reply));
     }
-    const auto refused = refusal(*call, to_write_anywhere, {});
+    const auto refused = authorize(*call, to_write_anywhere, {});
     if (refused != ErrorCode::none) return reply(given(refused));
     // Whoever goes on with an id is given a new one all the same, but has to name both.
     if ((request.producer_id < 0) != (request.producer_epoch < 0))

@@ -152,7 +152,7 @@ void alter_replica_log_dirs(CallPtr call, kafka::AlterReplicaLogDirsRequest requ
                             Reply<kafka::AlterReplicaLogDirsResponse> reply) {
     constexpr auto to_alter = kafka::right(kafka::ApiKey::alter_replica_log_dirs,
                                            rights::Operation::alter, rights::ResourceType::cluster);
-    if (const auto refused = refusal(*call, to_alter); refused != ErrorCode::none)
+    if (const auto refused = authorize(*call, to_alter); refused != ErrorCode::none)
         return reply(answer_each(request, [refused](const auto&...) { return refused; }));
     with_usages(call, [call, request = std::move(request),
                        reply = std::move(reply)](const Usages& usages) mutable {

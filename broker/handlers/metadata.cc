@@ -84,7 +84,7 @@ MetadataResponse::MetadataResponseTopic describe(const Call& call,
     const metadata::Image& image = *call.local.image;
     const auto topic = asked.name ? image.topic(*asked.name) : image.topic(asked.topic_id);
     if (!topic && !asked.name) return missing(asked, failures);
-    const auto refused = refusal(call, to_see_metadata, topic ? topic->name : *asked.name);
+    const auto refused = authorize(call, to_see_metadata, topic ? topic->name : *asked.name);
     if (refused != ErrorCode::none) return forbidden(asked, refused);
     return topic ? describe(call, *topic, with_operations) : missing(asked, failures);
 }
@@ -107,7 +107,7 @@ MetadataResponse answer(const Call& call, const MetadataRequest& request,
     const bool operations = request.include_topic_authorized_operations;
     if (wants_all(request, call.version)) {
         for (const auto& [name, topic] : image.topics())
-            if (may(call, to_see_metadata, name))
+            if (is_authorized(call, to_see_metadata, name))
                 response.topics.push_back(describe(call, *topic, operations));
         return response;
     }
@@ -128,8 +128,8 @@ MetadataResponse tell(const Call& call, const MetadataRequest& request, const Fa
     for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) leaders.insert(p.leader_id);
     const auto now = io::monotonic_clock();
-    if (!response.topics.empty()) call.leader_view->refreshed(call.local.image->position().index);
-    for (const auto id : leaders) call.leader_view->named(base::BrokerId{id}, now);
+    if (!response.topics.empty()) call.leader_view->on_refreshed(call.local.image->position().index);
+    for (const auto id : leaders) call.leader_view->on_leader_named(base::BrokerId{id}, now);
     return response;
 }
 
@@ -147,10 +147,10 @@ std::set<std::string> new_topics(const Call& call, const MetadataRequest& reques
     if (call.version >= 4 && !request.allow_auto_topic_creation) return names;
     for (const auto& asked : *request.topics) {
         if (!asked.name || call.local.image->topic(*asked.name) ||
-            controller::refused_name(*asked.name) || !may(call, to_see_metadata, *asked.name))
+            controller::refused_name(*asked.name) || !is_authorized(call, to_see_metadata, *asked.name))
             continue;
         if (is_reserved(*asked.name)) continue;
-        if (auto why = why_refused(call, to_create_missing, *asked.name))
+        if (auto why = authorization_error(call, to_create_missing, *asked.name))
             failures.emplace(*asked.name, *std::move(why));
         else names.insert(*asked.name);
     }

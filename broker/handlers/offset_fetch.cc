@@ -25,7 +25,7 @@ class Untold {
   public:
     Untold(CallPtr call, OffsetFetchRequest& request) : call_(std::move(call)) {
         std::erase_if(request.groups, [this](const auto& asked) {
-            const auto code = refusal(*call_, of_group, asked.group_id);
+            const auto code = authorize(*call_, of_group, asked.group_id);
             if (code != ErrorCode::none) groups_.push_back(groups::refuse(asked, code));
             return code != ErrorCode::none;
         });
@@ -60,7 +60,7 @@ class Untold {
         const auto topic = by_id() ? call_->local.image->topic(asked.topic_id) : nullptr;
         if (topic) asked.name = topic->name;
         const auto code =
-            by_id() && !topic ? ErrorCode::unknown_topic_id : refusal(*call_, of_topic, asked.name);
+            by_id() && !topic ? ErrorCode::unknown_topic_id : authorize(*call_, of_topic, asked.name);
         if (code == ErrorCode::none) return false;
         auto& out = untold.emplace_back();
         out.name = asked.name;
@@ -82,7 +82,7 @@ class Untold {
             if (!known) return false;
             topic.topic_id = known->id;
         }
-        return may(*call_, of_topic, topic.name);
+        return is_authorized(*call_, of_topic, topic.name);
     }
 
     const CallPtr call_;

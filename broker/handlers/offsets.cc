@@ -47,7 +47,7 @@ Response take_refused(const Call& call, const kafka::Right& right, bool by_id, a
             asked.topic_id = topic->id;
         }
         auto code = ErrorCode::unknown_topic_id;
-        if (topic || !by_id) code = refusal(call, right, asked.name);
+        if (topic || !by_id) code = authorize(call, right, asked.name);
         if (code == ErrorCode::none) code = ErrorCode::unknown_topic_or_partition;
         else topic = nullptr;
         typename decltype(Response::topics)::value_type out;
@@ -85,7 +85,7 @@ void offset_commit(CallPtr call, kafka::OffsetCommitRequest request,
         kafka::right(ApiKey::offset_commit, Operation::read, ResourceType::group);
     constexpr auto of_topic =
         kafka::right(ApiKey::offset_commit, Operation::read, ResourceType::topic);
-    if (const auto code = refusal(*call, of_group, request.group_id); code != ErrorCode::none)
+    if (const auto code = authorize(*call, of_group, request.group_id); code != ErrorCode::none)
         return reply(groups::refuse(request, code));
     auto refused = take_refused<Response>(*call, of_topic, call->version >= 10, request);
     if (request.topics.empty() && !refused.topics.empty()) return reply(refused);
@@ -97,7 +97,7 @@ void offset_commit(CallPtr call, kafka::OffsetCommitRequest request,
 namespace {
 
 /// The check of whether the group's partition of __consumer_offsets is part of the transaction.
-TransactionQuestion question_of(const Call& call, const kafka::TxnOffsetCommitRequest& request,
+VerificationRequest question_of(const Call& call, const kafka::TxnOffsetCommitRequest& request,
                                 const base::TopicPartition& partition) {
     constexpr kafka::Version knows_abortable = 4, adds_its_partition = 5;
     return {.partition = partition,
@@ -115,8 +115,8 @@ ErrorCode refusal(const Call& call, const kafka::TxnOffsetCommitRequest& request
         kafka::right(ApiKey::txn_offset_commit, Operation::write, ResourceType::transactional_id);
     constexpr auto of_group =
         kafka::right(ApiKey::txn_offset_commit, Operation::read, ResourceType::group);
-    const auto code = broker::refusal(call, of_id, request.transactional_id);
-    return code != ErrorCode::none ? code : broker::refusal(call, of_group, request.group_id);
+    const auto code = broker::authorize(call, of_id, request.transactional_id);
+    return code != ErrorCode::none ? code : broker::authorize(call, of_group, request.group_id);
 }
 
 }  // namespace
@@ -154,7 +154,7 @@ void txn_offset_commit(CallPtr call, kafka::TxnOffsetCommitRequest request,
                 const auto error = groups::answer_for_failed_write(refused);
                 coordination::reply_on(from, std::move(done))(groups::refuse(request, error));
             };
-            services.transaction_links.gate().enter(std::move(question), std::move(then));
+            services.transaction_links.gate().verify(std::move(question), std::move(then));
         });
 }
 
@@ -168,7 +168,7 @@ void offset_delete(CallPtr call, kafka::OffsetDeleteRequest request,
     if (turned_away(*call, of_group, request.group_id, reply)) return;
     Response refused;
     std::erase_if(request.topics, [&](auto& asked) {
-        const auto forbidden = refusal(*call, of_topic, asked.name);
+        const auto forbidden = authorize(*call, of_topic, asked.name);
         const bool seen = forbidden == ErrorCode::none;
         const auto topic = seen ? call->local.image->topic(asked.name) : nullptr;
         Response::OffsetDeleteResponseTopic out{.name = asked.name, .partitions = {}};

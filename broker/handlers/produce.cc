@@ -68,7 +68,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
         for (const auto& topic : request_.topic_data)
             if (const auto known =
                     find_topic(*call_->local.image, {topic.name, topic.topic_id, by_id()}))
-                view->used(known->id, io::monotonic_clock());
+                view->on_topic_used(known->id, io::monotonic_clock());
         return view->stale();
     }
 
@@ -95,7 +95,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
                 one = producer;
             }
         if (!one) return std::nullopt;
-        if (auto why = broker::why_refused(*call_, to_produce_as, *request_.transactional_id))
+        if (auto why = broker::authorization_error(*call_, to_produce_as, *request_.transactional_id))
             return why;
         if (!many) return std::nullopt;
         return kafka::Error{ErrorCode::invalid_producer_id_mapping,
@@ -111,9 +111,9 @@ class Produce : public std::enable_shared_from_this<Produce> {
             return kafka::Error{ErrorCode::not_leader_or_follower,
                                 "leaders have changed, refresh metadata"};
         if (why_no_transaction_) return why_no_transaction_;
-        if (!by_id()) return broker::why_refused(*call_, to_produce, topic.name);
+        if (!by_id()) return broker::authorization_error(*call_, to_produce, topic.name);
         const auto known = call_->local.image->topic(topic.topic_id);
-        return known ? broker::why_refused(*call_, to_produce, known->name) : std::nullopt;
+        return known ? broker::authorization_error(*call_, to_produce, known->name) : std::nullopt;
     }
 
     void refuse(size_t t, size_t p, const kafka::Error& why) {
@@ -138,7 +138,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
                           .waits_for_topic = differs(*call_, Difference::wait_for_new_topic)};
         if (by_id() && !call_->local.image->topic(topic.topic_id))
             ask.why_refused = [call = call_](const std::string& name) {
-                return broker::why_refused(*call, to_produce, name);
+                return broker::authorization_error(*call, to_produce, name);
             };
         const auto batch = data.records ? writable(data.records->bytes()) : base::MutableView();
         ++left_;

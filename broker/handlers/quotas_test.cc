@@ -92,18 +92,18 @@ TEST_F(HandlerQuotas, CountPausesOnce) {
 }
 
 /// A stand-in for the connection.
-struct PausedClient : Answers {
+struct PausedClient : Responder {
     explicit PausedClient(int32_t busy_ms) : by_time(busy_ms) {}
     int32_t throttle_ms(int32_t ms) override { return std::max(ms, by_time); }
     void pause(std::chrono::milliseconds time) override { paused = time; }
-    void answer(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>>) override {
+    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>>) override {
         const auto body = base::View(frame.bytes).subspan(kCorrelationAndLength);
         told = kafka::decode<kafka::CreatePartitionsResponse>(body, 1).value();
     }
-    void answer(Frame) override {}
-    void no_answer() override {}
+    void respond(Frame) override {}
+    void no_response() override {}
     void close(const std::string&) override {}
-    bool wanted() const override { return true; }
+    bool is_open() const override { return true; }
 
     static constexpr size_t kCorrelationAndLength = 8;
     const int32_t by_time;
@@ -127,7 +127,7 @@ TEST(Reply, PausesWhoWantsNone) {
 TEST(Reply, LetsGoOnWhoWasRefused) {
     const auto client = std::make_shared<PausedClient>(0);
     Reply<kafka::CreatePartitionsResponse> reply(client, 1, 1);
-    reply.let_go_on();
+    reply.skip_pause();
     reply({.throttle_time_ms = 200, .results = {}});
     EXPECT_EQ(client->told.throttle_time_ms, 200);
     EXPECT_EQ(client->paused.count(), 0);

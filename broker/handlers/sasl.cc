@@ -12,7 +12,7 @@ using kafka::ErrorCode;
 
 template <class Response>
 void answer(const CallPtr& call, Response response, Reply<Response> reply) {
-    call->login->pace(
+    call->login->delay_on_failure(
         [response = std::move(response), reply = std::move(reply)]() mutable { reply(response); });
 }
 
@@ -38,7 +38,7 @@ void sasl_handshake(CallPtr call, kafka::SaslHandshakeRequest request,
         response.error_code = ErrorCode::illegal_sasl_state;
         return reply(response);
     }
-    response.error_code = call->login->begin(request.mechanism, call->version == 0);
+    response.error_code = call->login->handshake(request.mechanism, call->version == 0);
     for (const auto& [mechanism, begin] : call->login->rules().mechanisms)
         response.mechanisms.push_back(mechanism);
     answer(call, std::move(response), std::move(reply));
@@ -52,7 +52,7 @@ void sasl_authenticate(CallPtr call, kafka::SaslAuthenticateRequest request,
         response.error_message = "This listener has no SASL";
         return reply(response);
     }
-    call->login->take(base::as_text(request.auth_bytes),
+    call->login->authenticate(base::as_text(request.auth_bytes),
                       [call, reply = std::move(reply)](const ClientLogin::Outcome& taken) mutable {
                           if (!taken && taken.error().code == ErrorCode::network_exception)
                               return reply.close(taken.error().message);

@@ -41,7 +41,7 @@ void scatter(const CallPtr& call, const kafka::Right& right, const Topics& topic
     state->found.resize(topics.size());
     for (size_t t = 0; t < topics.size(); ++t) {
         state->found[t].resize(topics[t].partitions.size());
-        if (const auto why = why_refused(*call, right, name_of(topics[t]))) {
+        if (const auto why = authorization_error(*call, right, name_of(topics[t]))) {
             std::ranges::fill(state->found[t], failed(*why));
             continue;
         }

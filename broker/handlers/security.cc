@@ -23,7 +23,7 @@ namespace {
 
 /// Returns an error if the client lacks the right on the cluster.
 std::optional<Error> refusal_of(const Call& call, const kafka::Right& right) {
-    const auto code = refusal(call, right);
+    const auto code = authorize(call, right);
     if (code == ErrorCode::none) return std::nullopt;
     return Error{code, "Cluster authorization failed."};
 }

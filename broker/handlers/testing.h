@@ -82,7 +82,7 @@ class LonelyBroker {
             .client_id = "app",
             .client_host = "10.0.0.1",
             .listener = "PLAINTEXT",
-            .who = std::make_shared<const Who>(client),
+            .principal = std::make_shared<const Who>(client),
             .frame = frame_of(request),
         });
     }

@@ -35,7 +35,7 @@ void list_own_transactions(CallPtr call, kafka::ListTransactionsRequest request,
         constexpr auto to_see = kafka::right(ApiKey::list_transactions, Operation::describe,
                                              ResourceType::transactional_id);
         return (!pattern || RE2::FullMatch(one.transactional_id, *pattern)) &&
-               may(*call, to_see, one.transactional_id);
+               is_authorized(*call, to_see, one.transactional_id);
     };
     auto respond = [call, unknown = transactions::unknown_states(request),
                     reply = std::move(reply)](auto listing) mutable {
@@ -62,7 +62,7 @@ void describe_own_transactions(CallPtr call, kafka::DescribeTransactionsRequest 
                                                  ResourceType::topic);
             for (auto& one : response.transaction_states)
                 std::erase_if(one.topics,
-                              [&](const auto& topic) { return !may(*call, to_see, topic.topic); });
+                              [&](const auto& topic) { return !is_authorized(*call, to_see, topic.topic); });
             reply(response);
         });
 }

@@ -26,7 +26,7 @@ class Writing : public std::enable_shared_from_this<Writing> {
         constexpr auto to_write =
             kafka::right(kafka::ApiKey::write_txn_markers, rights::Operation::alter,
                          rights::ResourceType::cluster);
-        const auto refused = refusal(*call_, to_write);
+        const auto refused = authorize(*call_, to_write);
         left_ = 1;  // held until all writes have started
         // Build the whole response first: the callbacks keep references into it.
         for (const auto& marker : request_.markers) {

@@ -10,10 +10,10 @@ namespace broker {
 
 namespace {
 
-class AuditedAnswers final : public Answers {
+class AuditedAnswers final : public Responder {
   public:
     AuditedAnswers(const Call& call, const kafka::Api& api, bool dry_run, DescribeChanges describe,
-                   std::shared_ptr<Answers> answers)
+                   std::shared_ptr<Responder> answers)
         : local_(call.local),
           image_(call.local.newest),
           client_(audit_client(call)),
@@ -27,26 +27,26 @@ class AuditedAnswers final : public Answers {
         if (describe_) record({});
     }
 
-    void answer(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
         if (!record(base::View(frame.bytes).subspan(kafka::frame_size_bytes)))
-            return answers_->answer(std::move(frame), std::move(files));
+            return answers_->respond(std::move(frame), std::move(files));
         auto send = [answers = answers_, frame = std::move(frame)]() mutable {
-            answers->answer(std::move(frame), {});
+            answers->respond(std::move(frame), {});
         };
         local_.audit->after_changes_written(
             io::monotonic_clock(), [&shard = local_.shard, send = std::move(send)]() mutable {
                 shard.post(std::move(send));
             });
     }
-    void answer(Frame frame) override {
+    void respond(Frame frame) override {
         record(frame.bytes);
-        answers_->answer(std::move(frame));
+        answers_->respond(std::move(frame));
     }
-    void no_answer() override { answers_->no_answer(); }
+    void no_response() override { answers_->no_response(); }
     int32_t throttle_ms(int32_t ms) override { return answers_->throttle_ms(ms); }
     void pause(std::chrono::milliseconds time) override { answers_->pause(time); }
     void close(const std::string& why) override { answers_->close(why); }
-    bool wanted() const override { return answers_->wanted(); }
+    bool is_open() const override { return answers_->is_open(); }
 
   private:
     /// Returns whether any event is of Category::changes.
@@ -77,14 +77,14 @@ class AuditedAnswers final : public Answers {
     const kafka::Api api_;
     const bool dry_run_;
     DescribeChanges describe_;  // null once recorded
-    const std::shared_ptr<Answers> answers_;
+    const std::shared_ptr<Responder> answers_;
 };
 
 }  // namespace
 
-std::shared_ptr<Answers> record_changes(const Call& call, const kafka::Api& api, bool dry_run,
+std::shared_ptr<Responder> record_changes(const Call& call, const kafka::Api& api, bool dry_run,
                                         DescribeChanges describe,
-                                        std::shared_ptr<Answers> answers) {
+                                        std::shared_ptr<Responder> answers) {
     return std::make_shared<AuditedAnswers>(call, api, dry_run, std::move(describe),
                                             std::move(answers));
 }

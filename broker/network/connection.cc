@@ -48,7 +48,7 @@ void ask_for_the_rest(int descriptor) {
 
 /// The destination of one request's response. A handler that drops it without responding has a bug;
 /// the connection is then closed, so that the client does not wait forever.
-class Connection::Slot : public Answers {
+class Connection::Slot : public Responder {
   public:
     /// `limited`: the call if its time counts against a quota, or else null.
     Slot(std::shared_ptr<Connection> connection, Pipeline<Answer>::Slot place,
@@ -62,7 +62,7 @@ class Connection::Slot : public Answers {
         if (connection_) connection_->close("a request got no response");
     }
 
-    void answer(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
         CHECK(files.size() == frame.splices.size());
         Answer out{.pieces = {}, .memory_bytes = frame.bytes.size()};
         const base::Slice whole(std::move(frame.bytes));
@@ -77,12 +77,12 @@ class Connection::Slot : public Answers {
         if (from < whole.size()) out.pieces.emplace_back(whole.part(from, whole.size() - from));
         finish(std::move(out));
     }
-    void answer(Frame frame) override {
+    void respond(Frame frame) override {
         Answer out{.pieces = {}, .memory_bytes = frame.bytes.size()};
         for (auto& piece : with_length(std::move(frame))) out.pieces.emplace_back(std::move(piece));
         finish(std::move(out));
     }
-    void no_answer() override {
+    void no_response() override {
         connection_->leader_view_->pin();  // clients don't read a connection with acks=0
         finish(std::nullopt);
     }
@@ -93,7 +93,7 @@ class Connection::Slot : public Answers {
     void close(const std::string& why) override {
         std::exchange(connection_, nullptr)->refuse(why);
     }
-    bool wanted() const override { return connection_->open_; }
+    bool is_open() const override { return connection_->open_; }
     /// Counts a produce against the connection's window until it is finished.
     void enter_produce_window(size_t bytes) {
         produce_bytes_ = bytes;
@@ -161,7 +161,7 @@ bool Connection::differs(Difference difference) const {
 }
 
 const std::shared_ptr<const Who>& Connection::who() const {
-    return login_ && login_->who() ? login_->who() : visitor_.who;
+    return login_ && login_->principal() ? login_->principal() : visitor_.who;
 }
 
 std::shared_ptr<Relay> Connection::make_relay() {
@@ -177,7 +177,7 @@ std::shared_ptr<Relay> Connection::make_relay() {
 
 bool Connection::may_take_more() const {
     const size_t max_requests = differs(Difference::concurrent_requests) ? most_requests : 1;
-    if (login_ && login_->checking()) return false;
+    if (login_ && login_->is_checking_password()) return false;
     return !pause_timer_ && pipeline_.size() < max_requests && answer_bytes_ < most_answer_bytes;
 }
 
@@ -218,7 +218,7 @@ void Connection::pump() {
             Frame frame = frames_.take();
             frame_progress_.reset();
             if (login_failed) continue;
-            if (login_ && login_->headless()) {
+            if (login_ && login_->expects_raw_token()) {
                 take_token(frame);
                 continue;
             }
@@ -272,12 +272,12 @@ void Connection::take_token(const Frame& frame) {
     const auto answers = std::make_shared<Slot>(
         shared_from_this(), pipeline_.begin(Effect::changes),
         *kafka::find_api(static_cast<int16_t>(kafka::ApiKey::sasl_authenticate)));
-    login_->take(base::as_text(frame.bytes),
+    login_->authenticate(base::as_text(frame.bytes),
                  [answers, self = shared_from_this()](const ClientLogin::Outcome& taken) {
-                     self->login_->pace([answers, taken, self] {
-                         if (taken) return answers->answer(frame_of(base::as_bytes(taken->token)));
+                     self->login_->delay_on_failure([answers, taken, self] {
+                         if (taken) return answers->respond(frame_of(base::as_bytes(taken->token)));
                          self->close("its client failed to log in");
-                         answers->no_answer();
+                         answers->no_response();
                      });
                  });
 }
@@ -300,12 +300,12 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
     const auto key = request.api->key;
     // An unsupported version is let through, so that the client can retry with a supported one.
     if (login_ && request.version_served && !login_->admits(key))
-        return login_->who() ? close("its session has expired, and the client did not log in again")
+        return login_->principal() ? close("its session has expired, and the client did not log in again")
                              : refuse(std::string(request.api->name) + " before a log-in by SASL");
     if (relay_ && !relay_->relays_as(*who())) return close("its client's groups have changed");
     note_request(request);
     if (!relay_ && services_.settings.single_endpoint && visitor_.origin == Origin::client &&
-        (!login_ || login_->who()))
+        (!login_ || login_->principal()))
         relay_ = make_relay();
     const auto place = pipeline_.begin(effect_of(key));
     auto call = std::make_shared<Call>(Call{.services = services_,
@@ -314,14 +314,14 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
                                             .client_id = request.header.client_id.value_or(""),
                                             .client_host = peer_,
                                             .listener = visitor_.listener,
-                                            .who = who(),
+                                            .principal = who(),
                                             .login = login_,
                                             .frame = std::move(frame),
                                             .family = family_,
                                             .leader_view = leader_view_,
                                             .refused_batches = refused_batches_,
                                             .relay = relay_});
-    const bool limited = (!login_ || login_->who()) && limits_request_time(*call);
+    const bool limited = (!login_ || login_->principal()) && limits_request_time(*call);
     const auto slot =
         std::make_shared<Slot>(shared_from_this(), place, *request.api, limited ? call : nullptr);
     if (key == kafka::ApiKey::produce) slot->enter_produce_window(call->frame.bytes.size());
@@ -337,7 +337,7 @@ void Connection::finish(Pipeline<Answer>::Slot place, std::optional<Answer> answ
     if (closing_ == Closing::half_closed) answer.reset();
     if (answer) answer_bytes_ += answer->memory_bytes;
     pipeline_.finish(place, std::move(answer));
-    if (login_ && login_->who()) frames_.set_most(services_.settings.max_request_bytes);
+    if (login_ && login_->principal()) frames_.set_most(services_.settings.max_request_bytes);
     write();
     if (login_ && login_->failed()) begin_close({});
     if (leader_view_->stale()) begin_close(produce_silence);
@@ -370,7 +370,7 @@ void Connection::leader_lost(const LostLeader& lost) {
     // With single.endpoint any broker accepts the client's requests, so the connection can stay.
     if (relay_) return relay_->give_up(lost.id);
     if (!differs(Difference::refresh_on_lost_leader)) return;
-    leader_view_->lost(lost, io::monotonic_clock());
+    leader_view_->on_leader_lost(lost, io::monotonic_clock());
     if (!leader_view_->stale()) return;
     spdlog::debug("closing the connection from {}: it was told that broker {} leads", peer_,
                   lost.id.value);
@@ -452,8 +452,8 @@ void Connection::check_frame() {
 
 void Connection::check_login(base::InstantMs now) {
     if (!login_) return;
-    if (login_->user_is_gone()) return close("its user or its delegation token was deleted");
-    if (!login_->who() && now - began_ > services_.settings.frame_limit.count())
+    if (login_->is_user_deleted()) return close("its user or its delegation token was deleted");
+    if (!login_->principal() && now - began_ > services_.settings.frame_limit.count())
         refuse("no log-in by SASL within request.frame.timeout.ms");
 }
 

@@ -72,7 +72,7 @@ namespace broker {
 
 namespace {
 
-using Run = void (*)(const kafka::Request&, CallPtr, std::shared_ptr<Answers>);
+using Run = void (*)(const kafka::Request&, CallPtr, std::shared_ptr<Responder>);
 
 /// Like Kafka it does not look at what is left over: librdkafka 2.16 ends its Metadata requests
 /// with three bytes too many, and kafka-go its DescribeAcls requests with one.
@@ -82,14 +82,14 @@ base::Result<Request> read_body(base::View body, kafka::Version version) {
 }
 
 /// For a body that is not what its version says.
-void close_for(const kafka::Request& in, const base::Status& why, Answers& answers) {
+void close_for(const kafka::Request& in, const base::Status& why, Responder& answers) {
     answers.close(std::string(in.api->name) + " version " + std::to_string(in.header.api_version) +
                   ": " + base::message(why));
 }
 
 /// Whether another broker answers the request; it is on its way there then.
 template <class Request>
-bool passed_on(const CallPtr& call, const Request& request, std::shared_ptr<Answers>& answers) {
+bool passed_on(const CallPtr& call, const Request& request, std::shared_ptr<Responder>& answers) {
     if (!call->relay) return false;
     bool answered = true;
     if constexpr (std::is_same_v<Request, kafka::ProduceRequest>) {
@@ -100,12 +100,12 @@ bool passed_on(const CallPtr& call, const Request& request, std::shared_ptr<Answ
     const auto to = who_answers(*call, request);
     if (!to) return false;
     call->relay->pass_on(*to, std::move(call->frame), answered ? answers : nullptr);
-    if (!answered) answers->no_answer();
+    if (!answered) answers->no_response();
     return true;
 }
 
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
-void serve(CallPtr call, Request request, std::shared_ptr<Answers> answers, int32_t correlation) {
+void serve(CallPtr call, Request request, std::shared_ptr<Responder> answers, int32_t correlation) {
     if (passed_on(call, request, answers)) return;
     // Only record batches stay where they were received.
     if constexpr (!std::is_same_v<Request, kafka::ProduceRequest>) call->frame = {};
@@ -117,7 +117,7 @@ void serve(CallPtr call, Request request, std::shared_ptr<Answers> answers, int3
 }
 
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
-void run(const kafka::Request& in, CallPtr call, std::shared_ptr<Answers> answers) {
+void run(const kafka::Request& in, CallPtr call, std::shared_ptr<Responder> answers) {
     auto request = read_body<Request>(in.body, in.header.api_version);
     if (!request.ok()) return close_for(in, request.status(), *answers);
     const int32_t correlation = in.header.correlation_id;
@@ -231,9 +231,9 @@ const Row& row_of(kafka::ApiKey key) {
 
 }  // namespace
 
-void dispatch(const kafka::Request& request, CallPtr call, std::shared_ptr<Answers> answers) {
+void dispatch(const kafka::Request& request, CallPtr call, std::shared_ptr<Responder> answers) {
     if (!request.version_served) {
-        return answers->answer(kafka::encode_response(request.header.correlation_id,
+        return answers->respond(kafka::encode_response(request.header.correlation_id,
                                                       kafka::unsupported_api_versions(), 0),
                                {});
     }

@@ -11,7 +11,7 @@ namespace broker {
 
 /// Decodes a request's body and hands it to the handler of its API. A body that is not what its
 /// version says closes the connection.
-void dispatch(const kafka::Request&, CallPtr, std::shared_ptr<Answers>);
+void dispatch(const kafka::Request&, CallPtr, std::shared_ptr<Responder>);
 
 /// How the request gets along with others on its connection.
 Effect effect_of(kafka::ApiKey);

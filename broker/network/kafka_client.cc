@@ -48,7 +48,7 @@ base::Result<base::Bytes> read_whole(const kafka::Encoded& frame,
 
 }  // namespace
 
-class KafkaClient::Question final : public Answers, public std::enable_shared_from_this<Question> {
+class KafkaClient::Question final : public Responder, public std::enable_shared_from_this<Question> {
   public:
     Question(KafkaClient& client, Done done) : client_(client), done_(std::move(done)) {}
 
@@ -83,7 +83,7 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
         });
     }
 
-    void answer(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
         if (files.empty()) return finish(read_whole(frame, files));
         client_.services_.shards.block(
             [self = shared_from_this(), frame = std::move(frame), files = std::move(files)] {
@@ -92,12 +92,12 @@ class KafkaClient::Question final : public Answers, public std::enable_shared_fr
                 });
             });
     }
-    void answer(Frame frame) override {
+    void respond(Frame frame) override {
         finish(base::Bytes(frame.bytes.begin(), frame.bytes.end()));
     }
-    void no_answer() override { finish(base::internal("the request has no answer")); }
+    void no_response() override { finish(base::internal("the request has no answer")); }
     void close(const std::string& why) override { finish(base::internal(why)); }
-    bool wanted() const override { return done_ != nullptr; }
+    bool is_open() const override { return done_ != nullptr; }
 
     void finish(base::Result<base::Bytes> answer) {
         if (!done_) return;

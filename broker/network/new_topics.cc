@@ -32,7 +32,7 @@ bool may_be_behind(const Call& call) {
 
 /// False for a denied topic, since the delay would reveal whether the topic exists.
 bool unknown(const Call& call, const kafka::Right& right, std::string_view topic) {
-    return !call.local.image->topic(topic) && may(call, right, topic);
+    return !call.local.image->topic(topic) && is_authorized(call, right, topic);
 }
 
 template <ApiKey api, Operation operation, class Topics>

@@ -70,7 +70,7 @@ std::shared_ptr<const metadata::Topic> seen_topic(const Call& call, const TopicR
     constexpr auto to_see = kafka::right(kafka::ApiKey::metadata, rights::Operation::describe,
                                          rights::ResourceType::topic);
     auto topic = find_topic(*call.local.newest, ref);
-    return topic && may(call, to_see, topic->name) ? topic : nullptr;
+    return topic && is_authorized(call, to_see, topic->name) ? topic : nullptr;
 }
 
 /// `visit(row)` for each partition that the newest image knows, until it says that it has seen

@@ -18,41 +18,43 @@ namespace {
 
 using kafka::ErrorCode;
 
-/// The partition by the client's own words: a batch may be refused before its topic is known here.
-base::TopicPartition as_asked(const AppendRequest& request) {
+/// Identifies the partition as the client named it, because a batch may be rejected before this
+/// broker knows its topic.
+base::TopicPartition requested_partition(const AppendRequest& request) {
     const auto& topic = request.topic;
     if (topic.by_id) return {topic.id, request.partition};
     return {{std::hash<std::string_view>()(topic.name), 0}, request.partition};
 }
 
-/// One batch on its way to the partition's shard and back.
-class Appending : public std::enable_shared_from_this<Appending> {
+/// Validates one batch, appends it on its partition's shard, and reports the outcome on the
+/// caller's.
+class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
   public:
-    Appending(Services& services, Local& local, const kafka::BatchBytes& batch,
-              std::shared_ptr<const void> keep, base::Function<void(AppendOutcome)> done)
+    AppendOperation(Services& services, Local& local, const kafka::BatchBytes& batch,
+              std::shared_ptr<const void> owner, base::Function<void(AppendOutcome)> done)
         : services_(services),
           local_(local),
           batch_(batch),
-          keep_(std::move(keep)),
+          owner_(std::move(owner)),
           done_(std::move(done)) {}
 
     void run(const AppendRequest& request, TopicWaits::Since waits_since = {}) {
         const auto found = resolve(*local_.image, *local_.newest, request.topic, request.partition,
                                    services_.settings.id);
-        out_.leader = found.leader;
-        out_.leader_epoch = found.leader_epoch;
+        outcome_.leader = found.leader;
+        outcome_.leader_epoch = found.leader_epoch;
         id_ = found.id;
         if (has_header() && header().has_producer()) {
             refused_batches_ = request.refused_batches;
-            if (refused_batches_) refusals_told_ = refused_batches_->refusals_told;
-            asked_ = as_asked(request);
+            if (refused_batches_) reported_refusals_ = refused_batches_->refusals_told;
+            requested_partition_ = requested_partition(request);
             guards_order_ = request.guards_order;
         }
-        // Another broker may have told the client of it.
-        const bool unheard_of = (found.error == ErrorCode::unknown_topic_or_partition ||
+        // The client may have learned of the topic from another broker.
+        const bool is_unknown_topic = (found.error == ErrorCode::unknown_topic_or_partition ||
                                  found.error == ErrorCode::unknown_topic_id) &&
                                 request.partition >= 0 && local_.image->brokers().size() > 1;
-        if (unheard_of && request.waits_for_topic && local_.topic_waits.may_wait(waits_since))
+        if (is_unknown_topic && request.waits_for_topic && local_.topic_waits.may_wait(waits_since))
             return local_.topic_waits.wait(
                 waits_since, [self = shared_from_this(), request = AppendRequest(request),
                               name = std::string(request.topic.name)](auto since) mutable {
@@ -60,22 +62,22 @@ class Appending : public std::enable_shared_from_this<Appending> {
                     self->run(request, since);
                 });
         if (found.topic && request.why_refused)
-            if (const auto why = request.why_refused(found.topic->name))
-                return refuse(why->code, why->message);
-        if (found.error != ErrorCode::none) return refuse(found.error, {});
+            if (const auto error = request.why_refused(found.topic->name))
+                return reject(error->code, error->message);
+        if (found.error != ErrorCode::none) return reject(found.error, {});
         if (request.acks < -1 || request.acks > 1)
-            return refuse(ErrorCode::invalid_required_acks, "acks must be -1, 0 or 1");
+            return reject(ErrorCode::invalid_required_acks, "acks must be -1, 0 or 1");
         if (internal_topic(found.topic->name) &&
             !(request.may_write_audit && found.topic->name == audit_topic))
-            return refuse(ErrorCode::invalid_topic_exception,
+            return reject(ErrorCode::invalid_topic_exception,
                           "clients can't write to internal topics");
         if (batch_.front().data() == nullptr)
-            return refuse(ErrorCode::invalid_record, "no record batch");
+            return reject(ErrorCode::invalid_record, "no record batch");
         if (has_header() && header().transactional()) {
-            if (const auto why = refuse_transaction(request); why.code != ErrorCode::none)
-                return refuse(why.code, why.message);
-            question_ = question(request, found.topic->name);
-            if (question_->client_version >= 2) sequences_ = storage::Sequences::checked_from_zero;
+            if (const auto error = check_transaction(request); error.code != ErrorCode::none)
+                return reject(error.code, error.message);
+            verification_ = verification_request(request, found.topic->name);
+            if (verification_->client_version >= 2) sequences_ = storage::Sequences::checked_from_zero;
         }
         auto rules = local_.topic_rules.of(
             {*local_.image, services_.settings.id, services_.settings.static_configs},
@@ -83,8 +85,8 @@ class Appending : public std::enable_shared_from_this<Appending> {
         rules.zstd_allowed = request.zstd_allowed;
         auto checked = kafka::validate_batch(batch_, rules, io::wall_clock());
         if (!checked.ok()) {
-            out_.records = checked.error().records;
-            return refuse(checked.error().code, checked.error().message);
+            outcome_.records = checked.error().records;
+            return reject(checked.error().code, checked.error().message);
         }
         if (checked->rebuilt) {
             rebuilt_ = std::move(*checked->rebuilt);
@@ -93,16 +95,16 @@ class Appending : public std::enable_shared_from_this<Appending> {
         services_.partitions.home(id_).run(
             [self = shared_from_this(), acks = static_cast<replication::Acks>(request.acks),
              timeout = std::max(request.timeout, std::chrono::milliseconds(0)),
-             earlier = why_earlier_refused()] {
-                if (self->question_) self->enter(acks, timeout, earlier);
-                else self->append(acks, timeout, earlier);
+             earlier_error = earlier_batch_error()] {
+                if (self->verification_) self->verify_and_append(acks, timeout, earlier_error);
+                else self->append(acks, timeout, earlier_error);
             });
     }
 
   private:
     bool has_header() const { return batch_.size() >= kafka::batch_header_size; }
     kafka::BatchView header() const { return kafka::BatchView(batch_.front()); }
-    kafka::Error refuse_transaction(const AppendRequest& request) const {
+    kafka::Error check_transaction(const AppendRequest& request) const {
         if (!metadata::transactions_served(*local_.newest))
             return {ErrorCode::invalid_txn_state,
                     "transactions need a higher metadata.version of the cluster"};
@@ -111,7 +113,7 @@ class Appending : public std::enable_shared_from_this<Appending> {
                     "a transactional batch without a transactional id"};
         return {};
     }
-    TransactionQuestion question(const AppendRequest& request, const std::string& topic) const {
+    VerificationRequest verification_request(const AppendRequest& request, const std::string& topic) const {
         const kafka::BatchView batch = header();
         return {.partition = id_,
                 .topic = topic,
@@ -121,122 +123,125 @@ class Appending : public std::enable_shared_from_this<Appending> {
                 .knows_abortable = request.transactional->knows_abortable,
                 .timeout = request.timeout};
     }
-    /// On the partition's shard, as all up to finish().
-    void enter(replication::Acks acks, std::chrono::milliseconds timeout, ErrorCode earlier) {
-        services_.transaction_links.gate().enter(
-            *std::exchange(question_, std::nullopt),
-            [self = shared_from_this(), acks, timeout, earlier](ErrorCode refused) {
-                if (refused == ErrorCode::none) return self->append(acks, timeout, earlier);
-                self->finish(kafka::Error{refused, "refused by the transaction's coordinator"},
+    /// This and the functions up to finish() run on the partition's shard.
+    void verify_and_append(replication::Acks acks, std::chrono::milliseconds timeout, ErrorCode earlier_error) {
+        services_.transaction_links.gate().verify(
+            *std::exchange(verification_, std::nullopt),
+            [self = shared_from_this(), acks, timeout, earlier_error](ErrorCode error) {
+                if (error == ErrorCode::none) return self->append(acks, timeout, earlier_error);
+                self->finish(kafka::Error{error, "refused by the transaction's coordinator"},
                              true, -1);
             });
     }
-    /// `earlier`: see why_earlier_refused().
-    void append(replication::Acks acks, std::chrono::milliseconds timeout, ErrorCode earlier) {
+    /// `earlier_error` is the result of earlier_batch_error().
+    void append(replication::Acks acks, std::chrono::milliseconds timeout, ErrorCode earlier_error) {
         const auto found = services_.partitions.find(id_);
         if (!found.ok()) return finish(found.error(), true, -1);
         auto* partition = *found;
-        if (earlier == ErrorCode::none && may_follow_refused())
-            earlier = ErrorCode::not_enough_replicas;  // what passes so soon
-        // A log takes any sequence number of a producer that it does not know. The refused batch,
-        // sent again behind this one, would then pass for a duplicate, and be lost.
-        if (earlier != ErrorCode::none && !knows_producer(partition->log()))
-            return finish(kafka::Error{earlier, "an earlier batch of this producer was rejected"},
+        if (earlier_error == ErrorCode::none && may_follow_rejected_batch())
+            // retriable, like any error that clears this fast
+            earlier_error = ErrorCode::not_enough_replicas;
+        // A log accepts any sequence number from an unknown producer. The rejected batch, retried
+        // after this one, would then be taken for a duplicate and lost.
+        if (earlier_error != ErrorCode::none && !knows_producer(partition->log()))
+            return finish(kafka::Error{earlier_error, "an earlier batch of this producer was rejected"},
                           true, -1);
-        inside_ = true;
+        in_append_call_ = true;
         partition->append(
             batch_, acks, timeout,
             [self = shared_from_this(), partition](const kafka::Outcome<storage::Appended>& done) {
-                // What is refused is so at once; what fails later was appended, and nobody knows
-                // what a disk that fails has kept.
-                const bool refused = self->inside_ && !done.ok() &&
+                // Rejections are synchronous. A later failure means that the batch was appended,
+                // and after a storage error it is unknown what the disk kept.
+                const bool rejected = self->in_append_call_ && !done.ok() &&
                                      done.error().code != ErrorCode::kafka_storage_error;
                 const auto start = done.ok() ? partition->log().start() : -1;
-                self->finish(done, refused, start);
+                self->finish(done, rejected, start);
             },
             sequences_, guards_order_);
-        inside_ = false;
+        in_append_call_ = false;
     }
 
-    void finish(const kafka::Outcome<storage::Appended>& done, bool refused, base::Offset start) {
+    void finish(const kafka::Outcome<storage::Appended>& done, bool rejected, base::Offset start) {
         if (!done.ok() && refused_batches_) ++refused_batches_->refusals;
-        local_.shard.run([self = shared_from_this(), done, refused, start] {
+        local_.shard.run([self = shared_from_this(), done, rejected, start] {
             if (!done.ok()) {
-                self->out_.not_appended = refused;
+                self->outcome_.not_appended = rejected;
                 if (self->refused_batches_) ++self->refused_batches_->refusals_told;
-                return self->refuse(done.error().code, done.error().message);
+                return self->reject(done.error().code, done.error().message);
             }
-            self->note_accepted();
-            self->count(*done);
-            self->out_.not_appended = false;
-            self->out_.appended = *done;
-            self->out_.log_start = start;
-            self->done_(std::move(self->out_));
+            self->record_accepted();
+            self->record_metrics(*done);
+            self->outcome_.not_appended = false;
+            self->outcome_.appended = *done;
+            self->outcome_.log_start = start;
+            self->done_(std::move(self->outcome_));
         });
     }
 
-    RefusedBatches::Batch claim() const {
+    RefusedBatches::Batch batch_identity() const {
         const kafka::BatchView batch = header();
-        return {asked_, batch.producer_id(), batch.producer_epoch(), batch.base_sequence()};
+        return {requested_partition_, batch.producer_id(), batch.producer_epoch(), batch.base_sequence()};
     }
-    /// Why a batch was refused that its producer had sent before this one, and has to send again.
-    ErrorCode why_earlier_refused() const {
-        constexpr auto too_early = ErrorCode::out_of_order_sequence_number;
+    /// The error of an earlier batch that this producer must still retry, or none.
+    ErrorCode earlier_batch_error() const {
+        constexpr auto out_of_order = ErrorCode::out_of_order_sequence_number;
         if (!refused_batches_) return ErrorCode::none;
-        const auto why = refused_batches_->refused(claim(), too_early, io::monotonic_clock());
-        return why == too_early ? ErrorCode::none : why;
+        const auto error = refused_batches_->refused(batch_identity(), out_of_order, io::monotonic_clock());
+        return error == out_of_order ? ErrorCode::none : error;
     }
-    /// On the partition's shard: why_earlier_refused() was asked before the answer had come back,
-    /// which it may have done since.
-    bool may_follow_refused() const {
-        return refused_batches_ && refused_batches_->refusals > refusals_told_ &&
+    /// Whether a batch was rejected on the partition's shard, where this runs, too late for
+    /// earlier_batch_error() to see it.
+    bool may_follow_rejected_batch() const {
+        return refused_batches_ && refused_batches_->refusals > reported_refusals_ &&
                header().base_sequence() > 0;
     }
     bool knows_producer(const storage::Log& log) const {
         return log.producers().states().contains(header().producer_id());
     }
-    void note_accepted() {
-        if (refused_batches_) refused_batches_->accepted(claim());
+    void record_accepted() {
+        if (refused_batches_) refused_batches_->accepted(batch_identity());
     }
 
-    void count(const storage::Appended& done) {
+    void record_metrics(const storage::Appended& done) {
         const auto messages =
             done.duplicate ? 0 : static_cast<uint64_t>(done.last - done.first + 1);
         local_.counters.produced(id_.topic, messages, done.duplicate ? 0 : batch_.size());
     }
 
-    void refuse(ErrorCode code, std::string why) {
+    void reject(ErrorCode code, std::string message) {
         local_.counters.produce_failed(id_.topic, code);
         if (refused_batches_)
-            code = refused_batches_->refused(claim(), code, io::monotonic_clock());
-        out_.error = {code, std::move(why)};
-        if (code == ErrorCode::not_leader_or_follower) name_leader();
-        done_(std::move(out_));
+            code = refused_batches_->refused(batch_identity(), code, io::monotonic_clock());
+        outcome_.error = {code, std::move(message)};
+        if (code == ErrorCode::not_leader_or_follower) update_leader_hint();
+        done_(std::move(outcome_));
     }
 
-    /// Leadership is lost by metadata, which is ahead of the image where it was resolved.
-    void name_leader() {
+    /// Names the new leader. The metadata that deposed this broker is newer than the image in which
+    /// the partition was resolved.
+    void update_leader_hint() {
         const auto* partition = local_.newest->partition(id_);
-        if (partition == nullptr || partition->leader_epoch <= out_.leader_epoch) return;
-        out_.leader = partition->leader;
-        out_.leader_epoch = partition->leader_epoch;
+        if (partition == nullptr || partition->leader_epoch <= outcome_.leader_epoch) return;
+        outcome_.leader = partition->leader;
+        outcome_.leader_epoch = partition->leader_epoch;
     }
 
     Services& services_;
     Local& local_;
     kafka::BatchBytes batch_;
-    base::Bytes rebuilt_;  // with the topic's own codec
-    const std::shared_ptr<const void> keep_;
+    base::Bytes rebuilt_;  // recompressed with the topic's codec
+    const std::shared_ptr<const void> owner_;
     base::Function<void(AppendOutcome)> done_;
     std::shared_ptr<RefusedBatches> refused_batches_;  // null without a producer id
-    uint64_t refusals_told_ = 0;                       // when it was sent to its partition
+    // when the batch was posted to its partition
+    uint64_t reported_refusals_ = 0;
     base::TopicPartition id_;
-    base::TopicPartition asked_;                   // the same for refused_batches_
-    std::optional<TransactionQuestion> question_;  // of a transactional batch, until it is asked
+    base::TopicPartition requested_partition_;                   // the key in refused_batches_
+    std::optional<VerificationRequest> verification_;  // of a transactional batch, until sent
     storage::Sequences sequences_ = storage::Sequences::checked;
     bool guards_order_ = false;
-    AppendOutcome out_;
-    bool inside_ = false;  // of the call of Partition::append; on its shard
+    AppendOutcome outcome_;
+    bool in_append_call_ = false;  // inside Partition::append; used on its shard
 };
 
 }  // namespace
@@ -244,7 +249,7 @@ class Appending : public std::enable_shared_from_this<Appending> {
 void append(Services& services, Local& local, const AppendRequest& request,
             const kafka::BatchBytes& batch, std::shared_ptr<const void> keep,
             base::Function<void(AppendOutcome)> done) {
-    std::make_shared<Appending>(services, local, batch, std::move(keep), std::move(done))
+    std::make_shared<AppendOperation>(services, local, batch, std::move(keep), std::move(done))
         ->run(request);
 }
 

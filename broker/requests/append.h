@@ -21,7 +21,7 @@ namespace broker {
 /// Who writes as a part of a transaction.
 struct TransactionalClient {
     std::string id;
-    int16_t version = 0;  // see TransactionQuestion::client_version
+    int16_t version = 0;  // see VerificationRequest::client_version
     bool knows_abortable = false;
 };
 

@@ -5,18 +5,18 @@
 #include "broker/requests/call.h"
 #include "kafka/rights.h"
 
-/// How requests and connections add events to the audit trail. Without a trail, nothing happens.
+/// Adds events of requests and connections to the audit trail. All do nothing without a trail.
 namespace broker {
 
 audit::Client audit_client(const Call&);
 
-/// Sets the event's time.
+/// Sets the event's time and records it.
 void record_audit_event(const Local&, audit::Event);
 
-/// The call's client lacks the right to the resource of that name.
+/// Records that the call's client lacks the right to the named resource.
 void audit_denial(const Call&, const kafka::Right&, std::string_view name);
 
-/// A client that has the right to was refused a write to the audit topic.
+/// Records a rejected write to the audit topic by a client whose ACLs would allow it.
 void audit_refused_forgery(const Call&);
 
 }  // namespace broker

@@ -14,50 +14,51 @@
 
 namespace broker {
 
-/// The log-in by SASL of one connection's client, and later ones that go on with its session. On
-/// the connection's shard.
+/// The SASL authentication of one connection, including re-authentication. Used on the connection's
+/// shard.
 class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
   public:
-    /// The rules and the passwords outlive it.
+    /// The rules and the passwords must outlive this object.
     ClientLogin(Local&, const identity::LoginRules&, Passwords&, std::string listener,
                 std::string address);
 
-    /// Whether the connection goes on with such a request. Before a log-in that is one for the
-    /// versions, once, and those of SASL; after the session's end only those of SASL.
+    /// Whether a request for that API is allowed. Before authentication only SASL requests and one
+    /// ApiVersions are; after the session expires only SASL requests.
     bool admits(kafka::ApiKey);
-    /// SaslHandshake. `headless`: of version 0, after which tokens come without a header.
-    kafka::ErrorCode begin(const std::string& mechanism, bool headless);
+    /// Handles SaslHandshake. `raw_tokens`: version 0, after which tokens have no request header.
+    kafka::ErrorCode handshake(const std::string& mechanism, bool raw_tokens);
     using Outcome = kafka::Outcome<identity::Login::Response>;
-    /// A token of the client. `done` runs now, or once its password is checked. After a failure the
-    /// connection ends; after network_exception without a response, so that the client retries.
-    void take(std::string_view token, base::Function<void(Outcome)> done);
-    /// Whether a password is being checked: no other request may begin.
-    bool checking() const { return checked_ != nullptr; }
+    /// Handles a SASL token. `done` runs immediately, or once the password is checked. After a
+    /// failure the connection closes; after network_exception it closes without a response, so that
+    /// the client retries.
+    void authenticate(std::string_view token, base::Function<void(Outcome)> done);
+    /// No other request may start while a password is being checked.
+    bool is_checking_password() const { return on_password_checked_ != nullptr; }
 
-    /// Runs `answer`: at once, or after a failure later, so that attempts cost the client time and
-    /// the broker none.
-    void pace(base::Function<void()> answer);
-    /// The connection is closed: what waits does not run any more.
+    /// Runs `respond` immediately, or with a delay after a failure, so that guessing costs the
+    /// client time and the broker none.
+    void delay_on_failure(base::Function<void()> respond);
+    /// Cancels pending callbacks when the connection closes.
     void stop() {
         timer_.reset();
-        checked_ = nullptr;
+        on_password_checked_ = nullptr;
     }
 
     const identity::LoginRules& rules() const { return rules_; }
-    /// Whether the next frame is a token and nothing else.
-    bool headless() const { return headless_ && login_.in_progress(); }
+    /// Whether the next frame is a bare token.
+    bool expects_raw_token() const { return raw_tokens_ && login_.in_progress(); }
     bool failed() const { return failed_; }
-    /// Null: nobody has logged in yet.
-    const std::shared_ptr<const Who>& who() const { return who_; }
-    /// Whether the user that has logged in was deleted since, or the token that it did so with.
-    bool user_is_gone() const;
+    /// Null until the client has authenticated.
+    const std::shared_ptr<const Who>& principal() const { return principal_; }
+    /// Whether the authenticated user, or the delegation token that it used, was deleted since.
+    bool is_user_deleted() const;
 
   private:
     void check_password(identity::PlainLogin);
-    Outcome password_checked(const std::string& user, Passwords::Verdict);
-    Outcome conclude(base::Result<identity::Login::Response>);
-    void fail(const base::Status& why);
-    void note_claimed_user(std::string_view token);
+    Outcome finish_password_check(const std::string& user, Passwords::Verdict);
+    Outcome finish_step(base::Result<identity::Login::Response>);
+    void fail(const base::Status& status);
+    void record_claimed_user(std::string_view token);
 
     Local& local_;
     const identity::LoginRules& rules_;
@@ -66,13 +67,13 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     const std::string address_;
     identity::Login login_;
     std::string mechanism_;
-    std::string claimed_;  // the principal that the client names, if that is a user of the cluster
-    std::shared_ptr<const Who> who_;
-    bool asked_versions_ = false;
-    bool headless_ = false;
+    std::string claimed_principal_;  // the claimed user, if the cluster has such a user
+    std::shared_ptr<const Who> principal_;
+    bool versions_requested_ = false;
+    bool raw_tokens_ = false;
     bool failed_ = false;
     std::unique_ptr<io::Timer> timer_;
-    base::Function<void(Outcome)> checked_;
+    base::Function<void(Outcome)> on_password_checked_;
 };
 
 }  // namespace broker

@@ -23,14 +23,14 @@ std::vector<base::TopicPartition> isolated_on(const replication::Partitions& par
     return found;
 }
 
-void find_isolated(const CallPtr& call, base::Function<void()> then) {
-    if (in_session(*call)) return then();
+void find_isolated(const CallPtr& call, base::Function<void()> done) {
+    if (in_session(*call)) return done();
     struct Pending {
         size_t shards;
-        base::Function<void()> then;
+        base::Function<void()> done;
     };
     auto& shards = call->services.shards;
-    auto pending = std::make_shared<Pending>(Pending{shards.count(), std::move(then)});
+    auto pending = std::make_shared<Pending>(Pending{shards.count(), std::move(done)});
     for (size_t i = 0; i < shards.count(); ++i)
         shards.at(i).post([call = call, pending, &shard = shards.at(i)]() mutable {
             auto found = isolated_on(call->services.partitions, shard);
@@ -38,7 +38,7 @@ void find_isolated(const CallPtr& call, base::Function<void()> then) {
             home.post(
                 [call = std::move(call), pending = std::move(pending), found = std::move(found)] {
                     call->isolated.insert(found.begin(), found.end());
-                    if (--pending->shards == 0) pending->then();
+                    if (--pending->shards == 0) pending->done();
                 });
         });
 }
@@ -51,11 +51,11 @@ bool elections_awaited(const Call& call) {
 }
 
 void when_leaders_known(const CallPtr& call, std::set<base::BrokerId> leaders,
-                        base::Function<void()> then) {
-    if (leaders.empty()) return find_isolated(call, std::move(then));
+                        base::Function<void()> done) {
+    if (leaders.empty()) return find_isolated(call, std::move(done));
     call->services.metadata.elections().when_over(
         std::move(leaders), call->local.shard,
-        [call, then = std::move(then)]() mutable { find_isolated(call, std::move(then)); });
+        [call, done = std::move(done)]() mutable { find_isolated(call, std::move(done)); });
 }
 
 }  // namespace broker

@@ -7,13 +7,13 @@
 
 namespace broker {
 
-/// Whether a response that names leaders may have to wait for an election. If not, the caller need
+/// Whether a response that names leaders may need to wait for an election. If not, the caller need
 /// not work out which leaders it would name.
 bool elections_awaited(const Call&);
 
-/// Runs `then` on the call's shard once the call can name leaders: no election to replace one of
-/// `leaders` is awaited, and Call::isolated is filled in.
+/// Runs `done` on the call's shard once the call can name leaders: no election to replace one of
+/// `leaders` is pending, and Call::isolated is filled in.
 void when_leaders_known(const CallPtr&, std::set<base::BrokerId> leaders,
-                        base::Function<void()> then);
+                        base::Function<void()> done);
 
 }  // namespace broker

@@ -4,7 +4,7 @@
 
 namespace broker {
 
-void LeaderView::named(base::BrokerId leader, base::InstantMs now) {
+void LeaderView::on_leader_named(base::BrokerId leader, base::InstantMs now) {
     for (auto& [id, at] : named_)
         if (id == leader) {
             at = now;
@@ -13,25 +13,25 @@ void LeaderView::named(base::BrokerId leader, base::InstantMs now) {
     named_.emplace_back(leader, now);
 }
 
-void LeaderView::refreshed(int64_t index) {
+void LeaderView::on_refreshed(int64_t index) {
     refreshed_at_ = index;
     std::erase_if(watched_, [&](const Watched& w) { return w.leader.replaced_at <= index; });
 }
 
-void LeaderView::lost(const LostLeader& leader, base::InstantMs now) {
+void LeaderView::on_leader_lost(const LostLeader& leader, base::InstantMs now) {
     if (refreshed_at_ >= leader.replaced_at) return;
-    const bool was_named = std::ranges::any_of(named_, [&](const auto& one) {
-        return one.first == leader.id && one.second >= leader.named_since;
+    const bool was_named = std::ranges::any_of(named_, [&](const auto& entry) {
+        return entry.first == leader.id && entry.second >= leader.named_since;
     });
     if (was_named) return mark_stale();
     expire(now);
     if (leader.topics) watched_.push_back({leader, now + kWatchMs});
 }
 
-void LeaderView::used(const base::TopicId& topic, base::InstantMs now) {
+void LeaderView::on_topic_used(const base::TopicId& topic, base::InstantMs now) {
     expire(now);
-    const auto led_it = [&](const Watched& w) { return w.leader.topics->contains(topic); };
-    if (std::ranges::any_of(watched_, led_it)) mark_stale();
+    const auto led_topic = [&](const Watched& w) { return w.leader.topics->contains(topic); };
+    if (std::ranges::any_of(watched_, led_topic)) mark_stale();
 }
 
 void LeaderView::expire(base::InstantMs now) {

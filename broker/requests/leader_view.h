@@ -10,36 +10,37 @@
 
 namespace broker {
 
-/// A broker that was fenced without having asked to stop.
+/// A broker that was fenced without a controlled shutdown.
 struct LostLeader {
     base::BrokerId id{-1};
-    /// Clients that were sent to it before this time have noticed the loss themselves.
+    /// Clients that were directed to it before this time have noticed the loss themselves.
     base::InstantMs named_since = 0;
     int64_t replaced_at = 0;  // index of the metadata entry that elected its successors
     /// The topics in which it led a partition; null if its clients' connections broke anyway.
     std::shared_ptr<const std::set<base::TopicId>> topics = nullptr;
 };
 
-/// Whether the client of one connection has to refresh its metadata. The connection of a stale
-/// view rejects produces and closes. Pure; on the connection's shard.
+/// Tracks whether the client of one connection must refresh its metadata. A connection whose view
+/// is stale rejects produces and closes. Pure; used on the connection's shard.
 class LeaderView {
   public:
     /// A Metadata response named this leader.
-    void named(base::BrokerId leader, base::InstantMs now);
+    void on_leader_named(base::BrokerId leader, base::InstantMs now);
     /// A Metadata response about topics was based on the metadata up to `index`.
-    void refreshed(int64_t index);
-    /// The view is stale if the leader was named here, or once one of its topics is used here.
-    void lost(const LostLeader&, base::InstantMs now);
+    void on_refreshed(int64_t index);
+    /// The view becomes stale if the leader was named on this connection, or once the client uses
+    /// one of its topics.
+    void on_leader_lost(const LostLeader&, base::InstantMs now);
     /// A Produce or Fetch names this topic.
-    void used(const base::TopicId&, base::InstantMs now);
+    void on_topic_used(const base::TopicId&, base::InstantMs now);
     bool watches_topics() const { return !watched_.empty(); }
 
-    /// The view never becomes stale: closing would disturb a group, or lose acks=0 records.
+    /// Keeps the view from becoming stale: closing would disturb a group, or lose acks=0 records.
     void pin() { pinned_ = true; }
     void mark_stale() { stale_ = stale_ || !pinned_; }
     bool stale() const { return stale_; }
 
-    /// socket.timeout.ms of librdkafka, after which it has left a frozen broker by itself.
+    /// librdkafka's socket.timeout.ms, after which it abandons a frozen broker by itself.
     static constexpr base::InstantMs kWatchMs = 60'000;
 
   private:
@@ -49,7 +50,7 @@ class LeaderView {
     };
     void expire(base::InstantMs now);
 
-    std::vector<std::pair<base::BrokerId, base::InstantMs>> named_;  // few; when last
+    std::vector<std::pair<base::BrokerId, base::InstantMs>> named_;  // when last named; few
     std::vector<Watched> watched_;
     int64_t refreshed_at_ = -1;
     bool pinned_ = false;

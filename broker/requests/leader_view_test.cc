@@ -16,58 +16,58 @@ class LeaderViewTest : public testing::Test {
 };
 
 TEST_F(LeaderViewTest, IsStaleOnlyIfTheLostLeaderWasNamed) {
-    view.named(base::BrokerId{2}, 50);
-    view.lost(frozen, 100);
+    view.on_leader_named(base::BrokerId{2}, 50);
+    view.on_leader_lost(frozen, 100);
     EXPECT_FALSE(view.stale());
-    view.named(frozen.id, 50);
-    view.refreshed(6);
-    view.lost(frozen, 100);
+    view.on_leader_named(frozen.id, 50);
+    view.on_refreshed(6);
+    view.on_leader_lost(frozen, 100);
     EXPECT_TRUE(view.stale());
 }
 
 TEST_F(LeaderViewTest, IsFreshIfTheClientHasSeenTheSuccessors) {
-    view.named(frozen.id, 50);
-    view.refreshed(7);
-    view.lost(frozen, 100);
-    view.used(kLedByLost, 100);
+    view.on_leader_named(frozen.id, 50);
+    view.on_refreshed(7);
+    view.on_leader_lost(frozen, 100);
+    view.on_topic_used(kLedByLost, 100);
     EXPECT_FALSE(view.stale());
 }
 
 TEST_F(LeaderViewTest, AKilledLeaderMisleadsOnlyClientsThatWereJustSentThere) {
     const LostLeader killed{.id = frozen.id, .named_since = 80, .replaced_at = 7};
-    view.named(killed.id, 50);
-    view.lost(killed, 100);
-    view.used(kLedByLost, 100);
+    view.on_leader_named(killed.id, 50);
+    view.on_leader_lost(killed, 100);
+    view.on_topic_used(kLedByLost, 100);
     EXPECT_FALSE(view.stale());
-    view.named(killed.id, 90);
-    view.lost(killed, 100);
+    view.on_leader_named(killed.id, 90);
+    view.on_leader_lost(killed, 100);
     EXPECT_TRUE(view.stale());
 }
 
 TEST_F(LeaderViewTest, BecomesStaleByUsingATopicOfTheLostLeader) {
-    view.lost(frozen, 100);
-    view.used(kOther, 101);
+    view.on_leader_lost(frozen, 100);
+    view.on_topic_used(kOther, 101);
     EXPECT_FALSE(view.stale());
-    view.used(kLedByLost, 102);
+    view.on_topic_used(kLedByLost, 102);
     EXPECT_TRUE(view.stale());
 }
 
 TEST_F(LeaderViewTest, StopsWatchingAfterARefreshOrTheClientsTimeout) {
-    view.lost(frozen, 100);
-    view.refreshed(7);
+    view.on_leader_lost(frozen, 100);
+    view.on_refreshed(7);
     EXPECT_FALSE(view.watches_topics());
 
     LeaderView idle;
-    idle.lost(frozen, 100);
-    idle.used(kLedByLost, 100 + LeaderView::kWatchMs);
+    idle.on_leader_lost(frozen, 100);
+    idle.on_topic_used(kLedByLost, 100 + LeaderView::kWatchMs);
     EXPECT_FALSE(idle.stale());
     EXPECT_FALSE(idle.watches_topics());
 }
 
 TEST_F(LeaderViewTest, APinnedViewNeverBecomesStale) {
     view.pin();
-    view.named(frozen.id, 50);
-    view.lost(frozen, 100);
+    view.on_leader_named(frozen.id, 50);
+    view.on_leader_lost(frozen, 100);
     view.mark_stale();
     EXPECT_FALSE(view.stale());
 }

@@ -6,32 +6,32 @@
 
 namespace broker {
 
-void LeaderWatch::add(const io::Shard& shard, base::Function<bool(const metadata::Image&)> look) {
-    auto& place = places_[shard.index()];
-    if (place.stopped) return;
-    place.looks.push_back(std::move(look));
-    if (!place.timer) arm(shard.index());
+void LeaderWatch::add(const io::Shard& shard, base::Function<bool(const metadata::Image&)> check) {
+    auto& state = shard_states_[shard.index()];
+    if (state.stopped) return;
+    state.checks.push_back(std::move(check));
+    if (!state.timer) arm(shard.index());
 }
 
 void LeaderWatch::arm(size_t shard) {
-    places_[shard].timer = locals_[shard]->shard.after(interval, [this, shard] {
-        auto& place = places_[shard];
-        const auto spent = std::move(place.timer);
-        // They may add others.
-        auto looks = std::exchange(place.looks, {});
+    shard_states_[shard].timer = locals_[shard]->shard.after(interval, [this, shard] {
+        auto& state = shard_states_[shard];
+        const auto fired = std::move(state.timer);
+        // A check may add further checks.
+        auto checks = std::exchange(state.checks, {});
         const auto newest = locals_[shard]->newest;
-        std::erase_if(looks, [&newest](auto& look) { return !look(*newest); });
-        std::ranges::move(looks, std::back_inserter(place.looks));
-        if (!place.looks.empty()) arm(shard);
+        std::erase_if(checks, [&newest](auto& check) { return !check(*newest); });
+        std::ranges::move(checks, std::back_inserter(state.checks));
+        if (!state.checks.empty()) arm(shard);
     });
 }
 
 void LeaderWatch::stop() {
-    for (size_t s = 0; s < places_.size(); ++s)
-        locals_[s]->shard.post([&place = places_[s]] {
-            place.stopped = true;
-            place.timer.reset();
-            place.looks.clear();
+    for (size_t s = 0; s < shard_states_.size(); ++s)
+        locals_[s]->shard.post([&state = shard_states_[s]] {
+            state.stopped = true;
+            state.timer.reset();
+            state.checks.clear();
         });
 }
 

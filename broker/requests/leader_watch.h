@@ -10,32 +10,32 @@
 
 namespace broker {
 
-/// Looks after calls that are out to leaders. One that hangs does not answer, and others lead in
-/// its place long before its connection is given up: then the call is to be made anew, to them.
+/// Watches calls in flight to leaders. A hung leader never responds, and is replaced long before
+/// its connection times out; the call should then be retried with the new leader.
 class LeaderWatch {
   public:
     static constexpr std::chrono::milliseconds interval{100};
 
-    /// `locals`: by shard; they outlive it.
+    /// `locals` is indexed by shard, and must outlive this object.
     explicit LeaderWatch(const std::vector<std::unique_ptr<Local>>& locals)
-        : locals_(locals), places_(locals.size()) {}
+        : locals_(locals), shard_states_(locals.size()) {}
 
-    /// Calls `look` with the newest metadata, now and then, until it returns false. On that shard.
-    void add(const io::Shard&, base::Function<bool(const metadata::Image&)> look);
-    /// From any thread; in effect on each shard before what the caller posts there next.
+    /// Periodically calls `check` on that shard with the newest metadata, until it returns false.
+    void add(const io::Shard&, base::Function<bool(const metadata::Image&)> check);
+    /// Thread-safe. Takes effect on each shard before anything that the caller posts there later.
     void stop();
 
   private:
-    /// Of one shard, on its thread.
-    struct Place {
-        std::vector<base::Function<bool(const metadata::Image&)>> looks;
+    /// Used only on its shard's thread.
+    struct ShardState {
+        std::vector<base::Function<bool(const metadata::Image&)>> checks;
         std::unique_ptr<io::Timer> timer;
         bool stopped = false;
     };
     void arm(size_t shard);
 
     const std::vector<std::unique_ptr<Local>>& locals_;
-    std::vector<Place> places_;
+    std::vector<ShardState> shard_states_;
 };
 
 }  // namespace broker

@@ -41,10 +41,10 @@ std::vector<base::BrokerId> lost_brokers(const metadata::Image& before,
 }
 
 LostLeaders::LostLeaders(io::Shard& home, base::BrokerId self,
-                         base::Function<bool(base::BrokerId)> gone, End end)
-    : home_(home), self_(self), gone_(std::move(gone)), end_(std::move(end)) {}
+                         base::Function<bool(base::BrokerId)> is_down, LossCallback on_loss)
+    : home_(home), self_(self), is_down_(std::move(is_down)), on_loss_(std::move(on_loss)) {}
 
-milliseconds LostLeaders::turn(const metadata::Image& image, base::BrokerId self) {
+milliseconds LostLeaders::stagger_delay(const metadata::Image& image, base::BrokerId self) {
     int before_self = 0;
     for (const auto& [id, broker] : image.brokers())
         if (id < self && image.active(id)) ++before_self;
@@ -62,12 +62,12 @@ void LostLeaders::changed(const metadata::Image& before, const metadata::Image& 
     for (const auto id : lost_brokers(before, after, self_)) {
         const LostLeader frozen{
             .id = id, .replaced_at = after.position().index, .topics = topics_led_by(before, id)};
-        timers_[id] = home_.after(kFirst, [this, frozen, now, turn = turn(after, self_)] {
-            if (gone_(frozen.id))
-                return end_({.id = frozen.id,
+        timers_[id] = home_.after(kFirst, [this, frozen, now, turn = stagger_delay(after, self_)] {
+            if (is_down_(frozen.id))
+                return on_loss_({.id = frozen.id,
                              .named_since = now - kJustToldMs,
                              .replaced_at = frozen.replaced_at});
-            timers_[frozen.id] = home_.after(turn - kFirst, [this, frozen] { end_(frozen); });
+            timers_[frozen.id] = home_.after(turn - kFirst, [this, frozen] { on_loss_(frozen); });
         });
     }
 }

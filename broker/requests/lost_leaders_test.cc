@@ -47,10 +47,10 @@ TEST(LostBrokers, AreThoseThatWereInServiceAndDidNotAskToStop) {
 TEST(LostLeaders, BrokersTakeTurns) {
     using enum State;
     const auto image = brokers({{0, active}, {1, fenced}, {2, active}, {3, active}});
-    const auto first = LostLeaders::turn(*image, BrokerId{0});
+    const auto first = LostLeaders::stagger_delay(*image, BrokerId{0});
     EXPECT_GT(first, milliseconds(0));
-    EXPECT_EQ(LostLeaders::turn(*image, BrokerId{2}), first + milliseconds(400));
-    EXPECT_EQ(LostLeaders::turn(*image, BrokerId{3}), first + milliseconds(800));
+    EXPECT_EQ(LostLeaders::stagger_delay(*image, BrokerId{2}), first + milliseconds(400));
+    EXPECT_EQ(LostLeaders::stagger_delay(*image, BrokerId{3}), first + milliseconds(800));
 }
 
 class LostLeadersTest : public testing::Test {

@@ -33,44 +33,44 @@ class MarkerWriter {
     using Done = base::Function<void(kafka::ErrorCode)>;
 
     virtual ~MarkerWriter() = default;
-    /// How long the in-sync replicas may take. Then the coordinator has it written once more.
-    static constexpr std::chrono::milliseconds patience{30'000};
-    /// From any shard, on which `done` runs, once, now or later: none when all in-sync replicas
-    /// have the marker. `topic`: the name of its topic.
+    /// How long the in-sync replicas may take. After that the coordinator sends the marker again.
+    static constexpr std::chrono::milliseconds write_timeout{30'000};
+    /// May be called from any shard. `done` runs once on `from`, now or later, with none when all
+    /// in-sync replicas have the marker. `topic` is the name of the marker's topic.
     virtual void write(io::Shard& from, const std::string& topic, const rpc::MarkerToWrite&,
                        Done done) = 0;
 };
 
-/// All partitions: those of __consumer_offsets by their groups, who have positions that wait for
-/// the end of the transaction.
+/// Returns a writer for all partitions. Markers for __consumer_offsets go through the group
+/// coordinator, whose pending offsets wait for the end of the transaction.
 std::unique_ptr<MarkerWriter> marker_writer(replication::Partitions&, groups::Coordinators&,
                                             TransactionGate&);
 
-/// Has the markers of ended transactions written by the leaders of their partitions, as the newest
-/// metadata names them: one message for all that come together for one broker, but each partition's
-/// answer is told when it comes.
+/// Sends the markers of ended transactions to the leaders of their partitions, according to the
+/// newest metadata. Markers that are ready together share one message per broker, but each
+/// partition's result is reported as soon as it arrives.
 class MarkerSender {
   public:
-    using Marked = base::Function<void(const transactions::Partition&, kafka::ErrorCode)>;
+    using ResultCallback = base::Function<void(const transactions::Partition&, kafka::ErrorCode)>;
 
-    /// `locals`: by shard. All outlive it.
+    /// `locals` is indexed by shard. All arguments must outlive this object.
     MarkerSender(base::BrokerId self, const std::vector<std::unique_ptr<Local>>& locals,
                  MarkerWriter&, rpc::TransactionCalls&, LeaderWatch&);
     ~MarkerSender();
 
-    /// As transactions::Environment::write_markers. On `from`.
-    void send(io::Shard& from, transactions::Markers, Marked marked);
-    /// How many were sent before. From any shard.
+    /// Implements transactions::Environment::write_markers. Must be called on `from`.
+    void send(io::Shard& from, transactions::Markers, ResultCallback on_result);
+    /// The number of send() calls so far. Thread-safe.
     uint64_t sent() const { return sent_.load(std::memory_order_acquire); }
 
   private:
-    /// The markers of one transaction, whose coordinator waits for the answers.
-    struct Sending;
-    using SendingPtr = std::shared_ptr<Sending>;
+    /// The markers of one transaction, whose coordinator waits for the results.
+    struct MarkerSet;
+    using MarkerSetPtr = std::shared_ptr<MarkerSet>;
     struct Message;
 
-    void route(Local&, const SendingPtr&, const transactions::Partition&, TopicWaits::Since);
-    void enqueue(Local&, base::BrokerId leader, const SendingPtr&, const transactions::Partition&,
+    void route(Local&, const MarkerSetPtr&, const transactions::Partition&, TopicWaits::Since);
+    void enqueue(Local&, base::BrokerId leader, const MarkerSetPtr&, const transactions::Partition&,
                  const rpc::MarkerToWrite&);
     void flush(Local&, base::BrokerId leader);
 
@@ -80,7 +80,7 @@ class MarkerSender {
     rpc::TransactionCalls& calls_;
     LeaderWatch& watch_;
     std::atomic<uint64_t> sent_ = 0;
-    /// By shard: what leaves for each broker once this turn of the event loop is over.
+    /// By shard: the message for each broker that is sent after this iteration of the event loop.
     std::vector<std::map<base::BrokerId, std::shared_ptr<Message>>> messages_;
 };
 

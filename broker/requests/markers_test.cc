@@ -22,9 +22,10 @@ using std::chrono::milliseconds;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr base::TopicId kOrders{1, 2};
+constexpr base::TopicId kMarkedTopic{1, 2};
 
-/// As broker 0, to which the metadata says who leads the partitions of orders; -1: nobody.
+/// The sender runs on broker 0. set_leaders() sets the leader of each partition of orders; -1 is
+/// none.
 class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCalls {
   protected:
     struct Message {
@@ -34,16 +35,16 @@ class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCal
         base::Function<void(const base::Status&)> end;
     };
 
-    void lead(const std::vector<int>& leaders) {
+    void set_leaders(const std::vector<int>& leaders) {
         metadata::Delta delta(metadata::Image::empty());
-        EXPECT_TRUE(delta.replay(metadata::topic_record("orders", kOrders)).ok());
+        EXPECT_TRUE(delta.replay(metadata::topic_record("orders", kMarkedTopic)).ok());
         for (size_t i = 0; i < leaders.size(); ++i) {
             metadata::Partition p;
             p.index = static_cast<int32_t>(i);
             p.replicas = p.isr = {{0}, {1}, {2}};
             p.leader = {leaders[i]};
             p.leader_epoch = 4;
-            EXPECT_TRUE(delta.replay(metadata::partition_record(kOrders, p)).ok());
+            EXPECT_TRUE(delta.replay(metadata::partition_record(kMarkedTopic, p)).ok());
         }
         local().know(delta.apply({++index_, 1}));
         local().image = local().newest;
@@ -52,11 +53,11 @@ class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCal
     Local& local() { return *locals[0]; }
 
     void send(const std::set<int32_t>& partitions, int16_t client_version = 2) {
-        hand_over(partitions, client_version);
+        submit(partitions, client_version);
         shards.run_posted();
     }
-    /// Answers are noted as "partition" or "partition!code".
-    void hand_over(const std::set<int32_t>& partitions, int16_t client_version = 2) {
+    /// Results are recorded as "partition" or "partition!code".
+    void submit(const std::set<int32_t>& partitions, int16_t client_version = 2) {
         transactions::Markers markers{.id = {.coordinator_epoch = 9, .number = 1},
                                       .transactional_id = "id",
                                       .producer = {7, 3},
@@ -64,18 +65,18 @@ class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCal
                                       .client_version = client_version,
                                       .partitions = {}};
         for (const auto p : partitions) markers.partitions.insert({"orders", p});
-        sender.send(shards.at(0), std::move(markers), [this](const auto& p, ErrorCode answer) {
-            const auto code = static_cast<int>(answer);
-            answers.push_back(std::to_string(p.index) +
+        sender.send(shards.at(0), std::move(markers), [this](const auto& p, ErrorCode error) {
+            const auto code = static_cast<int>(error);
+            results.push_back(std::to_string(p.index) +
                               (code == 0 ? "" : "!" + std::to_string(code)));
         });
     }
-    std::vector<std::string> take() { return std::exchange(answers, {}); }
+    std::vector<std::string> take_results() { return std::exchange(results, {}); }
 
     void write(io::Shard&, const std::string& topic, const rpc::MarkerToWrite& marker,
                Done done) override {
         EXPECT_EQ(topic, "orders");
-        here.emplace_back(marker, std::move(done));
+        local_writes.emplace_back(marker, std::move(done));
     }
     void ask(io::Shard&, base::BrokerId, const rpc::PartitionQuestion&, milliseconds,
              base::Function<void(base::Result<rpc::PartitionAnswer>)>) override {}
@@ -94,20 +95,20 @@ class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCal
     }();
     LeaderWatch watch{locals};
     MarkerSender sender{{0}, locals, *this, *this, watch};
-    std::vector<std::pair<rpc::MarkerToWrite, Done>> here;
+    std::vector<std::pair<rpc::MarkerToWrite, Done>> local_writes;
     std::vector<Message> messages;
-    std::vector<std::string> answers;
+    std::vector<std::string> results;
 
   private:
     int64_t index_ = 0;
 };
 
-TEST_F(MarkerSenderTest, EachMarkerGoesToItsLeaderAndIsAnsweredByItself) {
-    lead({0, 1, 2, 1});
+TEST_F(MarkerSenderTest, SendsEachMarkerToItsLeaderAndReportsItSeparately) {
+    set_leaders({0, 1, 2, 1});
     send({0, 1, 2, 3});
-    ASSERT_EQ(here.size(), 1);
-    const auto& marker = here[0].first;
-    EXPECT_EQ(marker.partition, (base::TopicPartition{kOrders, 0}));
+    ASSERT_EQ(local_writes.size(), 1);
+    const auto& marker = local_writes[0].first;
+    EXPECT_EQ(marker.partition, (base::TopicPartition{kMarkedTopic, 0}));
     EXPECT_EQ(marker.marker, (kafka::TransactionMarker{{7}, 3, 9, true}));
     EXPECT_EQ(marker.transaction_version, 2);
     ASSERT_EQ(messages.size(), 2);
@@ -116,66 +117,66 @@ TEST_F(MarkerSenderTest, EachMarkerGoesToItsLeaderAndIsAnsweredByItself) {
     EXPECT_EQ(messages[1].to, 2);
 
     messages[0].written({{1, ErrorCode::none}});
-    EXPECT_THAT(take(), ElementsAre("3"));
+    EXPECT_THAT(take_results(), ElementsAre("3"));
     messages[0].written({{0, ErrorCode::not_enough_replicas}, {1, ErrorCode::none}, {2, {}}});
-    EXPECT_THAT(take(), ElementsAre("1!19")) << "and nothing twice";
-    here[0].second(ErrorCode::none);
-    EXPECT_THAT(take(), ElementsAre("0"));
+    EXPECT_THAT(take_results(), ElementsAre("1!19")) << "and nothing twice";
+    local_writes[0].second(ErrorCode::none);
+    EXPECT_THAT(take_results(), ElementsAre("0"));
 }
 
 TEST_F(MarkerSenderTest, TransactionsThatEndTogetherShareAMessage) {
-    lead({1, 1});
-    hand_over({0});
-    hand_over({1});
+    set_leaders({1, 1});
+    submit({0});
+    submit({1});
     shards.run_posted();
     ASSERT_EQ(messages.size(), 1);
     messages[0].written({{1, ErrorCode::none}});
-    EXPECT_THAT(take(), ElementsAre("1")) << "and neither waits for the other";
+    EXPECT_THAT(take_results(), ElementsAre("1")) << "and neither waits for the other";
 }
 
-TEST_F(MarkerSenderTest, WhatTheLeaderDidNotAnswerWasLost) {
-    lead({1, 1, 1});
+TEST_F(MarkerSenderTest, MarkersWithoutAResultFailWhenTheCallEnds) {
+    set_leaders({1, 1, 1});
     send({0, 1, 2});
     messages[0].written({{1, ErrorCode::none}});
     messages[0].end(base::unavailable("gone"));
-    EXPECT_THAT(take(), ElementsAre("1", "0!13", "2!13"));
+    EXPECT_THAT(take_results(), ElementsAre("1", "0!13", "2!13"));
 }
 
-TEST_F(MarkerSenderTest, AMarkerDoesNotWaitForALeaderThatHangsOnceAnotherLeads) {
-    lead({1, 1});
+TEST_F(MarkerSenderTest, StopsWaitingForALeaderThatWasReplaced) {
+    set_leaders({1, 1});
     send({0, 1});
     shards.pass(milliseconds(1000));
-    EXPECT_THAT(take(), IsEmpty());
-    lead({2, 1});
+    EXPECT_THAT(take_results(), IsEmpty());
+    set_leaders({2, 1});
     shards.pass(milliseconds(100));
-    EXPECT_THAT(take(), ElementsAre("0!6"));
+    EXPECT_THAT(take_results(), ElementsAre("0!6"));
     messages[0].written({{0, ErrorCode::none}, {1, ErrorCode::none}});
-    EXPECT_THAT(take(), ElementsAre("1")) << "and is answered once";
+    EXPECT_THAT(take_results(), ElementsAre("1")) << "and is answered once";
     shards.pass(milliseconds(100));
     EXPECT_EQ(shards.timers(), 0) << "nobody is waited for";
 }
 
-TEST_F(MarkerSenderTest, APartitionThatIsNoMoreNeedsNoMarkerButOneThatIsOfflineDoes) {
-    lead({-1});
+TEST_F(MarkerSenderTest, SkipsDeletedPartitionsButNotOfflineOnes) {
+    set_leaders({-1});
     send({0, 1});
-    EXPECT_THAT(take(), ElementsAre("1"));
+    EXPECT_THAT(take_results(), ElementsAre("1"));
     shards.pass(milliseconds(1000));
-    EXPECT_THAT(take(), ElementsAre("0!5"));
+    EXPECT_THAT(take_results(), ElementsAre("0!5"));
 }
 
 TEST_F(MarkerSenderTest, AMarkerGoesOutAsSoonAsThereIsALeader) {
-    lead({-1});
+    set_leaders({-1});
     send({0});
-    lead({-1});
+    set_leaders({-1});
     EXPECT_THAT(messages, IsEmpty());
-    lead({2});
+    set_leaders({2});
     shards.run_posted();
     ASSERT_EQ(messages.size(), 1);
     EXPECT_EQ(messages[0].to, 2);
 }
 
 TEST_F(MarkerSenderTest, MarkersOfOlderClientsAreNumberedAndForOneLeaderEpoch) {
-    lead({1, -1});
+    set_leaders({1, -1});
     send({0}, 0);
     send({0}, 0);
     ASSERT_EQ(messages.size(), 2);
@@ -184,10 +185,10 @@ TEST_F(MarkerSenderTest, MarkersOfOlderClientsAreNumberedAndForOneLeaderEpoch) {
     EXPECT_EQ(messages[0].markers[0].leader_epoch, 4);
     EXPECT_EQ(sender.sent(), 2);
     send({1}, 0);
-    EXPECT_THAT(take(), ElementsAre("1!5")) << "the next leader's epoch would not be today's";
+    EXPECT_THAT(take_results(), ElementsAre("1!5")) << "the next leader's epoch would not be today's";
 }
 
-/// Partition 0 of orders, led here.
+/// This broker leads partition 0 of orders.
 class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups::Topics {
   protected:
     MarkerWriterTest() {
@@ -202,12 +203,12 @@ class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups:
     ~MarkerWriterTest() override { partition().abandon(); }
 
     replication::Partition& partition() { return **partitions.find(kId); }
-    bool open(const base::TopicPartition&, const transactions::Producer&) const override {
+    bool is_transaction_open(const base::TopicPartition&, const transactions::Producer&) const override {
         return first_open() >= 0;
     }
-    bool verifies(const base::TopicPartition&) const override { return true; }
-    void ask(io::Shard&, const TransactionQuestion&, milliseconds,
-             base::Function<void(TransactionGate::Answer)> done) override {
+    bool is_verification_enabled(const base::TopicPartition&) const override { return true; }
+    void call_coordinator(io::Shard&, const VerificationRequest&, milliseconds,
+             base::Function<void(TransactionGate::CoordinatorResult)> done) override {
         done({ErrorCode::none, {9, sent}});
     }
     std::optional<base::Uuid> id_of(const io::Shard&, const std::string&) const override {
@@ -219,15 +220,15 @@ class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups:
         return state == states.end() ? -1 : state->second.current_transaction_start;
     }
 
-    /// A batch of an older client, in its next transaction if none is open.
+    /// Produces a batch as a pre-KIP-890 client, starting its next transaction if none is open.
     void produce() {
-        gate.enter({.partition = kId,
+        gate.verify({.partition = kId,
                     .topic = "orders",
                     .transactional_id = "id",
                     .producer = {7, 0},
                     .timeout = milliseconds(1000)},
-                   [this](ErrorCode refused) {
-                       EXPECT_EQ(refused, ErrorCode::none);
+                   [this](ErrorCode error) {
+                       EXPECT_EQ(error, ErrorCode::none);
                        kafka::BatchBuilder builder({.producer_id = {7},
                                                     .producer_epoch = 0,
                                                     .base_sequence = sequence++,
@@ -239,19 +240,19 @@ class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups:
                    });
         shards.settle();
     }
-    ErrorCode mark(uint64_t number, base::LeaderEpoch leader_epoch = 4) {
+    ErrorCode write_marker(uint64_t number, base::LeaderEpoch leader_epoch = 4) {
         ErrorCode out = ErrorCode::unknown_server_error;
         writer->write(shards.at(0), "orders",
                       {.partition = kId,
                        .marker = {{7}, 0, 9, true},
                        .leader_epoch = leader_epoch,
                        .number = number},
-                      [&out](ErrorCode answer) { out = answer; });
+                      [&out](ErrorCode error) { out = error; });
         shards.settle();
         return out;
     }
 
-    static constexpr base::TopicPartition kId{kOrders, 0};
+    static constexpr base::TopicPartition kId{kMarkedTopic, 0};
     io::MemoryDisk disk;
     storage::MemoryStore store;
     mutable io::FakeShards shards;
@@ -260,41 +261,41 @@ class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups:
     TransactionGate gate{shards, *this};
     groups::Coordinators groups{shards, {}, *this};
     std::unique_ptr<MarkerWriter> writer = marker_writer(partitions, groups, gate);
-    uint64_t sent = 0;  // by the coordinator
+    uint64_t sent = 0;  // markers sent by the coordinator
     int32_t sequence = 0;
 };
 
 TEST_F(MarkerWriterTest, AMarkerEndsTheTransaction) {
     produce();
     EXPECT_EQ(first_open(), 0);
-    EXPECT_EQ(mark(1), ErrorCode::none);
+    EXPECT_EQ(write_marker(1), ErrorCode::none);
     EXPECT_EQ(first_open(), -1);
 }
 
-TEST_F(MarkerWriterTest, AMarkerThatComesLateDoesNotEndTheNextTransactionOfTheSameEpoch) {
+TEST_F(MarkerWriterTest, ALateMarkerDoesNotEndTheNextTransactionOfTheSameEpoch) {
     produce();
-    // The first one got lost on its way, so another was sent.
-    EXPECT_EQ(mark(2), ErrorCode::none);
+    // The first marker was delayed on its way, so another was sent.
+    EXPECT_EQ(write_marker(2), ErrorCode::none);
     sent = 2;
     produce();
     EXPECT_EQ(first_open(), 2);
-    EXPECT_EQ(mark(1), ErrorCode::concurrent_transactions);
+    EXPECT_EQ(write_marker(1), ErrorCode::concurrent_transactions);
     EXPECT_EQ(first_open(), 2);
-    EXPECT_EQ(mark(3), ErrorCode::none);
+    EXPECT_EQ(write_marker(3), ErrorCode::none);
     EXPECT_EQ(first_open(), -1);
 }
 
 TEST_F(MarkerWriterTest, AMarkerForAnEarlierEpochOfTheLeaderIsRefused) {
     produce();
-    EXPECT_EQ(mark(5, 3), ErrorCode::not_leader_or_follower);
+    EXPECT_EQ(write_marker(5, 3), ErrorCode::not_leader_or_follower);
     EXPECT_EQ(first_open(), 0);
-    EXPECT_EQ(mark(6, -1), ErrorCode::none) << "an operator's has none";
+    EXPECT_EQ(write_marker(6, -1), ErrorCode::none) << "an operator's has none";
 }
 
-TEST_F(MarkerWriterTest, APartitionThatIsNotHereIsSaidToBeUnknown) {
+TEST_F(MarkerWriterTest, ReportsAnUnknownPartition) {
     ErrorCode out = ErrorCode::none;
-    writer->write(shards.at(0), "orders", {.partition = {kOrders, 5}},
-                  [&out](ErrorCode answer) { out = answer; });
+    writer->write(shards.at(0), "orders", {.partition = {kMarkedTopic, 5}},
+                  [&out](ErrorCode error) { out = error; });
     EXPECT_EQ(out, ErrorCode::unknown_topic_or_partition);
 }
 

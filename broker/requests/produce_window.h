@@ -6,8 +6,8 @@
 
 namespace broker {
 
-/// Limits the bytes that one producer has appended and that still wait for their response, to about
-/// what was completed for it in the last half second. So its backlog takes about that long to
+/// Limits the bytes that one producer has in flight (appended, but without a response) to about the
+/// bytes completed for it in the last half second. Its backlog therefore takes about that long to
 /// replicate, however slow followers or disks are, and the limit doubles with each round trip while
 /// they keep up. Pure. See docs/decisions/0026-producers-go-at-the-pace-of-replication.md.
 class ProduceWindow {

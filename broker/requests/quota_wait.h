@@ -11,17 +11,18 @@
 /// Quotas for calls that have no connection to mute: those over gRPC, and the console's.
 namespace broker {
 
-/// Holds a call back, before it has any effect, until the pause that its client owes is over. What
-/// the client's other calls add to the pause meanwhile is left to later calls, so that none
+/// Delays a call, before it has any effect, until its client's throttle time is over. Throttle time
+/// that the client's other calls add in the meantime applies only to later calls, so that no call
 /// starves.
 class QuotaWait {
   public:
-    /// `bytes`: the byte rate that applies beside request_percentage, if any. `call` outlives it.
+    /// `bytes` is the byte rate quota that applies besides request_percentage, if any. `call` must
+    /// outlive this object.
     QuotaWait(const Call& call, std::optional<rights::Quota> bytes) : call_(call), bytes_(bytes) {}
 
     bool is_needed() const { return pause().count() > 0; }
-    /// Calls `done(true)` once the pause is over or the quota has changed. `held`: the budget of
-    /// which the call holds memory, if any; `done(false)` as soon as others wait for it.
+    /// Calls `done(true)` once the pause is over or the quota has changed. If the call holds memory
+    /// of the budget `held`, calls `done(false)` as soon as others wait for that budget.
     void start(const io::MemoryBudget* held, base::Function<void(bool)> done);
     void cancel() { timer_.reset(); }
 
@@ -34,7 +35,8 @@ class QuotaWait {
     std::unique_ptr<io::Timer> timer_;
 };
 
-/// Charges the time of a scope to the client's request_percentage. A nested one charges nothing.
+/// Charges the duration of a scope to the client's request_percentage. Nested scopes charge
+/// nothing.
 class RequestTime {
   public:
     explicit RequestTime(const CallPtr&);
@@ -43,7 +45,7 @@ class RequestTime {
 
   private:
     CallPtr call_;  // null: nothing is charged
-    std::chrono::steady_clock::time_point began_;
+    std::chrono::steady_clock::time_point started_at_;
 };
 
 }  // namespace broker

@@ -10,11 +10,11 @@ namespace broker {
 
 namespace {
 
-std::string_view user_of(const Call& call) { return rights::user_of(call.who->principal); }
+std::string_view user_of(const Call& call) { return rights::user_of(call.principal->principal); }
 
-/// Brokers have none, whatever they do for each other.
+/// Requests between brokers have no quota.
 std::optional<rights::Quotas::Limit> limit_of(const Call& call, rights::Quota quota) {
-    if (call.who->node) return std::nullopt;
+    if (call.principal->node) return std::nullopt;
     return call.local.image->quotas()->of_client(quota, user_of(call), call.client_id);
 }
 
@@ -26,7 +26,7 @@ int32_t spend(const Call& call, rights::Quota quota, double amount) {
     return static_cast<int32_t>(std::min<int64_t>(ms, std::numeric_limits<int32_t>::max()));
 }
 
-/// 100: a second of one thread.
+/// One second of one thread counts as 100.
 int32_t spend(const Call& call, std::chrono::nanoseconds busy) {
     const double seconds = std::chrono::duration<double>(busy).count();
     return spend(call, rights::Quota::request_percentage, seconds * 100);
@@ -40,7 +40,7 @@ int32_t throttle_ms(const Call& call, rights::Quota quota, double amount) {
     return ms;
 }
 
-std::chrono::milliseconds pause_left(const Call& call, rights::Quota quota) {
+std::chrono::milliseconds remaining_pause(const Call& call, rights::Quota quota) {
     const auto limit = limit_of(call, quota);
     if (!limit) return {};
     return std::chrono::milliseconds(call.services.usage.pause_left_ms(
@@ -56,19 +56,19 @@ bool limits_request_time(const Call& call) {
 void spend_request_time(const Call& call, std::chrono::nanoseconds busy) { spend(call, busy); }
 
 int32_t throttle_ms(const Call& call, std::chrono::nanoseconds busy, int32_t ms) {
-    const int32_t longer = spend(call, busy);
-    if (longer <= ms) return ms;
-    // The rest was counted with the other quota.
-    call.local.counters.throttled(rights::Quota::request_percentage, longer - ms);
-    return longer;
+    const int32_t pause_ms = spend(call, busy);
+    if (pause_ms <= ms) return ms;
+    // The first `ms` were already counted for the other quota.
+    call.local.counters.throttled(rights::Quota::request_percentage, pause_ms - ms);
+    return pause_ms;
 }
 
-uint32_t most_at_once(const Call& call, rights::Quota quota) {
-    constexpr auto all = std::numeric_limits<uint32_t>::max();
+uint32_t max_burst(const Call& call, rights::Quota quota) {
+    constexpr auto unlimited = std::numeric_limits<uint32_t>::max();
     const auto limit = limit_of(call, quota);
-    if (!limit) return all;
+    if (!limit) return unlimited;
     return static_cast<uint32_t>(
-        std::clamp<double>(call.services.usage.most_at_once(*limit), 1, all));
+        std::clamp<double>(call.services.usage.most_at_once(*limit), 1, unlimited));
 }
 
 }  // namespace broker

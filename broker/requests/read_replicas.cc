@@ -4,7 +4,7 @@
 
 namespace broker {
 
-std::vector<base::BrokerId> replicas_in(const std::string& rack, const metadata::Image& image,
+std::vector<base::BrokerId> replicas_in_rack(const std::string& rack, const metadata::Image& image,
                                         const metadata::Partition& partition, base::BrokerId self) {
     std::vector<base::BrokerId> out;
     for (const auto id : partition.replicas)
@@ -13,15 +13,15 @@ std::vector<base::BrokerId> replicas_in(const std::string& rack, const metadata:
     return out;
 }
 
-base::BrokerId preferred(const std::vector<base::BrokerId>& replicas,
+base::BrokerId preferred_read_replica(const std::vector<base::BrokerId>& replicas,
                          const replication::Partition& partition, base::Offset offset) {
     base::BrokerId best{-1};
-    base::Offset most = offset - 1;
+    base::Offset max_offset = offset - 1;
     for (const auto id : replicas) {
         const auto held = partition.replica().held_and_synced(id).first;
-        if (!partition.replica().attached(id) || held <= most) continue;
+        if (!partition.replica().attached(id) || held <= max_offset) continue;
         best = id;
-        most = held;
+        max_offset = held;
     }
     return best;
 }

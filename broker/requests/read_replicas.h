@@ -6,14 +6,14 @@
 #include "metadata/image.h"
 #include "replication/partition.h"
 
-/// KIP-392: the leader sends a consumer that says where it is to a replica there.
+/// KIP-392: the leader directs a consumer that reports its rack to a replica in that rack.
 namespace broker {
 
-/// The replicas in that rack that serve; none if `self` is one of them.
-std::vector<base::BrokerId> replicas_in(const std::string& rack, const metadata::Image&,
+/// The replicas in that rack that are in service; empty if `self` is one of them.
+std::vector<base::BrokerId> replicas_in_rack(const std::string& rack, const metadata::Image&,
                                         const metadata::Partition&, base::BrokerId self);
-/// The one of them that is known to have most, if it has the offset; or -1.
-base::BrokerId preferred(const std::vector<base::BrokerId>& replicas, const replication::Partition&,
+/// The replica that is known to have the longest log, if that reaches the offset; otherwise -1.
+base::BrokerId preferred_read_replica(const std::vector<base::BrokerId>& replicas, const replication::Partition&,
                          base::Offset);
 
 }  // namespace broker

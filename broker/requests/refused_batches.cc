@@ -16,7 +16,7 @@ ErrorCode RefusedBatches::refused(const Batch& batch, ErrorCode why, base::Insta
     const bool known = it != refused_.end() && now - it->second.at < kept_ms;
     const bool waits = known && batch.follows(it->second.first);
     if (why == ErrorCode::out_of_order_sequence_number) return waits ? it->second.why : why;
-    // Of several the first is what the others wait for.
+    // If several batches are rejected, the later ones wait for the first.
     if (!kafka::retriable(why) || waits) return why;
     if (it == refused_.end()) make_room(now);
     refused_[key(batch)] = {batch, why, now};

@@ -38,14 +38,14 @@ std::shared_ptr<Tunnel> Relay::tunnel(base::BrokerId to) {
 }
 
 void Relay::send(base::BrokerId to, std::vector<base::Slice> request,
-                 std::shared_ptr<Answers> answers) {
+                 std::shared_ptr<Responder> answers) {
     if (closed_) return;
     const auto way = tunnel(to);
     if (way == nullptr) return events_.lost(name_of(to) + ": its address is not known");
     way->send(std::move(request), std::move(answers));
 }
 
-void Relay::pass_on(base::BrokerId to, Frame request, std::shared_ptr<Answers> answers) {
+void Relay::pass_on(base::BrokerId to, Frame request, std::shared_ptr<Responder> answers) {
     send(to, with_length(std::move(request)), std::move(answers));
 }
 

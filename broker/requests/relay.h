@@ -31,9 +31,9 @@ class Relay : public std::enable_shared_from_this<Relay> {
 
     /// Has the broker `to` answer a request, which comes whole, with its length. `answers` as
     /// Tunnel::send has it.
-    void send(base::BrokerId to, std::vector<base::Slice> request, std::shared_ptr<Answers>);
+    void send(base::BrokerId to, std::vector<base::Slice> request, std::shared_ptr<Responder>);
     /// The same for a request as it was received.
-    void pass_on(base::BrokerId to, Frame request, std::shared_ptr<Answers>);
+    void pass_on(base::BrokerId to, Frame request, std::shared_ptr<Responder>);
 
     /// Whether the other brokers know the client as this. A new log-in may change its groups.
     bool relays_as(const Who& who) const {

@@ -11,7 +11,7 @@ namespace {
 using base::BrokerId;
 using kafka::ErrorCode;
 
-constexpr base::TopicId kTopic{1, 2};
+constexpr base::TopicId kResolvedTopic{1, 2};
 
 /// Broker 1 leads in epoch 4, 2 follows, 3 has no replica.
 class ResolveTest : public testing::Test {
@@ -23,7 +23,7 @@ class ResolveTest : public testing::Test {
         p.leader_epoch = 4;
         metadata::Delta delta(metadata::Image::empty());
         for (const auto& record :
-             {metadata::topic_record("t", kTopic), metadata::partition_record(kTopic, p)})
+             {metadata::topic_record("t", kResolvedTopic), metadata::partition_record(kResolvedTopic, p)})
             EXPECT_TRUE(delta.replay(record).ok());
         image = delta.apply({1, 1});
     }
@@ -66,7 +66,7 @@ TEST_F(ResolveTest, OthersLeadAsSoonAsItIsKnown) {
         p.leader = {leader};
         p.leader_epoch = epoch;
         metadata::Delta delta(image);
-        EXPECT_TRUE(delta.replay(metadata::partition_record(kTopic, p)).ok());
+        EXPECT_TRUE(delta.replay(metadata::partition_record(kResolvedTopic, p)).ok());
         return delta.apply({2, 1});
     };
     const auto at = [&](int broker, const metadata::Image& newest) {

@@ -6,26 +6,25 @@
 #include "controller/decisions/requester.h"
 #include "kafka/rights.h"
 
-/// Whether the client of a call has the right to a resource. Without an authorizer everybody has
-/// every right.
+/// Authorizes the client of a call. Without an authorizer every request is allowed.
 namespace broker {
 
-/// Without a word in the log, for what the client has not asked for by name.
-bool may(const Call&, const kafka::Right&, std::string_view name = rights::kClusterName);
+/// Logs nothing. For resources that the client did not request by name.
+bool is_authorized(const Call&, const kafka::Right&, std::string_view name = rights::kClusterName);
 
-/// What the client is told of the resource; ErrorCode::none: it has the right. What is refused is
-/// told in the log, with all that is needed to allow it.
-kafka::ErrorCode refusal(const Call&, const kafka::Right&,
+/// Returns the error for the client, or none if it has the right. A denial is logged with
+/// everything needed to grant it.
+kafka::ErrorCode authorize(const Call&, const kafka::Right&,
                          std::string_view name = rights::kClusterName);
-/// The same with a text for people, in which the resource has no name; nothing: it has the right.
-std::optional<kafka::Error> why_refused(const Call&, const kafka::Right&,
+/// Like authorize(), with an error message that does not name the resource; nullopt if allowed.
+std::optional<kafka::Error> authorization_error(const Call&, const kafka::Right&,
                                         std::string_view name = rights::kClusterName);
 
-/// What the controller needs to check the client's rights again.
+/// The identity with which the controller checks the client's rights again.
 controller::Requester requester_of(const Call&);
 
-/// All that the client may do to the resource, as fields of authorized operations have it; 0 if it
-/// may not even see it.
+/// The client's authorized operations on the resource, as Kafka's bit field; 0 if it may not even
+/// describe the resource.
 int32_t authorized_operations(const Call&, rights::ResourceType,
                               std::string_view name = rights::kClusterName);
 

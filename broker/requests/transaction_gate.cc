@@ -11,16 +11,16 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// One attempt: a coordinator that hangs may have a successor meanwhile.
-constexpr milliseconds kAttempt{3000};
-// add.partitions.to.txn.retry.backoff.ms and .max.ms of Kafka.
-constexpr milliseconds kFirstPause{20};
-constexpr milliseconds kMostPause{100};
+/// Limits one attempt, because a hung coordinator may have been replaced in the meantime.
+constexpr milliseconds kVerifyAttemptTimeout{3000};
+// Kafka's add.partitions.to.txn.retry.backoff.ms and .max.ms.
+constexpr milliseconds kVerifyMinBackoff{20};
+constexpr milliseconds kVerifyMaxBackoff{100};
 
-/// What another attempt may mend: the coordinator moves, loads or is busy, or has not heard of the
+/// Whether a retry may succeed: the coordinator is moving, loading or busy, or does not know the
 /// topic yet.
-bool passing(ErrorCode answer) {
-    switch (answer) {
+bool is_retriable_for_verification(ErrorCode error) {
+    switch (error) {
         case ErrorCode::concurrent_transactions:
         case ErrorCode::network_exception:
         case ErrorCode::coordinator_load_in_progress:
@@ -35,151 +35,151 @@ bool passing(ErrorCode answer) {
 
 }  // namespace
 
-ErrorCode told_to_client(ErrorCode answer, bool knows_abortable) {
-    if (passing(answer)) return ErrorCode::not_enough_replicas;
-    if (answer == ErrorCode::producer_fenced) return ErrorCode::invalid_producer_epoch;
-    if (answer == ErrorCode::transaction_abortable && !knows_abortable)
+ErrorCode error_for_client(ErrorCode error, bool knows_abortable) {
+    if (is_retriable_for_verification(error)) return ErrorCode::not_enough_replicas;
+    if (error == ErrorCode::producer_fenced) return ErrorCode::invalid_producer_epoch;
+    if (error == ErrorCode::transaction_abortable && !knows_abortable)
         return ErrorCode::invalid_txn_state;
-    return answer;
+    return error;
 }
 
-struct TransactionGate::Asking {
+struct TransactionGate::Verification {
     struct Waiting {
-        Then then;
+        Callback done;
         bool knows_abortable = false;
     };
 
-    const TransactionQuestion question;  // of the first that waits
+    const VerificationRequest request;  // of the first waiting batch
     io::Shard& shard;
-    const base::InstantMs deadline = shard.now() + question.timeout.count();
-    std::vector<Waiting> waiting = {};  // in the order in which they came
-    milliseconds pause = kFirstPause;
+    const base::InstantMs deadline = shard.now() + request.timeout.count();
+    std::vector<Waiting> waiting = {};  // in arrival order
+    milliseconds backoff = kVerifyMinBackoff;
     std::unique_ptr<io::Timer> timer = nullptr;
-    bool over = false;  // an answer that still comes counts no more
+    bool finished = false;  // a late result is ignored
 
-    milliseconds left() const {
+    milliseconds time_left() const {
         return milliseconds(std::max<base::InstantMs>(deadline - shard.now(), 0));
     }
-    void end(ErrorCode answer) {
-        over = true;
+    void end(ErrorCode error) {
+        finished = true;
         timer.reset();
-        for (auto& one : std::exchange(waiting, {}))
-            one.then(told_to_client(answer, one.knows_abortable));
+        for (auto& waiter : std::exchange(waiting, {}))
+            waiter.done(error_for_client(error, waiter.knows_abortable));
     }
 };
 
 TransactionGate::TransactionGate(io::Shards& shards, Outside& outside)
-    : shards_(shards), outside_(outside), places_(shards.count()) {}
+    : shards_(shards), outside_(outside), shard_states_(shards.count()) {}
 
 TransactionGate::~TransactionGate() = default;
 
-TransactionGate::Key TransactionGate::key(const TransactionQuestion& question) {
-    return {question.partition, base::ProducerId{question.producer.id}};
+TransactionGate::Key TransactionGate::key(const VerificationRequest& request) {
+    return {request.partition, base::ProducerId{request.producer.id}};
 }
 
 size_t TransactionGate::shard_of(const base::TopicPartition& partition) const {
-    return replication::Partitions::shard_of(partition, places_.size());
+    return replication::Partitions::shard_of(partition, shard_states_.size());
 }
 
-void TransactionGate::enter(TransactionQuestion question, Then then) {
-    const size_t shard = shard_of(question.partition);
-    auto& place = places_[shard];
-    if (place.stopped) return then(ErrorCode::not_leader_or_follower);
-    if (outside_.open(question.partition, question.producer)) return then(ErrorCode::none);
-    const bool asks = question.client_version >= 2 || outside_.verifies(question.partition);
-    if (!asks) return then(ErrorCode::none);
+void TransactionGate::verify(VerificationRequest request, Callback done) {
+    const size_t shard = shard_of(request.partition);
+    auto& state = shard_states_[shard];
+    if (state.stopped) return done(ErrorCode::not_leader_or_follower);
+    if (outside_.is_transaction_open(request.partition, request.producer)) return done(ErrorCode::none);
+    const bool needs_coordinator = request.client_version >= 2 || outside_.is_verification_enabled(request.partition);
+    if (!needs_coordinator) return done(ErrorCode::none);
 
-    const auto found = place.asking.find(key(question));
-    if (found != place.asking.end()) {
-        const auto earlier = found->second;
-        const auto epoch = earlier->question.producer.epoch;
-        if (question.producer.epoch < epoch) return then(ErrorCode::invalid_producer_epoch);
-        if (question.producer.epoch == epoch) {
-            earlier->waiting.push_back({std::move(then), question.knows_abortable});
+    const auto found = state.pending.find(key(request));
+    if (found != state.pending.end()) {
+        const auto existing = found->second;
+        const auto epoch = existing->request.producer.epoch;
+        if (request.producer.epoch < epoch) return done(ErrorCode::invalid_producer_epoch);
+        if (request.producer.epoch == epoch) {
+            existing->waiting.push_back({std::move(done), request.knows_abortable});
             return;
         }
-        refuse(earlier, ErrorCode::invalid_producer_epoch);
+        reject(existing, ErrorCode::invalid_producer_epoch);
     }
-    if (place.asking.size() >= most_asking) return then(ErrorCode::not_enough_replicas);
-    const auto asking = std::make_shared<Asking>(std::move(question), shards_.at(shard));
-    asking->waiting.push_back({std::move(then), asking->question.knows_abortable});
-    place.asking[key(asking->question)] = asking;
-    ask(asking);
+    if (state.pending.size() >= max_pending) return done(ErrorCode::not_enough_replicas);
+    const auto verification = std::make_shared<Verification>(std::move(request), shards_.at(shard));
+    verification->waiting.push_back({std::move(done), verification->request.knows_abortable});
+    state.pending[key(verification->request)] = verification;
+    send_attempt(verification);
 }
 
-void TransactionGate::ask(const AskingPtr& asking) {
-    outside_.ask(asking->shard, asking->question, std::clamp(asking->left(), kMostPause, kAttempt),
-                 [this, asking](const Answer& answer) { answered(asking, answer); });
+void TransactionGate::send_attempt(const VerificationPtr& verification) {
+    outside_.call_coordinator(verification->shard, verification->request, std::clamp(verification->time_left(), kVerifyMaxBackoff, kVerifyAttemptTimeout),
+                 [this, verification](const CoordinatorResult& result) { on_result(verification, result); });
 }
 
-void TransactionGate::answered(const AskingPtr& asking, const Answer& answer) {
-    if (asking->over) return;
-    if (passing(answer.error) && asking->pause < asking->left()) {
-        asking->timer = asking->shard.after(asking->pause, [this, asking] {
-            const auto spent = std::move(asking->timer);
-            asking->pause = std::min(2 * asking->pause, kMostPause);
-            ask(asking);
+void TransactionGate::on_result(const VerificationPtr& verification, const CoordinatorResult& result) {
+    if (verification->finished) return;
+    if (is_retriable_for_verification(result.error) && verification->backoff < verification->time_left()) {
+        verification->timer = verification->shard.after(verification->backoff, [this, verification] {
+            const auto fired = std::move(verification->timer);
+            verification->backoff = std::min(2 * verification->backoff, kVerifyMaxBackoff);
+            send_attempt(verification);
         });
         return;
     }
-    if (answer.error != ErrorCode::none) return refuse(asking, answer.error);
-    forget(asking);
-    if (asking->question.client_version < 2)
-        remember(places_[asking->shard.index()], asking->question, answer.earlier);
-    asking->end(ErrorCode::none);
+    if (result.error != ErrorCode::none) return reject(verification, result.error);
+    remove(verification);
+    if (verification->request.client_version < 2)
+        add_fence(shard_states_[verification->shard.index()], verification->request, result.last_earlier_marker);
+    verification->end(ErrorCode::none);
 }
 
-void TransactionGate::refuse(const AskingPtr& asking, ErrorCode why) {
-    forget(asking);
-    asking->end(why);
+void TransactionGate::reject(const VerificationPtr& verification, ErrorCode error) {
+    remove(verification);
+    verification->end(error);
 }
 
-void TransactionGate::forget(const AskingPtr& asking) {
-    auto& all = places_[asking->shard.index()].asking;
-    const auto found = all.find(key(asking->question));
-    if (found != all.end() && found->second == asking) all.erase(found);
+void TransactionGate::remove(const VerificationPtr& verification) {
+    auto& pending = shard_states_[verification->shard.index()].pending;
+    const auto found = pending.find(key(verification->request));
+    if (found != pending.end() && found->second == verification) pending.erase(found);
 }
 
-void TransactionGate::remember(Place& place, const TransactionQuestion& question,
+void TransactionGate::add_fence(ShardState& state, const VerificationRequest& request,
                                const MarkerNumber& last) {
-    if (place.earlier.size() >= place.look_at) {
-        absl::erase_if(place.earlier, [this](const auto& row) {
+    if (state.fences.size() >= state.prune_threshold) {
+        absl::erase_if(state.fences, [this](const auto& row) {
             const auto& [partition, producer] = row.first;
-            return !outside_.open(partition, {producer.value, row.second.producer_epoch});
+            return !outside_.is_transaction_open(partition, {producer.value, row.second.producer_epoch});
         });
-        place.look_at = std::max<size_t>(1000, 2 * place.earlier.size());
+        state.prune_threshold = std::max<size_t>(1000, 2 * state.fences.size());
     }
-    place.earlier[key(question)] = {question.producer.epoch, last};
+    state.fences[key(request)] = {request.producer.epoch, last};
 }
 
-void TransactionGate::ended(const base::TopicPartition& partition,
+void TransactionGate::on_marker(const base::TopicPartition& partition,
                             const kafka::TransactionMarker& marker, int16_t transaction_version) {
-    auto& place = places_[shard_of(partition)];
+    auto& state = shard_states_[shard_of(partition)];
     const Key key{partition, marker.producer};
-    const auto found = place.asking.find(key);
-    if (found == place.asking.end()) return;
-    const auto asking = found->second;
-    const auto epoch = asking->question.producer.epoch;
-    // By KIP-890 a marker has a higher epoch than the records, and the next transaction has the
-    // marker's: one that comes once more does not concern that.
-    const bool concerned =
+    const auto found = state.pending.find(key);
+    if (found == state.pending.end()) return;
+    const auto verification = found->second;
+    const auto epoch = verification->request.producer.epoch;
+    // With KIP-890 a marker has a higher epoch than its records, and the next transaction uses the
+    // marker's epoch. A duplicate marker must not affect that transaction.
+    const bool is_ended =
         transaction_version >= 2 ? marker.producer_epoch > epoch : marker.producer_epoch >= epoch;
-    if (concerned) refuse(asking, ErrorCode::invalid_txn_state);
+    if (is_ended) reject(verification, ErrorCode::invalid_txn_state);
 }
 
-bool TransactionGate::late(const base::TopicPartition& partition, base::ProducerId producer,
+bool TransactionGate::is_late(const base::TopicPartition& partition, base::ProducerId producer,
                            const MarkerNumber& number) const {
-    const auto& earlier = places_[shard_of(partition)].earlier;
-    const auto found = earlier.find(Key{partition, producer});
-    return found != earlier.end() && number <= found->second.last;
+    const auto& fences = shard_states_[shard_of(partition)].fences;
+    const auto found = fences.find(Key{partition, producer});
+    return found != fences.end() && number <= found->second.last;
 }
 
 void TransactionGate::stop() {
-    for (size_t s = 0; s < places_.size(); ++s)
-        shards_.at(s).post([&place = places_[s]] {
-            place.stopped = true;
-            for (const auto& [key, asking] : std::exchange(place.asking, {}))
-                asking->end(ErrorCode::not_leader_or_follower);
+    for (size_t s = 0; s < shard_states_.size(); ++s)
+        shards_.at(s).post([&state = shard_states_[s]] {
+            state.stopped = true;
+            for (const auto& [key, verification] : std::exchange(state.pending, {}))
+                verification->end(ErrorCode::not_leader_or_follower);
         });
 }
 

@@ -17,21 +17,22 @@
 
 namespace broker {
 
-/// May this partition get records of that transaction?
-struct TransactionQuestion {
+/// Asks whether a partition may accept records of a transaction.
+struct VerificationRequest {
     base::TopicPartition partition;
-    std::string topic;  // its name
+    std::string topic;  // the topic's name
     std::string transactional_id;
     transactions::Producer producer;
     /// 2: the coordinator adds the partition (Produce from version 12 on, TxnOffsetCommit from 5
-    /// on). 0: it only says whether the client has added it.
+    /// on). 0: it only verifies that the client has added it.
     int16_t client_version = 0;
-    /// Whether the client has heard of 120 (Produce from version 11 on, TxnOffsetCommit from 4 on).
+    /// Whether the client knows transaction_abortable (Produce from version 11 on, TxnOffsetCommit
+    /// from 4 on).
     bool knows_abortable = false;
     std::chrono::milliseconds timeout{0};  // of the request
 };
 
-/// Numbers the markers that one broker sends for coordinators in one leader epoch.
+/// The sequence number of the markers that a broker sends, within one coordinator epoch.
 struct MarkerNumber {
     base::LeaderEpoch coordinator_epoch = -1;
     uint64_t number = 0;
@@ -39,92 +40,93 @@ struct MarkerNumber {
     auto operator<=>(const MarkerNumber&) const = default;
 };
 
-/// What stands between producers and the partitions that this broker leads: no record of a
-/// transaction gets into a partition that the transaction's coordinator does not know of. It would
-/// get no marker, and hold up everybody who reads committed records only (KIP-890).
+/// Keeps transactional records out of a partition that this broker leads until the transaction's
+/// coordinator knows of the partition. Otherwise the records would never get a marker, and would
+/// block all read_committed consumers (KIP-890).
 ///
-/// One for all shards. What concerns a partition is asked on its home shard, and answered there.
+/// One gate serves all shards. Calls and callbacks for a partition run on its home shard.
 class TransactionGate {
   public:
-    using Then = base::Function<void(kafka::ErrorCode)>;
-    struct Answer {
+    using Callback = base::Function<void(kafka::ErrorCode)>;
+    struct CoordinatorResult {
         kafka::ErrorCode error = kafka::ErrorCode::none;
-        /// Markers up to here end earlier transactions of the producer.
-        MarkerNumber earlier;
+        /// Markers up to this number end earlier transactions of the producer.
+        MarkerNumber last_earlier_marker;
     };
-    /// What the gate needs of the broker.
+    /// The gate's interface to the rest of the broker.
     struct Outside {
         virtual ~Outside() = default;
-        /// Whether that transaction has records in the partition already, which lives on this
-        /// shard.
-        virtual bool open(const base::TopicPartition&, const transactions::Producer&) const = 0;
-        /// transaction.partition.verification.enable, which may change at run time. Without it only
-        /// what the coordinator has to add is asked.
-        virtual bool verifies(const base::TopicPartition&) const = 0;
-        /// Asks the transaction's coordinator once, wherever it is; 13 if no answer comes.
-        virtual void ask(io::Shard& from, const TransactionQuestion&,
-                         std::chrono::milliseconds timeout, base::Function<void(Answer)> done) = 0;
+        /// Whether the transaction already has records in the partition, which lives on this shard.
+        virtual bool is_transaction_open(const base::TopicPartition&, const transactions::Producer&) const = 0;
+        /// The value of transaction.partition.verification.enable, which may change at run time. If
+        /// it is off, the coordinator is called only to add partitions.
+        virtual bool is_verification_enabled(const base::TopicPartition&) const = 0;
+        /// Calls the transaction's coordinator once, on any broker. Reports network_exception if
+        /// there is no response.
+        virtual void call_coordinator(io::Shard& from, const VerificationRequest&,
+                         std::chrono::milliseconds timeout, base::Function<void(CoordinatorResult)> done) = 0;
     };
 
     TransactionGate(io::Shards&, Outside&);
     ~TransactionGate();
-    /// Of one shard. More producers that begin a transaction in a partition are to come again.
-    static constexpr size_t most_asking = 10'000;
+    /// Pending verifications per shard. Further producers get a retriable error.
+    static constexpr size_t max_pending = 10'000;
 
-    /// Runs `then` with none once the batch may be appended, which is to be done in that call, or
-    /// with what the client is told. At once if the transaction is open in the partition. What
-    /// comes for the same producer and partition meanwhile waits behind it, in its order; if the
-    /// first is refused, so are they.
-    void enter(TransactionQuestion, Then then);
+    /// Runs `done` with none once the batch may be appended, which must happen inside that
+    /// callback, or with the error for the client. It runs immediately if the transaction is open
+    /// in the partition. Later batches of the same producer and partition wait in order behind the
+    /// first, and are rejected if it is.
+    void verify(VerificationRequest, Callback done);
 
-    /// This marker was written to the partition just now: who was asked about before does not get
-    /// in any more.
-    void ended(const base::TopicPartition&, const kafka::TransactionMarker&,
+    /// Called when a marker is written to the partition. Rejects batches of the ended transaction
+    /// that are still being verified.
+    void on_marker(const base::TopicPartition&, const kafka::TransactionMarker&,
                int16_t transaction_version);
-    /// Whether a marker was sent before the producer's present transaction came to the partition.
-    /// Older clients use one epoch for many transactions, so nothing else tells that it is not
-    /// meant.
-    bool late(const base::TopicPartition&, base::ProducerId, const MarkerNumber&) const;
+    /// Whether a marker was sent before the producer's current transaction reached the partition.
+    /// Older clients use one epoch for many transactions, so only the number identifies a marker of
+    /// an earlier one.
+    bool is_late(const base::TopicPartition&, base::ProducerId, const MarkerNumber&) const;
 
-    /// Refuses whoever waits, and whoever comes: other brokers lead. From any thread; in effect on
-    /// each shard before what the caller posts there next.
+    /// Rejects all waiting and future batches with not_leader_or_follower. Thread-safe; takes
+    /// effect on each shard before anything that the caller posts there later.
     void stop();
 
   private:
     using Key = std::pair<base::TopicPartition, base::ProducerId>;
-    /// A question that is out, and who waits for the answer.
-    struct Asking;
-    using AskingPtr = std::shared_ptr<Asking>;
-    /// What markers of earlier transactions can be told by.
-    struct Earlier {
+    /// A request to a coordinator, and the batches that wait for its result.
+    struct Verification;
+    using VerificationPtr = std::shared_ptr<Verification>;
+    /// Identifies the markers of a producer's earlier transactions.
+    struct MarkerFence {
         int16_t producer_epoch = -1;
         MarkerNumber last;
     };
-    /// Of one shard, on its thread.
-    struct Place {
-        absl::flat_hash_map<Key, AskingPtr> asking;
-        /// Of the open transactions of older clients; what is left of others goes now and then.
-        absl::flat_hash_map<Key, Earlier> earlier;
-        size_t look_at = 1000;  // so many of them: then
+    /// Used only on its shard's thread.
+    struct ShardState {
+        absl::flat_hash_map<Key, VerificationPtr> pending;
+        /// For the open transactions of older clients. Entries of ended ones are pruned
+        /// periodically.
+        absl::flat_hash_map<Key, MarkerFence> fences;
+        size_t prune_threshold = 1000;  // the size at which `fences` is pruned
         bool stopped = false;
     };
 
-    static Key key(const TransactionQuestion&);
+    static Key key(const VerificationRequest&);
     size_t shard_of(const base::TopicPartition&) const;
-    void ask(const AskingPtr&);
-    void answered(const AskingPtr&, const Answer&);
-    void forget(const AskingPtr&);
-    void refuse(const AskingPtr&, kafka::ErrorCode);
-    void remember(Place&, const TransactionQuestion&, const MarkerNumber&);
+    void send_attempt(const VerificationPtr&);
+    void on_result(const VerificationPtr&, const CoordinatorResult&);
+    void remove(const VerificationPtr&);
+    void reject(const VerificationPtr&, kafka::ErrorCode);
+    void add_fence(ShardState&, const VerificationRequest&, const MarkerNumber&);
 
     io::Shards& shards_;
     Outside& outside_;
-    std::vector<Place> places_;  // by shard
+    std::vector<ShardState> shard_states_;  // by shard
 };
 
-/// What a producer is told of a coordinator's answer. Older clients would not take the
-/// coordinator's own passing errors for that: 19 has them send the batch again, without looking for
-/// another leader.
-kafka::ErrorCode told_to_client(kafka::ErrorCode answer, bool knows_abortable);
+/// Maps a coordinator's error to the error for the producer. Older clients would not retry the
+/// coordinator's transient errors, so these become not_enough_replicas, on which they resend the
+/// batch without refreshing the leader.
+kafka::ErrorCode error_for_client(kafka::ErrorCode error, bool knows_abortable);
 
 }  // namespace broker

@@ -15,20 +15,20 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// Of __transaction_state; null if there is none.
-const metadata::Partition* coordinating(const metadata::Image& image, int32_t index) {
+/// Returns that partition of __transaction_state, or null if it does not exist.
+const metadata::Partition* transaction_state_partition(const metadata::Image& image, int32_t index) {
     const auto topic = image.topic(transactions_topic);
     return topic ? topic->partition(index) : nullptr;
 }
 
 }  // namespace
 
-rpc::PartitionAnswer coordinator_answer(ErrorCode error, const metadata::Partition* coordinating,
+rpc::PartitionAnswer coordinator_response(ErrorCode error, const metadata::Partition* state_partition,
                                         base::BrokerId self, uint64_t markers_sent) {
-    if (coordinating == nullptr || coordinating->leader != self)
+    if (state_partition == nullptr || state_partition->leader != self)
         return {.error = error == ErrorCode::none ? ErrorCode::not_coordinator : error};
     return {.error = error,
-            .coordinator_epoch = coordinating->leader_epoch,
+            .coordinator_epoch = state_partition->leader_epoch,
             .markers_sent = markers_sent};
 }
 
@@ -47,7 +47,7 @@ TransactionLinks::TransactionLinks(const Settings& settings, io::Shards& shards,
 
 TransactionLinks::~TransactionLinks() = default;
 
-bool TransactionLinks::open(const base::TopicPartition& id,
+bool TransactionLinks::is_transaction_open(const base::TopicPartition& id,
                             const transactions::Producer& producer) const {
     const auto partition = partitions_.find(id);
     if (!partition.ok()) return false;
@@ -57,66 +57,66 @@ bool TransactionLinks::open(const base::TopicPartition& id,
            state->second.current_transaction_start >= 0;
 }
 
-bool TransactionLinks::verifies(const base::TopicPartition& id) const {
+bool TransactionLinks::is_verification_enabled(const base::TopicPartition& id) const {
     const auto& local = *locals_[replication::Partitions::shard_of(id, locals_.size())];
     const config::ConfigView configs(*local.image, settings_.id, settings_.static_configs);
     return configs.broker_bool("transaction.partition.verification.enable");
 }
 
-void TransactionLinks::ask(io::Shard& from, const TransactionQuestion& question,
+void TransactionLinks::call_coordinator(io::Shard& from, const VerificationRequest& request,
                            milliseconds timeout,
-                           base::Function<void(TransactionGate::Answer)> done) {
+                           base::Function<void(TransactionGate::CoordinatorResult)> done) {
     const auto& newest = *locals_[from.index()]->newest;
     const auto index =
-        coordinating_partition(newest, transactions_topic, question.transactional_id);
-    const auto* at = coordinating(newest, index);
-    if (at == nullptr || at->leader.value < 0)
+        coordinating_partition(newest, transactions_topic, request.transactional_id);
+    const auto* state_partition = transaction_state_partition(newest, index);
+    if (state_partition == nullptr || state_partition->leader.value < 0)
         return done({.error = ErrorCode::coordinator_not_available});
-    const rpc::PartitionQuestion ask{.transactional_id = question.transactional_id,
-                                     .producer = question.producer,
-                                     .client_version = question.client_version,
-                                     .partition = {question.topic, question.partition.index}};
-    // Whoever answers first: the coordinator, or the metadata if another broker took its place.
-    const auto waits = std::make_shared<decltype(done)>(std::move(done));
-    const auto answered = [waits](const rpc::PartitionAnswer& answer) {
-        if (auto told = std::exchange(*waits, nullptr))
-            told({answer.error, {answer.coordinator_epoch, answer.markers_sent}});
+    const rpc::PartitionQuestion partition_request{.transactional_id = request.transactional_id,
+                                     .producer = request.producer,
+                                     .client_version = request.client_version,
+                                     .partition = {request.topic, request.partition.index}};
+    // The first result wins: the coordinator's response, or metadata that names a new coordinator.
+    const auto pending = std::make_shared<decltype(done)>(std::move(done));
+    const auto respond = [pending](const rpc::PartitionAnswer& response) {
+        if (auto callback = std::exchange(*pending, nullptr))
+            callback({response.error, {response.coordinator_epoch, response.markers_sent}});
     };
-    if (at->leader == settings_.id) return answer(from, ask, answered);
-    watch_.add(from, [index, waits, asked = at->leader, answered](const metadata::Image& newest) {
-        const auto* now = coordinating(newest, index);
-        if (now == nullptr || now->leader != asked) answered({.error = ErrorCode::not_coordinator});
-        return *waits != nullptr;
+    if (state_partition->leader == settings_.id) return handle_partition_request(from, partition_request, respond);
+    watch_.add(from, [index, pending, coordinator = state_partition->leader, respond](const metadata::Image& newest) {
+        const auto* current = transaction_state_partition(newest, index);
+        if (current == nullptr || current->leader != coordinator) respond({.error = ErrorCode::not_coordinator});
+        return *pending != nullptr;
     });
-    calls_->ask(from, at->leader, ask, timeout, [answered](const auto& answer) {
-        if (answer.ok()) answered(*answer);
-        else answered({.error = ErrorCode::network_exception});
+    calls_->ask(from, state_partition->leader, partition_request, timeout, [respond](const auto& response) {
+        if (response.ok()) respond(*response);
+        else respond({.error = ErrorCode::network_exception});
     });
 }
 
-void TransactionLinks::answer(io::Shard& from, const rpc::PartitionQuestion& question,
+void TransactionLinks::handle_partition_request(io::Shard& from, const rpc::PartitionQuestion& request,
                               base::Function<void(const rpc::PartitionAnswer&)> done) {
-    transactions::AddPartitions asked{.transactional_id = question.transactional_id,
-                                      .producer = question.producer,
-                                      .partitions = {question.partition},
-                                      .client_version = question.client_version};
+    transactions::AddPartitions add_request{.transactional_id = request.transactional_id,
+                                      .producer = request.producer,
+                                      .partitions = {request.partition},
+                                      .client_version = request.client_version};
     auto& local = *locals_[from.index()];
     const auto index =
-        coordinating_partition(*local.newest, transactions_topic, question.transactional_id);
-    auto answered = [this, index, &local, done = std::move(done)](ErrorCode error) mutable {
-        // The number is taken now: the transaction's own markers come later, and have higher ones.
-        // Should it have been ended just now, they are refused once, and sent again.
-        done(coordinator_answer(error, coordinating(*local.newest, index), settings_.id,
+        coordinating_partition(*local.newest, transactions_topic, request.transactional_id);
+    auto respond = [this, index, &local, done = std::move(done)](ErrorCode error) mutable {
+        // Read the marker number now: the transaction's own markers come later, with higher
+        // numbers. If it has just ended, its markers are rejected once and sent again.
+        done(coordinator_response(error, transaction_state_partition(*local.newest, index), settings_.id,
                                 sender_.sent()));
     };
-    if (question.client_version >= 2)
-        return coordinators_->add(from, std::move(asked),
-                                  [answered = std::move(answered)](const auto& answer) mutable {
-                                      answered(answer.error);
+    if (request.client_version >= 2)
+        return coordinators_->add(from, std::move(add_request),
+                                  [respond = std::move(respond)](const auto& response) mutable {
+                                      respond(response.error);
                                   });
     coordinators_->verify(
-        from, std::move(asked),
-        [answered = std::move(answered)](const auto& errors) mutable { answered(errors.front()); });
+        from, std::move(add_request),
+        [respond = std::move(respond)](const auto& errors) mutable { respond(errors.front()); });
 }
 
 }  // namespace broker

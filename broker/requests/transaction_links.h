@@ -31,26 +31,25 @@ namespace rpc {
 class Forwarder;
 }
 
-/// What a partition's leader is told of the answer of a coordinator on this broker. `coordinating`:
-/// the coordinator's partition, as the newest metadata has it. That may say that another broker
-/// leads before the replica knows. Markers are numbered by each broker, so those of the new leader
-/// could have lower numbers than ours, and be refused as late: it is to be asked instead.
-rpc::PartitionAnswer coordinator_answer(kafka::ErrorCode, const metadata::Partition* coordinating,
+/// Builds the response to a partition's leader from the result of a coordinator on this broker.
+/// `state_partition` is the coordinator's partition in the newest metadata, which may name a new
+/// leader before the replica knows. Each broker numbers its own markers, so the new leader's could
+/// have lower numbers than ours and be rejected as late. The response is then not_coordinator.
+rpc::PartitionAnswer coordinator_response(kafka::ErrorCode, const metadata::Partition* state_partition,
                                         base::BrokerId self, uint64_t markers_sent);
 
-/// What lies between the coordinators of transactions and the leaders of their partitions, on this
-/// broker and on others: the leaders ask before they let records in, and the coordinators have them
-/// write markers.
+/// Connects transaction coordinators and partition leaders, on this broker and on others: leaders
+/// verify a transaction before they accept its records, and coordinators send them markers.
 class TransactionLinks final : private TransactionGate::Outside {
   public:
-    /// All outlive it. `locals`: by shard.
+    /// All arguments must outlive this object. `locals` is indexed by shard.
     TransactionLinks(const Settings&, io::Shards&,
                      const std::vector<std::unique_ptr<Local>>& locals, replication::Partitions&,
                      groups::Coordinators&, rpc::Forwarder&);
     ~TransactionLinks() override;
-    /// Those of this broker, before anything is asked. They have their markers sent by send().
+    /// Sets this broker's coordinators, which send markers through send(). Call before any request.
     void connect(transactions::Coordinators& coordinators) { coordinators_ = &coordinators; }
-    /// No client waits for an answer any more. Before the shards stop, and not from one.
+    /// Fails all waiting clients. Call before the shards stop, and not from a shard.
     void stop() {
         gate_.stop();
         watch_.stop();
@@ -58,19 +57,19 @@ class TransactionLinks final : private TransactionGate::Outside {
 
     TransactionGate& gate() { return gate_; }
     MarkerWriter& writer() { return *writer_; }
-    /// For transactions::Environment::write_markers.
-    void send(io::Shard& from, transactions::Markers markers, MarkerSender::Marked marked) {
-        sender_.send(from, std::move(markers), std::move(marked));
+    /// Implements transactions::Environment::write_markers.
+    void send(io::Shard& from, transactions::Markers markers, MarkerSender::ResultCallback on_result) {
+        sender_.send(from, std::move(markers), std::move(on_result));
     }
-    /// Answers what a partition's leader asks the coordinator that is on this broker.
-    void answer(io::Shard& from, const rpc::PartitionQuestion&,
+    /// Handles a partition leader's request to a coordinator on this broker.
+    void handle_partition_request(io::Shard& from, const rpc::PartitionQuestion&,
                 base::Function<void(const rpc::PartitionAnswer&)> done);
 
   private:
-    bool open(const base::TopicPartition&, const transactions::Producer&) const override;
-    bool verifies(const base::TopicPartition&) const override;
-    void ask(io::Shard& from, const TransactionQuestion&, std::chrono::milliseconds timeout,
-             base::Function<void(TransactionGate::Answer)> done) override;
+    bool is_transaction_open(const base::TopicPartition&, const transactions::Producer&) const override;
+    bool is_verification_enabled(const base::TopicPartition&) const override;
+    void call_coordinator(io::Shard& from, const VerificationRequest&, std::chrono::milliseconds timeout,
+             base::Function<void(TransactionGate::CoordinatorResult)> done) override;
 
     const Settings& settings_;
     const std::vector<std::unique_ptr<Local>>& locals_;

@@ -5,24 +5,24 @@ namespace {
 
 using kafka::ErrorCode;
 
-TEST(CoordinatorAnswerTest, MarkersAreNumberedByTheBrokerThatLeads) {
+TEST(CoordinatorResponseTest, MarkersAreNumberedByTheBrokerThatLeads) {
     metadata::Partition p;
     p.leader = {1};
     p.leader_epoch = 7;
-    const auto answer = coordinator_answer(ErrorCode::none, &p, {1}, 100);
-    EXPECT_EQ(answer.error, ErrorCode::none);
-    EXPECT_EQ(answer.coordinator_epoch, 7);
-    EXPECT_EQ(answer.markers_sent, 100);
+    const auto response = coordinator_response(ErrorCode::none, &p, {1}, 100);
+    EXPECT_EQ(response.error, ErrorCode::none);
+    EXPECT_EQ(response.coordinator_epoch, 7);
+    EXPECT_EQ(response.markers_sent, 100);
 }
 
-TEST(CoordinatorAnswerTest, WhoeverIsDeposedButDoesNotKnowYetIsNoCoordinator) {
+TEST(CoordinatorResponseTest, ADeposedCoordinatorReturnsNotCoordinator) {
     metadata::Partition p;
     p.leader = {2};
     p.leader_epoch = 8;
-    const auto answer = coordinator_answer(ErrorCode::none, &p, {1}, 100);
-    EXPECT_EQ(answer.error, ErrorCode::not_coordinator) << "the next one may have sent 5 markers";
-    EXPECT_EQ(answer.markers_sent, 0);
-    EXPECT_EQ(coordinator_answer(ErrorCode::producer_fenced, &p, {1}, 100).error,
+    const auto response = coordinator_response(ErrorCode::none, &p, {1}, 100);
+    EXPECT_EQ(response.error, ErrorCode::not_coordinator) << "the next one may have sent 5 markers";
+    EXPECT_EQ(response.markers_sent, 0);
+    EXPECT_EQ(coordinator_response(ErrorCode::producer_fenced, &p, {1}, 100).error,
               ErrorCode::producer_fenced);
 }
 

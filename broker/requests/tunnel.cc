@@ -20,7 +20,7 @@ Tunnel::Tunnel(std::unique_ptr<io::Stream> stream, io::MemoryBudget& memory, Eve
       events_(std::move(events)),
       frames_(kMostAnswerBytes, memory) {}
 
-void Tunnel::send(std::vector<base::Slice> request, std::shared_ptr<Answers> to) {
+void Tunnel::send(std::vector<base::Slice> request, std::shared_ptr<Responder> to) {
     if (!open_) return;
     if (to != nullptr) owed_.push_back(std::move(to));
     else silent_ = true;
@@ -90,7 +90,7 @@ void Tunnel::answer(Frame frame) {
     if (owed_.empty()) return end("a response without a request");
     const auto to = std::move(owed_.front());
     owed_.pop_front();
-    to->answer(std::move(frame));
+    to->respond(std::move(frame));
 }
 
 void Tunnel::close() {

@@ -32,7 +32,7 @@ class Tunnel : public std::enable_shared_from_this<Tunnel> {
 
     /// `request` is a whole frame in pieces. `to` is given what the other broker answers, as it
     /// comes; none: that does not answer it, as a Produce with acks=0.
-    void send(std::vector<base::Slice> request, std::shared_ptr<Answers> to);
+    void send(std::vector<base::Slice> request, std::shared_ptr<Responder> to);
     void read();
     /// Ends it for that reason, and tells of it.
     void end(const std::string& why);
@@ -49,7 +49,7 @@ class Tunnel : public std::enable_shared_from_this<Tunnel> {
     io::MemoryBudget& memory_;
     Events events_;
     FrameReader frames_;
-    std::deque<std::shared_ptr<Answers>> owed_;  // in the order of their requests
+    std::deque<std::shared_ptr<Responder>> owed_;  // in the order of their requests
     bool silent_ = false;                        // something was sent that has no answer
     std::vector<io::Piece> outbox_;
     bool writing_ = false;

@@ -83,17 +83,17 @@ class Wire {
 
 class TunnelTest : public testing::Test {
   protected:
-    class Answered final : public Answers {
+    class Answered final : public Responder {
       public:
         Answered(std::vector<std::string>& to, std::string name)
             : to_(to), name_(std::move(name)) {}
-        void answer(Frame frame) override {
+        void respond(Frame frame) override {
             to_.push_back(name_ + ":" + std::string(base::as_text(frame.bytes)));
         }
-        void answer(kafka::Encoded, std::vector<std::vector<storage::FileSlice>>) override {}
-        void no_answer() override {}
+        void respond(kafka::Encoded, std::vector<std::vector<storage::FileSlice>>) override {}
+        void no_response() override {}
         void close(const std::string&) override {}
-        bool wanted() const override { return true; }
+        bool is_open() const override { return true; }
 
       private:
         std::vector<std::string>& to_;

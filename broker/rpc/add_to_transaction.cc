@@ -11,15 +11,15 @@ namespace broker::rpc {
 
 void AddToTransaction::run(Done done) {
     done_ = std::move(done);
-    host_.services.transaction_links.answer(
-        host_.local.shard, question_, [self = shared_from_this()](const PartitionAnswer& answer) {
-            auto told = std::exchange(self->done_, nullptr);
-            if (told == nullptr) return;
-            auto reply = transport::to_grpc(encode(answer));
-            told({.status = base::ok(),
+    host_.services.transaction_links.handle_partition_request(
+        host_.local.shard, request_, [self = shared_from_this()](const PartitionAnswer& response) {
+            auto callback = std::exchange(self->done_, nullptr);
+            if (callback == nullptr) return;
+            auto reply = transport::to_grpc(encode(response));
+            callback({.status = base::ok(),
                   .reply = std::make_shared<grpc::ByteBuffer>(std::move(reply)),
                   .hold = {},
-                  .error = answer.error});
+                  .error = response.error});
         });
 }
 

@@ -6,19 +6,19 @@
 
 namespace broker::rpc {
 
-/// An AddToTransaction: another broker's question to the coordinator that is on this one.
+/// Serves an AddToTransaction call from another broker to a transaction coordinator on this one.
 class AddToTransaction final : public Operation,
                                public std::enable_shared_from_this<AddToTransaction> {
   public:
-    AddToTransaction(Host& host, PartitionQuestion question)
-        : host_(host), question_(std::move(question)) {}
+    AddToTransaction(Host& host, PartitionQuestion request)
+        : host_(host), request_(std::move(request)) {}
 
     void run(Done done) override;
     void cancel() override { done_ = nullptr; }
 
   private:
     Host& host_;
-    const PartitionQuestion question_;
+    const PartitionQuestion request_;
     Done done_;
 };
 

@@ -42,7 +42,7 @@ base::Result<TopicName> topic_of(const Message& name, const base::View& id) {
     return out;
 }
 
-base::Bytes bytes_of(const base::Uuid& id) {
+base::Bytes uuid_bytes(const base::Uuid& id) {
     base::Bytes out(kUuidBytes);
     base::store_be(out.data(), id.hi);
     base::store_be(out.data() + 8, id.lo);
@@ -83,7 +83,7 @@ bool bypasses_transaction(const ProduceAsk& ask) {
 
 /// FetchRequest and FetchStreamRequest have most fields in common.
 template <class Request>
-base::Result<FetchAsk> read(base::View message, Request& in) {
+base::Result<FetchAsk> parse_fetch(base::View message, Request& in) {
     if (message.size() > kMostFetchBytes ||
         !in.ParseFromArray(message.data(), static_cast<int>(message.size())))
         return unreadable();
@@ -292,7 +292,7 @@ base::Result<std::optional<base::PartitionIndex>> partition_of(base::View messag
 
 base::Result<FetchAsk> read_fetch(base::View message) {
     v1::FetchRequest in;
-    ASSIGN_OR_RETURN(auto out, read(message, in));
+    ASSIGN_OR_RETURN(auto out, parse_fetch(message, in));
     if (in.min_bytes() < 0) return base::invalid("min_bytes must not be negative");
     out.min_bytes = std::max(1, in.min_bytes());
     if (in.max_wait_ms() < 0) return base::invalid("max_wait_ms must not be negative");
@@ -304,12 +304,12 @@ base::Result<FetchAsk> read_fetch(base::View message) {
 
 base::Result<FetchAsk> read_fetch_stream(base::View message) {
     v1::FetchStreamRequest in;
-    return read(message, in);
+    return parse_fetch(message, in);
 }
 
 base::Bytes encode(const FetchAsk& ask) {
     v1::FetchRequest out;
-    const auto id = bytes_of(ask.topic.id);
+    const auto id = uuid_bytes(ask.topic.id);
     out.set_topic_id(id.data(), id.size());
     out.set_partition(ask.partition);
     out.set_offset(ask.offset);
@@ -327,7 +327,7 @@ base::Bytes encode(const FetchAsk& ask) {
 
 base::Bytes encode_head(const ProduceAsk& ask) {
     base::Bytes out;
-    put_field(out, ProduceRequest::kTopicIdFieldNumber, bytes_of(ask.topic.id));
+    put_field(out, ProduceRequest::kTopicIdFieldNumber, uuid_bytes(ask.topic.id));
     put_field(out, ProduceRequest::kPartitionFieldNumber,
               static_cast<uint64_t>(int64_t{ask.partition.value_or(-1)}));
     put_field(out, ProduceRequest::kAcksFieldNumber,

@@ -73,23 +73,23 @@ void AuditWriter::write_all() {
 }
 
 void AuditWriter::write(audit::Category category) {
-    if (stopped_ || lane(category).in_flight) return;
+    if (stopped_ || state_of(category).in_flight) return;
     auto batch = trail_.next_batch(category);
     if (!batch) return;
     const auto topic = local_.image->topic(audit_topic);
     if (!topic) {
         create_topic();
-        return note_result(category, creation_error_);
+        return record_result(category, creation_error_);
     }
-    // A topic of that name from before it was reserved may have fewer partitions.
+    // A topic that was created before the name was reserved may have fewer partitions.
     const auto& partition =
         *topic->partitions[static_cast<size_t>(category) % topic->partitions.size()];
     if (partition.leader.value < 0)
-        return note_result(category, {kafka::ErrorCode::leader_not_available, {}});
-    lane(category).in_flight = true;
+        return record_result(category, {kafka::ErrorCode::leader_not_available, {}});
+    state_of(category).in_flight = true;
     auto done = [this, category, records = batch->records](const kafka::Error& error) {
-        lane(category).in_flight = false;
-        note_result(category, error);
+        state_of(category).in_flight = false;
+        record_result(category, error);
         if (error.code != kafka::ErrorCode::none) return;
         trail_.written(category, records);
         local_.shard.post([this, category] { write(category); });
@@ -108,12 +108,12 @@ void AuditWriter::write(audit::Category category) {
 
 void AuditWriter::forward(base::BrokerId leader, const base::TopicPartition& partition,
                           base::Bytes batch, base::Function<void(const kafka::Error&)> done) {
-    ProduceAsk ask;
-    ask.topic.id = partition.topic;
-    ask.partition = partition.index;
-    ask.timeout = kAuditWriteTimeout;
-    ask.batch = batch;
-    const base::Bytes head = encode_head(ask);
+    ProduceAsk request;
+    request.topic.id = partition.topic;
+    request.partition = partition.index;
+    request.timeout = kAuditWriteTimeout;
+    request.batch = batch;
+    const base::Bytes head = encode_head(request);
     call_->services.forwarder.call(
         local_.shard, leader, kProduceMethod, *to_grpc(head, base::Slice(std::move(batch))),
         kAuditWriteTimeout,
@@ -127,8 +127,8 @@ void AuditWriter::forward(base::BrokerId leader, const base::TopicPartition& par
         });
 }
 
-void AuditWriter::note_result(audit::Category category, const kafka::Error& error) {
-    Lane& state = lane(category);
+void AuditWriter::record_result(audit::Category category, const kafka::Error& error) {
+    CategoryState& state = state_of(category);
     if (error.code == kafka::ErrorCode::none) {
         if (state.warned) spdlog::info("[audit {}] records are written again", name(category));
         state = {};

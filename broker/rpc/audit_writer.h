@@ -11,20 +11,21 @@
 
 namespace broker::rpc {
 
-/// Writes a broker's audit trail to the audit topic, which it creates when it is first needed. Each
-/// category has one batch in flight, which is retried until all in-sync replicas have it. So a
-/// record may be written twice, with the same id. Lives on one shard, which it outlives.
+/// Writes a broker's audit trail to the audit topic, creating the topic on first use. Each category
+/// has one batch in flight, which is retried until all in-sync replicas have it, so a record may be
+/// written twice with the same id. Runs on one shard, and must outlive it.
 class AuditWriter {
   public:
-    /// `local` has a trail. Starts at once. Not from the shard, like flush() and stop().
+    /// Starts immediately; `local` must have a trail. The constructor, flush() and stop() must not
+    /// be called from the shard.
     AuditWriter(Services&, Local& local);
 
-    /// Blocks until all that is recorded is written, or for at most `timeout`.
+    /// Blocks until all recorded events are written, or until `timeout` expires.
     void flush(std::chrono::milliseconds timeout);
     void stop();
 
   private:
-    struct Lane {
+    struct CategoryState {
         bool in_flight = false;
         std::optional<base::InstantMs> failing_since;
         bool warned = false;
@@ -35,19 +36,20 @@ class AuditWriter {
     void write(audit::Category);
     void forward(base::BrokerId leader, const base::TopicPartition&, base::Bytes batch,
                  base::Function<void(const kafka::Error&)> done);
-    void note_result(audit::Category, const kafka::Error&);
+    void record_result(audit::Category, const kafka::Error&);
     void create_topic();
     void update_configs();
-    Lane& lane(audit::Category category) { return lanes_.at(static_cast<size_t>(category)); }
+    CategoryState& state_of(audit::Category category) { return states_.at(static_cast<size_t>(category)); }
 
-    const CallPtr call_;  // of this broker itself
+    const CallPtr call_;  // the broker's own context for requests
     Local& local_;
     audit::Trail& trail_;
-    std::array<Lane, audit::kCategories> lanes_;
+    std::array<CategoryState, audit::kCategories> states_;
     std::unique_ptr<io::Timer> timer_;
-    bool controller_busy_ = false;  // a request to it is in flight
+    bool controller_busy_ = false;  // a request to the controller is in flight
     kafka::Error creation_error_{kafka::ErrorCode::unknown_topic_or_partition, {}};
-    bool configs_updated_ = false;  // once: brokers with different options must not take turns
+    // Set only once, so that brokers with different options don't keep overwriting each other.
+    bool configs_updated_ = false;
     bool stopped_ = false;
 };
 

@@ -8,16 +8,17 @@ class CallbackServerContext;
 
 namespace broker::rpc {
 
-/// Ends a call whatever its client does. A reactor's Finish() is not enough for that: the status is
-/// sent behind the messages before it, and these wait until the client reads them. Valid for longer
-/// than gRPC's context.
+/// Aborts a call even if its client has stopped reading. A reactor's Finish() can't do that: it
+/// queues the status behind earlier messages, which wait until the client reads them. The handle
+/// may outlive gRPC's context.
 class CallHandle {
   public:
     explicit CallHandle(grpc::CallbackServerContext&);
     CallHandle(const CallHandle&) = delete;
     ~CallHandle();
 
-    /// The client gets the status, not what is still to be sent. Finish() is called as well.
+    /// Discards unsent messages and gives the client the status. The reactor must still call
+    /// Finish().
     void abort(const base::Status&) const;
 
   private:

@@ -9,20 +9,20 @@
 
 namespace broker::rpc {
 
-std::string address_in(const std::string& peer) {
+std::string parse_peer_address(const std::string& peer) {
     const std::string text = absl::StrReplaceAll(peer, {{"%5B", "["}, {"%5D", "]"}});
     return io::host_of(text.substr(text.find(':') + 1));
 }
 
-size_t share_of(const Client& client) {
-    return absl::Hash<std::string>()(client.who->known ? client.who->principal : client.host);
+size_t share_key(const Client& client) {
+    return absl::Hash<std::string>()(client.principal->known ? client.principal->principal : client.host);
 }
 
 Client client_of(const grpc::CallbackServerContext& context, const transport::Security* security) {
     const auto peer = transport::peer_of(context, security);
     const std::string& address = peer.address;
-    return {.host = address_in(address),
-            .who = std::make_shared<const Who>(
+    return {.host = parse_peer_address(address),
+            .principal = std::make_shared<const Who>(
                 Who{.principal = peer.principal, .known = peer.known, .node = peer.node}),
             .connection = std::hash<std::string>()(address)};
 }

@@ -13,21 +13,22 @@ class Security;
 
 namespace broker::rpc {
 
-/// Who asks.
+/// The caller of a gRPC method.
 struct Client {
     std::string host;  // numeric address
-    std::shared_ptr<const Who> who = std::make_shared<const Who>();
+    std::shared_ptr<const Who> principal = std::make_shared<const Who>();
     size_t connection = 0;  // hash of its address and port
 };
 
-/// `security`: of the listener; null: it is open, and nobody is known.
+/// `security` is the listener's; null if the listener is open, and all clients are anonymous.
 Client client_of(const grpc::CallbackServerContext&, const transport::Security* security);
 
-/// Whose share of the broker's calls it uses, as a hash: its principal's, or without one its
-/// address's.
-size_t share_of(const Client&);
+/// Identifies the client for its share of the broker's concurrent calls: a hash of its principal,
+/// or of its address if it is anonymous.
+size_t share_key(const Client&);
 
-/// The address in gRPC's name of a peer, "ipv4:10.0.0.7:41234" or "ipv6:%5B::1%5D:41234".
-std::string address_in(const std::string& peer);
+/// Extracts the address from a gRPC peer name such as "ipv4:10.0.0.7:41234" or
+/// "ipv6:%5B::1%5D:41234".
+std::string parse_peer_address(const std::string& peer);
 
 }  // namespace broker::rpc

@@ -5,10 +5,10 @@
 namespace broker::rpc {
 namespace {
 
-TEST(ClientTest, ItsAddressIsTheOneThatAclsName) {
-    EXPECT_EQ(address_in("ipv4:10.0.0.7:41234"), "10.0.0.7");
-    EXPECT_EQ(address_in("ipv6:%5B::1%5D:41234"), "::1");
-    EXPECT_EQ(address_in("ipv6:[fe80::1]:41234"), "fe80::1");
+TEST(ClientTest, ParsesThePeerAddressAsAclsSpellIt) {
+    EXPECT_EQ(parse_peer_address("ipv4:10.0.0.7:41234"), "10.0.0.7");
+    EXPECT_EQ(parse_peer_address("ipv6:%5B::1%5D:41234"), "::1");
+    EXPECT_EQ(parse_peer_address("ipv6:[fe80::1]:41234"), "fe80::1");
 }
 
 }  // namespace

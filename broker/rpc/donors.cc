@@ -7,6 +7,7 @@
 
 #include "broker/peers/forwarder.h"
 #include "broker/rpc/asks.h"
+#include "broker/rpc/fetch.h"
 #include "broker/rpc/message.h"
 #include "kafka/errors.h"
 #include "proto/broker.pb.h"
@@ -15,10 +16,9 @@ namespace broker::rpc {
 
 namespace {
 
-constexpr char kMethod[] = "/moldau.broker.v1.Broker/Fetch";
-constexpr std::chrono::milliseconds kTimeout{10'000};
+constexpr std::chrono::milliseconds kRepairFetchTimeout{10'000};
 
-base::Result<base::Bytes> batches_of(grpc::ByteBuffer& buffer) {
+base::Result<base::Bytes> parse_fetched_batches(grpc::ByteBuffer& buffer) {
     moldau::broker::v1::FetchReply reply;
     grpc::ProtoBufferReader reader(&buffer);
     if (!reply.ParseFromZeroCopyStream(&reader)) return base::unavailable("malformed response");
@@ -42,9 +42,9 @@ void Donors::fetch(io::Shard& on, const base::TopicPartition& id, base::BrokerId
     ask.forwarded = true;
     ask.any_replica = true;
     forwarder_.call(
-        on, from, kMethod, *to_grpc(encode(ask)), kTimeout,
+        on, from, kFetchMethod, *to_grpc(encode(ask)), kRepairFetchTimeout,
         [done = std::move(done)](const base::Status& status, grpc::ByteBuffer& reply) mutable {
-            if (status.ok()) done(batches_of(reply));
+            if (status.ok()) done(parse_fetched_batches(reply));
             else done(status);
         });
 }

@@ -25,10 +25,9 @@ using std::chrono::milliseconds;
 
 namespace {
 
-constexpr char kMethod[] = "/moldau.broker.v1.Broker/Fetch";
 // For the way there and back, and for the leader's memory, for which a fetch that begins again has
 // to wait from the end of the line. That the leader is gone shows sooner.
-constexpr milliseconds kGrace{30'000};
+constexpr milliseconds kFetchGrace{30'000};
 constexpr milliseconds kLookAtLeader{1000};
 
 bool mended_by_waiting(ErrorCode code) {
@@ -88,17 +87,17 @@ std::optional<Peeked> peek(grpc::ByteBuffer reply) {
 }  // namespace
 
 /// Takes what the handler of the Kafka port has found.
-class Fetch::Found final : public Taker<kafka::FetchResponse> {
+class Fetch::Found final : public ResponseSink<kafka::FetchResponse> {
   public:
     explicit Found(std::shared_ptr<Fetch> fetch) : fetch_(std::move(fetch)) {}
 
-    void take(const kafka::FetchResponse& response,
+    void receive(const kafka::FetchResponse& response,
               std::vector<std::vector<storage::FileSlice>> files) override {
         fetch_->found(response, std::move(files));
     }
-    void no_answer() override {}
+    void no_response() override {}
     void close(const std::string& why) override { fetch_->finish({.status = base::internal(why)}); }
-    bool wanted() const override { return fetch_->done_ != nullptr; }
+    bool is_open() const override { return fetch_->done_ != nullptr; }
 
   private:
     const std::shared_ptr<Fetch> fetch_;
@@ -154,9 +153,9 @@ void Fetch::begin() {
 std::optional<kafka::Error> Fetch::why_refused(const metadata::Topic* topic) const {
     constexpr auto to_read =
         kafka::right(kafka::ApiKey::fetch, rights::Operation::read, rights::ResourceType::topic);
-    if (ask_.forwarded) return broker::why_refused(*call_, to_forward);
+    if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
-    return broker::why_refused(*call_, to_read, topic == nullptr ? ask_.topic.name : topic->name);
+    return broker::authorization_error(*call_, to_read, topic == nullptr ? ask_.topic.name : topic->name);
 }
 
 void Fetch::attempt() {
@@ -296,8 +295,8 @@ void Fetch::forward(base::BrokerId leader) {
     FetchAsk there = ask_;
     there.max_wait = wait_left();
     look_at_leader(leader);  // first: the call may fail at once, and sets a timer of its own then
-    host_.forwarder.call(host_.local.shard, leader, kMethod, *to_grpc(encode(there)),
-                         there.max_wait + kGrace,
+    host_.forwarder.call(host_.local.shard, leader, kFetchMethod, *to_grpc(encode(there)),
+                         there.max_wait + kFetchGrace,
                          [self = shared_from_this(), attempt = attempts_](
                              const base::Status& status, const grpc::ByteBuffer& reply) {
                              if (attempt == self->attempts_) self->forwarded(status, reply);
@@ -334,7 +333,7 @@ void Fetch::forwarded(const base::Status& status, const grpc::ByteBuffer& reply)
 void Fetch::pass_on(std::shared_ptr<grpc::ByteBuffer> reply, ErrorCode error, base::Offset next) {
     const size_t bytes = reply->Length();
     throttle_ms(*call_, rights::Quota::consumer_byte_rate, static_cast<double>(bytes));
-    room_.take(bytes,
+    room_.reserve_or_reject(bytes,
                [this, reply = std::move(reply), error, next](base::Result<io::MemoryHold> hold) {
                    if (!hold.ok()) return finish({.status = hold.status()});
                    finish({.status = base::ok(),

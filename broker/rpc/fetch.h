@@ -13,6 +13,8 @@
 
 namespace broker::rpc {
 
+inline constexpr char kFetchMethod[] = "/moldau.broker.v1.Broker/Fetch";
+
 /// A Fetch from one partition.
 class Fetch final : public Operation, public std::enable_shared_from_this<Fetch> {
   public:
@@ -55,7 +57,7 @@ class Fetch final : public Operation, public std::enable_shared_from_this<Fetch>
     Pauses pauses_;
     uint32_t attempts_ = 0;  // a reply to an earlier one comes too late
     std::unique_ptr<io::Timer> timer_;
-    ReplyRoom room_;
+    ReplyReservation room_;
     QuotaWait quota_;
 };
 

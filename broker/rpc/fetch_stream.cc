@@ -15,7 +15,7 @@ namespace {
 // Of one round; then the next one begins, in silence.
 constexpr std::chrono::milliseconds kMaxWait{20'000};
 // A stream has no deadline but its client's.
-constexpr std::chrono::milliseconds kPatience = std::chrono::hours(1);
+constexpr std::chrono::milliseconds kFetchStreamTimeout = std::chrono::hours(1);
 
 /// One Fetch after the other: the next is begun only when the reply before has left, so that a slow
 /// reader holds one.
@@ -67,7 +67,7 @@ class FetchStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
     void abort(const base::Status& status) override { call_.abort(status); }
 
     void next() {
-        fetch_ = std::make_shared<Fetch>(host(), client_, ask_, kPatience);
+        fetch_ = std::make_shared<Fetch>(host(), client_, ask_, kFetchStreamTimeout);
         fetch_->run([this](Answer answer) { answered(std::move(answer)); });
     }
 

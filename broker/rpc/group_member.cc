@@ -18,55 +18,55 @@ using std::chrono::milliseconds;
 
 namespace {
 
-constexpr size_t kMostJoinBytes = 256 << 10;
-/// Without heartbeats for so long it is no member any more.
-constexpr milliseconds kSession{10'000};
-constexpr milliseconds kHeartbeats{2000};
-/// Clients leave a broker that hangs for longer, and come again to another one.
-constexpr milliseconds kClientsPatience{3000};
-/// How long the others wait for a member to join again.
-constexpr milliseconds kRebalance{60'000};
-/// For answers that wait for the other members, and for all others.
-constexpr milliseconds kOthersPatience = kRebalance + kSession, kCoordinatorPatience{10'000};
-/// Refused for so long, its client is told.
-constexpr milliseconds kRefusedPatience = 2 * kRebalance;
+constexpr size_t kMaxJoinBytes = 256 << 10;
+/// The coordinator removes a member that sends no heartbeat for this long.
+constexpr milliseconds kSessionTimeout{10'000};
+constexpr milliseconds kHeartbeatInterval{2000};
+/// Clients abandon a broker that stalls for longer, and rejoin through another one.
+constexpr milliseconds kClientFailoverTimeout{3000};
+/// How long the group waits for a member to rejoin.
+constexpr milliseconds kRebalanceTimeout{60'000};
+/// JoinGroup and SyncGroup wait for the other members; all other requests use the shorter timeout.
+constexpr milliseconds kJoinTimeout = kRebalanceTimeout + kSessionTimeout, kCoordinatorTimeout{10'000};
+/// A join that keeps being rejected for this long fails.
+constexpr milliseconds kJoinRetryTimeout = 2 * kRebalanceTimeout;
 
 template <class Response>
-Response response_in(const base::Result<base::Bytes>& answer, kafka::Version version) {
-    if (answer.ok()) {
-        if (auto response = kafka::decode_response<Response>(*answer, version); response.ok())
+Response decode_group_response(const base::Result<base::Bytes>& bytes, kafka::Version version) {
+    if (bytes.ok()) {
+        if (auto response = kafka::decode_response<Response>(*bytes, version); response.ok())
             return *std::move(response);
     }
-    Response none;
-    none.error_code = ErrorCode::network_exception;
-    return none;
+    Response failed;
+    failed.error_code = ErrorCode::network_exception;
+    return failed;
 }
 
 }  // namespace
 
-base::Result<GroupAsk> read_join_group(base::View message) {
+base::Result<GroupJoinRequest> read_join_group(base::View message) {
     moldau::broker::v1::JoinGroupRequest in;
-    if (message.size() > kMostJoinBytes ||
+    if (message.size() > kMaxJoinBytes ||
         !in.ParseFromArray(message.data(), static_cast<int>(message.size())))
         return base::invalid("malformed message");
     if (in.topics().empty()) return base::invalid("topics are required");
     RETURN_IF_ERROR(check_topic_count(static_cast<size_t>(in.topics_size())));
-    RETURN_IF_ERROR(check_text(in.group_id()));
-    RETURN_IF_ERROR(check_text(in.member_id()));
-    // The other members read them too, and some would fail.
+    RETURN_IF_ERROR(check_string_length(in.group_id()));
+    RETURN_IF_ERROR(check_string_length(in.member_id()));
+    // The other members parse these names too, and some clients fail on an invalid one.
     for (const auto& topic : in.topics())
-        if (const auto why = controller::refused_name(topic)) return base::invalid(*why);
+        if (const auto reason = controller::refused_name(topic)) return base::invalid(*reason);
     std::vector<std::string> topics(in.topics().begin(), in.topics().end());
-    return GroupAsk{
+    return GroupJoinRequest{
         .group = in.group_id(), .topics = std::move(topics), .member_id = in.member_id()};
 }
 
 base::Bytes encode(const Assignment& assignment) {
     moldau::broker::v1::JoinGroupReply out;
-    const auto& [code, why] = assignment.error;
+    const auto& [code, message] = assignment.error;
     out.set_error_code(static_cast<int32_t>(code));
     if (code != ErrorCode::none)
-        out.set_error_message(why.empty() ? std::string(kafka::name(code)) : why);
+        out.set_error_message(message.empty() ? std::string(kafka::name(code)) : message);
     out.set_member_id(assignment.member_id);
     out.set_generation_id(assignment.generation);
     out.set_revoked(assignment.revoked);
@@ -81,180 +81,181 @@ base::Bytes encode(const Assignment& assignment) {
     return bytes;
 }
 
-GroupMember::GroupMember(std::unique_ptr<Broker> broker, GroupAsk ask, Tell tell)
-    : broker_(std::move(broker)), ask_(std::move(ask)), tell_(std::move(tell)) {
-    now_.member_id = ask_.member_id;
+GroupMember::GroupMember(std::unique_ptr<Broker> broker, GroupJoinRequest request, AssignmentCallback on_assignment)
+    : broker_(std::move(broker)), join_request_(std::move(request)), on_assignment_(std::move(on_assignment)) {
+    assignment_.member_id = join_request_.member_id;
 }
 
 template <class Response, class Request>
-void GroupMember::ask(const Request& request, kafka::Version version, milliseconds patience,
-                      void (GroupMember::*answered)(const Response&)) {
-    broker_->ask(
+void GroupMember::send(const Request& request, kafka::Version version, milliseconds timeout,
+                      void (GroupMember::*on_response)(const Response&)) {
+    broker_->send(
         kafka::encode_request(0, "grpc", request, version).bytes,
-        [self = shared_from_this(), version, answered](const base::Result<base::Bytes>& answer) {
-            ((*self).*answered)(response_in<Response>(answer, version));
+        [self = shared_from_this(), version, on_response](const base::Result<base::Bytes>& bytes) {
+            ((*self).*on_response)(decode_group_response<Response>(bytes, version));
         },
-        patience);
+        timeout);
 }
 
 void GroupMember::join() {
-    broker_->ask(
-        ask_for(CoordinatorOf{.id = ask_.group}),
+    broker_->send(
+        find_coordinator_frame(CoordinatorKey{.id = join_request_.group}),
         [self = shared_from_this()](const base::Result<base::Bytes>&) {
-            if (!self->ended_) self->enter();
+            if (!self->ended_) self->send_join();
         },
-        kCoordinatorPatience);
+        kCoordinatorTimeout);
 }
 
-void GroupMember::enter() {
+void GroupMember::send_join() {
     kafka::JoinGroupRequest request;
-    request.group_id = ask_.group;
-    request.session_timeout_ms = static_cast<int32_t>(kSession.count());
-    request.rebalance_timeout_ms = static_cast<int32_t>(kRebalance.count());
-    request.member_id = now_.member_id;
+    request.group_id = join_request_.group;
+    request.session_timeout_ms = static_cast<int32_t>(kSessionTimeout.count());
+    request.rebalance_timeout_ms = static_cast<int32_t>(kRebalanceTimeout.count());
+    request.member_id = assignment_.member_id;
     request.protocol_type = "consumer";
-    request.protocols.push_back({.name = "range", .metadata = kafka::subscription(ask_.topics)});
-    ask<kafka::JoinGroupResponse>(request, 9, kOthersPatience, &GroupMember::joined);
+    request.protocols.push_back({.name = "range", .metadata = kafka::subscription(join_request_.topics)});
+    send<kafka::JoinGroupResponse>(request, 9, kJoinTimeout, &GroupMember::on_join_response);
 }
 
-void GroupMember::joined(const kafka::JoinGroupResponse& response) {
-    // A new member is given an id first (KIP-394), so that a lost answer leaves none behind.
-    if (response.error_code == ErrorCode::member_id_required && now_.member_id.empty()) {
-        now_.member_id = response.member_id;
-        return ended_ ? leave() : enter();
+void GroupMember::on_join_response(const kafka::JoinGroupResponse& response) {
+    // A new member first gets an id (KIP-394), so that a lost response leaves no orphaned member.
+    if (response.error_code == ErrorCode::member_id_required && assignment_.member_id.empty()) {
+        assignment_.member_id = response.member_id;
+        return ended_ ? leave() : send_join();
     }
     if (ended_) return;
-    if (response.error_code != ErrorCode::none) return refused(response.error_code);
-    now_.member_id = response.member_id;
-    now_.generation = response.generation_id;
+    if (response.error_code != ErrorCode::none) return on_rejected(response.error_code);
+    assignment_.member_id = response.member_id;
+    assignment_.generation = response.generation_id;
     kafka::SyncGroupRequest request;
-    request.group_id = ask_.group;
-    request.generation_id = now_.generation;
-    request.member_id = now_.member_id;
+    request.group_id = join_request_.group;
+    request.generation_id = assignment_.generation;
+    request.member_id = assignment_.member_id;
     request.protocol_type = response.protocol_type;
     request.protocol_name = response.protocol_name;
-    counts_.clear();
-    if (response.leader == response.member_id) request.assignments = divide(response);
-    ask<kafka::SyncGroupResponse>(request, 5, kOthersPatience, &GroupMember::synced);
+    partition_counts_.clear();
+    if (response.leader == response.member_id) request.assignments = assign_partitions(response);
+    send<kafka::SyncGroupResponse>(request, 5, kJoinTimeout, &GroupMember::on_sync_response);
 }
 
-std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> GroupMember::divide(
+std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> GroupMember::assign_partitions(
     const kafka::JoinGroupResponse& response) {
     std::map<std::string, std::vector<std::string>> topics;
     for (const auto& member : response.members) {
         auto& subscribed = topics[member.member_id];
         subscribed = kafka::read_subscription(member.metadata).value_or(std::vector<std::string>{});
         for (const auto& topic : subscribed)
-            if (const auto [row, is_new] = counts_.try_emplace(topic); is_new)
-                row->second = broker_->partitions_of(topic);
+            if (const auto [row, is_new] = partition_counts_.try_emplace(topic); is_new)
+                row->second = broker_->partition_count(topic);
     }
     std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> out;
-    for (const auto& [member, partitions] : kafka::assign_ranges(topics, counts_))
+    for (const auto& [member, partitions] : kafka::assign_ranges(topics, partition_counts_))
         out.push_back({.member_id = member, .assignment = kafka::assignment(partitions)});
     return out;
 }
 
-void GroupMember::synced(const kafka::SyncGroupResponse& response) {
+void GroupMember::on_sync_response(const kafka::SyncGroupResponse& response) {
     if (ended_) return;
-    if (response.error_code != ErrorCode::none) return refused(response.error_code);
-    // Whoever has divided them may have any others in it.
-    auto& mine = now_.partitions;
-    for (const auto& topic : ask_.topics) mine[topic];
-    const bool whole = kafka::read_assignment(
-        response.assignment, [&mine](std::string_view topic, base::PartitionIndex partition) {
-            if (const auto row = mine.find(topic); row != mine.end())
+    if (response.error_code != ErrorCode::none) return on_rejected(response.error_code);
+    // The leader's assignment may include topics that this member did not subscribe to.
+    auto& assigned = assignment_.partitions;
+    for (const auto& topic : join_request_.topics) assigned[topic];
+    const bool parsed = kafka::read_assignment(
+        response.assignment, [&assigned](std::string_view topic, base::PartitionIndex partition) {
+            if (const auto row = assigned.find(topic); row != assigned.end())
                 row->second.push_back(partition);
         });
-    if (!whole) mine.clear();
-    heard_at_ = broker_->shard().now();
-    beat_later();
-    tell_(now_);
+    if (!parsed) assigned.clear();
+    last_response_at_ = broker_->shard().now();
+    schedule_heartbeat();
+    on_assignment_(assignment_);
 }
 
-void GroupMember::beat_later() {
-    timer_ = broker_->shard().after(kHeartbeats, [this] { beat(); });
+void GroupMember::schedule_heartbeat() {
+    timer_ = broker_->shard().after(kHeartbeatInterval, [this] { send_heartbeat(); });
 }
 
-bool GroupMember::topics_have_changed() const {
-    return std::ranges::any_of(counts_, [this](const auto& row) {
-        return broker_->partitions_of(row.first) != row.second;
+bool GroupMember::partition_counts_changed() const {
+    return std::ranges::any_of(partition_counts_, [this](const auto& row) {
+        return broker_->partition_count(row.first) != row.second;
     });
 }
 
-void GroupMember::beat() {
+void GroupMember::send_heartbeat() {
     const auto now = broker_->shard().now();
-    if (now_.revoked && now - revoked_at_ > kRebalance.count())
+    if (assignment_.revoked && now - revoked_at_ > kRebalanceTimeout.count())
         return fail(ErrorCode::unknown_member_id);
-    // Whoever has divided them sees that there are more.
-    if (topics_have_changed()) revoke();
+    // The member that made the assignment is the one to notice new partitions.
+    if (partition_counts_changed()) revoke();
     if (ended_) return;
-    if (now_.member_id.empty()) return beat_later();
+    if (assignment_.member_id.empty()) return schedule_heartbeat();
     kafka::HeartbeatRequest request;
-    request.group_id = ask_.group;
-    request.generation_id = now_.generation;
-    request.member_id = now_.member_id;
-    ask<kafka::HeartbeatResponse>(request, 4, kCoordinatorPatience, &GroupMember::beaten);
+    request.group_id = join_request_.group;
+    request.generation_id = assignment_.generation;
+    request.member_id = assignment_.member_id;
+    send<kafka::HeartbeatResponse>(request, 4, kCoordinatorTimeout, &GroupMember::on_heartbeat_response);
 }
 
-void GroupMember::beaten(const kafka::HeartbeatResponse& response) {
+void GroupMember::on_heartbeat_response(const kafka::HeartbeatResponse& response) {
     if (ended_) return;
     const auto code = response.error_code;
-    if (code != ErrorCode::network_exception) heard_at_ = broker_->shard().now();
-    const bool divided_again =
+    if (code != ErrorCode::network_exception) last_response_at_ = broker_->shard().now();
+    const bool rebalancing =
         code == ErrorCode::illegal_generation || code == ErrorCode::rebalance_in_progress;
-    const bool unknown = code == ErrorCode::unknown_member_id;
-    const bool goes_on = code == ErrorCode::none || kafka::retriable(code);
-    if (!divided_again && !unknown && !goes_on) return fail(code);
-    if (unknown) now_.member_id.clear();
-    beat_later();
-    if (!goes_on) revoke();
+    const bool unknown_member = code == ErrorCode::unknown_member_id;
+    const bool still_member = code == ErrorCode::none || kafka::retriable(code);
+    if (!rebalancing && !unknown_member && !still_member) return fail(code);
+    if (unknown_member) assignment_.member_id.clear();
+    schedule_heartbeat();
+    if (!still_member) revoke();
 }
 
 void GroupMember::revoke() {
-    if (std::exchange(now_.revoked, true)) return;
+    if (std::exchange(assignment_.revoked, true)) return;
     revoked_at_ = broker_->shard().now();
-    tell_(now_);
+    on_assignment_(assignment_);
 }
 
-/// By the coordinator, perhaps because the others come and go. That may be over at once, or never.
-void GroupMember::refused(ErrorCode why) {
+/// Handles a failed JoinGroup or SyncGroup. The cause may be other members joining and leaving,
+/// which can end immediately or never, so retries are bounded by time.
+void GroupMember::on_rejected(ErrorCode error) {
     const auto now = broker_->shard().now();
-    if (!refused_since_) refused_since_ = now;
-    const bool passing = why == ErrorCode::unknown_member_id ||
-                         why == ErrorCode::illegal_generation ||
-                         why == ErrorCode::rebalance_in_progress || kafka::retriable(why);
-    if (!passing || now - *refused_since_ > kRefusedPatience.count()) return fail(why);
-    if (why == ErrorCode::unknown_member_id) now_.member_id.clear();
+    if (!rejected_since_) rejected_since_ = now;
+    const bool is_retriable = error == ErrorCode::unknown_member_id ||
+                         error == ErrorCode::illegal_generation ||
+                         error == ErrorCode::rebalance_in_progress || kafka::retriable(error);
+    if (!is_retriable || now - *rejected_since_ > kJoinRetryTimeout.count()) return fail(error);
+    if (error == ErrorCode::unknown_member_id) assignment_.member_id.clear();
     timer_ = broker_->shard().after(milliseconds(pauses_.next()), [this] { join(); });
 }
 
-void GroupMember::fail(ErrorCode why) {
+void GroupMember::fail(ErrorCode error) {
     stop();
     leave();
-    tell_({.error = {why, {}}, .member_id = now_.member_id, .generation = now_.generation});
+    on_assignment_({.error = {error, {}}, .member_id = assignment_.member_id, .generation = assignment_.generation});
 }
 
-void GroupMember::end(bool comes_again) {
-    if (stop() && !comes_again && !now_.revoked && !has_hung()) leave();
+void GroupMember::end(bool will_rejoin) {
+    if (stop() && !will_rejoin && !assignment_.revoked && !is_stalled()) leave();
 }
 
-/// This broker, or else it can't reach the coordinator. Its client may be a member through another
-/// one by now, with the same id.
-bool GroupMember::has_hung() const {
-    return heard_at_ && broker_->shard().now() - *heard_at_ > kClientsPatience.count();
+/// Whether this broker has stalled, or can't reach the coordinator. The client may have rejoined
+/// through another broker by now, with the same member id.
+bool GroupMember::is_stalled() const {
+    return last_response_at_ && broker_->shard().now() - *last_response_at_ > kClientFailoverTimeout.count();
 }
 
-/// False if it was stopped before.
+/// Returns false if the member was already stopped.
 bool GroupMember::stop() {
     timer_.reset();
     return !std::exchange(ended_, true);
 }
 
 void GroupMember::leave() {
-    if (now_.member_id.empty()) return;
-    broker_->ask(
-        kafka::encode_request(0, "grpc", leave_request(ask_.group, now_.member_id), 5).bytes,
-        [self = shared_from_this()](const base::Result<base::Bytes>&) {}, kCoordinatorPatience);
+    if (assignment_.member_id.empty()) return;
+    broker_->send(
+        kafka::encode_request(0, "grpc", leave_group_request(join_request_.group, assignment_.member_id), 5).bytes,
+        [self = shared_from_this()](const base::Result<base::Bytes>&) {}, kCoordinatorTimeout);
 }
 
 }  // namespace broker::rpc

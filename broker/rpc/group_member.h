@@ -20,81 +20,81 @@
 
 namespace broker::rpc {
 
-struct GroupAsk {
+struct GroupJoinRequest {
     std::string group;
     std::vector<std::string> topics;
-    std::string member_id;  // empty: a new one
+    std::string member_id;  // empty for a new member
 };
-/// kInvalidArgument if it can't be read, or makes no sense.
-base::Result<GroupAsk> read_join_group(base::View message);
+/// Fails with kInvalidArgument if the message is malformed or invalid.
+base::Result<GroupJoinRequest> read_join_group(base::View message);
 
-/// What the client is told.
+/// A membership update for the client.
 struct Assignment {
-    kafka::Error error = {};  // it is no member then
+    kafka::Error error = {};  // if set, the client is no longer a member
     std::string member_id = {};
     int32_t generation = -1;
     std::map<std::string, std::vector<base::PartitionIndex>, std::less<>> partitions = {};
-    bool revoked = false;  // the group is about to divide them again
+    bool revoked = false;  // the group is about to rebalance
 };
 base::Bytes encode(const Assignment&);
 
-/// Is a member of a group for a client without the Kafka protocol: joins, divides the partitions
-/// if the coordinator says so, and sends heartbeats. On the shard of its broker.
+/// A consumer group member that acts for a gRPC client: it joins the group, assigns partitions if
+/// it is chosen as the group's leader, and sends heartbeats. Runs on its Broker's shard.
 class GroupMember : public std::enable_shared_from_this<GroupMember> {
   public:
-    /// Where it asks, with the rights of its client. Lasts until all is answered, which may be
-    /// after end().
+    /// Sends requests with the client's principal. Lives until the last response arrives, which may
+    /// be after end().
     class Broker {
       public:
         virtual ~Broker() = default;
         virtual io::Shard& shard() = 0;
-        /// As KafkaClient has it.
-        virtual void ask(base::Bytes request, KafkaClient::Done,
-                         std::chrono::milliseconds patience) = 0;
-        /// 0: there is no such topic.
-        virtual int32_t partitions_of(const std::string& topic) const = 0;
+        /// Same contract as KafkaClient's.
+        virtual void send(base::Bytes request, KafkaClient::Done,
+                         std::chrono::milliseconds timeout) = 0;
+        /// Returns 0 if the topic does not exist.
+        virtual int32_t partition_count(const std::string& topic) const = 0;
     };
-    using Tell = base::Function<void(const Assignment&)>;
-    /// `tell` runs once with partitions, and then once more when they are revoked; or with an
-    /// error, after which nothing comes. Not after end().
-    GroupMember(std::unique_ptr<Broker>, GroupAsk, Tell tell);
+    using AssignmentCallback = base::Function<void(const Assignment&)>;
+    /// `on_assignment` runs once with the assigned partitions and again when they are revoked, or
+    /// one last time with an error. It never runs after end().
+    GroupMember(std::unique_ptr<Broker>, GroupJoinRequest, AssignmentCallback on_assignment);
 
     void join();
-    /// The call is over. It leaves the group, unless its client is to come again: with its id, to
-    /// this broker or to another one.
-    void end(bool comes_again);
+    /// Called when the gRPC call ends. Leaves the group, unless the client is expected to rejoin
+    /// with its member id, through this broker or another.
+    void end(bool will_rejoin);
 
   private:
     template <class Response, class Request>
-    void ask(const Request&, kafka::Version, std::chrono::milliseconds patience,
-             void (GroupMember::*answered)(const Response&));
-    void enter();
-    void joined(const kafka::JoinGroupResponse&);
-    void synced(const kafka::SyncGroupResponse&);
-    void beat_later();
-    void beat();
-    void beaten(const kafka::HeartbeatResponse&);
+    void send(const Request&, kafka::Version, std::chrono::milliseconds timeout,
+             void (GroupMember::*on_response)(const Response&));
+    void send_join();
+    void on_join_response(const kafka::JoinGroupResponse&);
+    void on_sync_response(const kafka::SyncGroupResponse&);
+    void schedule_heartbeat();
+    void send_heartbeat();
+    void on_heartbeat_response(const kafka::HeartbeatResponse&);
     void revoke();
-    void refused(kafka::ErrorCode);
+    void on_rejected(kafka::ErrorCode);
     void fail(kafka::ErrorCode);
     bool stop();
-    bool has_hung() const;
+    bool is_stalled() const;
     void leave();
-    std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> divide(
+    std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> assign_partitions(
         const kafka::JoinGroupResponse&);
-    bool topics_have_changed() const;
+    bool partition_counts_changed() const;
 
     const std::unique_ptr<Broker> broker_;
-    const GroupAsk ask_;
-    Tell tell_;
-    Assignment now_;
-    std::map<std::string, int32_t> counts_;  // of partitions, as this member has divided them
-    std::optional<base::InstantMs> refused_since_;
+    const GroupJoinRequest join_request_;
+    AssignmentCallback on_assignment_;
+    Assignment assignment_;
+    std::map<std::string, int32_t> partition_counts_;  // by topic, when this member last assigned
+    std::optional<base::InstantMs> rejected_since_;
     Pauses pauses_;
-    std::optional<base::InstantMs> heard_at_;  // from the coordinator, as a member
+    std::optional<base::InstantMs> last_response_at_;  // from the coordinator, since the join
     base::InstantMs revoked_at_ = 0;
     std::unique_ptr<io::Timer> timer_;
-    bool ended_ = false;  // nobody is told anything more
+    bool ended_ = false;  // no more callbacks
 };
 
 }  // namespace broker::rpc

@@ -22,22 +22,22 @@ using testing::SizeIs;
 
 using Indexes = std::vector<base::PartitionIndex>;
 
-/// The member's broker. The test answers for the coordinator.
+/// Fakes the member's broker. Each test responds in place of the coordinator.
 class GroupMemberTest : public testing::Test {
   protected:
-    struct Question {
+    struct PendingRequest {
         base::Bytes frame;
         KafkaClient::Done done;
     };
     class Broker final : public GroupMember::Broker {
       public:
         explicit Broker(GroupMemberTest& test) : test_(test) {}
-        ~Broker() override { test_.gone_ = true; }
+        ~Broker() override { test_.broker_destroyed_ = true; }
         io::Shard& shard() override { return test_.shards_.at(0); }
-        void ask(base::Bytes request, KafkaClient::Done done, milliseconds) override {
-            test_.asked_.push_back({std::move(request), std::move(done)});
+        void send(base::Bytes request, KafkaClient::Done done, milliseconds) override {
+            test_.requests_.push_back({std::move(request), std::move(done)});
         }
-        int32_t partitions_of(const std::string& topic) const override {
+        int32_t partition_count(const std::string& topic) const override {
             const auto found = test_.topics_.find(topic);
             return found == test_.topics_.end() ? 0 : found->second;
         }
@@ -46,230 +46,230 @@ class GroupMemberTest : public testing::Test {
         GroupMemberTest& test_;
     };
 
-    void SetUp() override { begin(""); }
-    void begin(const std::string& member_id) {
-        told_.clear();
-        asked_.clear();
+    void SetUp() override { start_member(""); }
+    void start_member(const std::string& member_id) {
+        assignments_.clear();
+        requests_.clear();
         member_ = std::make_shared<GroupMember>(
-            std::make_unique<Broker>(*this), GroupAsk{"readers", {"orders"}, member_id},
-            [this](const Assignment& assignment) { told_.push_back(assignment); });
-        gone_ = false;
+            std::make_unique<Broker>(*this), GroupJoinRequest{"readers", {"orders"}, member_id},
+            [this](const Assignment& assignment) { assignments_.push_back(assignment); });
+        broker_destroyed_ = false;
         member_->join();
     }
 
-    /// The next request, which must be of that kind, is answered so.
+    /// Responds to the next request, which must be of type `Request`, and returns it.
     template <class Request, class Response>
-    Request answer(const Response& response) {
-        EXPECT_FALSE(asked_.empty()) << "nothing is asked";
-        if (asked_.empty()) return {};
-        auto question = std::move(asked_.front());
-        asked_.pop_front();
-        const auto frame = base::View(question.frame).subspan(kafka::frame_size_bytes);
+    Request respond(const Response& response) {
+        EXPECT_FALSE(requests_.empty()) << "nothing is asked";
+        if (requests_.empty()) return {};
+        auto pending = std::move(requests_.front());
+        requests_.pop_front();
+        const auto frame = base::View(pending.frame).subspan(kafka::frame_size_bytes);
         const auto head = kafka::read_request(frame);
         EXPECT_EQ(head->api->key, Request::api.key) << head->api->name;
         if (head->api->key != Request::api.key) return {};
         const auto version = head->header.api_version;
         auto request = kafka::decode<Request>(head->body, version);
         const auto bytes = kafka::encode_response(0, response, version).bytes;
-        question.done(base::Bytes(bytes.begin() + kafka::frame_size_bytes, bytes.end()));
+        pending.done(base::Bytes(bytes.begin() + kafka::frame_size_bytes, bytes.end()));
         return *std::move(request);
     }
-    void find() { answer<kafka::FindCoordinatorRequest>(kafka::FindCoordinatorResponse{}); }
+    void find_coordinator() { respond<kafka::FindCoordinatorRequest>(kafka::FindCoordinatorResponse{}); }
     kafka::JoinGroupRequest join(ErrorCode error, const std::string& member_id) {
         kafka::JoinGroupResponse response;
         response.error_code = error;
         response.member_id = member_id;
-        return answer<kafka::JoinGroupRequest>(response);
+        return respond<kafka::JoinGroupRequest>(response);
     }
-    /// As the leader, with another member; it may get any partitions.
-    kafka::SyncGroupRequest lead(const kafka::TopicPartitions& given) {
-        find();
+    /// Joins as the leader of a group of two. SyncGroup returns `assigned`, which may be anything.
+    kafka::SyncGroupRequest join_as_leader(const kafka::TopicPartitions& assigned) {
+        find_coordinator();
         join(ErrorCode::member_id_required, "m1");
         kafka::JoinGroupResponse joined;
         joined.generation_id = 4;
         joined.leader = joined.member_id = "m1";
         joined.members.push_back({"m1", std::nullopt, kafka::subscription({"orders"})});
         joined.members.push_back({"m2", std::nullopt, kafka::subscription({"orders", "returns"})});
-        answer<kafka::JoinGroupRequest>(joined);
+        respond<kafka::JoinGroupRequest>(joined);
         kafka::SyncGroupResponse synced;
-        synced.assignment = kafka::assignment(given);
-        return answer<kafka::SyncGroupRequest>(synced);
+        synced.assignment = kafka::assignment(assigned);
+        return respond<kafka::SyncGroupRequest>(synced);
     }
-    void beat(ErrorCode error) {
+    void heartbeat(ErrorCode error) {
         shards_.pass(milliseconds(2000));
         kafka::HeartbeatResponse response;
         response.error_code = error;
-        const auto request = answer<kafka::HeartbeatRequest>(response);
+        const auto request = respond<kafka::HeartbeatRequest>(response);
         EXPECT_EQ(request.generation_id, 4);
     }
 
     io::FakeShards shards_;
     std::map<std::string, int32_t> topics_{{"orders", 3}, {"returns", 1}};
-    std::vector<Assignment> told_;
-    bool gone_ = false;  // nothing is asked for it any more
-    std::deque<Question> asked_;
+    std::vector<Assignment> assignments_;
+    bool broker_destroyed_ = false;  // the member has no request in flight
+    std::deque<PendingRequest> requests_;
     std::shared_ptr<GroupMember> member_;
 };
 
-TEST_F(GroupMemberTest, ANewMemberComesBackWithTheIdThatItIsGiven) {
-    find();
+TEST_F(GroupMemberTest, NewMemberRejoinsWithItsAssignedId) {
+    find_coordinator();
     EXPECT_EQ(join(ErrorCode::member_id_required, "m1").member_id, "");
     EXPECT_EQ(join(ErrorCode::none, "m1").member_id, "m1");
 }
 
-TEST_F(GroupMemberTest, TheLeaderDividesAndTellsWhatIsItsOwn) {
-    const auto request = lead({{"orders", 0}, {"orders", 1}, {"secrets", 0}});
+TEST_F(GroupMemberTest, LeaderAssignsPartitionsAndReportsItsOwn) {
+    const auto request = join_as_leader({{"orders", 0}, {"orders", 1}, {"secrets", 0}});
     ASSERT_THAT(request.assignments, SizeIs(2));
     EXPECT_EQ(request.assignments[0].assignment, kafka::assignment({{"orders", 0}, {"orders", 1}}));
     EXPECT_EQ(request.assignments[1].assignment,
               kafka::assignment({{"orders", 2}, {"returns", 0}}));
-    ASSERT_THAT(told_, SizeIs(1));
-    EXPECT_EQ(told_[0].member_id, "m1");
-    EXPECT_EQ(told_[0].generation, 4);
-    EXPECT_EQ(told_[0].partitions.at("orders"), (Indexes{0, 1}));
-    EXPECT_THAT(told_[0].partitions, SizeIs(1)) << "it has not asked for another topic";
+    ASSERT_THAT(assignments_, SizeIs(1));
+    EXPECT_EQ(assignments_[0].member_id, "m1");
+    EXPECT_EQ(assignments_[0].generation, 4);
+    EXPECT_EQ(assignments_[0].partitions.at("orders"), (Indexes{0, 1}));
+    EXPECT_THAT(assignments_[0].partitions, SizeIs(1)) << "it has not asked for another topic";
 }
 
-TEST_F(GroupMemberTest, WhoGoesLeavesTheGroup) {
-    lead({{"orders", 0}});
+TEST_F(GroupMemberTest, LeavesTheGroupWhenTheCallEnds) {
+    join_as_leader({{"orders", 0}});
     member_->end(false);
     member_ = nullptr;
-    EXPECT_FALSE(gone_) << "it counts until the group knows";
-    const auto left = answer<kafka::LeaveGroupRequest>(kafka::LeaveGroupResponse{});
-    ASSERT_THAT(left.members, SizeIs(1));
-    EXPECT_EQ(left.members[0].member_id, "m1");
-    EXPECT_TRUE(gone_);
-    EXPECT_THAT(told_, SizeIs(1));
+    EXPECT_FALSE(broker_destroyed_) << "it counts until the group knows";
+    const auto leave = respond<kafka::LeaveGroupRequest>(kafka::LeaveGroupResponse{});
+    ASSERT_THAT(leave.members, SizeIs(1));
+    EXPECT_EQ(leave.members[0].member_id, "m1");
+    EXPECT_TRUE(broker_destroyed_);
+    EXPECT_THAT(assignments_, SizeIs(1));
 }
 
-TEST_F(GroupMemberTest, WhoseBrokerHasHungMayBeAMemberElsewhere) {
-    lead({{"orders", 0}});
+TEST_F(GroupMemberTest, DoesNotLeaveAfterTheBrokerStalled) {
+    join_as_leader({{"orders", 0}});
     shards_.pass(milliseconds(5000));
     member_->end(false);
-    EXPECT_THAT(asked_, SizeIs(1)) << "a heartbeat, and nothing in its client's name";
+    EXPECT_THAT(requests_, SizeIs(1)) << "a heartbeat, and nothing in its client's name";
 }
 
-TEST_F(GroupMemberTest, WhoGoesBeforeItHasAnIdLeavesNoneBehind) {
-    find();
+TEST_F(GroupMemberTest, LeavesWithAnIdAssignedAfterTheCallEnded) {
+    find_coordinator();
     member_->end(false);
-    EXPECT_THAT(asked_, SizeIs(1)) << "there is nobody to leave yet";
+    EXPECT_THAT(requests_, SizeIs(1)) << "there is nobody to leave yet";
     join(ErrorCode::member_id_required, "m1");
-    const auto left = answer<kafka::LeaveGroupRequest>(kafka::LeaveGroupResponse{});
-    EXPECT_EQ(left.members.at(0).member_id, "m1");
-    EXPECT_THAT(told_, IsEmpty());
+    const auto leave = respond<kafka::LeaveGroupRequest>(kafka::LeaveGroupResponse{});
+    EXPECT_EQ(leave.members.at(0).member_id, "m1");
+    EXPECT_THAT(assignments_, IsEmpty());
 }
 
-TEST_F(GroupMemberTest, WhoComesAgainKeepsItsPlace) {
-    lead({{"orders", 0}});
+TEST_F(GroupMemberTest, RejoiningMemberKeepsItsId) {
+    join_as_leader({{"orders", 0}});
     member_->end(true);
-    EXPECT_THAT(asked_, IsEmpty()) << "the broker stops";
+    EXPECT_THAT(requests_, IsEmpty()) << "the broker stops";
 
-    begin("");
-    lead({{"orders", 0}});
-    beat(ErrorCode::rebalance_in_progress);
-    ASSERT_THAT(told_, SizeIs(2));
-    EXPECT_TRUE(told_[1].revoked);
-    EXPECT_EQ(told_[1].member_id, "m1");
+    start_member("");
+    join_as_leader({{"orders", 0}});
+    heartbeat(ErrorCode::rebalance_in_progress);
+    ASSERT_THAT(assignments_, SizeIs(2));
+    EXPECT_TRUE(assignments_[1].revoked);
+    EXPECT_EQ(assignments_[1].member_id, "m1");
     member_->end(false);
-    EXPECT_THAT(asked_, IsEmpty());
+    EXPECT_THAT(requests_, IsEmpty());
 
-    begin("m1");
-    find();
+    start_member("m1");
+    find_coordinator();
     EXPECT_EQ(join(ErrorCode::none, "m1").member_id, "m1");
 }
 
-TEST_F(GroupMemberTest, MorePartitionsAreDividedAgain) {
-    lead({{"orders", 0}});
-    beat(ErrorCode::none);
-    EXPECT_THAT(told_, SizeIs(1));
+TEST_F(GroupMemberTest, NewPartitionsTriggerARebalance) {
+    join_as_leader({{"orders", 0}});
+    heartbeat(ErrorCode::none);
+    EXPECT_THAT(assignments_, SizeIs(1));
     topics_["returns"] = 2;
-    beat(ErrorCode::none);
-    ASSERT_THAT(told_, SizeIs(2));
-    EXPECT_TRUE(told_[1].revoked);
+    heartbeat(ErrorCode::none);
+    ASSERT_THAT(assignments_, SizeIs(2));
+    EXPECT_TRUE(assignments_[1].revoked);
 }
 
-TEST_F(GroupMemberTest, AMemberThatTheGroupHasForgottenJoinsAsANewOne) {
-    lead({{"orders", 0}});
-    beat(ErrorCode::unknown_member_id);
-    ASSERT_THAT(told_, SizeIs(2));
-    EXPECT_TRUE(told_[1].revoked);
-    EXPECT_EQ(told_[1].member_id, "");
+TEST_F(GroupMemberTest, UnknownMemberJoinsAsANewOne) {
+    join_as_leader({{"orders", 0}});
+    heartbeat(ErrorCode::unknown_member_id);
+    ASSERT_THAT(assignments_, SizeIs(2));
+    EXPECT_TRUE(assignments_[1].revoked);
+    EXPECT_EQ(assignments_[1].member_id, "");
 
-    begin("forgotten");
-    find();
+    start_member("forgotten");
+    find_coordinator();
     EXPECT_EQ(join(ErrorCode::unknown_member_id, "forgotten").member_id, "forgotten");
     shards_.pass(milliseconds(200));
-    find();
+    find_coordinator();
     EXPECT_EQ(join(ErrorCode::member_id_required, "m3").member_id, "");
 }
 
-TEST_F(GroupMemberTest, WhoDoesNotComeAgainIsToldThatItIsNoMember) {
-    lead({{"orders", 0}});
-    beat(ErrorCode::rebalance_in_progress);
-    for (int i = 0; i < 30; ++i) beat(ErrorCode::rebalance_in_progress);
-    EXPECT_THAT(told_, SizeIs(2));
+TEST_F(GroupMemberTest, FailsIfTheClientDoesNotRejoinInTime) {
+    join_as_leader({{"orders", 0}});
+    heartbeat(ErrorCode::rebalance_in_progress);
+    for (int i = 0; i < 30; ++i) heartbeat(ErrorCode::rebalance_in_progress);
+    EXPECT_THAT(assignments_, SizeIs(2));
     shards_.pass(milliseconds(2000));
-    ASSERT_THAT(told_, SizeIs(3));
-    EXPECT_EQ(told_[2].error.code, ErrorCode::unknown_member_id);
+    ASSERT_THAT(assignments_, SizeIs(3));
+    EXPECT_EQ(assignments_[2].error.code, ErrorCode::unknown_member_id);
     EXPECT_EQ(shards_.timers(), 0u);
 }
 
-TEST_F(GroupMemberTest, WhoLosesTheRightToTheGroupIsTold) {
-    lead({{"orders", 0}});
-    beat(ErrorCode::coordinator_not_available);
-    EXPECT_THAT(told_, SizeIs(1)) << "another one takes over";
-    beat(ErrorCode::group_authorization_failed);
-    ASSERT_THAT(told_, SizeIs(2));
-    EXPECT_EQ(told_[1].error.code, ErrorCode::group_authorization_failed);
+TEST_F(GroupMemberTest, ReportsLossOfAccessToTheGroup) {
+    join_as_leader({{"orders", 0}});
+    heartbeat(ErrorCode::coordinator_not_available);
+    EXPECT_THAT(assignments_, SizeIs(1)) << "another one takes over";
+    heartbeat(ErrorCode::group_authorization_failed);
+    ASSERT_THAT(assignments_, SizeIs(2));
+    EXPECT_EQ(assignments_[1].error.code, ErrorCode::group_authorization_failed);
     EXPECT_EQ(shards_.timers(), 0u);
 }
 
-TEST_F(GroupMemberTest, WhoIsRefusedAgainAndAgainIsToldInTheEnd) {
-    for (int times = 0; told_.empty() && times < 10'000; ++times) {
-        find();
+TEST_F(GroupMemberTest, FailsWhenJoinRetriesTimeOut) {
+    for (int times = 0; assignments_.empty() && times < 10'000; ++times) {
+        find_coordinator();
         join(ErrorCode::coordinator_not_available, "");
-        ASSERT_THAT(asked_, IsEmpty()) << "it pauses";
+        ASSERT_THAT(requests_, IsEmpty()) << "it pauses";
         shards_.pass(milliseconds(200));
     }
-    ASSERT_THAT(told_, SizeIs(1));
-    EXPECT_EQ(told_[0].error.code, ErrorCode::coordinator_not_available);
-    EXPECT_THAT(asked_, IsEmpty());
+    ASSERT_THAT(assignments_, SizeIs(1));
+    EXPECT_EQ(assignments_[0].error.code, ErrorCode::coordinator_not_available);
+    EXPECT_THAT(requests_, IsEmpty());
     EXPECT_EQ(shards_.timers(), 0u);
 }
 
-TEST_F(GroupMemberTest, WhatCanNotSucceedIsToldAtOnce) {
-    find();
+TEST_F(GroupMemberTest, ReportsFatalErrorsImmediately) {
+    find_coordinator();
     join(ErrorCode::inconsistent_group_protocol, "");
-    ASSERT_THAT(told_, SizeIs(1));
-    EXPECT_EQ(told_[0].error.code, ErrorCode::inconsistent_group_protocol);
+    ASSERT_THAT(assignments_, SizeIs(1));
+    EXPECT_EQ(assignments_[0].error.code, ErrorCode::inconsistent_group_protocol);
 }
 
-TEST(JoinGroupRequests, WhatMakesNoSenseIsRefused) {
-    moldau::broker::v1::JoinGroupRequest asked;
-    asked.set_group_id("readers");
-    const auto refused = [&asked] {
-        base::Bytes bytes(asked.ByteSizeLong());
-        asked.SerializeToArray(bytes.data(), static_cast<int>(bytes.size()));
+TEST(JoinGroupRequests, RejectsInvalidRequests) {
+    moldau::broker::v1::JoinGroupRequest request;
+    request.set_group_id("readers");
+    const auto is_rejected = [&request] {
+        base::Bytes bytes(request.ByteSizeLong());
+        request.SerializeToArray(bytes.data(), static_cast<int>(bytes.size()));
         return absl::IsInvalidArgument(read_join_group(bytes).status());
     };
-    EXPECT_TRUE(refused()) << "no topics";
-    for (int i = 0; i < 1000; ++i) asked.add_topics("t" + std::to_string(i));
-    EXPECT_FALSE(refused());
-    asked.add_topics("t1000");
-    EXPECT_TRUE(refused()) << "too many";
-    asked.clear_topics();
-    asked.add_topics("no/topic");
-    EXPECT_TRUE(refused());
-    asked.set_topics(0, "orders");
-    asked.set_group_id(std::string(0x8000, 'g'));
-    EXPECT_TRUE(refused());
+    EXPECT_TRUE(is_rejected()) << "no topics";
+    for (int i = 0; i < 1000; ++i) request.add_topics("t" + std::to_string(i));
+    EXPECT_FALSE(is_rejected());
+    request.add_topics("t1000");
+    EXPECT_TRUE(is_rejected()) << "too many";
+    request.clear_topics();
+    request.add_topics("no/topic");
+    EXPECT_TRUE(is_rejected());
+    request.set_topics(0, "orders");
+    request.set_group_id(std::string(0x8000, 'g'));
+    EXPECT_TRUE(is_rejected());
 }
 
 TEST(JoinGroupReplies, EachPartitionNamesItsTopic) {
-    Assignment told;
-    told.member_id = "m1";
-    told.partitions = {{"orders", {0, 2}}, {"returns", {}}};
-    const auto bytes = encode(told);
+    Assignment assignment;
+    assignment.member_id = "m1";
+    assignment.partitions = {{"orders", {0, 2}}, {"returns", {}}};
+    const auto bytes = encode(assignment);
     moldau::broker::v1::JoinGroupReply reply;
     ASSERT_TRUE(reply.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())));
     std::vector<std::string> topics;

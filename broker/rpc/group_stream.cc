@@ -18,28 +18,28 @@ namespace broker::rpc {
 
 namespace {
 
-/// As a consumer is told on the Kafka port when it asks who leads its topics.
-std::optional<kafka::Error> why_not_shown(const Call& call,
+/// Applies the check that a Kafka consumer's Metadata request would: DESCRIBE on each topic.
+std::optional<kafka::Error> check_topics_visible(const Call& call,
                                           const std::vector<std::string>& topics) {
-    constexpr auto to_see = kafka::right(kafka::ApiKey::metadata, rights::Operation::describe,
+    constexpr auto describe_topic = kafka::right(kafka::ApiKey::metadata, rights::Operation::describe,
                                          rights::ResourceType::topic);
     for (const auto& topic : topics)
-        if (auto why = why_refused(call, to_see, topic)) return why;
+        if (auto error = authorization_error(call, describe_topic, topic)) return error;
     return std::nullopt;
 }
 
-/// Counts as a call until the member's last question is answered.
-class BrokerOfMember final : public GroupMember::Broker {
+/// Counts as an active call until the member's last request completes.
+class MemberBroker final : public GroupMember::Broker {
   public:
-    BrokerOfMember(Host& host, const Client& client, std::shared_ptr<const Pass> pass)
-        : pass_(std::move(pass)), host_(host), visitor_(visitor_of(client)) {}
+    MemberBroker(Host& host, const Client& client, std::shared_ptr<const Pass> pass)
+        : pass_(std::move(pass)), host_(host), client_info_(client_info_of(client)) {}
 
     io::Shard& shard() override { return host_.local.shard; }
-    void ask(base::Bytes request, KafkaClient::Done done,
-             std::chrono::milliseconds patience) override {
-        host_.kafka.ask(visitor_, std::move(request), std::move(done), patience);
+    void send(base::Bytes request, KafkaClient::Done done,
+             std::chrono::milliseconds timeout) override {
+        host_.kafka.ask(client_info_, std::move(request), std::move(done), timeout);
     }
-    int32_t partitions_of(const std::string& name) const override {
+    int32_t partition_count(const std::string& name) const override {
         const auto topic = host_.local.image->topic(name);
         return topic ? static_cast<int32_t>(topic->partitions.size()) : 0;
     }
@@ -47,10 +47,10 @@ class BrokerOfMember final : public GroupMember::Broker {
   private:
     const std::shared_ptr<const Pass> pass_;
     Host& host_;
-    const KafkaClient::Visitor visitor_;
+    const KafkaClient::Visitor client_info_;
 };
 
-/// A JoinGroup: a member of a group for as long as the call lasts.
+/// Serves a JoinGroup call. The client is a member of the group for as long as the call lasts.
 class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, private Work {
   public:
     GroupStream(Calls& calls, Pass pass, Client client, grpc::CallbackServerContext& context,
@@ -60,7 +60,7 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
           call_(context),
           request_(request),
           reader_(calls.host.services.memory, shard()),
-          room_(calls.host.services.memory, shard()),
+          reservation_(calls.host.services.memory, shard()),
           reply_memory_(calls.host.services.memory.responses, shard(), call_) {}
 
     void start() {
@@ -68,9 +68,9 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
             if (!begin()) return finish(base::unavailable(not_taken));
             reader_.read(request_, [this](const auto& message) {
                 if (!message.ok()) return finish(message.status());
-                auto ask = read_join_group((*message)->bytes);
-                if (!ask.ok()) return finish(ask.status());
-                join(*std::move(ask));
+                auto request = read_join_group((*message)->bytes);
+                if (!request.ok()) return finish(request.status());
+                join(*std::move(request));
             });
         });
     }
@@ -93,36 +93,36 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
     }
 
   private:
-    /// The broker stops. Its client finds the group by another one, and its place there.
+    /// The broker is stopping. The client rejoins through another one and keeps its membership.
     void end(const base::Status& status) override { finish(status, true); }
     void abort(const base::Status& status) override { call_.abort(status); }
 
-    void join(GroupAsk ask) {
-        if (auto why = why_not_shown(*call_of(host(), client_), ask.topics))
-            return tell({.error = *std::move(why)});
+    void join(GroupJoinRequest request) {
+        if (auto error = check_topics_visible(*call_of(host(), client_), request.topics))
+            return notify({.error = *std::move(error)});
         member_ = std::make_shared<GroupMember>(
-            std::make_unique<BrokerOfMember>(host(), client_, pass()), std::move(ask),
-            [this](const Assignment& assignment) { tell(assignment); });
+            std::make_unique<MemberBroker>(host(), client_, pass()), std::move(request),
+            [this](const Assignment& assignment) { notify(assignment); });
         member_->join();
     }
 
-    void tell(const Assignment& assignment) {
-        waiting_.push_back(assignment);
+    void notify(const Assignment& assignment) {
+        pending_.push_back(assignment);
         failed_ = assignment.error.code != kafka::ErrorCode::none;
         write();
     }
 
     void write() {
         if (writing_) return;
-        if (waiting_.empty()) {
+        if (pending_.empty()) {
             if (failed_) finish(base::ok());
             return;
         }
         writing_ = true;
-        auto bytes = encode(waiting_.front());
-        waiting_.pop_front();
+        auto bytes = encode(pending_.front());
+        pending_.pop_front();
         const size_t size = bytes.size();
-        room_.take(size, [this, bytes = std::move(bytes)](base::Result<io::MemoryHold> hold) {
+        reservation_.reserve_or_reject(size, [this, bytes = std::move(bytes)](base::Result<io::MemoryHold> hold) {
             if (!hold.ok()) return finish(hold.status());
             reply_ = *to_grpc(bytes);
             reply_memory_.sending(*std::move(hold), bytes.size());
@@ -130,11 +130,11 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
         });
     }
 
-    void finish(const base::Status& status, bool comes_again = false) {
+    void finish(const base::Status& status, bool will_rejoin = false) {
         if (std::exchange(finished_, true)) return;
         reader_.cancel();
-        room_.cancel();
-        if (member_) member_->end(comes_again);
+        reservation_.cancel();
+        if (member_) member_->end(will_rejoin);
         Finish(transport::to_grpc(status));
     }
 
@@ -142,13 +142,13 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
     const CallHandle call_;
     grpc::ByteBuffer request_;
     MessageReader reader_;
-    ReplyRoom room_;
+    ReplyReservation reservation_;
     ReplyMemory reply_memory_;
     std::shared_ptr<GroupMember> member_;
-    std::deque<Assignment> waiting_;  // two at most
+    std::deque<Assignment> pending_;  // at most two
     grpc::ByteBuffer reply_;
     bool writing_ = false;
-    bool failed_ = false;  // nothing comes after what waits
+    bool failed_ = false;  // the last pending assignment is an error
     bool finished_ = false;
 };
 

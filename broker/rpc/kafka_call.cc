@@ -13,84 +13,84 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// In all, for who has no deadline; and for one answer.
-constexpr milliseconds kCallPatience{30'000}, kAnswerPatience{10'000};
-/// With less time left it is not worth asking.
-constexpr milliseconds kLeastTime{1000};
+/// The first limits a whole call whose client sets no deadline, the second one attempt.
+constexpr milliseconds kCallTimeout{30'000}, kAttemptTimeout{10'000};
+/// No attempt starts with less time left.
+constexpr milliseconds kMinAttemptTime{1000};
 
 }  // namespace
 
-KafkaClient::Visitor visitor_of(const Client& client) {
+KafkaClient::Visitor client_info_of(const Client& client) {
     return {client.who, io::host_port(client.host, 0)};
 }
 
-KafkaCall::KafkaCall(Host& host, const Client& client, KafkaQuestion question,
+KafkaCall::KafkaCall(Host& host, const Client& client, TranslatedRequest request,
                      std::shared_ptr<Message> message, std::shared_ptr<const Pass> pass)
     : pass_(std::move(pass)),
       host_(host),
-      visitor_(visitor_of(client)),
-      question_(std::move(question)),
+      client_info_(client_info_of(client)),
+      request_(std::move(request)),
       message_(std::move(message)),
-      deadline_(host.local.shard.now() + kCallPatience.count()),
-      room_(host.services.memory, host.local.shard) {
+      deadline_(host.local.shard.now() + kCallTimeout.count()),
+      reservation_(host.services.memory, host.local.shard) {
     message_->memory.reset();
 }
 
 void KafkaCall::run(Done done) {
     done_ = std::move(done);
-    ask();
+    send();
 }
 
 void KafkaCall::cancel() {
     timer_.reset();
-    room_.cancel();
+    reservation_.cancel();
     done_ = nullptr;
 }
 
-milliseconds KafkaCall::left() const { return milliseconds(deadline_ - host_.local.shard.now()); }
+milliseconds KafkaCall::time_left() const { return milliseconds(deadline_ - host_.local.shard.now()); }
 
-void KafkaCall::ask() {
+void KafkaCall::send() {
     host_.kafka.ask(
-        visitor_, question_.request,
+        client_info_, request_.frame,
         [self = shared_from_this()](const base::Result<base::Bytes>& response) {
-            self->answered(response);
+            self->on_response(response);
         },
-        question_.repeatable ? std::min(left(), kAnswerPatience) : left());
+        request_.idempotent ? std::min(time_left(), kAttemptTimeout) : time_left());
 }
 
-void KafkaCall::answered(const base::Result<base::Bytes>& response) {
+void KafkaCall::on_response(const base::Result<base::Bytes>& response) {
     if (done_ == nullptr) return;
-    auto told = response.ok() ? question_.tell(*response)
-                              : base::Result<KafkaQuestion::Told>(response.status());
-    const bool passing = told.ok() ? told->passing != kafka::ErrorCode::none
-                                   : question_.repeatable && absl::IsUnavailable(told.status());
-    if (passing && ask_again()) return;
-    if (!told.ok()) return finish({.status = told.status()});
-    const size_t bytes = told->reply.size();
-    room_.take(bytes, [this, reply = std::move(told->reply)](base::Result<io::MemoryHold> hold) {
+    auto translated = response.ok() ? request_.translate_response(*response)
+                              : base::Result<TranslatedReply>(response.status());
+    const bool is_retriable = translated.ok() ? translated->retriable_error != kafka::ErrorCode::none
+                                   : request_.idempotent && absl::IsUnavailable(translated.status());
+    if (is_retriable && schedule_retry()) return;
+    if (!translated.ok()) return finish({.status = translated.status()});
+    const size_t bytes = translated->reply.size();
+    reservation_.reserve_or_reject(bytes, [this, reply = std::move(translated->reply)](base::Result<io::MemoryHold> hold) {
         if (!hold.ok()) return finish({.status = hold.status()});
         finish({.status = base::ok(), .reply = to_grpc(reply), .hold = *std::move(hold)});
     });
 }
 
-/// False if there is no time for it.
-bool KafkaCall::ask_again() {
+/// Returns false if too little time is left.
+bool KafkaCall::schedule_retry() {
     const milliseconds pause(pauses_.next());
-    if (left() < pause + kLeastTime) return false;
+    if (time_left() < pause + kMinAttemptTime) return false;
     timer_ = host_.local.shard.after(pause, [this] {
-        if (!question_.coordinator) return ask();
+        if (!request_.coordinator) return send();
         host_.kafka.ask(
-            visitor_, ask_for(*question_.coordinator),
+            client_info_, find_coordinator_frame(*request_.coordinator),
             [self = shared_from_this()](const base::Result<base::Bytes>&) {
-                if (self->done_ != nullptr) self->ask();
+                if (self->done_ != nullptr) self->send();
             },
-            std::min(left() - kLeastTime, kAnswerPatience));
+            std::min(time_left() - kMinAttemptTime, kAttemptTimeout));
     });
     return true;
 }
 
-void KafkaCall::finish(Answer answer) {
-    if (auto done = std::exchange(done_, nullptr)) done(std::move(answer));
+void KafkaCall::finish(Answer result) {
+    if (auto done = std::exchange(done_, nullptr)) done(std::move(result));
 }
 
 }  // namespace broker::rpc

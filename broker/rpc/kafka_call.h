@@ -11,39 +11,40 @@
 
 namespace broker::rpc {
 
-KafkaClient::Visitor visitor_of(const Client&);
+KafkaClient::Visitor client_info_of(const Client&);
 
-/// A call that Kafka has a request for. That is asked with the rights of the call's client, and
-/// answered by the broker that leads or coordinates.
+/// Serves a gRPC call by sending the equivalent Kafka request with the client's principal. The
+/// partition's leader or the coordinator responds.
 ///
-/// While leaders and coordinators move it is asked again, for half a minute. One that nobody waits
-/// for any more counts as a call until it is answered.
+/// Retries for up to 30 seconds while leaders and coordinators move. A cancelled call still counts
+/// as active until its response arrives.
 class KafkaCall final : public Operation, public std::enable_shared_from_this<KafkaCall> {
   public:
-    /// `message`: what it was asked by; the question takes its place in memory.
-    KafkaCall(Host&, const Client&, KafkaQuestion, std::shared_ptr<Message> message,
+    /// `message` is the gRPC request. Its bytes are freed, and its memory reservation covers the
+    /// translated request instead.
+    KafkaCall(Host&, const Client&, TranslatedRequest, std::shared_ptr<Message> message,
               std::shared_ptr<const Pass>);
 
     void run(Done done) override;
     void cancel() override;
 
   private:
-    void ask();
-    void answered(const base::Result<base::Bytes>& response);
-    bool ask_again();
-    std::chrono::milliseconds left() const;
+    void send();
+    void on_response(const base::Result<base::Bytes>& response);
+    bool schedule_retry();
+    std::chrono::milliseconds time_left() const;
     void finish(Answer);
 
-    const std::shared_ptr<const Pass> pass_;  // first: the rest goes before it
+    const std::shared_ptr<const Pass> pass_;  // declared first, so destroyed last
     Host& host_;
-    const KafkaClient::Visitor visitor_;
-    KafkaQuestion question_;
+    const KafkaClient::Visitor client_info_;
+    TranslatedRequest request_;
     const std::shared_ptr<Message> message_;
     const base::InstantMs deadline_;
     Pauses pauses_;
     Done done_;
     std::unique_ptr<io::Timer> timer_;
-    ReplyRoom room_;
+    ReplyReservation reservation_;
 };
 
 }  // namespace broker::rpc

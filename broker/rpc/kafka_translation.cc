@@ -28,22 +28,22 @@ namespace {
 namespace v1 = moldau::broker::v1;
 using kafka::ErrorCode;
 
-// Once read it takes many times the memory that it took on the wire.
-constexpr size_t kMostQuestionBytes = 256 << 10;
-constexpr size_t kMostTopics = 1000;
-/// Less than a call without a deadline waits.
+// A parsed message takes many times its size on the wire.
+constexpr size_t kMaxTranslatedBytes = 256 << 10;
+constexpr size_t kMaxTopicsPerCall = 1000;
+/// Shorter than the timeout of a call without a deadline.
 constexpr int32_t kTopicTimeoutMs = 25'000;
 
 template <class Message>
-base::Result<Message> message_in(base::View bytes) {
+base::Result<Message> parse_proto(base::View bytes) {
     Message out;
-    if (bytes.size() > kMostQuestionBytes ||
+    if (bytes.size() > kMaxTranslatedBytes ||
         !out.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
         return base::invalid("malformed message");
     return out;
 }
 
-ErrorCode passing(int32_t code) {
+ErrorCode retriable_or_none(int32_t code) {
     switch (const auto error = static_cast<ErrorCode>(code)) {
         case ErrorCode::leader_not_available:
         case ErrorCode::not_leader_or_follower:
@@ -58,45 +58,45 @@ ErrorCode passing(int32_t code) {
     }
 }
 template <class Reply>
-ErrorCode passing_in(const Reply& reply) {
+ErrorCode find_retriable_error(const Reply& reply) {
     if constexpr (requires { reply.error_code(); })
-        if (const auto error = passing(reply.error_code()); error != ErrorCode::none) return error;
+        if (const auto error = retriable_or_none(reply.error_code()); error != ErrorCode::none) return error;
     if constexpr (requires { reply.offsets(); })
         for (const auto& row : reply.offsets())
-            if (const auto error = passing(row.error_code()); error != ErrorCode::none)
+            if (const auto error = retriable_or_none(row.error_code()); error != ErrorCode::none)
                 return error;
     return ErrorCode::none;
 }
 
-/// `reply` makes the call's reply of Kafka's response.
+/// `make_reply` converts the Kafka response into the gRPC reply.
 template <class Response, class Request, class Reply>
-KafkaQuestion question(const Request& request, kafka::Version version, Reply reply) {
-    KafkaQuestion out;
-    out.request = kafka::encode_request(0, "grpc", request, version).bytes;
-    out.tell = [version,
-                reply = std::move(reply)](base::View bytes) -> base::Result<KafkaQuestion::Told> {
+TranslatedRequest make_translation(const Request& request, kafka::Version version, MakeReply make_reply) {
+    TranslatedRequest out;
+    out.frame = kafka::encode_request(0, "grpc", request, version).bytes;
+    out.translate_response = [version,
+                make_reply = std::move(make_reply)](base::View bytes) -> base::Result<TranslatedReply> {
         ASSIGN_OR_RETURN(const Response response, kafka::decode_response<Response>(bytes, version));
-        const auto told = reply(response);
-        KafkaQuestion::Told out{.reply = base::Bytes(told.ByteSizeLong()),
-                                .passing = passing_in(told)};
-        told.SerializeToArray(out.reply.data(), static_cast<int>(out.reply.size()));
+        const auto proto = make_reply(response);
+        TranslatedReply out{.reply = base::Bytes(proto.ByteSizeLong()),
+                                .retriable_error = find_retriable_error(proto)};
+        proto.SerializeToArray(out.reply.data(), static_cast<int>(out.reply.size()));
         return out;
     };
     return out;
 }
 template <class Response, class Request, class Reply>
-KafkaQuestion question(CoordinatorOf coordinator, const Request& request, kafka::Version version,
-                       Reply reply) {
-    auto out = question<Response>(request, version, std::move(reply));
+TranslatedRequest make_translation(CoordinatorKey coordinator, const Request& request, kafka::Version version,
+                       MakeReply make_reply) {
+    auto out = make_translation<Response>(request, version, std::move(make_reply));
     out.coordinator = std::move(coordinator);
     return out;
 }
 
 template <class Row>
-void put_error(Row& row, ErrorCode code, const std::optional<std::string>& why = std::nullopt) {
+void set_reply_error(Row& row, ErrorCode code, const std::optional<std::string>& message = std::nullopt) {
     row.set_error_code(static_cast<int32_t>(code));
     if (code != ErrorCode::none)
-        row.set_error_message(why.value_or("").empty() ? std::string(kafka::name(code)) : *why);
+        row.set_error_message(message.value_or("").empty() ? std::string(kafka::name(code)) : *message);
 }
 
 v1::TopicMetadata topic_metadata(const kafka::MetadataResponse::MetadataResponseTopic& topic) {
@@ -106,7 +106,7 @@ v1::TopicMetadata topic_metadata(const kafka::MetadataResponse::MetadataResponse
     base::store_be(id.data() + 8, topic.topic_id.lo);
     out.set_name(topic.name.value_or(""));
     out.set_topic_id(id.data(), id.size());
-    put_error(out, topic.error_code);
+    set_reply_error(out, topic.error_code);
     for (const auto& partition : topic.partitions) {
         auto& row = *out.add_partitions();
         row.set_index(partition.partition_index);
@@ -116,14 +116,14 @@ v1::TopicMetadata topic_metadata(const kafka::MetadataResponse::MetadataResponse
     return out;
 }
 
-/// The rows of one topic together, as Kafka has them: `put` adds a row to its topic.
-template <class Topic, class Rows, class Put>
-base::Result<std::vector<Topic>> by_topic(const Rows& rows, Put put) {
+/// Groups rows by topic, as Kafka's requests do. `add_row` adds a row to its topic.
+template <class Topic, class Rows, class AddRow>
+base::Result<std::vector<Topic>> group_by_topic(const Rows& rows, AddRow add_row) {
     std::map<std::string, Topic> topics;
     for (const auto& row : rows) {
         auto& topic = topics[row.topic()];
         topic.name = row.topic();
-        put(topic, row);
+        add_row(topic, row);
     }
     RETURN_IF_ERROR(check_topic_count(topics.size()));
     std::vector<Topic> out;
@@ -131,45 +131,45 @@ base::Result<std::vector<Topic>> by_topic(const Rows& rows, Put put) {
     return out;
 }
 
-/// The producer of a transaction, as it names itself.
-template <class Asked, class Request>
-base::Status put_producer(const Asked& asked, Request& request) {
-    if (asked.transactional_id().empty()) return base::invalid("transactional_id is required");
-    RETURN_IF_ERROR(check_text(asked.transactional_id()));
-    constexpr int32_t most = std::numeric_limits<int16_t>::max();
-    if (asked.producer_epoch() < 0 || asked.producer_epoch() > most)
-        return base::invalid("producer_epoch must be from 0 to " + std::to_string(most));
-    request.transactional_id = asked.transactional_id();
-    request.producer_id = asked.producer_id();
-    request.producer_epoch = static_cast<int16_t>(asked.producer_epoch());
+/// Validates the transactional id, producer id and epoch, and copies them into `request`.
+template <class Input, class Request>
+base::Status copy_producer(const Input& input, Request& request) {
+    if (input.transactional_id().empty()) return base::invalid("transactional_id is required");
+    RETURN_IF_ERROR(check_string_length(input.transactional_id()));
+    constexpr int32_t max_epoch = std::numeric_limits<int16_t>::max();
+    if (input.producer_epoch() < 0 || input.producer_epoch() > max_epoch)
+        return base::invalid("producer_epoch must be from 0 to " + std::to_string(max_epoch));
+    request.transactional_id = input.transactional_id();
+    request.producer_id = input.producer_id();
+    request.producer_epoch = static_cast<int16_t>(input.producer_epoch());
     return base::ok();
 }
 template <class Reply, class Response>
 Reply reply_with_producer(const Response& response) {
     Reply out;
-    put_error(out, response.error_code);
+    set_reply_error(out, response.error_code);
     out.set_producer_id(response.producer_id);
     out.set_producer_epoch(response.producer_epoch);
     return out;
 }
 
-/// Of both kinds: by itself, or in a transaction.
+/// Builds an OffsetCommit or a TxnOffsetCommit request.
 template <class Request>
-base::Result<Request> commit_of(const v1::OffsetCommitRequest& asked) {
-    RETURN_IF_ERROR(check_text(asked.group_id()));
-    RETURN_IF_ERROR(check_text(asked.member_id()));
+base::Result<Request> commit_request(const v1::OffsetCommitRequest& input) {
+    RETURN_IF_ERROR(check_string_length(input.group_id()));
+    RETURN_IF_ERROR(check_string_length(input.member_id()));
     Request out;
-    out.group_id = asked.group_id();
-    out.member_id = asked.member_id();
-    // Who lost its place has no id any more, and must not pass for a consumer without a group.
-    if (!asked.member_id().empty() || asked.generation_id() > 0)
-        out.generation_id_or_member_epoch = asked.generation_id();
+    out.group_id = input.group_id();
+    out.member_id = input.member_id();
+    // An evicted member has no id, but must not pass for a consumer without a group.
+    if (!input.member_id().empty() || input.generation_id() > 0)
+        out.generation_id_or_member_epoch = input.generation_id();
     using Topic = typename decltype(out.topics)::value_type;
-    const auto put = [](Topic& topic, const v1::GroupOffset& row) {
+    const auto add_row = [](Topic& topic, const v1::GroupOffset& row) {
         topic.partitions.push_back(
             {.partition_index = row.partition(), .committed_offset = row.offset()});
     };
-    ASSIGN_OR_RETURN(out.topics, by_topic<Topic>(asked.offsets(), put));
+    ASSIGN_OR_RETURN(out.topics, group_by_topic<Topic>(input.offsets(), add_row));
     return out;
 }
 template <class Response>
@@ -180,58 +180,58 @@ v1::OffsetCommitReply commit_reply(const Response& response) {
             auto& row = *out.add_offsets();
             row.set_topic(topic.name);
             row.set_partition(partition.partition_index);
-            put_error(row, partition.error_code);
+            set_reply_error(row, partition.error_code);
         }
     return out;
 }
 
-/// Of a request for one topic, which is not repeated: what the first one did would be an error of
-/// the second.
+/// Translates the creation or deletion of one topic. It is not retried, because a successful first
+/// attempt would make the second fail.
 template <class Reply, class Response, class Request, class Row>
-KafkaQuestion topic_question(const Request& request, std::vector<Row> Response::*rows) {
+TranslatedRequest translate_topic_change(const Request& request, std::vector<Row> Response::*rows) {
     auto out =
-        question<Response>(request, Request::api.versions.to, [rows](const Response& response) {
+        make_translation<Response>(request, Request::api.versions.to, [rows](const Response& response) {
             Reply out;
-            if ((response.*rows).empty()) put_error(out, ErrorCode::unknown_server_error);
-            else put_error(out, (response.*rows)[0].error_code, (response.*rows)[0].error_message);
+            if ((response.*rows).empty()) set_reply_error(out, ErrorCode::unknown_server_error);
+            else set_reply_error(out, (response.*rows)[0].error_code, (response.*rows)[0].error_message);
             return out;
         });
-    out.repeatable = false;
+    out.idempotent = false;
     return out;
 }
 
 }  // namespace
 
 base::Status check_topic_count(size_t count) {
-    return count <= kMostTopics ? base::ok()
+    return count <= kMaxTopicsPerCall ? base::ok()
                                 : base::invalid("a call may name at most " +
-                                                std::to_string(kMostTopics) + " topics");
+                                                std::to_string(kMaxTopicsPerCall) + " topics");
 }
 
-base::Status check_text(std::string_view text) {
-    // What is longer would be cut, and then be the id of somebody else.
-    constexpr size_t most = 0x7fff;
-    return text.size() <= most
+base::Status check_string_length(std::string_view text) {
+    // A longer string would be truncated, and could then match another client's id.
+    constexpr size_t max_bytes = 0x7fff;
+    return text.size() <= max_bytes
                ? base::ok()
-               : base::invalid("a text may have at most " + std::to_string(most) + " bytes");
+               : base::invalid("a text may have at most " + std::to_string(max_bytes) + " bytes");
 }
 
-base::Bytes ask_for(const CoordinatorOf& coordinator) {
+base::Bytes find_coordinator_frame(const CoordinatorKey& coordinator) {
     kafka::FindCoordinatorRequest request;
     request.key = coordinator.id;
     request.key_type = static_cast<int8_t>(coordinator.type);
     return kafka::encode_request(0, "grpc", request, 3).bytes;
 }
 
-base::Result<KafkaQuestion> ask_metadata(base::View message,
+base::Result<TranslatedRequest> translate_metadata(base::View message,
                                          std::map<base::BrokerId, std::string> brokers) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::MetadataRequest>(message));
-    RETURN_IF_ERROR(check_topic_count(static_cast<size_t>(asked.topics_size())));
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::MetadataRequest>(message));
+    RETURN_IF_ERROR(check_topic_count(static_cast<size_t>(input.topics_size())));
     kafka::MetadataRequest request;
-    request.allow_auto_topic_creation = asked.allow_auto_topic_creation();
-    for (const auto& name : asked.topics())
+    request.allow_auto_topic_creation = input.allow_auto_topic_creation();
+    for (const auto& name : input.topics())
         request.topics->push_back({.topic_id = {}, .name = name});
-    return question<kafka::MetadataResponse>(
+    return make_translation<kafka::MetadataResponse>(
         request, 12, [brokers = std::move(brokers)](const kafka::MetadataResponse& response) {
             v1::MetadataReply out;
             for (const auto& [id, address] : brokers) {
@@ -244,69 +244,69 @@ base::Result<KafkaQuestion> ask_metadata(base::View message,
         });
 }
 
-base::Result<KafkaQuestion> ask_producer_id(base::View message) {
+base::Result<TranslatedRequest> translate_init_producer_id(base::View message) {
     constexpr int32_t default_timeout_ms = 60'000;
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::InitProducerIdRequest>(message));
-    const auto& id = asked.transactional_id();
-    RETURN_IF_ERROR(check_text(id));
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::InitProducerIdRequest>(message));
+    const auto& id = input.transactional_id();
+    RETURN_IF_ERROR(check_string_length(id));
     kafka::InitProducerIdRequest request;
     request.transactional_id.reset();
     if (!id.empty()) {
         request.transactional_id = id;
-        request.transaction_timeout_ms = asked.transaction_timeout_ms() == 0
+        request.transaction_timeout_ms = input.transaction_timeout_ms() == 0
                                              ? default_timeout_ms
-                                             : asked.transaction_timeout_ms();
+                                             : input.transaction_timeout_ms();
     }
-    auto out = question<kafka::InitProducerIdResponse>(
+    auto out = make_translation<kafka::InitProducerIdResponse>(
         request, 4, [](const kafka::InitProducerIdResponse& response) {
             return reply_with_producer<v1::InitProducerIdReply>(response);
         });
-    if (!id.empty()) out.coordinator = CoordinatorOf{CoordinatorOf::Type::transactional_id, id};
+    if (!id.empty()) out.coordinator = CoordinatorKey{CoordinatorKey::Type::transactional_id, id};
     return out;
 }
 
-base::Result<KafkaQuestion> ask_end(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::EndTransactionRequest>(message));
+base::Result<TranslatedRequest> translate_end_txn(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::EndTransactionRequest>(message));
     kafka::EndTxnRequest request;
-    RETURN_IF_ERROR(put_producer(asked, request));
-    request.committed = asked.commit();
-    // From version 5 on each end has an epoch of its own (KIP-890), by which a repeated one is
-    // known.
-    return question<kafka::EndTxnResponse>(
-        {CoordinatorOf::Type::transactional_id, asked.transactional_id()}, request, 5,
+    RETURN_IF_ERROR(copy_producer(input, request));
+    request.committed = input.commit();
+    // From version 5 on, each EndTxn bumps the epoch (KIP-890), so the coordinator can detect a
+    // retry.
+    return make_translation<kafka::EndTxnResponse>(
+        {CoordinatorKey::Type::transactional_id, input.transactional_id()}, request, 5,
         [](const kafka::EndTxnResponse& response) {
             return reply_with_producer<v1::EndTransactionReply>(response);
         });
 }
 
-base::Result<KafkaQuestion> ask_offset(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::ListOffsetsRequest>(message));
-    if (asked.timestamp_ms() < -2)
+base::Result<TranslatedRequest> translate_list_offsets(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::ListOffsetsRequest>(message));
+    if (input.timestamp_ms() < -2)
         return base::invalid("timestamp_ms must be at least -2, the oldest record");
-    if (!v1::Isolation_IsValid(asked.isolation())) return base::invalid("unknown isolation");
+    if (!v1::Isolation_IsValid(input.isolation())) return base::invalid("unknown isolation");
     kafka::ListOffsetsRequest request;
     request.replica_id = -1;
-    request.isolation_level = static_cast<int8_t>(asked.isolation());
+    request.isolation_level = static_cast<int8_t>(input.isolation());
     auto& topic = request.topics.emplace_back();
-    topic.name = asked.topic();
+    topic.name = input.topic();
     topic.partitions.push_back(
-        {.partition_index = asked.partition(), .timestamp = asked.timestamp_ms()});
-    return question<kafka::ListOffsetsResponse>(
+        {.partition_index = input.partition(), .timestamp = input.timestamp_ms()});
+    return make_translation<kafka::ListOffsetsResponse>(
         request, 7, [](const kafka::ListOffsetsResponse& response) {
             v1::ListOffsetsReply out;
             if (response.topics.empty() || response.topics[0].partitions.empty()) {
-                put_error(out, ErrorCode::unknown_server_error);
+                set_reply_error(out, ErrorCode::unknown_server_error);
                 return out;
             }
             const auto& found = response.topics[0].partitions[0];
-            put_error(out, found.error_code);
+            set_reply_error(out, found.error_code);
             out.set_offset(found.offset);
             out.set_timestamp_ms(found.timestamp);
             return out;
         });
 }
 
-kafka::LeaveGroupRequest leave_request(std::string group, std::string member_id) {
+kafka::LeaveGroupRequest leave_group_request(std::string group, std::string member_id) {
     kafka::LeaveGroupRequest out;
     out.group_id = std::move(group);
     out.members.push_back({.member_id = std::move(member_id),
@@ -315,96 +315,96 @@ kafka::LeaveGroupRequest leave_request(std::string group, std::string member_id)
     return out;
 }
 
-base::Result<KafkaQuestion> ask_left(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::LeaveGroupRequest>(message));
-    if (asked.member_id().empty()) return base::invalid("member_id is required");
-    RETURN_IF_ERROR(check_text(asked.group_id()));
-    RETURN_IF_ERROR(check_text(asked.member_id()));
-    return question<kafka::LeaveGroupResponse>(
-        {.id = asked.group_id()}, leave_request(asked.group_id(), asked.member_id()), 5,
+base::Result<TranslatedRequest> translate_leave_group(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::LeaveGroupRequest>(message));
+    if (input.member_id().empty()) return base::invalid("member_id is required");
+    RETURN_IF_ERROR(check_string_length(input.group_id()));
+    RETURN_IF_ERROR(check_string_length(input.member_id()));
+    return make_translation<kafka::LeaveGroupResponse>(
+        {.id = input.group_id()}, leave_group_request(input.group_id(), input.member_id()), 5,
         [](const kafka::LeaveGroupResponse& response) {
             v1::LeaveGroupReply out;
-            const bool of_group = response.error_code != ErrorCode::none;
-            put_error(out, of_group || response.members.empty() ? response.error_code
+            const bool group_failed = response.error_code != ErrorCode::none;
+            set_reply_error(out, group_failed || response.members.empty() ? response.error_code
                                                                 : response.members[0].error_code);
             return out;
         });
 }
 
-base::Result<KafkaQuestion> ask_commit(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::OffsetCommitRequest>(message));
-    if (asked.transactional_id().empty()) {
-        // The offsets would take effect at once, and outlive an abort.
-        if (asked.producer_id() > 0 || asked.producer_epoch() > 0)
+base::Result<TranslatedRequest> translate_offset_commit(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::OffsetCommitRequest>(message));
+    if (input.transactional_id().empty()) {
+        // The offsets would take effect immediately, and survive an abort.
+        if (input.producer_id() > 0 || input.producer_epoch() > 0)
             return base::invalid("producer_id and producer_epoch require a transactional_id");
-        ASSIGN_OR_RETURN(const auto request, commit_of<kafka::OffsetCommitRequest>(asked));
-        return question<kafka::OffsetCommitResponse>({.id = asked.group_id()}, request, 8,
+        ASSIGN_OR_RETURN(const auto request, commit_request<kafka::OffsetCommitRequest>(input));
+        return make_translation<kafka::OffsetCommitResponse>({.id = input.group_id()}, request, 8,
                                                      commit_reply<kafka::OffsetCommitResponse>);
     }
-    ASSIGN_OR_RETURN(auto request, commit_of<kafka::TxnOffsetCommitRequest>(asked));
-    RETURN_IF_ERROR(put_producer(asked, request));
-    // From version 5 on it adds the group to the transaction.
-    return question<kafka::TxnOffsetCommitResponse>({.id = asked.group_id()}, request, 5,
+    ASSIGN_OR_RETURN(auto request, commit_request<kafka::TxnOffsetCommitRequest>(input));
+    RETURN_IF_ERROR(copy_producer(input, request));
+    // From version 5 on, the request also adds the group to the transaction.
+    return make_translation<kafka::TxnOffsetCommitResponse>({.id = input.group_id()}, request, 5,
                                                     commit_reply<kafka::TxnOffsetCommitResponse>);
 }
 
-base::Result<KafkaQuestion> ask_committed(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::OffsetFetchRequest>(message));
-    RETURN_IF_ERROR(check_text(asked.group_id()));
+base::Result<TranslatedRequest> translate_offset_fetch(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::OffsetFetchRequest>(message));
+    RETURN_IF_ERROR(check_string_length(input.group_id()));
     kafka::OffsetFetchRequest request;
-    request.group_id = asked.group_id();
+    request.group_id = input.group_id();
     request.require_stable = true;
     using Topic = kafka::OffsetFetchRequest::OffsetFetchRequestTopic;
-    const auto put = [](Topic& topic, const v1::GroupOffset& row) {
+    const auto add_row = [](Topic& topic, const v1::GroupOffset& row) {
         topic.partition_indexes.push_back(row.partition());
     };
-    ASSIGN_OR_RETURN(request.topics, by_topic<Topic>(asked.partitions(), put));
-    return question<kafka::OffsetFetchResponse>(
-        {.id = asked.group_id()}, request, 7, [](const kafka::OffsetFetchResponse& response) {
+    ASSIGN_OR_RETURN(request.topics, group_by_topic<Topic>(input.partitions(), add_row));
+    return make_translation<kafka::OffsetFetchResponse>(
+        {.id = input.group_id()}, request, 7, [](const kafka::OffsetFetchResponse& response) {
             v1::OffsetFetchReply out;
-            put_error(out, response.error_code);
+            set_reply_error(out, response.error_code);
             for (const auto& topic : response.topics)
                 for (const auto& partition : topic.partitions) {
                     auto& row = *out.add_offsets();
                     row.set_topic(topic.name);
                     row.set_partition(partition.partition_index);
                     row.set_offset(partition.committed_offset);
-                    put_error(row, partition.error_code);
+                    set_reply_error(row, partition.error_code);
                 }
             return out;
         });
 }
 
-base::Result<KafkaQuestion> ask_new_topic(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::CreateTopicRequest>(message));
-    if (asked.name().empty()) return base::invalid("name is required");
-    if (asked.partitions() < 0) return base::invalid("partitions must not be negative");
-    constexpr int32_t most_replicas = std::numeric_limits<int16_t>::max();
-    if (asked.replication_factor() < 0 || asked.replication_factor() > most_replicas)
+base::Result<TranslatedRequest> translate_create_topic(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::CreateTopicRequest>(message));
+    if (input.name().empty()) return base::invalid("name is required");
+    if (input.partitions() < 0) return base::invalid("partitions must not be negative");
+    constexpr int32_t max_replicas = std::numeric_limits<int16_t>::max();
+    if (input.replication_factor() < 0 || input.replication_factor() > max_replicas)
         return base::invalid("replication_factor must be from 0 to " +
-                             std::to_string(most_replicas));
+                             std::to_string(max_replicas));
     kafka::CreateTopicsRequest request;
     request.timeout_ms = kTopicTimeoutMs;
     auto& topic = request.topics.emplace_back();
-    topic.name = asked.name();
-    topic.num_partitions = asked.partitions() == 0 ? -1 : asked.partitions();
+    topic.name = input.name();
+    topic.num_partitions = input.partitions() == 0 ? -1 : input.partitions();
     topic.replication_factor =
-        asked.replication_factor() == 0 ? -1 : static_cast<int16_t>(asked.replication_factor());
-    for (const auto& [name, value] : asked.configs()) {
-        RETURN_IF_ERROR(check_text(name));
-        RETURN_IF_ERROR(check_text(value));
+        input.replication_factor() == 0 ? -1 : static_cast<int16_t>(input.replication_factor());
+    for (const auto& [name, value] : input.configs()) {
+        RETURN_IF_ERROR(check_string_length(name));
+        RETURN_IF_ERROR(check_string_length(value));
         topic.configs.push_back({name, value});
     }
-    return topic_question<v1::CreateTopicReply>(request, &kafka::CreateTopicsResponse::topics);
+    return translate_topic_change<v1::CreateTopicReply>(request, &kafka::CreateTopicsResponse::topics);
 }
 
-base::Result<KafkaQuestion> ask_deleted_topic(base::View message) {
-    ASSIGN_OR_RETURN(const auto asked, message_in<v1::DeleteTopicRequest>(message));
-    if (asked.name().empty()) return base::invalid("name is required");
+base::Result<TranslatedRequest> translate_delete_topic(base::View message) {
+    ASSIGN_OR_RETURN(const auto input, parse_proto<v1::DeleteTopicRequest>(message));
+    if (input.name().empty()) return base::invalid("name is required");
     kafka::DeleteTopicsRequest request;
     request.timeout_ms = kTopicTimeoutMs;
-    request.topics.push_back({.name = asked.name(), .topic_id = {}});
-    return topic_question<v1::DeleteTopicReply>(request, &kafka::DeleteTopicsResponse::responses);
+    request.topics.push_back({.name = input.name(), .topic_id = {}});
+    return translate_topic_change<v1::DeleteTopicReply>(request, &kafka::DeleteTopicsResponse::responses);
 }
 
 }  // namespace broker::rpc

@@ -14,53 +14,53 @@ namespace kafka {
 struct LeaveGroupRequest;
 }
 
-/// The calls of proto/broker.proto that Kafka has a request for: that request is asked, and its
-/// response told. Pure.
+/// Translates calls of proto/broker.proto into Kafka requests, and Kafka responses into gRPC
+/// replies. Pure.
 namespace broker::rpc {
 
-/// Who coordinates a group or a transactional id.
-struct CoordinatorOf {
-    enum class Type : int8_t { group = 0, transactional_id = 1 };  // as FindCoordinator has them
+/// Identifies the coordinator of a group or a transactional id.
+struct CoordinatorKey {
+    enum class Type : int8_t { group = 0, transactional_id = 1 };  // FindCoordinator's key types
     Type type = Type::group;
     std::string id;
 };
 
-struct KafkaQuestion {
-    struct Told {
-        base::Bytes reply;  // to the call
-        /// An error in it that may soon be over: nothing was done, or can be done again.
-        kafka::ErrorCode passing = kafka::ErrorCode::none;
-    };
-
-    base::Bytes request;  // a whole frame
-    /// `response`: without its size.
-    base::Function<base::Result<Told>(base::View response)> tell;
-    std::optional<CoordinatorOf> coordinator = std::nullopt;  // who answers; none: somebody else
-    /// False: asked twice, the second may fail for what the first has done.
-    bool repeatable = true;
+struct TranslatedReply {
+    base::Bytes reply;  // the serialized gRPC reply
+    /// An error in the reply that is safe to retry: the request had no effect, or may be repeated.
+    kafka::ErrorCode retriable_error = kafka::ErrorCode::none;
 };
-/// A whole frame. Its response comes once there is a coordinator, where one can be had: an election
-/// is waited for, and the topic made in which coordinators keep what they know.
-base::Bytes ask_for(const CoordinatorOf&);
-/// What a member leaves its group with.
-kafka::LeaveGroupRequest leave_request(std::string group, std::string member_id);
 
-/// kInvalidArgument: too many topics for one call, however short their names are.
+struct TranslatedRequest {
+    base::Bytes frame;  // the Kafka request, with its size prefix
+    /// `response` has no size prefix.
+    base::Function<base::Result<TranslatedReply>(base::View response)> translate_response;
+    std::optional<CoordinatorKey> coordinator = std::nullopt;  // set if a coordinator responds
+    /// False if a retry could fail because the first attempt succeeded.
+    bool idempotent = true;
+};
+/// A whole FindCoordinator frame. The broker responds once there is a coordinator, if possible: it
+/// waits for an election, and creates the coordinators' internal topic.
+base::Bytes find_coordinator_frame(const CoordinatorKey&);
+
+kafka::LeaveGroupRequest leave_group_request(std::string group, std::string member_id);
+
+/// Fails with kInvalidArgument if one call names too many topics, however short their names.
 base::Status check_topic_count(size_t);
-/// kInvalidArgument: Kafka has no room for a text of that length.
-base::Status check_text(std::string_view);
+/// Fails with kInvalidArgument if the string is too long for the Kafka protocol.
+base::Status check_string_length(std::string_view);
 
-/// `message`: the request of the call. All fail with kInvalidArgument if it can't be read.
-/// `brokers`: where those in service take calls.
-base::Result<KafkaQuestion> ask_metadata(base::View message,
+/// `message` is the serialized gRPC request. All fail with kInvalidArgument if it is malformed.
+/// `brokers` has the gRPC addresses of the brokers in service.
+base::Result<TranslatedRequest> translate_metadata(base::View message,
                                          std::map<base::BrokerId, std::string> brokers);
-base::Result<KafkaQuestion> ask_producer_id(base::View message);
-base::Result<KafkaQuestion> ask_offset(base::View message);
-base::Result<KafkaQuestion> ask_left(base::View message);
-base::Result<KafkaQuestion> ask_commit(base::View message);
-base::Result<KafkaQuestion> ask_committed(base::View message);
-base::Result<KafkaQuestion> ask_end(base::View message);
-base::Result<KafkaQuestion> ask_new_topic(base::View message);
-base::Result<KafkaQuestion> ask_deleted_topic(base::View message);
+base::Result<TranslatedRequest> translate_init_producer_id(base::View message);
+base::Result<TranslatedRequest> translate_list_offsets(base::View message);
+base::Result<TranslatedRequest> translate_leave_group(base::View message);
+base::Result<TranslatedRequest> translate_offset_commit(base::View message);
+base::Result<TranslatedRequest> translate_offset_fetch(base::View message);
+base::Result<TranslatedRequest> translate_end_txn(base::View message);
+base::Result<TranslatedRequest> translate_create_topic(base::View message);
+base::Result<TranslatedRequest> translate_delete_topic(base::View message);
 
 }  // namespace broker::rpc

@@ -17,7 +17,8 @@ namespace {
 
 using kafka::ErrorCode;
 
-/// A WriteMarkers: no partition waits for another. What is answered together leaves in one message.
+/// Serves a WriteMarkers call. No partition waits for another, and results that are ready together
+/// are sent in one message.
 class MarkersStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, private Work {
   public:
     MarkersStream(Calls& calls, Pass pass, grpc::CallbackServerContext& context,
@@ -45,7 +46,7 @@ class MarkersStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, p
             if (!ok) return finish(absl::CancelledError("the other broker is gone"));
             sending_ = false;
             if (!written_.empty()) send();
-            else if (left_ == 0) finish(base::ok());
+            else if (pending_ == 0) finish(base::ok());
         });
     }
     void OnCancel() override {
@@ -60,26 +61,26 @@ class MarkersStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, p
     void abort(const base::Status& status) override { call_.abort(status); }
 
     void write(const std::vector<MarkerToWrite>& markers) {
-        left_ = markers.size();
-        if (left_ == 0) return finish(base::ok());
+        pending_ = markers.size();
+        if (pending_ == 0) return finish(base::ok());
         auto& writer = host().services.transaction_links.writer();
         for (size_t i = 0; i < markers.size(); ++i) {
             const auto topic = host().local.newest->topic(markers[i].partition.topic);
             if (!topic) {
-                answered(i, ErrorCode::unknown_topic_or_partition);
+                on_marker_written(i, ErrorCode::unknown_topic_or_partition);
                 continue;
             }
             writer.write(shard(), topic->name, markers[i],
-                         [this, wanted = wanted_, i](ErrorCode answer) {
-                             if (*wanted) answered(i, answer);
+                         [this, active = active_, i](ErrorCode error) {
+                             if (*active) on_marker_written(i, error);
                          });
         }
     }
 
-    void answered(size_t index, ErrorCode answer) {
-        written_.push_back({index, answer});
-        --left_;
-        // What else is known by then goes along.
+    void on_marker_written(size_t index, ErrorCode error) {
+        written_.push_back({index, error});
+        --pending_;
+        // Results that are ready by the time this runs go into the same message.
         if (!std::exchange(sending_, true))
             shard().post([this] {
                 if (!finished_) send();
@@ -94,7 +95,7 @@ class MarkersStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, p
 
     void finish(const base::Status& status) {
         if (std::exchange(finished_, true)) return;
-        *wanted_ = false;
+        *active_ = false;
         reader_.cancel();
         Finish(transport::to_grpc(status));
     }
@@ -102,11 +103,11 @@ class MarkersStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, p
     const CallHandle call_;
     grpc::ByteBuffer request_;
     MessageReader reader_;
-    size_t left_ = 0;                     // not answered yet
-    std::vector<MarkerWritten> written_;  // to be told
+    size_t pending_ = 0;                     // markers without a result
+    std::vector<MarkerWritten> written_;  // results not sent yet
     grpc::ByteBuffer reply_;
     bool sending_ = false;
-    const std::shared_ptr<bool> wanted_ = std::make_shared<bool>(true);  // the answers, still
+    const std::shared_ptr<bool> active_ = std::make_shared<bool>(true);  // false once finished
     bool finished_ = false;
 };
 

@@ -15,7 +15,7 @@ constexpr size_t mib = 1 << 20;
 
 class MessageReaderTest : public testing::Test {
   protected:
-    /// A Produce of that many records without anything in them: two bytes each.
+    /// A Produce with `count` empty records of two bytes each.
     static grpc::ByteBuffer empty_records(size_t count) {
         std::string bytes = "\x0a\x01t";
         for (size_t i = 0; i < count; ++i) bytes += std::string("\x3a\0", 2);
@@ -40,7 +40,7 @@ TEST_F(MessageReaderTest, SmallMessagesReserveNothing) {
     EXPECT_EQ((**result)->bytes.size(), 2003u);
 }
 
-TEST_F(MessageReaderTest, ReservesWhatTheBatchOfTheRecordsTakes) {
+TEST_F(MessageReaderTest, ReservesMemoryForTheResultingBatch) {
     auto message = empty_records(100'000);
     read(message);
     ASSERT_TRUE(result && result->ok());
@@ -72,7 +72,7 @@ TEST_F(MessageReaderTest, WaitsForMemory) {
     EXPECT_EQ((**result)->bytes.size(), 100'003u);
 }
 
-TEST_F(MessageReaderTest, RefusesWhatWouldWaitWithTooMuchElse) {
+TEST_F(MessageReaderTest, RejectsAMessageWhenTooManyBytesWait) {
     const auto others = memory.requests.reserve(16 * mib);
     const auto waiting = memory.received.reserve(8 * mib);
     auto message = empty_records(50'000);
@@ -81,7 +81,7 @@ TEST_F(MessageReaderTest, RefusesWhatWouldWaitWithTooMuchElse) {
     EXPECT_TRUE(absl::IsResourceExhausted(result->status())) << result->status();
 }
 
-/// Requests as producers send them, of which the records are to stay where they are.
+/// Produce requests with a ready-made batch, whose records should not be copied.
 class BatchReaderTest : public testing::Test {
   protected:
     using Request = moldau::broker::v1::ProduceRequest;
@@ -93,7 +93,8 @@ class BatchReaderTest : public testing::Test {
         out.set_batch(batch.data(), batch.size());
         return out;
     }
-    /// As it is received if it is cut there, and then into pieces of that size.
+    /// Reads the request as received in slices: the first ends at `at`, the rest have `piece`
+    /// bytes.
     std::shared_ptr<Message> read(const Request& request, size_t at, size_t piece = 16 << 10) {
         const std::string bytes = request.SerializeAsString();
         std::vector<grpc::Slice> slices{grpc::Slice(bytes.substr(0, at))};
@@ -108,13 +109,14 @@ class BatchReaderTest : public testing::Test {
         EXPECT_EQ(from.Length(), 0u);
         return out;
     }
-    /// What the log would get. The copy ends with the batch's header if its records stay.
-    static base::Bytes batch_in(Message& message) {
-        const auto ask = read_produce(message.bytes);
-        EXPECT_TRUE(ask.ok()) << ask.status();
-        if (!ask.ok()) return {};
-        EXPECT_EQ(ask->partition, 3);
-        return kafka::BatchBytes(ask->batch, message.records).joined();
+    /// The bytes that would be appended. If the records were not copied, `message.bytes` ends with
+    /// the batch's header.
+    static base::Bytes batch_to_append(Message& message) {
+        const auto parsed = read_produce(message.bytes);
+        EXPECT_TRUE(parsed.ok()) << parsed.status();
+        if (!parsed.ok()) return {};
+        EXPECT_EQ(parsed->partition, 3);
+        return kafka::BatchBytes(parsed->batch, message.records).joined();
     }
 
     io::FakeShards shards;
@@ -123,43 +125,43 @@ class BatchReaderTest : public testing::Test {
     const base::Bytes batch = kafka::sample_batch(60, 1000);
 };
 
-TEST_F(BatchReaderTest, LeavesRecordsWhereTheyAreWhereverTheMessageIsCut) {
-    const auto asked = request(batch);
-    // In the fields before the batch, its own length, each field of its header, its first records.
-    const size_t begin = asked.ByteSizeLong() - batch.size();
+TEST_F(BatchReaderTest, DoesNotCopyRecordsWhereverTheMessageIsSplit) {
+    const auto produce = request(batch);
+    // Splits in the fields before the batch, its length, each header field and its first records.
+    const size_t begin = produce.ByteSizeLong() - batch.size();
     for (size_t at = 1; at < begin + kafka::batch_header_size + 30; ++at) {
-        const auto message = read(asked, at);
+        const auto message = read(produce, at);
         ASSERT_NE(message, nullptr);
         ASSERT_FALSE(message->records.empty()) << at;
         EXPECT_LT(message->bytes.size(), begin + kafka::batch_header_size) << at;
-        EXPECT_EQ(batch_in(*message), batch) << at;
+        EXPECT_EQ(batch_to_append(*message), batch) << at;
     }
 }
 
-TEST_F(BatchReaderTest, CopiesWhatIsLookedAtAsAWhole) {
-    const auto expect_copied = [&](const Request& asked, const base::Bytes& sent,
+TEST_F(BatchReaderTest, CopiesBatchesThatMustBeContiguous) {
+    const auto expect_copied = [&](const Request& produce, const base::Bytes& sent,
                                    size_t piece = 16 << 10) {
-        const auto message = read(asked, 10, piece);
+        const auto message = read(produce, 10, piece);
         ASSERT_NE(message, nullptr);
         EXPECT_TRUE(message->records.empty());
-        EXPECT_EQ(message->bytes.size(), asked.ByteSizeLong());
-        EXPECT_EQ(batch_in(*message), sent);
+        EXPECT_EQ(message->bytes.size(), produce.ByteSizeLong());
+        EXPECT_EQ(batch_to_append(*message), sent);
     };
-    const auto packed = kafka::sample_batch(60, 1000, {.compression = {kafka::Codec::lz4}});
-    ASSERT_GT(packed.size(), 20u << 10);
-    expect_copied(request(packed), packed);
+    const auto compressed = kafka::sample_batch(60, 1000, {.compression = {kafka::Codec::lz4}});
+    ASSERT_GT(compressed.size(), 20u << 10);
+    expect_copied(request(compressed), compressed);
     auto two = batch;
     two.insert(two.end(), batch.begin(), batch.end());
     expect_copied(request(two), two);
     auto more = request(batch);
-    more.set_forwarded(true);  // behind the batch
+    more.set_forwarded(true);  // a field after the batch
     expect_copied(more, batch);
     expect_copied(request(batch), batch, 1000);  // in many pieces
     const auto small = kafka::sample_batch(1);
     expect_copied(request(small), small);
 }
 
-TEST_F(BatchReaderTest, ReservesWhatStaysAsWell) {
+TEST_F(BatchReaderTest, ReservesMemoryForUncopiedRecords) {
     auto message = read(request(batch), 10);
     ASSERT_NE(message, nullptr);
     ASSERT_FALSE(message->records.empty());

@@ -49,7 +49,7 @@ inline CallPtr call_of(const Host& host, const Client& client, kafka::Version ve
                                        .client_id = {},
                                        .client_host = client.host,
                                        .listener = {},
-                                       .who = client.who,
+                                       .principal = client.principal,
                                        .frame = {}});
 }
 

@@ -130,7 +130,7 @@ void Produce::look_for_topic() {
     if (may_create) {
         constexpr auto to_create =
             kafka::right(ApiKey::metadata, rights::Operation::create, rights::ResourceType::topic);
-        const auto why = broker::why_refused(*call_, to_create, ask_.topic.name);
+        const auto why = broker::authorization_error(*call_, to_create, ask_.topic.name);
         return why ? fail(why->code, why->message) : create_topic();
     }
     if (ask_.topic.by_id()) fail(ErrorCode::unknown_topic_id, "no topic has that id");
@@ -145,13 +145,13 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
                                                  rights::ResourceType::transactional_id);
     const bool to_audit = (topic == nullptr ? ask_.topic.name : topic->name) == audit_topic;
     if (to_audit && from_audit_writer()) return std::nullopt;
-    if (ask_.forwarded) return broker::why_refused(*call_, to_forward);
+    if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (!ask_.transactional_id.empty())
-        if (auto why = broker::why_refused(*call_, to_write_as_id, ask_.transactional_id))
+        if (auto why = broker::authorization_error(*call_, to_write_as_id, ask_.transactional_id))
             return why;
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
     auto why =
-        broker::why_refused(*call_, to_write, topic == nullptr ? ask_.topic.name : topic->name);
+        broker::authorization_error(*call_, to_write, topic == nullptr ? ask_.topic.name : topic->name);
     // Here, because the leader would take the forwarded call for one of this broker's own.
     if (why || !to_audit) return why;
     audit_refused_forgery(*call_);
@@ -162,7 +162,7 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
 /// A listener that accepts connections without TLS can't tell nodes from clients.
 bool Produce::from_audit_writer() const {
     return ask_.forwarded &&
-           (call_->who->node || host_.security == nullptr || host_.security->mixed());
+           (call_->principal->node || host_.security == nullptr || host_.security->mixed());
 }
 
 void Produce::create_topic() {

@@ -15,7 +15,7 @@ namespace broker::rpc {
 class ProduceQueues {
   public:
     using Key = std::pair<size_t, base::TopicPartition>;  // Client::connection
-    /// Schedules a queued call, or returns false if it has ended meanwhile. Must not call back.
+    /// Schedules a queued call, or returns false if it has already ended. Must not call back.
     using Resume = base::Function<bool()>;
 
     /// Whether the call may begin now. If not, enqueue() it. Each call that begins, now or when it

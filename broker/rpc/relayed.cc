@@ -39,7 +39,7 @@ class Relayed final : public ByteFlow,
     RelayedClient client() {
         Who who;
         // Where the listener is open, anybody could name himself.
-        const bool trusted = client_of(context_, host().security).who->node;
+        const bool trusted = client_of(context_, host().security).principal->node;
         who.known = trusted && context_.client_metadata().contains(kPrincipalKey);
         if (who.known) who.principal = told(kPrincipalKey);
         who.by_token = who.known && context_.client_metadata().contains(kTokenKey);

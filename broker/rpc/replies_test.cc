@@ -16,7 +16,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 /// Batches in a file, as a fetch finds them.
-class Stored {
+class StoredBatches {
   public:
     void add(const std::string& value, int64_t producer, bool transactional = true) {
         kafka::BatchBuilder builder({.producer_id = {producer},
@@ -45,10 +45,10 @@ class Stored {
     base::Offset next_ = 0;
 };
 
-moldau::broker::v1::FetchReply reply_of(const Stored& stored, const FetchAsk& ask,
-                                        const FetchHead& told) {
+moldau::broker::v1::FetchReply reply_of(const StoredBatches& stored, const FetchAsk& request,
+                                        const FetchHead& head) {
     const auto slices = stored.slices();
-    const auto out = render(ask, told, slices, RenderRoom::first(ask, slices));
+    const auto out = render(request, head, slices, RenderRoom::first(request, slices));
     moldau::broker::v1::FetchReply reply;
     EXPECT_TRUE(out.has_value());
     if (!out) return reply;
@@ -66,7 +66,7 @@ std::vector<std::string> values(const moldau::broker::v1::FetchReply& reply) {
 }
 
 TEST(Replies, RecordsOfAbortedTransactionsAreLeftOut) {
-    Stored stored;
+    StoredBatches stored;
     stored.add("a0", 7);
     stored.add("b1", 8);
     stored.end(7, false);
@@ -74,16 +74,16 @@ TEST(Replies, RecordsOfAbortedTransactionsAreLeftOut) {
     stored.add("d4", 7);
     stored.end(8, true);
     stored.end(7, true);
-    const FetchHead told{.aborted = {{7, 0}}};
-    const auto reply = reply_of(stored, {.isolation = 1}, told);
+    const FetchHead head{.aborted = {{7, 0}}};
+    const auto reply = reply_of(stored, {.isolation = 1}, head);
     EXPECT_THAT(values(reply), ElementsAre("b1", "c3", "d4"));
     EXPECT_EQ(reply.next_offset(), 7);
     EXPECT_THAT(reply.aborted_transactions(), IsEmpty()) << "none of theirs is there";
     EXPECT_THAT(values(reply_of(stored, {}, {})), ElementsAre("a0", "b1", "c3", "d4"));
 }
 
-TEST(Replies, BatchesComeWithWhatWasAborted) {
-    Stored stored;
+TEST(Replies, BatchesIncludeAbortedTransactions) {
+    StoredBatches stored;
     stored.add("a0", 7);
     stored.end(7, false);
     const auto reply =
@@ -94,20 +94,20 @@ TEST(Replies, BatchesComeWithWhatWasAborted) {
     EXPECT_EQ(reply.aborted_transactions(0).first_offset(), 0);
 }
 
-TEST(ReplyRoomTest, RepliesWaitForEachOtherUpToABound) {
+TEST(ReplyReservationTest, RepliesWaitForEachOtherUpToABound) {
     constexpr size_t large = 30 << 10;
     io::FakeShards shards;
-    Memory memory(64 << 10);  // half of it for replies, and as much for those that wait
-    ReplyRoom first(memory, shards.at(0)), second(memory, shards.at(0)),
+    Memory memory(64 << 10);  // half for replies, half for replies that wait
+    ReplyReservation first(memory, shards.at(0)), second(memory, shards.at(0)),
         third(memory, shards.at(0));
     io::MemoryHold held;
-    first.take(large, [&](base::Result<io::MemoryHold> hold) { held = *std::move(hold); });
+    first.reserve_or_reject(large, [&](base::Result<io::MemoryHold> hold) { held = *std::move(hold); });
     EXPECT_TRUE(held);
     bool granted = false;
-    second.take(large, [&](const base::Result<io::MemoryHold>& hold) { granted = hold.ok(); });
-    base::Status refused;
-    third.take(large, [&](const base::Result<io::MemoryHold>& hold) { refused = hold.status(); });
-    EXPECT_TRUE(absl::IsResourceExhausted(refused)) << refused;
+    second.reserve_or_reject(large, [&](const base::Result<io::MemoryHold>& hold) { granted = hold.ok(); });
+    base::Status rejected;
+    third.reserve_or_reject(large, [&](const base::Result<io::MemoryHold>& hold) { rejected = hold.status(); });
+    EXPECT_TRUE(absl::IsResourceExhausted(rejected)) << rejected;
     shards.run_posted();
     EXPECT_FALSE(granted);
     held = {};
@@ -115,10 +115,10 @@ TEST(ReplyRoomTest, RepliesWaitForEachOtherUpToABound) {
     EXPECT_TRUE(granted);
 }
 
-TEST(ReplyRoomTest, WhoIsNotWaitedForGetsNone) {
+TEST(ReplyReservationTest, CancelledReservationIsNotGranted) {
     io::FakeShards shards;
     Memory memory(64 << 10);
-    ReplyRoom first(memory, shards.at(0)), second(memory, shards.at(0));
+    ReplyReservation first(memory, shards.at(0)), second(memory, shards.at(0));
     io::MemoryHold held;
     first.reserve(30 << 10, [&](io::MemoryHold hold) { held = std::move(hold); });
     bool granted = false;

@@ -11,12 +11,12 @@
 
 namespace broker::rpc {
 
-/// Reserves the memory of a reply. On one shard.
-class ReplyRoom {
+/// Reserves memory for a reply. Used on one shard.
+class ReplyReservation {
   public:
-    ReplyRoom(Memory& memory, io::Shard& shard) : memory_(memory), shard_(shard) {}
+    ReplyReservation(Memory& memory, io::Shard& shard) : memory_(memory), shard_(shard) {}
 
-    /// `granted` is called now or later, unless cancel() comes before.
+    /// Calls `granted` now or later, unless cancel() is called first.
     void reserve(size_t bytes, io::MemoryBudget::Granted granted) {
         if (auto hold = memory_.responses.reserve(bytes)) return granted(std::move(hold));
         wait_ = memory_.responses.wait(
@@ -25,18 +25,18 @@ class ReplyRoom {
                 granted(std::move(hold));
             });
     }
-    /// The same for a reply that is here already, so those that wait are bounded as well:
-    /// kResourceExhausted.
-    using Taken = base::Function<void(base::Result<io::MemoryHold>)>;
-    void take(size_t bytes, Taken taken) {
-        if (auto hold = memory_.responses.reserve(bytes)) return taken(std::move(hold));
+    /// Like reserve(), for a reply that is already in memory. Fails with kResourceExhausted if too
+    /// many such replies are waiting.
+    using Reserved = base::Function<void(base::Result<io::MemoryHold>)>;
+    void reserve_or_reject(size_t bytes, Reserved done) {
+        if (auto hold = memory_.responses.reserve(bytes)) return done(std::move(hold));
         auto received = memory_.received.reserve(bytes);
         if (!received)
-            return taken(
+            return done(
                 base::exhausted("too many large replies wait for memory; call again "
                                 "later"));
-        reserve(bytes, [taken = std::move(taken), received = std::move(received)](
-                           io::MemoryHold hold) mutable { taken(std::move(hold)); });
+        reserve(bytes, [done = std::move(done), received = std::move(received)](
+                           io::MemoryHold hold) mutable { done(std::move(hold)); });
     }
     void cancel() { wait_.reset(); }
 
@@ -46,8 +46,8 @@ class ReplyRoom {
     std::unique_ptr<io::MemoryBudget::Wait> wait_;
 };
 
-/// The memory of a call's reply until its client has read it. A client that does not read it in
-/// time while others wait for memory loses the call. On the shard of the call.
+/// Holds a reply's memory until the client has read it. Aborts the call if the client reads too
+/// slowly while others wait for memory. Used on the call's shard.
 class ReplyMemory {
   public:
     ReplyMemory(io::MemoryBudget& budget, io::Shard& shard, const CallHandle& call)
@@ -57,14 +57,14 @@ class ReplyMemory {
         hold_ = std::move(hold);
         bytes_ = bytes;
         delay_.reset();
-        if (hold_ && !timer_) check_later();
+        if (hold_ && !timer_) schedule_check();
     }
     void sent() { hold_ = {}; }
 
   private:
     static constexpr ClientDelay::Limit kLimit{5000, 1 << 20};
 
-    void check_later() {
+    void schedule_check() {
         timer_ = shard_.after(ClientDelay::interval, [this] { check(); });
     }
     void check() {
@@ -74,7 +74,7 @@ class ReplyMemory {
         if (budget_.contended() && delay_.exceeds(kLimit, bytes_))
             return call_.abort(base::exhausted(
                 "the reply was not read in time while others waited for memory; call again"));
-        check_later();
+        schedule_check();
     }
 
     io::MemoryBudget& budget_;

@@ -190,7 +190,7 @@ class Service::Methods final : public RawMethods {
     template <class Reactor, class Begin>
     Reactor* admit(Gate& gate, const grpc::CallbackServerContext& context, Begin begin) {
         Client client = client_of(context, state_.security.get());
-        const size_t share = share_of(client);
+        const size_t share = share_key(client);
         switch (gate.enter(share)) {
             case Gate::Entry::closed:
                 return new Refused<Reactor>(base::unavailable(not_taken));

@@ -29,26 +29,26 @@ std::map<base::BrokerId, std::string> brokers_known_to(const Host& host) {
 }
 
 /// Of a method that Kafka has a request for.
-base::Result<KafkaQuestion> kafka_question(Method method, const Host& host, base::View message) {
+base::Result<TranslatedRequest> kafka_question(Method method, const Host& host, base::View message) {
     switch (method) {
         case Method::metadata:
-            return ask_metadata(message, brokers_known_to(host));
+            return translate_metadata(message, brokers_known_to(host));
         case Method::init_producer_id:
-            return ask_producer_id(message);
+            return translate_init_producer_id(message);
         case Method::list_offsets:
-            return ask_offset(message);
+            return translate_list_offsets(message);
         case Method::leave_group:
-            return ask_left(message);
+            return translate_leave_group(message);
         case Method::offset_commit:
-            return ask_commit(message);
+            return translate_offset_commit(message);
         case Method::offset_fetch:
-            return ask_committed(message);
+            return translate_offset_fetch(message);
         case Method::end_transaction:
-            return ask_end(message);
+            return translate_end_txn(message);
         case Method::create_topic:
-            return ask_new_topic(message);
+            return translate_create_topic(message);
         case Method::delete_topic:
-            return ask_deleted_topic(message);
+            return translate_delete_topic(message);
         default:
             return base::internal("no request of Kafka's");
     }

@@ -11,16 +11,16 @@ namespace tests {
 namespace {
 
 /// Keeps what another broker answers.
-class Kept final : public broker::Answers {
+class Kept final : public broker::Responder {
   public:
     explicit Kept(std::promise<base::Bytes> to) : to_(std::move(to)) {}
-    void answer(broker::Frame frame) override {
+    void respond(broker::Frame frame) override {
         to_.set_value({frame.bytes.begin(), frame.bytes.end()});
     }
-    void answer(kafka::Encoded, std::vector<std::vector<storage::FileSlice>>) override {}
-    void no_answer() override {}
+    void respond(kafka::Encoded, std::vector<std::vector<storage::FileSlice>>) override {}
+    void no_response() override {}
     void close(const std::string&) override {}
-    bool wanted() const override { return true; }
+    bool is_open() const override { return true; }
 
   private:
     std::promise<base::Bytes> to_;
