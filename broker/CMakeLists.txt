@@ -13,6 +13,10 @@ moldau_library(broker
         access/jwks_endpoint.cc access/passwords.cc
         access/file_stamps.cc access/revocation_file.cc
         access/access.cc access/issuer_keys.cc access/keys.cc access/scram_users.cc access/tokens.cc
+        console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
+        console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
+        console/reset.cc console/safety.cc console/sampler.cc console/scan.cc console/text_search.cc
+        console/timeline.cc console/topic_admin.cc console/topic_stats.cc console/topics.cc console/users.cc
         handlers/add_to_txn.cc handlers/api_versions.cc handlers/auto_create_topics.cc
         handlers/controlled.cc handlers/delegation_tokens.cc handlers/delete_records.cc handlers/describe_cluster.cc
         handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
@@ -38,16 +42,15 @@ moldau_library(broker
         peers/fields.cc peers/forwarder.cc peers/transaction_calls.cc
         replicas/assignments.cc replicas/cleaning.cc replicas/isr_changes.cc replicas/log_reporter.cc
         replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc
-        requests/append.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc requests/leader_watch.cc
-        requests/known_leaders.cc requests/leader_view.cc requests/lost_leaders.cc requests/markers.cc
-        requests/read_replicas.cc requests/produce_routing.cc requests/quotas.cc requests/refused_batches.cc
-        requests/relay.cc requests/resolve.cc requests/rights.cc requests/transaction_gate.cc requests/transaction_links.cc
-        requests/quota_wait.cc requests/tunnel.cc
-        rpc/add_to_transaction.cc rpc/call_handle.cc rpc/client.cc rpc/fetch_stream.cc rpc/group_member.cc
-        rpc/group_stream.cc rpc/kafka_call.cc
-        rpc/kafka_translation.cc rpc/markers_stream.cc
-        rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc
-        rpc/replies.cc rpc/service.cc rpc/unary.cc
+        requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
+        requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
+        requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
+        requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
+        requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
+        rpc/add_to_transaction.cc rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/donors.cc
+        rpc/fetch.cc rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc
+        rpc/kafka_translation.cc rpc/markers_stream.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc
+        rpc/relayed.cc rpc/replies.cc rpc/service.cc rpc/unary.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
     THEN
         handlers/describe_client_quotas.cc
@@ -56,22 +59,13 @@ moldau_library(broker
         network/kafka_client.cc
         peers/byte_flow.cc
         replicas/awaited_elections.cc
-        rpc/asks.cc rpc/fetch.cc
-        console/reset.cc console/scan.cc console/text_search.cc
-        console/cluster.cc console/configs.cc console/console.cc console/controllers.cc console/groups.cc
-        console/messages.cc console/offsets.cc console/produce.cc console/safety.cc
-        console/timeline.cc
-        console/body.cc
-        console/acls.cc console/charts.cc console/sampler.cc console/topic_admin.cc
-        console/topic_stats.cc console/topics.cc console/users.cc
         audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
-        network/audited.cc requests/auditing.cc rpc/audit_writer.cc
+        network/audited.cc
     APART
         ${console_files}
         metrics/of_process.cc
         monitor/monitor.cc monitor/http_auth.cc
         peers/dialler.cc
-        rpc/donors.cc
     DEPS
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         quorum replication replication_streams groups transactions identity rights tls
@@ -90,20 +84,18 @@ moldau_test(broker_test
         network/advertised_loopback_test.cc network/connection_counts_test.cc network/frame_progress_test.cc network/idle_heap_test.cc
         peers/fields_test.cc peers/transaction_calls_test.cc
         replicas/metadata_follower_test.cc replicas/throttles_test.cc
-        requests/cluster_view_test.cc requests/frames_test.cc requests/pipeline_test.cc
-        requests/produce_routing_test.cc requests/refused_batches_test.cc
-        requests/transaction_gate_test.cc requests/transaction_links_test.cc
+        requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc
+        requests/lost_leaders_test.cc requests/markers_test.cc requests/pipeline_test.cc
+        requests/produce_routing_test.cc requests/produce_window_test.cc requests/refused_batches_test.cc
+        requests/resolve_test.cc requests/transaction_gate_test.cc requests/transaction_links_test.cc
         requests/tunnel_test.cc
         rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_translation_test.cc
-        rpc/message_test.cc rpc/replies_test.cc
+        rpc/message_test.cc rpc/produce_queues_test.cc rpc/replies_test.cc
         shard/client_usage_test.cc shard/decision_cache_test.cc shard/departures_test.cc shard/fetch_session_test.cc
         shard/log_limiter_test.cc shard/coalesced_request_test.cc shard/topic_waits_test.cc
     THEN
         membership/older_controller_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc
-        requests/leader_view_test.cc requests/lost_leaders_test.cc requests/produce_window_test.cc
-        rpc/produce_queues_test.cc
-    APART requests/markers_test.cc requests/resolve_test.cc
     DEPS broker
     THREADS)
 
@@ -118,9 +110,8 @@ moldau_test(metrics_test
 
 moldau_test(console_test
     SOURCES
-        console/groups_test.cc console/scan_test.cc
-        console/charts_test.cc
-        console/cluster_test.cc console/messages_test.cc console/safety_test.cc console/timeline_test.cc
+        console/charts_test.cc console/cluster_test.cc console/groups_test.cc console/messages_test.cc
+        console/safety_test.cc console/scan_test.cc console/timeline_test.cc
     DEPS broker
     THREADS)
 

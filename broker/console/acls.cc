@@ -37,7 +37,8 @@ std::vector<rights::Acl> matching_acls(const kafka::DescribeAclsResponse& respon
     return acls;
 }
 
-http::Response acls_response(const kafka::DescribeAclsResponse& response, const TextSearch& search) {
+http::Response acls_response(const kafka::DescribeAclsResponse& response,
+                             const TextSearch& search) {
     if (response.error_code != kafka::ErrorCode::none)
         return error_response_for(response.error_code, response.error_message);
     const auto acls = matching_acls(response, search);
@@ -121,7 +122,8 @@ void list_acls(const Session& session, const Query& query, Reply reply) {
                                              .operation = any,
                                              .permission_type = any};
     session.respond<kafka::DescribeAclsResponse>(
-        request, [search = *search](const auto& response) { return acls_response(response, search); },
+        request,
+        [search = *search](const auto& response) { return acls_response(response, search); },
         std::move(reply));
 }
 

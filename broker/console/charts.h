@@ -58,7 +58,8 @@ class Charts {
     /// Points are ordered by time, and have their age as `ago_ms`.
     Json json(base::InstantMs now) const;
     /// Has no points if the group reads a topic that `is_visible` rejects.
-    Json group_json(const std::string& group, const monitor::Sees& is_visible, base::InstantMs now) const;
+    Json group_json(const std::string& group, const monitor::Sees& is_visible,
+                    base::InstantMs now) const;
 
   private:
     struct Point {

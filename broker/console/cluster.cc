@@ -36,12 +36,12 @@ struct Totals {
     size_t under_min_isr = 0;     // with a leader
     size_t under_replicated = 0;  // and neither offline nor under min ISR
     size_t moving = 0;
-    size_t single_replica = 0;        // partitions
-    Ids awaited;             // brokers that could lead the offline partitions
+    size_t single_replica = 0;       // partitions
+    Ids awaited;                     // brokers that could lead the offline partitions
     bool can_elect_unclean = false;  // an unclean election would give some of them a leader
     size_t offline_replicas = 0;
     std::string first_offline_replica;  // "orders-3 on broker 2"
-    Ids out_of_sync_brokers;                        // of under-replicated partitions
+    Ids out_of_sync_brokers;            // of under-replicated partitions
     std::map<BrokerId, BrokerLoad> loads;
 };
 
@@ -180,14 +180,15 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
                 "segment. Its broker's log has the cause.",
                 "");
     if (!fenced.empty())
-        out.bad(capitalize(broker_phrase(fenced)) + (fenced.size() == 1 ? " is" : " are") + " out of service.",
+        out.bad(capitalize(broker_phrase(fenced)) + (fenced.size() == 1 ? " is" : " are") +
+                    " out of service.",
                 "Start what is not running. Where a process runs, the end of its log says what it "
                 "waits for. To remove a broker for good: moldau broker decommission ID",
                 "");
     const std::string out_of_sync_note =
-        totals.out_of_sync_brokers.empty()
-            ? ""
-            : fmt::format("Replicas on {} are not in sync. ", broker_phrase(totals.out_of_sync_brokers));
+        totals.out_of_sync_brokers.empty() ? ""
+                                           : fmt::format("Replicas on {} are not in sync. ",
+                                                         broker_phrase(totals.out_of_sync_brokers));
     if (totals.under_min_isr > 0)
         out.bad(partition_phrase(totals.under_min_isr, "has", "have") +
                     " too few replicas in sync, so acks=all is refused.",
@@ -197,15 +198,18 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
                 "partitions?state=under-min-isr");
     if (totals.under_replicated > 0)
         out.warn(
-            partition_phrase(totals.under_replicated, "has", "have") + " a replica that is not in sync.",
-            out_of_sync_note + (contact.stale() ? "Further replicas may have failed since."
+            partition_phrase(totals.under_replicated, "has", "have") +
+                " a replica that is not in sync.",
+            out_of_sync_note + (contact.stale()
+                                    ? "Further replicas may have failed since."
                                     : "Nothing is refused, but one more failure may change that."),
             "partitions?state=under-replicated");
     if (totals.moving > 0)
         out.note(partition_phrase(totals.moving, "moves", "move") + " to other brokers.",
                  "To see how far: moldau partition status --watch", "");
     if (!drained.empty())
-        out.note(capitalize(broker_phrase(drained)) + (drained.size() == 1 ? " is" : " are") + " drained.",
+        out.note(capitalize(broker_phrase(drained)) + (drained.size() == 1 ? " is" : " are") +
+                     " drained.",
                  "It leads only what no other broker can. To end that: moldau broker undrain ID",
                  "");
     if (totals.single_replica > 0 && image.brokers().size() > 1)
@@ -237,13 +241,14 @@ http::Response overview(const Image& image, const config::Configs& static_config
     auto rows = Json::array();
     for (const auto& [id, broker] : image.brokers())
         rows.push_back(broker_row(image, *broker, totals.loads[id]));
-    return json_response({{"cluster", image.cluster_id()},
-                   {"controller", contact.controller < 0 ? Json() : Json(contact.controller)},
-                   {"stale", contact.stale()},
-                   {"topics", image.topics().size()},
-                   {"partitions", totals.partitions},
-                   {"problems", problems(image, totals, contact)},
-                   {"brokers", std::move(rows)}});
+    return json_response(
+        {{"cluster", image.cluster_id()},
+         {"controller", contact.controller < 0 ? Json() : Json(contact.controller)},
+         {"stale", contact.stale()},
+         {"topics", image.topics().size()},
+         {"partitions", totals.partitions},
+         {"problems", problems(image, totals, contact)},
+         {"brokers", std::move(rows)}});
 }
 
 }  // namespace broker::console

@@ -57,7 +57,8 @@ TEST_F(ConsoleClusterTest, ReportsProblemsWithAdvice) {
 
 TEST_F(ConsoleClusterTest, MakesNoClaimsWhileTheMetadataMayBeStale) {
     constexpr auto unknown = "The current state of brokers and partitions is unknown.";
-    const ControllerContact no_controller{.controller = -1}, no_session{.controller = 0, .in_session = false};
+    const ControllerContact no_controller{.controller = -1},
+        no_session{.controller = 0, .in_session = false};
     EXPECT_EQ(get_overview()["stale"], false);
     EXPECT_THAT(values(get_overview(no_controller)["problems"], "what"),
                 ElementsAre("No controller is active.", unknown));

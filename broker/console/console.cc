@@ -82,7 +82,7 @@ const File* file_at(const std::string& path) {
 
 struct Console::Route {
     enum Requirement : uint8_t {
-        none,  // apart from the checks of Kafka's APIs
+        none,     // apart from the checks of Kafka's APIs
         cluster,  // DESCRIBE on the cluster
         topic,    // DESCRIBE on the topic in the query, if any
         /// An authorizer. Without one the console has no log-in, although the Kafka port may
@@ -105,62 +105,77 @@ const std::vector<Console::Route>& Console::routes() {
     using Context = const RequestContext&;
     static const std::vector<Route> all{
         {"visitor", Route::none,
-         [](Self c, Context v, Reply r) { c.serve_session(v, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_session(ctx, std::move(r)); }},
         {"overview", Route::cluster,
-         [](Self c, Context v, Reply r) { c.serve_overview(v, std::move(r)); }},
-        {"charts", Route::cluster, [](Self c, Context v, Reply r) { c.serve_charts(v, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_overview(ctx, std::move(r)); }},
+        {"charts", Route::cluster,
+         [](Self c, Context ctx, Reply r) { c.serve_charts(ctx, std::move(r)); }},
         {"group-chart", Route::none,
-         [](Self c, Context v, Reply r) { c.serve_group_chart(v, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_group_chart(ctx, std::move(r)); }},
         {"timeline", Route::cluster,
-         [](Self c, Context v, Reply r) { c.serve_timeline(v, std::move(r)); }},
-        {"topics", Route::none, [](Self c, Context v, Reply r) { c.serve_topics(v, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_timeline(ctx, std::move(r)); }},
+        {"topics", Route::none,
+         [](Self c, Context ctx, Reply r) { c.serve_topics(ctx, std::move(r)); }},
         {"topic-sizes", Route::cluster,
-         [](Self c, Context v, Reply r) { c.serve_topic_stats(v, topic_sizes, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_topic_stats(ctx, topic_sizes, std::move(r)); }},
         {"topic-ends", Route::none,
-         [](Self c, Context v, Reply r) { c.serve_topic_stats(v, topic_ends, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_topic_stats(ctx, topic_ends, std::move(r)); }},
         {"topic-readers", Route::none,
-         [](Self c, Context v, Reply r) { c.serve_topic_stats(v, topic_readers, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) {
+             c.serve_topic_stats(ctx, topic_readers, std::move(r));
+         }},
         {"create-topic", Route::none, with_body<create_topic>, Route::writes},
         {"configure-topic", Route::none, with_body<configure_topic>, Route::writes},
         {"add-partitions", Route::none, with_body<add_partitions>, Route::writes},
-        {"users", Route::login, [](Self, Context v, Reply r) { list_users(v.session, std::move(r)); }},
+        {"users", Route::login,
+         [](Self, Context ctx, Reply r) { list_users(ctx.session, std::move(r)); }},
         {"set-password", Route::login, with_body<set_password>, Route::writes},
         {"delete-password", Route::login, with_body<delete_password>, Route::writes},
         {"acls", Route::login,
-         [](Self, Context v, Reply r) { list_acls(v.session, v.query(), std::move(r)); }},
+         [](Self, Context ctx, Reply r) { list_acls(ctx.session, ctx.query(), std::move(r)); }},
         {"create-acl", Route::login, with_body<create_acl>, Route::writes},
         {"delete-acl", Route::login, with_body<delete_acl>, Route::writes},
         {"partitions", Route::topic,
-         [](Self c, Context v, Reply r) { c.serve_partitions(v, std::move(r)); }},
+         [](Self c, Context ctx, Reply r) { c.serve_partitions(ctx, std::move(r)); }},
         {"offsets", Route::topic,
-         [](Self, Context v, Reply r) { list_offsets(v.session, v.query(), std::move(r)); }},
+         [](Self, Context ctx, Reply r) { list_offsets(ctx.session, ctx.query(), std::move(r)); }},
         {"messages", Route::topic,
-         [](Self, Context v, Reply r) { list_messages(v.session, v.query(), std::move(r)); },
+         [](Self, Context ctx, Reply r) { list_messages(ctx.session, ctx.query(), std::move(r)); },
          Route::reads_records},
         {"scan", Route::topic,
-         [](Self, Context v, Reply r) { scan_messages(v.session, v.query(), std::move(r)); },
+         [](Self, Context ctx, Reply r) { scan_messages(ctx.session, ctx.query(), std::move(r)); },
          Route::reads_records},
         {"copy", Route::none,
-         [](Self, Context v, Reply r) { copy_message(v.session, *v.request.posted, std::move(r)); },
+         [](Self, Context ctx, Reply r) {
+             copy_message(ctx.session, *ctx.request.posted, std::move(r));
+         },
          Route::writes},
         {"reset-preview", Route::topic,
-         [](Self, Context v, Reply r) { preview_reset(v.session, v.query(), std::move(r)); }},
+         [](Self, Context ctx, Reply r) { preview_reset(ctx.session, ctx.query(), std::move(r)); }},
         {"reset", Route::none,
-         [](Self, Context v, Reply r) { reset_offsets(v.session, *v.request.posted, std::move(r)); },
+         [](Self, Context ctx, Reply r) {
+             reset_offsets(ctx.session, *ctx.request.posted, std::move(r));
+         },
          Route::writes},
         {"groups", Route::none,
-         [](Self, Context v, Reply r) { list_groups(v.session, v.query(), std::move(r)); }},
+         [](Self, Context ctx, Reply r) { list_groups(ctx.session, ctx.query(), std::move(r)); }},
         {"group", Route::none,
-         [](Self, Context v, Reply r) { describe_group(v.session, v.query(), std::move(r)); }},
+         [](Self, Context ctx, Reply r) {
+             describe_group(ctx.session, ctx.query(), std::move(r));
+         }},
         {"configs", Route::none,
-         [](Self, Context v, Reply r) { describe_configs(v.session, v.query(), std::move(r)); }},
+         [](Self, Context ctx, Reply r) {
+             describe_configs(ctx.session, ctx.query(), std::move(r));
+         }},
         {"controllers", Route::cluster,
-         [](Self c, Context v, Reply r) {
+         [](Self c, Context ctx, Reply r) {
              if (c.contact_.controller < 0) return r(no_quorum(c.settings_.cluster.voters));
-             describe_controllers(v.session, std::move(r));
+             describe_controllers(ctx.session, std::move(r));
          }},
         {"produce", Route::none,
-         [](Self, Context v, Reply r) { produce(v.session, *v.request.posted, std::move(r)); },
+         [](Self, Context ctx, Reply r) {
+             produce(ctx.session, *ctx.request.posted, std::move(r));
+         },
          Route::writes},
     };
     return all;
@@ -211,11 +226,14 @@ std::optional<std::string> Console::origin_error(const http::Request& request) c
            " is not known to be this cluster's. To allow it: console.hosts";
 }
 
-void Console::answer(const http::Request& request, std::shared_ptr<const Who> principal, Reply reply) {
+void Console::answer(const http::Request& request, std::shared_ptr<const Who> principal,
+                     Reply reply) {
     constexpr std::string_view api = "/console/api/";
-    // exactly one path below calls it
+    // Exactly one of the paths below calls it.
     const auto shared_reply = std::make_shared<Reply>(std::move(reply));
-    const auto send = [shared_reply](http::Response response) { (*shared_reply)(with_security_headers(std::move(response))); };
+    const auto send = [shared_reply](http::Response response) {
+        (*shared_reply)(with_security_headers(std::move(response)));
+    };
     const std::string_view path = request.target.path;
     if (const auto* file = file_at(request.target.path)) return send(file_response(*file));
     if (path == "/console") return send({.status = 302, .headers = {{"Location", "console/"}}});
@@ -229,7 +247,8 @@ void Console::answer(const http::Request& request, std::shared_ptr<const Who> pr
     if (in_flight_ >= kMaxConcurrentRequests)
         return send(error_response(503, "too much is asked for at once; try again"));
     ++in_flight_;
-    const RequestContext context{request, principal, Session(kafka_, monitor_shards_, image_, {principal, request.peer})};
+    const RequestContext context{
+        request, principal, Session(kafka_, monitor_shards_, image_, {principal, request.peer})};
     dispatch(context, *route, [this, send](http::Response response) {
         --in_flight_;
         if (contact_.stale())
@@ -244,17 +263,19 @@ void Console::dispatch(const RequestContext& context, const Route& route, Reply 
         return reply(wrong_method(route.kind == Route::writes ? "POST" : "GET"));
     if (route.requirement == Route::login && !authorizer_)
         return reply(error_response(403,
-                             "users and ACLs are managed here only by users who log in, "
-                             "which needs authorizer.class.name"));
+                                    "users and ACLs are managed here only by users who log in, "
+                                    "which needs authorizer.class.name"));
     const auto& principal = context.principal->principal;
     if (route.requirement == Route::cluster &&
         !is_allowed(context, Operation::describe, ResourceType::cluster, rights::kClusterName))
         return reply(error_response(403, principal + " may not describe the cluster"));
     const auto topic = context.query().find("topic");
-    if (route.requirement == Route::topic && topic != context.query().end() && !topic_visibility(context)(topic->second))
+    if (route.requirement == Route::topic && topic != context.query().end() &&
+        !topic_visibility(context)(topic->second))
         return reply(error_response(403, principal + " may not describe such a topic"));
     if (route.kind != Route::reads)
-        if (const auto reason = message_access_error(context)) return reply(error_response(403, *reason));
+        if (const auto reason = message_access_error(context))
+            return reply(error_response(403, *reason));
     route.handler(*this, context, std::move(reply));
 }
 
@@ -265,10 +286,11 @@ std::optional<std::string> Console::message_access_error(const RequestContext& c
 }
 
 bool Console::is_allowed(const RequestContext& context, Operation operation, ResourceType type,
-                  std::string_view name) const {
-    return !authorizer_ || authorizer_->decide({context.principal->principal,
-                                                io::host_of(context.request.peer), context.principal->groups},
-                                               operation, type, name);
+                         std::string_view name) const {
+    return !authorizer_ ||
+           authorizer_->decide({context.principal->principal, io::host_of(context.request.peer),
+                                context.principal->groups},
+                               operation, type, name);
 }
 
 monitor::Sees Console::topic_visibility(const RequestContext& context) const {
@@ -278,13 +300,13 @@ monitor::Sees Console::topic_visibility(const RequestContext& context) const {
 }
 
 void Console::serve_session(const RequestContext& context, Reply reply) {
-    reply(
-        console::json_response({{"user", authorizer_ ? Json(context.principal->principal) : Json()},
-                         {"broker", settings_.id.value},
-                         {"cluster", image_->cluster_id()},
-                         {"write", console_writes(settings_) && !message_access_error(context)},
-                         {"describes_cluster", is_allowed(context, Operation::describe,
-                                                   ResourceType::cluster, rights::kClusterName)}}));
+    reply(json_response(
+        {{"user", authorizer_ ? Json(context.principal->principal) : Json()},
+         {"broker", settings_.id.value},
+         {"cluster", image_->cluster_id()},
+         {"write", console_writes(settings_) && !message_access_error(context)},
+         {"describes_cluster",
+          is_allowed(context, Operation::describe, ResourceType::cluster, rights::kClusterName)}}));
 }
 
 void Console::serve_overview(const RequestContext&, Reply reply) {
@@ -292,37 +314,42 @@ void Console::serve_overview(const RequestContext&, Reply reply) {
 }
 
 void Console::serve_topics(const RequestContext& context, Reply reply) {
-    const auto page = select_topics(*image_, settings_.static_configs, context.query(), topic_visibility(context));
+    const auto page = select_topics(*image_, settings_.static_configs, context.query(),
+                                    topic_visibility(context));
     reply(page.ok() ? topics(*image_, settings_.static_configs, *page)
                     : error_response(400, base::message(page.status())));
 }
 
-void Console::serve_topic_stats(const RequestContext& context, TopicStatsHandler handler, Reply reply) {
-    const auto page = select_topics(*image_, settings_.static_configs, context.query(), topic_visibility(context));
+void Console::serve_topic_stats(const RequestContext& context, TopicStatsHandler handler,
+                                Reply reply) {
+    const auto page = select_topics(*image_, settings_.static_configs, context.query(),
+                                    topic_visibility(context));
     if (!page.ok()) return reply(error_response(400, base::message(page.status())));
     handler(context.session, page->topics, std::move(reply));
 }
 
 void Console::serve_charts(const RequestContext&, Reply reply) {
-    reply(console::json_response(charts_.json(io::monotonic_clock())));
+    reply(json_response(charts_.json(io::monotonic_clock())));
 }
 
 void Console::serve_group_chart(const RequestContext& context, Reply reply) {
     const auto group = text_parameter(context.query(), "group");
     if (!is_allowed(context, Operation::describe, ResourceType::group, group))
-        return reply(error_response(403, context.principal->principal + " may not describe such a group"));
-    reply(console::json_response(charts_.group_json(group, topic_visibility(context), io::monotonic_clock())));
+        return reply(
+            error_response(403, context.principal->principal + " may not describe such a group"));
+    reply(
+        json_response(charts_.group_json(group, topic_visibility(context), io::monotonic_clock())));
 }
 
 void Console::serve_partitions(const RequestContext& context, Reply reply) {
-    auto found =
-        monitor::partitions_json(*image_, settings_.static_configs, context.query(), topic_visibility(context));
+    auto found = monitor::partitions_json(*image_, settings_.static_configs, context.query(),
+                                          topic_visibility(context));
     if (!found.ok()) return reply(error_response(400, base::message(found.status())));
     reply({.body = *std::move(found), .type = "application/json"});
 }
 
 void Console::serve_timeline(const RequestContext&, Reply reply) {
-    reply(console::json_response(timeline_.json(io::wall_clock())));
+    reply(json_response(timeline_.json(io::wall_clock())));
 }
 
 }  // namespace broker::console

@@ -24,8 +24,8 @@ namespace broker::console {
 class Console final : public Guest {
   public:
     /// Uses the broker's services and shards until the monitor detaches it from the broker.
-    Console(const Services&, const std::vector<std::unique_ptr<Local>>& locals, io::Shards& monitor_shards,
-            KafkaClient&);
+    Console(const Services&, const std::vector<std::unique_ptr<Local>>& locals,
+            io::Shards& monitor_shards, KafkaClient&);
 
     bool open_to_all(const std::string& path) const override;
     void answer(const http::Request&, std::shared_ptr<const Who>, Reply) override;
@@ -52,7 +52,8 @@ class Console final : public Guest {
     }
 
     std::optional<std::string> origin_error(const http::Request&) const;
-    bool is_allowed(const RequestContext&, rights::Operation, rights::ResourceType, std::string_view name) const;
+    bool is_allowed(const RequestContext&, rights::Operation, rights::ResourceType,
+                    std::string_view name) const;
     monitor::Sees topic_visibility(const RequestContext&) const;
     /// Why the user may neither read nor write messages; nullopt leaves the decision to Kafka's
     /// APIs.

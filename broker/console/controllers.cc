@@ -55,9 +55,9 @@ http::Response quorum_response(const Quorum& response) {
     add(quorum.current_voters, "voter");
     add(quorum.observers, "observer");
     return json_response({{"leader", quorum.leader_id},
-                   {"epoch", quorum.leader_epoch},
-                   {"high_watermark", quorum.high_watermark},
-                   {"members", std::move(members)}});
+                          {"epoch", quorum.leader_epoch},
+                          {"high_watermark", quorum.high_watermark},
+                          {"members", std::move(members)}});
 }
 
 }  // namespace
@@ -67,7 +67,7 @@ http::Response no_quorum(const std::vector<VoterSettings>& voters) {
     const char* separator = ". Start a majority of the voters: ";
     for (const auto& voter : voters)
         reason += fmt::format("{}node {} at {}", std::exchange(separator, ", "), voter.id.value,
-                           voter.address);
+                              voter.address);
     return error_response(503, reason);
 }
 

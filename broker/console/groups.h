@@ -17,7 +17,8 @@ struct GroupState {
         std::string member;  // empty: not assigned
     };
     kafka::DescribeGroupsResponse::DescribedGroup description;
-    std::map<NamedPartition, Partition> partitions;  // assigned, or of a topic with a committed offset
+    std::map<NamedPartition, Partition>
+        partitions;  // assigned, or of a topic with a committed offset
 };
 
 /// Fails with kNotFound if there is no such group.

@@ -50,7 +50,7 @@ inline http::Response error_response_for(const base::Status& status) {
     return error_response(absl::IsFailedPrecondition(status) ? 409 : 503, reason);
 }
 inline http::Response error_response_for(kafka::ErrorCode code,
-                                  const std::optional<std::string>& message = {}) {
+                                         const std::optional<std::string>& message = {}) {
     return error_response_for(status_of_code(code, message));
 }
 

@@ -110,12 +110,12 @@ http::Response partition_response(const Scan& scan, const Bounds& bounds) {
     const auto& range = scan.ranges[0];
     if (!range.error.ok())
         return error_response(absl::IsPermissionDenied(range.error) ? 403 : 503,
-                       base::message(range.error));
+                              base::message(range.error));
     return json_response({{"start", bounds.start},
-                   {"end", bounds.end},
-                   {"next", range.next},
-                   {"scanned", scan.scanned},
-                   {"messages", messages_json(range)}});
+                          {"end", bounds.end},
+                          {"next", range.next},
+                          {"scanned", scan.scanned},
+                          {"messages", messages_json(range)}});
 }
 
 }  // namespace
@@ -143,16 +143,18 @@ base::Result<MessagesRequest> parse_messages_request(const Query& query) {
 void list_messages(const Session& session, const Query& query, Reply reply) {
     const auto request = parse_messages_request(query);
     if (!request.ok()) return reply(error_response_for(request.status()));
-    find_bounds(
-        session, {NamedPartition{request->topic, request->partition}}, {.time = request->time},
-        [session, request = *request, reply = std::move(reply)](const BoundsByPartition& found) mutable {
-            const auto& bounds = found.begin()->second;
-            if (!bounds.error.ok()) return reply(error_response(503, base::message(bounds.error)));
-            run_scan(session, partition_scan(request, bounds),
-                     [bounds, reply = std::move(reply)](const Scan& scan) mutable {
-                         reply(partition_response(scan, bounds));
-                     });
-        });
+    find_bounds(session, {NamedPartition{request->topic, request->partition}},
+                {.time = request->time},
+                [session, request = *request,
+                 reply = std::move(reply)](const BoundsByPartition& found) mutable {
+                    const auto& bounds = found.begin()->second;
+                    if (!bounds.error.ok())
+                        return reply(error_response(503, base::message(bounds.error)));
+                    run_scan(session, partition_scan(request, bounds),
+                             [bounds, reply = std::move(reply)](const Scan& scan) mutable {
+                                 reply(partition_response(scan, bounds));
+                             });
+                });
 }
 
 base::Result<Scan> parse_scan(const Query& query) {

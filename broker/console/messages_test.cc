@@ -26,8 +26,8 @@ TEST(ConsoleMessagesTest, RejectsBadScans) {
 }
 
 TEST(ConsoleMessagesTest, ParsesAMessagesRequest) {
-    const auto request =
-        parse_messages_request({{"topic", "t"}, {"partition", "3"}, {"offset", "5"}, {"limit", "500"}});
+    const auto request = parse_messages_request(
+        {{"topic", "t"}, {"partition", "3"}, {"offset", "5"}, {"limit", "500"}});
     ASSERT_TRUE(request.ok()) << request.status();
     EXPECT_EQ(request->partition, 3);
     EXPECT_EQ(request->offset, 5);

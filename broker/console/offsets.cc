@@ -18,8 +18,8 @@ using kafka::ListOffsetsResponse;
 /// later rounds, so a leader that hangs costs one timeout.
 class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
   public:
-    BoundsLookup(Session session, const std::vector<NamedPartition>& partitions, const BoundsQuery& query,
-                 base::Function<void(BoundsByPartition)> done)
+    BoundsLookup(Session session, const std::vector<NamedPartition>& partitions,
+                 const BoundsQuery& query, base::Function<void(BoundsByPartition)> done)
         : session_(std::move(session)), done_(std::move(done)) {
         constexpr int64_t latest = -1, earliest = -2;
         for (const auto& tp : partitions) found_[tp] = {};
@@ -117,7 +117,8 @@ base::Result<OffsetsRequest> parse_offsets_request(const Query& query,
     return out;
 }
 
-Json offsets_json(const BoundsByPartition& found, const BoundsQuery& query, size_t partition_count) {
+Json offsets_json(const BoundsByPartition& found, const BoundsQuery& query,
+                  size_t partition_count) {
     auto offsets = Json::array();
     auto unavailable = Json::array();
     for (const auto& [tp, bounds] : found) {
@@ -145,8 +146,8 @@ base::BrokerId leader_of(const metadata::Image& image, const std::string& topic,
     return partition == nullptr ? metadata::kNoBroker : partition->leader;
 }
 
-void find_bounds(const Session& session, const std::vector<NamedPartition>& partitions, const BoundsQuery& query,
-                 base::Function<void(BoundsByPartition)> done) {
+void find_bounds(const Session& session, const std::vector<NamedPartition>& partitions,
+                 const BoundsQuery& query, base::Function<void(BoundsByPartition)> done) {
     std::make_shared<BoundsLookup>(session, partitions, query, std::move(done))->run();
 }
 

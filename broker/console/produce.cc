@@ -76,7 +76,7 @@ base::Bytes build_batch(const Payload& payload, base::TimestampMs timestamp) {
 }
 
 base::PartitionIndex choose_partition(const Message& message, const metadata::Topic& topic,
-                            base::TimestampMs now) {
+                                      base::TimestampMs now) {
     const auto count = static_cast<int32_t>(topic.partitions.size());
     if (message.partition) return *message.partition;
     if (const auto key = view(message.payload.key)) return kafka::partition_of_key(*key, count);
@@ -90,7 +90,8 @@ void send_message(const Session& session, const Message& message, Reply reply) {
     const auto now = io::wall_clock();
     // A request for an unknown target is sent too, to a partition that no topic has. The broker
     // checks the right to write first, so only an authorized user learns whether the target exists.
-    base::PartitionIndex partition = topic ? choose_partition(message, *topic, now) : kNoSuchPartition;
+    base::PartitionIndex partition =
+        topic ? choose_partition(message, *topic, now) : kNoSuchPartition;
     const char* missing = nullptr;
     if (!topic || topic->partition(partition) == nullptr) {
         missing = topic ? "the topic has no such partition" : "there is no such topic";
@@ -117,7 +118,8 @@ void send_message(const Session& session, const Message& message, Reply reply) {
                 result.error_code != kafka::ErrorCode::topic_authorization_failed)
                 return reply(error_response(404, missing));
             if (result.error_code != kafka::ErrorCode::none)
-                return reply(error_response(409, error_text(result.error_code, result.error_message)));
+                return reply(
+                    error_response(409, error_text(result.error_code, result.error_message)));
             reply(json_response({{"partition", partition}, {"offset", result.base_offset}}));
         });
 }

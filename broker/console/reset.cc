@@ -67,8 +67,9 @@ base::Result<ResetTarget> parse_reset_target(const Query& query) {
     return base::invalid("to must be earliest, latest, time with a time, or offset with an offset");
 }
 
-base::Result<std::vector<NamedPartition>> partitions_to_reset(const Query& query, const GroupState& group,
-                                                 const metadata::Image& image) {
+base::Result<std::vector<NamedPartition>> partitions_to_reset(const Query& query,
+                                                              const GroupState& group,
+                                                              const metadata::Image& image) {
     ASSIGN_OR_RETURN(const auto only, integer_parameter(query, "partition", 0, INT32_MAX));
     std::vector<NamedPartition> out;
     if (!query.contains("topic")) {
@@ -84,7 +85,8 @@ base::Result<std::vector<NamedPartition>> partitions_to_reset(const Query& query
     return out;
 }
 
-Json preview_json(const GroupState& group, const ResetTarget& target, const BoundsByPartition& found) {
+Json preview_json(const GroupState& group, const ResetTarget& target,
+                  const BoundsByPartition& found) {
     auto rows = Json::array();
     for (const auto& [tp, bounds] : found) {
         const auto committed = committed_in(group, tp);
@@ -167,7 +169,7 @@ http::Response commit_response(const kafka::OffsetCommitResponse& response) {
     if (error.ok()) return json_response({{"partitions", committed}});
     if (committed == 0) return error_response_for(error);
     return error_response_for({error.code(), fmt::format("only {} of the partitions were reset; {}",
-                                                  committed, base::message(error))});
+                                                         committed, base::message(error))});
 }
 
 void commit_changes(const Session& session, const ResetRequest& reset, Reply reply) {
@@ -186,7 +188,7 @@ void commit_changes(const Session& session, const ResetRequest& reset, Reply rep
              std::move(reply)](const base::Result<kafka::OffsetCommitResponse>& response) mutable {
             reply(response.ok() ? commit_response(*response)
                                 : error_response(503, base::message(response.status()) +
-                                                   "; the offsets may have been reset"));
+                                                          "; the offsets may have been reset"));
         });
 }
 

@@ -47,7 +47,8 @@ bool is_trusted_host(const std::string& host, const std::vector<std::string>& kn
     if (is_address(name) || name.find('.') == std::string::npos) return true;
     for (const std::string_view suffix : {".localhost", ".local", ".internal", ".svc"})
         if (name.ends_with(suffix)) return true;
-    return std::ranges::any_of(known, [&](const auto& known_host) { return name == hostname_of(known_host); });
+    return std::ranges::any_of(
+        known, [&](const auto& known_host) { return name == hostname_of(known_host); });
 }
 
 std::optional<std::string> remote_access_error(const std::string& peer, bool allow_remote) {

@@ -32,8 +32,8 @@ struct UnwrapResult<base::Result<T>> {
 class Session {
   public:
     /// `*kafka` becomes null when the broker stops.
-    Session(std::shared_ptr<KafkaClient*> kafka, io::Shards& monitor_shards, metadata::ImagePtr image,
-            Visitor client_info)
+    Session(std::shared_ptr<KafkaClient*> kafka, io::Shards& monitor_shards,
+            metadata::ImagePtr image, Visitor client_info)
         : kafka_(std::move(kafka)),
           monitor_shards_(&monitor_shards),
           image_(std::move(image)),
@@ -50,14 +50,15 @@ class Session {
             return done(base::Result<Value>(base::unavailable("the broker is stopping")));
         auto frame = kafka::encode_request(0, "moldau-console", request, version);
         auto on_response = [monitor_shards = monitor_shards_, version, read = std::move(read),
-                         done = std::move(done)](base::Result<base::Bytes> bytes) mutable {
-            monitor_shards->block([monitor_shards, version, read = std::move(read), done = std::move(done),
-                        bytes = std::move(bytes)]() mutable {
+                            done = std::move(done)](base::Result<base::Bytes> bytes) mutable {
+            monitor_shards->block([monitor_shards, version, read = std::move(read),
+                                   done = std::move(done), bytes = std::move(bytes)]() mutable {
                 auto result = bytes.ok() ? decode_and_read<Value, Response>(*bytes, version, read)
                                          : base::Result<Value>(bytes.status());
-                monitor_shards->at(0).post([done = std::move(done), result = std::move(result)]() mutable {
-                    done(std::move(result));
-                });
+                monitor_shards->at(0).post(
+                    [done = std::move(done), result = std::move(result)]() mutable {
+                        done(std::move(result));
+                    });
             });
         };
         (*kafka_)->ask(client_info_, std::move(frame.bytes), std::move(on_response));
@@ -72,16 +73,17 @@ class Session {
     /// Replies with `to_http(response)`, which runs on the thread pool, or with 503.
     template <class Response, class Request, class ToHttp>
     void respond(const Request& request, ToHttp to_http, http::Server::Reply reply) const {
-        send<Response>(
-            request, Request::api.versions.to, std::move(to_http),
-            [reply = std::move(reply)](base::Result<http::Response> result) mutable {
-                reply(result.ok() ? *std::move(result) : error_response(503, base::message(result.status())));
-            });
+        send<Response>(request, Request::api.versions.to, std::move(to_http),
+                       [reply = std::move(reply)](base::Result<http::Response> result) mutable {
+                           reply(result.ok() ? *std::move(result)
+                                             : error_response(503, base::message(result.status())));
+                       });
     }
 
   private:
     template <class Value, class Response, class Read>
-    static base::Result<Value> decode_and_read(base::View bytes, kafka::Version version, Read& read) {
+    static base::Result<Value> decode_and_read(base::View bytes, kafka::Version version,
+                                               Read& read) {
         ASSIGN_OR_RETURN(const Response response, kafka::decode_response<Response>(bytes, version));
         return read(response);
     }
@@ -95,7 +97,8 @@ class Session {
 using Reply = http::Server::Reply;
 
 /// The text to show to the user for a Kafka error.
-inline std::string error_text(kafka::ErrorCode code, const std::optional<std::string>& message = {}) {
+inline std::string error_text(kafka::ErrorCode code,
+                              const std::optional<std::string>& message = {}) {
     return message && !message->empty() ? *message : std::string(kafka::name(code));
 }
 

@@ -17,7 +17,7 @@ std::string leader_name(int32_t id) { return id < 0 ? "none" : std::to_string(id
 
 /// Returns why the leader changed, or an empty string if that is unknown.
 std::string leader_change_reason(const metadata::Image& image, const metadata::Partition& before,
-                      const metadata::Partition& after) {
+                                 const metadata::Partition& after) {
     if (before.leader == metadata::kNoBroker) return "";
     const auto* old = image.broker(before.leader);
     if (old == nullptr || old->fenced) return "out of service";
@@ -29,7 +29,7 @@ std::string leader_change_reason(const metadata::Image& image, const metadata::P
 }  // namespace
 
 void Timeline::apply(const metadata::Image& image, const metadata::Delta& delta,
-                    base::TimestampMs now) {
+                     base::TimestampMs now) {
     Entry entry{.at = now, .until = now};
     for (const auto id : delta.brokers())
         compare(delta.base()->broker(id), image.broker(id), entry);
@@ -57,7 +57,7 @@ void Timeline::compare(const metadata::Broker* before, const metadata::Broker* a
     if (after->in_controlled_shutdown && !before->in_controlled_shutdown) record(Kind::stopping);
     if (after->fenced && !before->fenced)
         record(before->in_controlled_shutdown || after->in_controlled_shutdown ? Kind::stopped
-                                                                             : Kind::lost);
+                                                                               : Kind::lost);
     if (!after->fenced && before->fenced) record(Kind::serving);
 }
 
@@ -174,7 +174,7 @@ std::string Timeline::text_of(const Change& change, size_t partitions) {
                                reason == "fenced"     ? "is out of service"
                                : reason == "shutdown" ? "stops"
                                : reason == "moved"    ? "has no replica any more"
-                                                   : "fell behind");
+                                                      : "fell behind");
         case Kind::joined:
             return fmt::format("{}: broker {} is back in sync", count, change.broker);
     }
@@ -222,8 +222,9 @@ Json Timeline::json(base::TimestampMs now) {
                            {"partitions", entry->partitions},
                            {"examples", entry->examples}});
     }
-    return {
-        {"now", now}, {"since", std::max(since_, now - retention_ms)}, {"entries", std::move(entries)}};
+    return {{"now", now},
+            {"since", std::max(since_, now - retention_ms)},
+            {"entries", std::move(entries)}};
 }
 
 }  // namespace broker::console

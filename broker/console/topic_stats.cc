@@ -35,8 +35,10 @@ http::Response sums_response(const TopicList& list, const ByPartition& values) {
     return json_response({{"topics", std::move(sums)}});
 }
 
-http::Response sizes_response(const kafka::DescribeLogDirsResponse& response, const TopicList& list) {
-    if (response.error_code != kafka::ErrorCode::none) return error_response_for(response.error_code);
+http::Response sizes_response(const kafka::DescribeLogDirsResponse& response,
+                              const TopicList& list) {
+    if (response.error_code != kafka::ErrorCode::none)
+        return error_response_for(response.error_code);
     std::map<std::string, const metadata::Topic*> listed;
     for (const auto& topic : list) listed[topic->name] = topic.get();
     ByPartition sizes;
@@ -68,7 +70,8 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
         session_.send<kafka::ListGroupsResponse>(
             kafka::ListGroupsRequest{}, kafka::ListGroupsRequest::api.versions.to,
             [self = shared_from_this()](const base::Result<kafka::ListGroupsResponse>& listed) {
-                if (!listed.ok()) return self->reply_(error_response(503, base::message(listed.status())));
+                if (!listed.ok())
+                    return self->reply_(error_response(503, base::message(listed.status())));
                 self->plan(*listed);
                 self->next();
             });
@@ -132,14 +135,17 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
             if (group.group_state != "Empty") describe.groups.push_back(group.group_id);
         }
         batches_.pop_back();
-        const auto on_response = [self = shared_from_this()](const Found& found) { self->add_readers(found); };
+        const auto on_response = [self = shared_from_this()](const Found& found) {
+            self->add_readers(found);
+        };
         constexpr kafka::Version multi_group_version = 8;
         pending_ = describe.groups.empty() ? 1 : 2;
         session_.send<kafka::OffsetFetchResponse>(fetch, multi_group_version, committed_topics,
-                                                 on_response);
+                                                  on_response);
         if (!describe.groups.empty())
             session_.send<kafka::DescribeGroupsResponse>(
-                describe, kafka::DescribeGroupsRequest::api.versions.to, assigned_topics, on_response);
+                describe, kafka::DescribeGroupsRequest::api.versions.to, assigned_topics,
+                on_response);
     }
 
     void add_readers(const Found& found) {

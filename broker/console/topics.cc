@@ -71,7 +71,7 @@ base::Result<TopicPage> select_topics(const metadata::Image& image,
         const auto& topic = *at->value;
         if (topic.name == filter.after || (!filter.name.empty() && topic.name != filter.name))
             continue;
-        if (!search.found_in(topic.name) || !topic_visibility(topic.name)) continue;
+        if (!search.found_in(topic.name) || !is_visible(topic.name)) continue;
         if (filter.unhealthy && TopicHealth(states, topic).ok()) continue;
         if (filter.hide_internal && internal_topic(topic.name)) ++page.hidden;
         else if (page.topics.size() == filter.limit) page.more = true;
@@ -98,8 +98,8 @@ http::Response topics(const metadata::Image& image, const config::Configs& stati
                         {"under_replicated", health.under_replicated}});
     }
     return json_response({{"topics", std::move(rows)},
-                   {"next", page.more ? Json(page.topics.back()->name) : Json()},
-                   {"hidden", page.hidden}});
+                          {"next", page.more ? Json(page.topics.back()->name) : Json()},
+                          {"hidden", page.hidden}});
 }
 
 }  // namespace broker::console

@@ -26,7 +26,8 @@ void leave_out_configs(const Call& call, kafka::CreateTopicsResponse& response) 
     constexpr auto to_see =
         kafka::right(ApiKey::create_topics, Operation::describe_configs, ResourceType::topic);
     for (auto& topic : response.topics) {
-        if (topic.error_code != kafka::ErrorCode::none || is_authorized(call, to_see, topic.name)) continue;
+        if (topic.error_code != kafka::ErrorCode::none || is_authorized(call, to_see, topic.name))
+            continue;
         topic.topic_config_error_code = to_see.refusal;
         topic.num_partitions = -1;
         topic.replication_factor = -1;

@@ -20,7 +20,9 @@ using rights::ResourceType;
 namespace {
 
 /// Unauthenticated clients, whose traffic others may read, and token holders can't use these APIs.
-bool may_have_tokens(const Call& call) { return call.principal->known && !call.principal->by_token; }
+bool may_have_tokens(const Call& call) {
+    return call.principal->known && !call.principal->by_token;
+}
 
 template <class Request, class Response>
 void change_token(const CallPtr& call, Request request, Reply<Response> reply) {

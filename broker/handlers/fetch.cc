@@ -206,7 +206,8 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
                 const auto read = [self, &here, from, i, nearer] {
                     auto found = read_of(here, from);
                     base::BrokerId there{-1};
-                    if (found.ok() && !nearer.empty()) there = preferred_read_replica(nearer, here, from.offset);
+                    if (found.ok() && !nearer.empty())
+                        there = preferred_read_replica(nearer, here, from.offset);
                     self->have_read(i, std::move(found), there);
                 };
                 // Whoever reads to the end takes an empty answer for it.

@@ -128,7 +128,8 @@ MetadataResponse tell(const Call& call, const MetadataRequest& request, const Fa
     for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) leaders.insert(p.leader_id);
     const auto now = io::monotonic_clock();
-    if (!response.topics.empty()) call.leader_view->on_refreshed(call.local.image->position().index);
+    if (!response.topics.empty())
+        call.leader_view->on_refreshed(call.local.image->position().index);
     for (const auto id : leaders) call.leader_view->on_leader_named(base::BrokerId{id}, now);
     return response;
 }
@@ -147,7 +148,8 @@ std::set<std::string> new_topics(const Call& call, const MetadataRequest& reques
     if (call.version >= 4 && !request.allow_auto_topic_creation) return names;
     for (const auto& asked : *request.topics) {
         if (!asked.name || call.local.image->topic(*asked.name) ||
-            controller::refused_name(*asked.name) || !is_authorized(call, to_see_metadata, *asked.name))
+            controller::refused_name(*asked.name) ||
+            !is_authorized(call, to_see_metadata, *asked.name))
             continue;
         if (is_reserved(*asked.name)) continue;
         if (auto why = authorization_error(call, to_create_missing, *asked.name))

@@ -59,8 +59,8 @@ class Untold {
               std::vector<Topic>& untold) const {
         const auto topic = by_id() ? call_->local.image->topic(asked.topic_id) : nullptr;
         if (topic) asked.name = topic->name;
-        const auto code =
-            by_id() && !topic ? ErrorCode::unknown_topic_id : authorize(*call_, of_topic, asked.name);
+        const auto code = by_id() && !topic ? ErrorCode::unknown_topic_id
+                                            : authorize(*call_, of_topic, asked.name);
         if (code == ErrorCode::none) return false;
         auto& out = untold.emplace_back();
         out.name = asked.name;

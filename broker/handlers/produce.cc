@@ -95,7 +95,8 @@ class Produce : public std::enable_shared_from_this<Produce> {
                 one = producer;
             }
         if (!one) return std::nullopt;
-        if (auto why = broker::authorization_error(*call_, to_produce_as, *request_.transactional_id))
+        if (auto why =
+                broker::authorization_error(*call_, to_produce_as, *request_.transactional_id))
             return why;
         if (!many) return std::nullopt;
         return kafka::Error{ErrorCode::invalid_producer_id_mapping,

@@ -52,12 +52,13 @@ void sasl_authenticate(CallPtr call, kafka::SaslAuthenticateRequest request,
         response.error_message = "This listener has no SASL";
         return reply(response);
     }
-    call->login->authenticate(base::as_text(request.auth_bytes),
-                      [call, reply = std::move(reply)](const ClientLogin::Outcome& taken) mutable {
-                          if (!taken && taken.error().code == ErrorCode::network_exception)
-                              return reply.close(taken.error().message);
-                          answer(call, authenticate_response(taken), std::move(reply));
-                      });
+    call->login->authenticate(
+        base::as_text(request.auth_bytes),
+        [call, reply = std::move(reply)](const ClientLogin::Outcome& taken) mutable {
+            if (!taken && taken.error().code == ErrorCode::network_exception)
+                return reply.close(taken.error().message);
+            answer(call, authenticate_response(taken), std::move(reply));
+        });
 }
 
 }  // namespace broker::handlers

@@ -55,16 +55,17 @@ void list_own_transactions(CallPtr call, kafka::ListTransactionsRequest request,
 void describe_own_transactions(CallPtr call, kafka::DescribeTransactionsRequest request,
                                Reply<kafka::DescribeTransactionsResponse> reply) {
     auto& coordinators = call->services.transactions;
-    coordinators.describe(
-        call->local.shard, std::move(request),
-        [call, reply = std::move(reply)](auto response) mutable {
-            constexpr auto to_see = kafka::right(ApiKey::describe_transactions, Operation::describe,
-                                                 ResourceType::topic);
-            for (auto& one : response.transaction_states)
-                std::erase_if(one.topics,
-                              [&](const auto& topic) { return !is_authorized(*call, to_see, topic.topic); });
-            reply(response);
-        });
+    coordinators.describe(call->local.shard, std::move(request),
+                          [call, reply = std::move(reply)](auto response) mutable {
+                              constexpr auto to_see =
+                                  kafka::right(ApiKey::describe_transactions, Operation::describe,
+                                               ResourceType::topic);
+                              for (auto& one : response.transaction_states)
+                                  std::erase_if(one.topics, [&](const auto& topic) {
+                                      return !is_authorized(*call, to_see, topic.topic);
+                                  });
+                              reply(response);
+                          });
 }
 
 }  // namespace

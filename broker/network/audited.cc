@@ -27,7 +27,8 @@ class AuditedAnswers final : public Responder {
         if (describe_) record({});
     }
 
-    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+    void respond(kafka::Encoded frame,
+                 std::vector<std::vector<storage::FileSlice>> files) override {
         if (!record(base::View(frame.bytes).subspan(kafka::frame_size_bytes)))
             return answers_->respond(std::move(frame), std::move(files));
         auto send = [answers = answers_, frame = std::move(frame)]() mutable {
@@ -83,8 +84,8 @@ class AuditedAnswers final : public Responder {
 }  // namespace
 
 std::shared_ptr<Responder> record_changes(const Call& call, const kafka::Api& api, bool dry_run,
-                                        DescribeChanges describe,
-                                        std::shared_ptr<Responder> answers) {
+                                          DescribeChanges describe,
+                                          std::shared_ptr<Responder> answers) {
     return std::make_shared<AuditedAnswers>(call, api, dry_run, std::move(describe),
                                             std::move(answers));
 }

@@ -21,12 +21,12 @@ using DescribeChanges = base::Function<void(base::View response, const audit::Ch
 /// Wraps the sink so that it records the changes, and holds the response back until they are
 /// written. `dry_run`: only denials are recorded.
 std::shared_ptr<Responder> record_changes(const Call&, const kafka::Api&, bool dry_run,
-                                        DescribeChanges, std::shared_ptr<Responder>);
+                                          DescribeChanges, std::shared_ptr<Responder>);
 
 /// Returns the sink, wrapped if the request changes something that the audit trail records.
 template <class Response, class Request>
 std::shared_ptr<Responder> audited(const Call& call, const Request& request,
-                                 std::shared_ptr<Responder> answers) {
+                                   std::shared_ptr<Responder> answers) {
     if (!call.local.audit) return answers;
     // Commits by group members are ordinary consumption, not changes.
     if constexpr (std::is_same_v<Request, kafka::OffsetCommitRequest>)

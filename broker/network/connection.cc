@@ -62,7 +62,8 @@ class Connection::Slot : public Responder {
         if (connection_) connection_->close("a request got no response");
     }
 
-    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+    void respond(kafka::Encoded frame,
+                 std::vector<std::vector<storage::FileSlice>> files) override {
         CHECK(files.size() == frame.splices.size());
         Answer out{.pieces = {}, .memory_bytes = frame.bytes.size()};
         const base::Slice whole(std::move(frame.bytes));
@@ -272,14 +273,14 @@ void Connection::take_token(const Frame& frame) {
     const auto answers = std::make_shared<Slot>(
         shared_from_this(), pipeline_.begin(Effect::changes),
         *kafka::find_api(static_cast<int16_t>(kafka::ApiKey::sasl_authenticate)));
-    login_->authenticate(base::as_text(frame.bytes),
-                 [answers, self = shared_from_this()](const ClientLogin::Outcome& taken) {
-                     self->login_->delay_on_failure([answers, taken, self] {
-                         if (taken) return answers->respond(frame_of(base::as_bytes(taken->token)));
-                         self->close("its client failed to log in");
-                         answers->no_response();
-                     });
-                 });
+    login_->authenticate(base::as_text(frame.bytes), [answers, self = shared_from_this()](
+                                                         const ClientLogin::Outcome& taken) {
+        self->login_->delay_on_failure([answers, taken, self] {
+            if (taken) return answers->respond(frame_of(base::as_bytes(taken->token)));
+            self->close("its client failed to log in");
+            answers->no_response();
+        });
+    });
 }
 
 void Connection::note_request(const kafka::Request& request) {
@@ -300,8 +301,9 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
     const auto key = request.api->key;
     // An unsupported version is let through, so that the client can retry with a supported one.
     if (login_ && request.version_served && !login_->admits(key))
-        return login_->principal() ? close("its session has expired, and the client did not log in again")
-                             : refuse(std::string(request.api->name) + " before a log-in by SASL");
+        return login_->principal()
+                   ? close("its session has expired, and the client did not log in again")
+                   : refuse(std::string(request.api->name) + " before a log-in by SASL");
     if (relay_ && !relay_->relays_as(*who())) return close("its client's groups have changed");
     note_request(request);
     if (!relay_ && services_.settings.single_endpoint && visitor_.origin == Origin::client &&

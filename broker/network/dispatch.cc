@@ -234,8 +234,8 @@ const Row& row_of(kafka::ApiKey key) {
 void dispatch(const kafka::Request& request, CallPtr call, std::shared_ptr<Responder> answers) {
     if (!request.version_served) {
         return answers->respond(kafka::encode_response(request.header.correlation_id,
-                                                      kafka::unsupported_api_versions(), 0),
-                               {});
+                                                       kafka::unsupported_api_versions(), 0),
+                                {});
     }
     row_of(request.api->key).run(request, std::move(call), std::move(answers));
 }

@@ -48,7 +48,8 @@ base::Result<base::Bytes> read_whole(const kafka::Encoded& frame,
 
 }  // namespace
 
-class KafkaClient::Question final : public Responder, public std::enable_shared_from_this<Question> {
+class KafkaClient::Question final : public Responder,
+                                    public std::enable_shared_from_this<Question> {
   public:
     Question(KafkaClient& client, Done done) : client_(client), done_(std::move(done)) {}
 
@@ -74,7 +75,7 @@ class KafkaClient::Question final : public Responder, public std::enable_shared_
                                             .client_id = request->header.client_id.value_or(""),
                                             .client_host = io::host_of(visitor.address),
                                             .listener = HttpSettings::kListener,
-                                            .who = visitor.who,
+                                            .principal = visitor.who,
                                             .frame = std::move(frame),
                                             .relay = relay_});
         quota_.emplace(*call_, std::nullopt).start(nullptr, [this, request = *request](bool) {
@@ -83,7 +84,8 @@ class KafkaClient::Question final : public Responder, public std::enable_shared_
         });
     }
 
-    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>> files) override {
+    void respond(kafka::Encoded frame,
+                 std::vector<std::vector<storage::FileSlice>> files) override {
         if (files.empty()) return finish(read_whole(frame, files));
         client_.services_.shards.block(
             [self = shared_from_this(), frame = std::move(frame), files = std::move(files)] {

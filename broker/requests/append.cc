@@ -31,7 +31,7 @@ base::TopicPartition requested_partition(const AppendRequest& request) {
 class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
   public:
     AppendOperation(Services& services, Local& local, const kafka::BatchBytes& batch,
-              std::shared_ptr<const void> owner, base::Function<void(AppendOutcome)> done)
+                    std::shared_ptr<const void> owner, base::Function<void(AppendOutcome)> done)
         : services_(services),
           local_(local),
           batch_(batch),
@@ -52,8 +52,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         }
         // The client may have learned of the topic from another broker.
         const bool is_unknown_topic = (found.error == ErrorCode::unknown_topic_or_partition ||
-                                 found.error == ErrorCode::unknown_topic_id) &&
-                                request.partition >= 0 && local_.image->brokers().size() > 1;
+                                       found.error == ErrorCode::unknown_topic_id) &&
+                                      request.partition >= 0 && local_.image->brokers().size() > 1;
         if (is_unknown_topic && request.waits_for_topic && local_.topic_waits.may_wait(waits_since))
             return local_.topic_waits.wait(
                 waits_since, [self = shared_from_this(), request = AppendRequest(request),
@@ -77,7 +77,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             if (const auto error = check_transaction(request); error.code != ErrorCode::none)
                 return reject(error.code, error.message);
             verification_ = verification_request(request, found.topic->name);
-            if (verification_->client_version >= 2) sequences_ = storage::Sequences::checked_from_zero;
+            if (verification_->client_version >= 2)
+                sequences_ = storage::Sequences::checked_from_zero;
         }
         auto rules = local_.topic_rules.of(
             {*local_.image, services_.settings.id, services_.settings.static_configs},
@@ -113,7 +114,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
                     "a transactional batch without a transactional id"};
         return {};
     }
-    VerificationRequest verification_request(const AppendRequest& request, const std::string& topic) const {
+    VerificationRequest verification_request(const AppendRequest& request,
+                                             const std::string& topic) const {
         const kafka::BatchView batch = header();
         return {.partition = id_,
                 .topic = topic,
@@ -124,28 +126,31 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
                 .timeout = request.timeout};
     }
     /// This and the functions up to finish() run on the partition's shard.
-    void verify_and_append(replication::Acks acks, std::chrono::milliseconds timeout, ErrorCode earlier_error) {
+    void verify_and_append(replication::Acks acks, std::chrono::milliseconds timeout,
+                           ErrorCode earlier_error) {
         services_.transaction_links.gate().verify(
             *std::exchange(verification_, std::nullopt),
             [self = shared_from_this(), acks, timeout, earlier_error](ErrorCode error) {
                 if (error == ErrorCode::none) return self->append(acks, timeout, earlier_error);
-                self->finish(kafka::Error{error, "refused by the transaction's coordinator"},
-                             true, -1);
+                self->finish(kafka::Error{error, "refused by the transaction's coordinator"}, true,
+                             -1);
             });
     }
     /// `earlier_error` is the result of earlier_batch_error().
-    void append(replication::Acks acks, std::chrono::milliseconds timeout, ErrorCode earlier_error) {
+    void append(replication::Acks acks, std::chrono::milliseconds timeout,
+                ErrorCode earlier_error) {
         const auto found = services_.partitions.find(id_);
         if (!found.ok()) return finish(found.error(), true, -1);
         auto* partition = *found;
         if (earlier_error == ErrorCode::none && may_follow_rejected_batch())
-            // retriable, like any error that clears this fast
+            // Its error is unknown here, but one that clears this fast is retriable.
             earlier_error = ErrorCode::not_enough_replicas;
         // A log accepts any sequence number from an unknown producer. The rejected batch, retried
         // after this one, would then be taken for a duplicate and lost.
         if (earlier_error != ErrorCode::none && !knows_producer(partition->log()))
-            return finish(kafka::Error{earlier_error, "an earlier batch of this producer was rejected"},
-                          true, -1);
+            return finish(
+                kafka::Error{earlier_error, "an earlier batch of this producer was rejected"}, true,
+                -1);
         in_append_call_ = true;
         partition->append(
             batch_, acks, timeout,
@@ -153,7 +158,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
                 // Rejections are synchronous. A later failure means that the batch was appended,
                 // and after a storage error it is unknown what the disk kept.
                 const bool rejected = self->in_append_call_ && !done.ok() &&
-                                     done.error().code != ErrorCode::kafka_storage_error;
+                                      done.error().code != ErrorCode::kafka_storage_error;
                 const auto start = done.ok() ? partition->log().start() : -1;
                 self->finish(done, rejected, start);
             },
@@ -180,13 +185,15 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
 
     RefusedBatches::Batch batch_identity() const {
         const kafka::BatchView batch = header();
-        return {requested_partition_, batch.producer_id(), batch.producer_epoch(), batch.base_sequence()};
+        return {requested_partition_, batch.producer_id(), batch.producer_epoch(),
+                batch.base_sequence()};
     }
     /// The error of an earlier batch that this producer must still retry, or none.
     ErrorCode earlier_batch_error() const {
         constexpr auto out_of_order = ErrorCode::out_of_order_sequence_number;
         if (!refused_batches_) return ErrorCode::none;
-        const auto error = refused_batches_->refused(batch_identity(), out_of_order, io::monotonic_clock());
+        const auto error =
+            refused_batches_->refused(batch_identity(), out_of_order, io::monotonic_clock());
         return error == out_of_order ? ErrorCode::none : error;
     }
     /// Whether a batch was rejected on the partition's shard, where this runs, too late for
@@ -236,7 +243,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     // when the batch was posted to its partition
     uint64_t reported_refusals_ = 0;
     base::TopicPartition id_;
-    base::TopicPartition requested_partition_;                   // the key in refused_batches_
+    base::TopicPartition requested_partition_;         // the key in refused_batches_
     std::optional<VerificationRequest> verification_;  // of a transactional batch, until sent
     storage::Sequences sequences_ = storage::Sequences::checked;
     bool guards_order_ = false;

@@ -104,7 +104,8 @@ class Reply {
   public:
     Reply(std::shared_ptr<Responder> responder, int32_t correlation_id, kafka::Version version)
         : responder_(std::move(responder)), correlation_id_(correlation_id), version_(version) {}
-    explicit Reply(std::shared_ptr<ResponseSink<Response>> responder) : sink_(responder.get()), responder_(std::move(responder)) {}
+    explicit Reply(std::shared_ptr<ResponseSink<Response>> responder)
+        : sink_(responder.get()), responder_(std::move(responder)) {}
 
     // `files` is moved from, which clang-tidy does not see.
     // NOLINTNEXTLINE(performance-unnecessary-value-param)

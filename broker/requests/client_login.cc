@@ -17,7 +17,9 @@ using kafka::ErrorCode;
 namespace {
 
 Who to_principal(const identity::AuthenticatedUser& authenticated) {
-    Who principal{.principal = "User:" + authenticated.name, .by_token = !authenticated.token.empty(), .known = true};
+    Who principal{.principal = "User:" + authenticated.name,
+                  .by_token = !authenticated.token.empty(),
+                  .known = true};
     for (const auto& group : authenticated.groups) principal.groups.push_back("Group:" + group);
     return principal;
 }
@@ -82,7 +84,8 @@ void ClientLogin::check_password(identity::PlainLogin login) {
         if (verdict == Passwords::Verdict::right &&
             !same_credentials(users, self->local_.image->scram_users(), name))
             verdict = Passwords::Verdict::wrong;
-        std::exchange(self->on_password_checked_, nullptr)(self->finish_password_check(name, verdict));
+        std::exchange(self->on_password_checked_,
+                      nullptr)(self->finish_password_check(name, verdict));
     };
     passwords_.check(
         {address_, users, std::move(login.user), std::move(login.password)},
@@ -92,13 +95,13 @@ void ClientLogin::check_password(identity::PlainLogin login) {
 }
 
 ClientLogin::Outcome ClientLogin::finish_password_check(const std::string& user,
-                                                   Passwords::Verdict verdict) {
+                                                        Passwords::Verdict verdict) {
     if (verdict == Passwords::Verdict::busy)
         return kafka::Error{ErrorCode::network_exception, "too many passwords wait to be checked"};
     if (verdict == Passwords::Verdict::wrong)
         return finish_step(base::invalid(identity::kWrongPassword));
     return finish_step(login_.accept({.name = user, .cluster_user = true}, io::monotonic_clock(),
-                                  io::wall_clock()));
+                                     io::wall_clock()));
 }
 
 ClientLogin::Outcome ClientLogin::finish_step(base::Result<identity::Login::Response> step) {
@@ -132,8 +135,10 @@ void ClientLogin::record_claimed_user(std::string_view token) {
 bool ClientLogin::is_user_deleted() const {
     if (!principal_) return false;
     const auto& authenticated = *login_.user();
-    if (authenticated.cluster_user) return !local_.image->scram_users().contains(authenticated.name);
-    return !authenticated.token.empty() && !local_.image->delegation_tokens().contains(authenticated.token);
+    if (authenticated.cluster_user)
+        return !local_.image->scram_users().contains(authenticated.name);
+    return !authenticated.token.empty() &&
+           !local_.image->delegation_tokens().contains(authenticated.token);
 }
 
 void ClientLogin::delay_on_failure(base::Function<void()> respond) {
@@ -146,8 +151,8 @@ void ClientLogin::delay_on_failure(base::Function<void()> respond) {
 void ClientLogin::fail(const base::Status& status) {
     constexpr base::InstantMs warn_every_ms = 1000;
     failed_ = true;
-    record_audit_event(local_, audit::login_failed({claimed_principal_, address_, listener_}, mechanism_,
-                                                   base::message(status)));
+    record_audit_event(local_, audit::login_failed({claimed_principal_, address_, listener_},
+                                                   mechanism_, base::message(status)));
     const auto count = ++local_.counters.logins.failed;
     const auto now = io::monotonic_clock();
     if (now - local_.login_warned_at < warn_every_ms) return;

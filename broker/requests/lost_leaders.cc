@@ -65,8 +65,8 @@ void LostLeaders::changed(const metadata::Image& before, const metadata::Image& 
         timers_[id] = home_.after(kFirst, [this, frozen, now, turn = stagger_delay(after, self_)] {
             if (is_down_(frozen.id))
                 return on_loss_({.id = frozen.id,
-                             .named_since = now - kJustToldMs,
-                             .replaced_at = frozen.replaced_at});
+                                 .named_since = now - kJustToldMs,
+                                 .replaced_at = frozen.replaced_at});
             timers_[frozen.id] = home_.after(turn - kFirst, [this, frozen] { on_loss_(frozen); });
         });
     }

@@ -14,27 +14,28 @@ using std::chrono::milliseconds;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-enum class State : uint8_t { active, stopping, fenced };
+enum class BrokerState : uint8_t { active, stopping, fenced };
 
-metadata::ImagePtr brokers(const std::map<int, State>& states) {
+metadata::ImagePtr brokers(const std::map<int, BrokerState>& states) {
     metadata::Delta delta(metadata::Image::empty());
     for (const auto& [id, state] : states) {
         metadata::Broker b;
         b.id = BrokerId{id};
         b.epoch = 1;
-        b.fenced = state == State::fenced;
-        b.in_controlled_shutdown = state == State::stopping;
+        b.fenced = state == BrokerState::fenced;
+        b.in_controlled_shutdown = state == BrokerState::stopping;
         EXPECT_TRUE(delta.replay(metadata::broker_record(b)).ok());
     }
     return delta.apply({1, 1});
 }
 
-std::vector<BrokerId> lost(const std::map<int, State>& before, const std::map<int, State>& after) {
+std::vector<BrokerId> lost(const std::map<int, BrokerState>& before,
+                           const std::map<int, BrokerState>& after) {
     return lost_brokers(*brokers(before), *brokers(after), BrokerId{0});
 }
 
 TEST(LostBrokers, AreThoseThatWereInServiceAndDidNotAskToStop) {
-    using enum State;
+    using enum BrokerState;
     EXPECT_THAT(lost({{1, active}, {2, active}}, {{1, fenced}, {2, active}}),
                 ElementsAre(BrokerId{1}));
     EXPECT_THAT(lost({{1, active}}, {}), ElementsAre(BrokerId{1}));
@@ -45,7 +46,7 @@ TEST(LostBrokers, AreThoseThatWereInServiceAndDidNotAskToStop) {
 }
 
 TEST(LostLeaders, BrokersTakeTurns) {
-    using enum State;
+    using enum BrokerState;
     const auto image = brokers({{0, active}, {1, fenced}, {2, active}, {3, active}});
     const auto first = LostLeaders::stagger_delay(*image, BrokerId{0});
     EXPECT_GT(first, milliseconds(0));
@@ -55,7 +56,7 @@ TEST(LostLeaders, BrokersTakeTurns) {
 
 class LostLeadersTest : public testing::Test {
   protected:
-    using enum State;
+    using enum BrokerState;
 
     /// Broker 1 is lost, as broker `self` sees it.
     void lose(int self) {

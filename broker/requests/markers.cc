@@ -20,7 +20,7 @@ constexpr milliseconds kMarkerResponseMargin{500};
 class PartitionMarkerWriter final : public MarkerWriter {
   public:
     PartitionMarkerWriter(replication::Partitions& partitions, groups::Coordinators& groups,
-                TransactionGate& gate)
+                          TransactionGate& gate)
         : partitions_(partitions), groups_(groups), gate_(gate) {}
 
     void write(io::Shard& from, const std::string& topic, const rpc::MarkerToWrite& marker,
@@ -31,8 +31,7 @@ class PartitionMarkerWriter final : public MarkerWriter {
         };
         const bool is_offsets_topic = topic == offsets_topic;
         home.run([this, &home, marker, is_offsets_topic, respond = std::move(respond)]() mutable {
-            if (const auto error = admit(marker); error != ErrorCode::none)
-                return respond(error);
+            if (const auto error = admit(marker); error != ErrorCode::none) return respond(error);
             if (is_offsets_topic)
                 return groups_.end_transaction(home, marker.partition.index, marker.marker,
                                                marker.transaction_version, std::move(respond));
@@ -123,7 +122,8 @@ MarkerSender::~MarkerSender() = default;
 
 void MarkerSender::send(io::Shard& from, transactions::Markers markers, ResultCallback on_result) {
     const uint64_t number = sent_.fetch_add(1, std::memory_order_acq_rel) + 1;
-    const auto marker_set = std::make_shared<MarkerSet>(std::move(markers), number, std::move(on_result));
+    const auto marker_set =
+        std::make_shared<MarkerSet>(std::move(markers), number, std::move(on_result));
     for (const auto& partition : marker_set->markers.partitions)
         route(*locals_[from.index()], marker_set, partition, {});
 }
@@ -140,9 +140,10 @@ void MarkerSender::route(Local& local, const MarkerSetPtr& marker_set,
         // by the current leader epoch, so it can't wait for the next leader.
         if (!has_own_epoch || !local.topic_waits.may_wait(waits_since))
             return marker_set->on_result(partition, ErrorCode::leader_not_available);
-        return local.topic_waits.wait(waits_since, [this, &local, marker_set, partition](auto since) {
-            route(local, marker_set, partition, since);
-        });
+        return local.topic_waits.wait(waits_since,
+                                      [this, &local, marker_set, partition](auto since) {
+                                          route(local, marker_set, partition, since);
+                                      });
     }
     rpc::MarkerToWrite marker{.partition = {topic->id, partition.index},
                               .marker = {.producer = {markers.producer.id},
@@ -155,8 +156,9 @@ void MarkerSender::route(Local& local, const MarkerSetPtr& marker_set,
         marker.number = marker_set->number;
     }
     if (row->leader != self_) return enqueue(local, row->leader, marker_set, partition, marker);
-    writer_.write(local.shard, partition.topic, marker,
-                  [marker_set, partition](ErrorCode error) { marker_set->on_result(partition, error); });
+    writer_.write(local.shard, partition.topic, marker, [marker_set, partition](ErrorCode error) {
+        marker_set->on_result(partition, error);
+    });
 }
 
 void MarkerSender::enqueue(Local& local, base::BrokerId leader, const MarkerSetPtr& marker_set,

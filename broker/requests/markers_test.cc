@@ -185,7 +185,8 @@ TEST_F(MarkerSenderTest, MarkersOfOlderClientsAreNumberedAndForOneLeaderEpoch) {
     EXPECT_EQ(messages[0].markers[0].leader_epoch, 4);
     EXPECT_EQ(sender.sent(), 2);
     send({1}, 0);
-    EXPECT_THAT(take_results(), ElementsAre("1!5")) << "the next leader's epoch would not be today's";
+    EXPECT_THAT(take_results(), ElementsAre("1!5"))
+        << "the next leader's epoch would not be today's";
 }
 
 /// This broker leads partition 0 of orders.
@@ -203,12 +204,13 @@ class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups:
     ~MarkerWriterTest() override { partition().abandon(); }
 
     replication::Partition& partition() { return **partitions.find(kId); }
-    bool is_transaction_open(const base::TopicPartition&, const transactions::Producer&) const override {
+    bool is_transaction_open(const base::TopicPartition&,
+                             const transactions::Producer&) const override {
         return first_open() >= 0;
     }
     bool is_verification_enabled(const base::TopicPartition&) const override { return true; }
     void call_coordinator(io::Shard&, const VerificationRequest&, milliseconds,
-             base::Function<void(TransactionGate::CoordinatorResult)> done) override {
+                          base::Function<void(TransactionGate::CoordinatorResult)> done) override {
         done({ErrorCode::none, {9, sent}});
     }
     std::optional<base::Uuid> id_of(const io::Shard&, const std::string&) const override {
@@ -223,21 +225,21 @@ class MarkerWriterTest : public testing::Test, TransactionGate::Outside, groups:
     /// Produces a batch as a pre-KIP-890 client, starting its next transaction if none is open.
     void produce() {
         gate.verify({.partition = kId,
-                    .topic = "orders",
-                    .transactional_id = "id",
-                    .producer = {7, 0},
-                    .timeout = milliseconds(1000)},
-                   [this](ErrorCode error) {
-                       EXPECT_EQ(error, ErrorCode::none);
-                       kafka::BatchBuilder builder({.producer_id = {7},
-                                                    .producer_epoch = 0,
-                                                    .base_sequence = sequence++,
-                                                    .transactional = true});
-                       builder.add(1000, "k", "value");
-                       auto bytes = std::move(builder).build();
-                       partition().append(bytes, replication::Acks::all, milliseconds(1000),
-                                          [](const auto& done) { EXPECT_TRUE(done.ok()); });
-                   });
+                     .topic = "orders",
+                     .transactional_id = "id",
+                     .producer = {7, 0},
+                     .timeout = milliseconds(1000)},
+                    [this](ErrorCode error) {
+                        EXPECT_EQ(error, ErrorCode::none);
+                        kafka::BatchBuilder builder({.producer_id = {7},
+                                                     .producer_epoch = 0,
+                                                     .base_sequence = sequence++,
+                                                     .transactional = true});
+                        builder.add(1000, "k", "value");
+                        auto bytes = std::move(builder).build();
+                        partition().append(bytes, replication::Acks::all, milliseconds(1000),
+                                           [](const auto& done) { EXPECT_TRUE(done.ok()); });
+                    });
         shards.settle();
     }
     ErrorCode write_marker(uint64_t number, base::LeaderEpoch leader_epoch = 4) {

@@ -41,7 +41,8 @@ TEST(ProduceRouting, ABatchIsRejectedAtMostOnce) {
 TEST(ProduceRouting, BatchesThatCameTogetherStayTogether) {
     ProduceRouting routing;
     EXPECT_EQ(routing.broker_for({sent(0, old), sent(0, old, 1)}), old);
-    EXPECT_EQ(routing.broker_for({sent(5, old), sent(5, next, 1)}), old) << "one of the two has moved";
+    EXPECT_EQ(routing.broker_for({sent(5, old), sent(5, next, 1)}), old)
+        << "one of the two has moved";
     EXPECT_EQ(routing.broker_for({sent(6, old)}), old);
     EXPECT_EQ(routing.broker_for({sent(5, next, 1)}), next);
     // No broker leads both any more: the one that gets the second batch rejects it, and it is

@@ -5,7 +5,8 @@
 namespace broker {
 
 std::vector<base::BrokerId> replicas_in_rack(const std::string& rack, const metadata::Image& image,
-                                        const metadata::Partition& partition, base::BrokerId self) {
+                                             const metadata::Partition& partition,
+                                             base::BrokerId self) {
     std::vector<base::BrokerId> out;
     for (const auto id : partition.replicas)
         if (image.active(id) && image.broker(id)->rack == rack) out.push_back(id);
@@ -14,7 +15,8 @@ std::vector<base::BrokerId> replicas_in_rack(const std::string& rack, const meta
 }
 
 base::BrokerId preferred_read_replica(const std::vector<base::BrokerId>& replicas,
-                         const replication::Partition& partition, base::Offset offset) {
+                                      const replication::Partition& partition,
+                                      base::Offset offset) {
     base::BrokerId best{-1};
     base::Offset max_offset = offset - 1;
     for (const auto id : replicas) {

@@ -11,9 +11,9 @@ namespace broker {
 
 /// The replicas in that rack that are in service; empty if `self` is one of them.
 std::vector<base::BrokerId> replicas_in_rack(const std::string& rack, const metadata::Image&,
-                                        const metadata::Partition&, base::BrokerId self);
+                                             const metadata::Partition&, base::BrokerId self);
 /// The replica that is known to have the longest log, if that reaches the offset; otherwise -1.
-base::BrokerId preferred_read_replica(const std::vector<base::BrokerId>& replicas, const replication::Partition&,
-                         base::Offset);
+base::BrokerId preferred_read_replica(const std::vector<base::BrokerId>& replicas,
+                                      const replication::Partition&, base::Offset);
 
 }  // namespace broker

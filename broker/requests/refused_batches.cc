@@ -29,9 +29,9 @@ void RefusedBatches::look(base::InstantMs now) {
 }
 
 void RefusedBatches::make_room(base::InstantMs now) {
-    if (refused_.size() < most) return;
+    if (refused_.size() < RefusedBatches::most) return;
     absl::erase_if(refused_, [&](const auto& row) { return now - row.second.at >= kept_ms; });
-    if (refused_.size() == most) refused_.clear();
+    if (refused_.size() == RefusedBatches::most) refused_.clear();
 }
 
 void RefusedBatches::accepted(const Batch& batch) {

@@ -22,8 +22,8 @@ class ResolveTest : public testing::Test {
         p.leader = {1};
         p.leader_epoch = 4;
         metadata::Delta delta(metadata::Image::empty());
-        for (const auto& record :
-             {metadata::topic_record("t", kResolvedTopic), metadata::partition_record(kResolvedTopic, p)})
+        for (const auto& record : {metadata::topic_record("t", kResolvedTopic),
+                                   metadata::partition_record(kResolvedTopic, p)})
             EXPECT_TRUE(delta.replay(record).ok());
         image = delta.apply({1, 1});
     }

@@ -21,7 +21,7 @@ rights::Client acl_client(const Call& call) {
 }
 
 void log_decision(const Call& call, const kafka::Right& right, std::string_view name,
-          const Decision& decision) {
+                  const Decision& decision) {
     if (decision) {
         if (spdlog::should_log(spdlog::level::debug))
             spdlog::debug("authorized {}",
@@ -60,7 +60,7 @@ kafka::ErrorCode authorize(const Call& call, const kafka::Right& right, std::str
 }
 
 std::optional<kafka::Error> authorization_error(const Call& call, const kafka::Right& right,
-                                        std::string_view name) {
+                                                std::string_view name) {
     const auto code = authorize(call, right, name);
     if (code == kafka::ErrorCode::none) return std::nullopt;
     return controller::denial_error(right, code);
@@ -73,7 +73,8 @@ controller::Requester requester_of(const Call& call) {
     if (authorizer != nullptr && !authorizer->is_super_user(acl_client(call)))
         check = call.services.settings.authorizer->allow_if_no_acl ? AclCheck::allow_if_no_acl
                                                                    : AclCheck::deny_if_no_acl;
-    return {call.principal->principal, call.client_id, call.client_host, call.principal->groups, check};
+    return {call.principal->principal, call.client_id, call.client_host, call.principal->groups,
+            check};
 }
 
 int32_t authorized_operations(const Call& call, rights::ResourceType type, std::string_view name) {

@@ -15,10 +15,10 @@ bool is_authorized(const Call&, const kafka::Right&, std::string_view name = rig
 /// Returns the error for the client, or none if it has the right. A denial is logged with
 /// everything needed to grant it.
 kafka::ErrorCode authorize(const Call&, const kafka::Right&,
-                         std::string_view name = rights::kClusterName);
+                           std::string_view name = rights::kClusterName);
 /// Like authorize(), with an error message that does not name the resource; nullopt if allowed.
 std::optional<kafka::Error> authorization_error(const Call&, const kafka::Right&,
-                                        std::string_view name = rights::kClusterName);
+                                                std::string_view name = rights::kClusterName);
 
 /// The identity with which the controller checks the client's rights again.
 controller::Requester requester_of(const Call&);

@@ -85,8 +85,10 @@ void TransactionGate::verify(VerificationRequest request, Callback done) {
     const size_t shard = shard_of(request.partition);
     auto& state = shard_states_[shard];
     if (state.stopped) return done(ErrorCode::not_leader_or_follower);
-    if (outside_.is_transaction_open(request.partition, request.producer)) return done(ErrorCode::none);
-    const bool needs_coordinator = request.client_version >= 2 || outside_.is_verification_enabled(request.partition);
+    if (outside_.is_transaction_open(request.partition, request.producer))
+        return done(ErrorCode::none);
+    const bool needs_coordinator =
+        request.client_version >= 2 || outside_.is_verification_enabled(request.partition);
     if (!needs_coordinator) return done(ErrorCode::none);
 
     const auto found = state.pending.find(key(request));
@@ -108,24 +110,30 @@ void TransactionGate::verify(VerificationRequest request, Callback done) {
 }
 
 void TransactionGate::send_attempt(const VerificationPtr& verification) {
-    outside_.call_coordinator(verification->shard, verification->request, std::clamp(verification->time_left(), kVerifyMaxBackoff, kVerifyAttemptTimeout),
-                 [this, verification](const CoordinatorResult& result) { on_result(verification, result); });
+    outside_.call_coordinator(
+        verification->shard, verification->request,
+        std::clamp(verification->time_left(), kVerifyMaxBackoff, kVerifyAttemptTimeout),
+        [this, verification](const CoordinatorResult& result) { on_result(verification, result); });
 }
 
-void TransactionGate::on_result(const VerificationPtr& verification, const CoordinatorResult& result) {
+void TransactionGate::on_result(const VerificationPtr& verification,
+                                const CoordinatorResult& result) {
     if (verification->finished) return;
-    if (is_retriable_for_verification(result.error) && verification->backoff < verification->time_left()) {
-        verification->timer = verification->shard.after(verification->backoff, [this, verification] {
-            const auto fired = std::move(verification->timer);
-            verification->backoff = std::min(2 * verification->backoff, kVerifyMaxBackoff);
-            send_attempt(verification);
-        });
+    if (is_retriable_for_verification(result.error) &&
+        verification->backoff < verification->time_left()) {
+        verification->timer =
+            verification->shard.after(verification->backoff, [this, verification] {
+                const auto fired = std::move(verification->timer);
+                verification->backoff = std::min(2 * verification->backoff, kVerifyMaxBackoff);
+                send_attempt(verification);
+            });
         return;
     }
     if (result.error != ErrorCode::none) return reject(verification, result.error);
     remove(verification);
     if (verification->request.client_version < 2)
-        add_fence(shard_states_[verification->shard.index()], verification->request, result.last_earlier_marker);
+        add_fence(shard_states_[verification->shard.index()], verification->request,
+                  result.last_earlier_marker);
     verification->end(ErrorCode::none);
 }
 
@@ -141,11 +149,12 @@ void TransactionGate::remove(const VerificationPtr& verification) {
 }
 
 void TransactionGate::add_fence(ShardState& state, const VerificationRequest& request,
-                               const MarkerNumber& last) {
+                                const MarkerNumber& last) {
     if (state.fences.size() >= state.prune_threshold) {
         absl::erase_if(state.fences, [this](const auto& row) {
             const auto& [partition, producer] = row.first;
-            return !outside_.is_transaction_open(partition, {producer.value, row.second.producer_epoch});
+            return !outside_.is_transaction_open(partition,
+                                                 {producer.value, row.second.producer_epoch});
         });
         state.prune_threshold = std::max<size_t>(1000, 2 * state.fences.size());
     }
@@ -153,7 +162,8 @@ void TransactionGate::add_fence(ShardState& state, const VerificationRequest& re
 }
 
 void TransactionGate::on_marker(const base::TopicPartition& partition,
-                            const kafka::TransactionMarker& marker, int16_t transaction_version) {
+                                const kafka::TransactionMarker& marker,
+                                int16_t transaction_version) {
     auto& state = shard_states_[shard_of(partition)];
     const Key key{partition, marker.producer};
     const auto found = state.pending.find(key);
@@ -168,7 +178,7 @@ void TransactionGate::on_marker(const base::TopicPartition& partition,
 }
 
 bool TransactionGate::is_late(const base::TopicPartition& partition, base::ProducerId producer,
-                           const MarkerNumber& number) const {
+                              const MarkerNumber& number) const {
     const auto& fences = shard_states_[shard_of(partition)].fences;
     const auto found = fences.find(Key{partition, producer});
     return found != fences.end() && number <= found->second.last;

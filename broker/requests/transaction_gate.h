@@ -57,14 +57,16 @@ class TransactionGate {
     struct Outside {
         virtual ~Outside() = default;
         /// Whether the transaction already has records in the partition, which lives on this shard.
-        virtual bool is_transaction_open(const base::TopicPartition&, const transactions::Producer&) const = 0;
+        virtual bool is_transaction_open(const base::TopicPartition&,
+                                         const transactions::Producer&) const = 0;
         /// The value of transaction.partition.verification.enable, which may change at run time. If
         /// it is off, the coordinator is called only to add partitions.
         virtual bool is_verification_enabled(const base::TopicPartition&) const = 0;
         /// Calls the transaction's coordinator once, on any broker. Reports network_exception if
         /// there is no response.
         virtual void call_coordinator(io::Shard& from, const VerificationRequest&,
-                         std::chrono::milliseconds timeout, base::Function<void(CoordinatorResult)> done) = 0;
+                                      std::chrono::milliseconds timeout,
+                                      base::Function<void(CoordinatorResult)> done) = 0;
     };
 
     TransactionGate(io::Shards&, Outside&);
@@ -81,7 +83,7 @@ class TransactionGate {
     /// Called when a marker is written to the partition. Rejects batches of the ended transaction
     /// that are still being verified.
     void on_marker(const base::TopicPartition&, const kafka::TransactionMarker&,
-               int16_t transaction_version);
+                   int16_t transaction_version);
     /// Whether a marker was sent before the producer's current transaction reached the partition.
     /// Older clients use one epoch for many transactions, so only the number identifies a marker of
     /// an earlier one.

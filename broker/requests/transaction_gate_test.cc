@@ -26,12 +26,15 @@ class TransactionGateTest : public testing::Test, protected TransactionGate::Out
         base::Function<void(TransactionGate::CoordinatorResult)> done;
     };
 
-    bool is_transaction_open(const base::TopicPartition&, const transactions::Producer& producer) const override {
+    bool is_transaction_open(const base::TopicPartition&,
+                             const transactions::Producer& producer) const override {
         return open_.contains(producer);
     }
-    bool is_verification_enabled(const base::TopicPartition&) const override { return verification_enabled_; }
+    bool is_verification_enabled(const base::TopicPartition&) const override {
+        return verification_enabled_;
+    }
     void call_coordinator(io::Shard&, const VerificationRequest& request, milliseconds,
-             base::Function<void(TransactionGate::CoordinatorResult)> done) override {
+                          base::Function<void(TransactionGate::CoordinatorResult)> done) override {
         calls.push_back({request, std::move(done)});
     }
 
@@ -39,17 +42,17 @@ class TransactionGateTest : public testing::Test, protected TransactionGate::Out
     void produce(const std::string& name, int16_t epoch = 0, int16_t client_version = 2,
                  bool knows_abortable = true) {
         gate.verify({.partition = kPartition,
-                    .topic = "orders",
-                    .transactional_id = "id",
-                    .producer = {kProducer, epoch},
-                    .client_version = client_version,
-                    .knows_abortable = knows_abortable,
-                    .timeout = milliseconds(1000)},
-                   [this, name, epoch](ErrorCode error) {
-                       const auto code = static_cast<int>(error);
-                       done.push_back(code == 0 ? name : name + "!" + std::to_string(code));
-                       if (code == 0) open_.insert({kProducer, epoch});
-                   });
+                     .topic = "orders",
+                     .transactional_id = "id",
+                     .producer = {kProducer, epoch},
+                     .client_version = client_version,
+                     .knows_abortable = knows_abortable,
+                     .timeout = milliseconds(1000)},
+                    [this, name, epoch](ErrorCode error) {
+                        const auto code = static_cast<int>(error);
+                        done.push_back(code == 0 ? name : name + "!" + std::to_string(code));
+                        if (code == 0) open_.insert({kProducer, epoch});
+                    });
     }
     void respond(ErrorCode error, MarkerNumber earlier = {}) {
         ASSERT_FALSE(calls.empty());
@@ -156,7 +159,8 @@ TEST_F(TransactionGateTest, ADuplicateMarkerDoesNotAffectTheNextTransaction) {
 }
 
 TEST_F(TransactionGateTest, ClientsGetOnlyErrorsThatTheyKnow) {
-    EXPECT_EQ(error_for_client(ErrorCode::producer_fenced, true), ErrorCode::invalid_producer_epoch);
+    EXPECT_EQ(error_for_client(ErrorCode::producer_fenced, true),
+              ErrorCode::invalid_producer_epoch);
     EXPECT_EQ(error_for_client(ErrorCode::transaction_abortable, true),
               ErrorCode::transaction_abortable);
     EXPECT_EQ(error_for_client(ErrorCode::transaction_abortable, false),
@@ -182,7 +186,8 @@ TEST_F(TransactionGateTest, LateMarkersAreThoseSentBeforeThePartitionWasVerified
     EXPECT_FALSE(gate.is_late({kPartition.topic, 4}, {kProducer}, {2, 40}));
     EXPECT_FALSE(gate.is_late(kPartition, {8}, {2, 40}));
     gate.on_marker(kPartition, {{kProducer}, 0, 2, false}, 0);
-    EXPECT_TRUE(is_late({2, 40})) << "the marker may fail, and the transaction stay open for a while";
+    EXPECT_TRUE(is_late({2, 40}))
+        << "the marker may fail, and the transaction stay open for a while";
 }
 
 TEST_F(TransactionGateTest, PruningKeepsTheFencesOfOpenTransactions) {
@@ -190,11 +195,11 @@ TEST_F(TransactionGateTest, PruningKeepsTheFencesOfOpenTransactions) {
     respond(ErrorCode::none, {2, 40});
     for (int64_t other = 100; other < 5000; ++other) {
         gate.verify({.partition = kPartition,
-                    .topic = "orders",
-                    .transactional_id = "other",
-                    .producer = {other, 0},
-                    .timeout = milliseconds(1000)},
-                   [](ErrorCode) {});
+                     .topic = "orders",
+                     .transactional_id = "other",
+                     .producer = {other, 0},
+                     .timeout = milliseconds(1000)},
+                    [](ErrorCode) {});
         respond(ErrorCode::none, {2, 50});
     }
     EXPECT_TRUE(gate.is_late(kPartition, {kProducer}, {2, 40}));
@@ -217,14 +222,13 @@ TEST_F(TransactionGateTest, WithoutVerificationOnlyAdditionsReachTheCoordinator)
 
 TEST_F(TransactionGateTest, BoundsPendingVerifications) {
     for (size_t i = 0; i <= TransactionGate::max_pending; ++i)
-        gate.verify({.partition = {kPartition.topic, static_cast<int32_t>(i)},
-                    .topic = "orders",
-                    .transactional_id = "id",
-                    .producer = {kProducer, 0},
-                    .client_version = 2},
-                   [this](ErrorCode error) {
-                       done.push_back(std::to_string(static_cast<int>(error)));
-                   });
+        gate.verify(
+            {.partition = {kPartition.topic, static_cast<int32_t>(i)},
+             .topic = "orders",
+             .transactional_id = "id",
+             .producer = {kProducer, 0},
+             .client_version = 2},
+            [this](ErrorCode error) { done.push_back(std::to_string(static_cast<int>(error))); });
     EXPECT_EQ(calls.size(), TransactionGate::max_pending);
     EXPECT_THAT(take_results(), ElementsAre("19"));
 }

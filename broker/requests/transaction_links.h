@@ -35,8 +35,9 @@ class Forwarder;
 /// `state_partition` is the coordinator's partition in the newest metadata, which may name a new
 /// leader before the replica knows. Each broker numbers its own markers, so the new leader's could
 /// have lower numbers than ours and be rejected as late. The response is then not_coordinator.
-rpc::PartitionAnswer coordinator_response(kafka::ErrorCode, const metadata::Partition* state_partition,
-                                        base::BrokerId self, uint64_t markers_sent);
+rpc::PartitionAnswer coordinator_response(kafka::ErrorCode,
+                                          const metadata::Partition* state_partition,
+                                          base::BrokerId self, uint64_t markers_sent);
 
 /// Connects transaction coordinators and partition leaders, on this broker and on others: leaders
 /// verify a transaction before they accept its records, and coordinators send them markers.
@@ -58,18 +59,21 @@ class TransactionLinks final : private TransactionGate::Outside {
     TransactionGate& gate() { return gate_; }
     MarkerWriter& writer() { return *writer_; }
     /// Implements transactions::Environment::write_markers.
-    void send(io::Shard& from, transactions::Markers markers, MarkerSender::ResultCallback on_result) {
+    void send(io::Shard& from, transactions::Markers markers,
+              MarkerSender::ResultCallback on_result) {
         sender_.send(from, std::move(markers), std::move(on_result));
     }
     /// Handles a partition leader's request to a coordinator on this broker.
     void handle_partition_request(io::Shard& from, const rpc::PartitionQuestion&,
-                base::Function<void(const rpc::PartitionAnswer&)> done);
+                                  base::Function<void(const rpc::PartitionAnswer&)> done);
 
   private:
-    bool is_transaction_open(const base::TopicPartition&, const transactions::Producer&) const override;
+    bool is_transaction_open(const base::TopicPartition&,
+                             const transactions::Producer&) const override;
     bool is_verification_enabled(const base::TopicPartition&) const override;
-    void call_coordinator(io::Shard& from, const VerificationRequest&, std::chrono::milliseconds timeout,
-             base::Function<void(TransactionGate::CoordinatorResult)> done) override;
+    void call_coordinator(io::Shard& from, const VerificationRequest&,
+                          std::chrono::milliseconds timeout,
+                          base::Function<void(TransactionGate::CoordinatorResult)> done) override;
 
     const Settings& settings_;
     const std::vector<std::unique_ptr<Local>>& locals_;

@@ -50,7 +50,7 @@ class Tunnel : public std::enable_shared_from_this<Tunnel> {
     Events events_;
     FrameReader frames_;
     std::deque<std::shared_ptr<Responder>> owed_;  // in the order of their requests
-    bool silent_ = false;                        // something was sent that has no answer
+    bool silent_ = false;                          // something was sent that has no answer
     std::vector<io::Piece> outbox_;
     bool writing_ = false;
     bool reading_ = false;

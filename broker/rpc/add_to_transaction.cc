@@ -17,9 +17,9 @@ void AddToTransaction::run(Done done) {
             if (callback == nullptr) return;
             auto reply = transport::to_grpc(encode(response));
             callback({.status = base::ok(),
-                  .reply = std::make_shared<grpc::ByteBuffer>(std::move(reply)),
-                  .hold = {},
-                  .error = response.error});
+                      .reply = std::make_shared<grpc::ByteBuffer>(std::move(reply)),
+                      .hold = {},
+                      .error = response.error});
         });
 }
 

@@ -39,7 +39,9 @@ class AuditWriter {
     void record_result(audit::Category, const kafka::Error&);
     void create_topic();
     void update_configs();
-    CategoryState& state_of(audit::Category category) { return states_.at(static_cast<size_t>(category)); }
+    CategoryState& state_of(audit::Category category) {
+        return states_.at(static_cast<size_t>(category));
+    }
 
     const CallPtr call_;  // the broker's own context for requests
     Local& local_;

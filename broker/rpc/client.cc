@@ -15,7 +15,8 @@ std::string parse_peer_address(const std::string& peer) {
 }
 
 size_t share_key(const Client& client) {
-    return absl::Hash<std::string>()(client.principal->known ? client.principal->principal : client.host);
+    return absl::Hash<std::string>()(client.principal->known ? client.principal->principal
+                                                             : client.host);
 }
 
 Client client_of(const grpc::CallbackServerContext& context, const transport::Security* security) {

@@ -92,7 +92,7 @@ class Fetch::Found final : public ResponseSink<kafka::FetchResponse> {
     explicit Found(std::shared_ptr<Fetch> fetch) : fetch_(std::move(fetch)) {}
 
     void receive(const kafka::FetchResponse& response,
-              std::vector<std::vector<storage::FileSlice>> files) override {
+                 std::vector<std::vector<storage::FileSlice>> files) override {
         fetch_->found(response, std::move(files));
     }
     void no_response() override {}
@@ -155,7 +155,8 @@ std::optional<kafka::Error> Fetch::why_refused(const metadata::Topic* topic) con
         kafka::right(kafka::ApiKey::fetch, rights::Operation::read, rights::ResourceType::topic);
     if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
-    return broker::authorization_error(*call_, to_read, topic == nullptr ? ask_.topic.name : topic->name);
+    return broker::authorization_error(*call_, to_read,
+                                       topic == nullptr ? ask_.topic.name : topic->name);
 }
 
 void Fetch::attempt() {
@@ -333,15 +334,15 @@ void Fetch::forwarded(const base::Status& status, const grpc::ByteBuffer& reply)
 void Fetch::pass_on(std::shared_ptr<grpc::ByteBuffer> reply, ErrorCode error, base::Offset next) {
     const size_t bytes = reply->Length();
     throttle_ms(*call_, rights::Quota::consumer_byte_rate, static_cast<double>(bytes));
-    room_.reserve_or_reject(bytes,
-               [this, reply = std::move(reply), error, next](base::Result<io::MemoryHold> hold) {
-                   if (!hold.ok()) return finish({.status = hold.status()});
-                   finish({.status = base::ok(),
-                           .reply = reply,
-                           .hold = *std::move(hold),
-                           .error = error,
-                           .next_offset = next});
-               });
+    room_.reserve_or_reject(
+        bytes, [this, reply = std::move(reply), error, next](base::Result<io::MemoryHold> hold) {
+            if (!hold.ok()) return finish({.status = hold.status()});
+            finish({.status = base::ok(),
+                    .reply = reply,
+                    .hold = *std::move(hold),
+                    .error = error,
+                    .next_offset = next});
+        });
 }
 
 void Fetch::trouble(const FetchHead& told) {

@@ -27,7 +27,8 @@ constexpr milliseconds kClientFailoverTimeout{3000};
 /// How long the group waits for a member to rejoin.
 constexpr milliseconds kRebalanceTimeout{60'000};
 /// JoinGroup and SyncGroup wait for the other members; all other requests use the shorter timeout.
-constexpr milliseconds kJoinTimeout = kRebalanceTimeout + kSessionTimeout, kCoordinatorTimeout{10'000};
+constexpr milliseconds kJoinTimeout = kRebalanceTimeout + kSessionTimeout,
+                       kCoordinatorTimeout{10'000};
 /// A join that keeps being rejected for this long fails.
 constexpr milliseconds kJoinRetryTimeout = 2 * kRebalanceTimeout;
 
@@ -81,14 +82,17 @@ base::Bytes encode(const Assignment& assignment) {
     return bytes;
 }
 
-GroupMember::GroupMember(std::unique_ptr<Broker> broker, GroupJoinRequest request, AssignmentCallback on_assignment)
-    : broker_(std::move(broker)), join_request_(std::move(request)), on_assignment_(std::move(on_assignment)) {
+GroupMember::GroupMember(std::unique_ptr<Broker> broker, GroupJoinRequest request,
+                         AssignmentCallback on_assignment)
+    : broker_(std::move(broker)),
+      join_request_(std::move(request)),
+      on_assignment_(std::move(on_assignment)) {
     assignment_.member_id = join_request_.member_id;
 }
 
 template <class Response, class Request>
 void GroupMember::send(const Request& request, kafka::Version version, milliseconds timeout,
-                      void (GroupMember::*on_response)(const Response&)) {
+                       void (GroupMember::*on_response)(const Response&)) {
     broker_->send(
         kafka::encode_request(0, "grpc", request, version).bytes,
         [self = shared_from_this(), version, on_response](const base::Result<base::Bytes>& bytes) {
@@ -113,7 +117,8 @@ void GroupMember::send_join() {
     request.rebalance_timeout_ms = static_cast<int32_t>(kRebalanceTimeout.count());
     request.member_id = assignment_.member_id;
     request.protocol_type = "consumer";
-    request.protocols.push_back({.name = "range", .metadata = kafka::subscription(join_request_.topics)});
+    request.protocols.push_back(
+        {.name = "range", .metadata = kafka::subscription(join_request_.topics)});
     send<kafka::JoinGroupResponse>(request, 9, kJoinTimeout, &GroupMember::on_join_response);
 }
 
@@ -193,7 +198,8 @@ void GroupMember::send_heartbeat() {
     request.group_id = join_request_.group;
     request.generation_id = assignment_.generation;
     request.member_id = assignment_.member_id;
-    send<kafka::HeartbeatResponse>(request, 4, kCoordinatorTimeout, &GroupMember::on_heartbeat_response);
+    send<kafka::HeartbeatResponse>(request, 4, kCoordinatorTimeout,
+                                   &GroupMember::on_heartbeat_response);
 }
 
 void GroupMember::on_heartbeat_response(const kafka::HeartbeatResponse& response) {
@@ -222,8 +228,8 @@ void GroupMember::on_rejected(ErrorCode error) {
     const auto now = broker_->shard().now();
     if (!rejected_since_) rejected_since_ = now;
     const bool is_retriable = error == ErrorCode::unknown_member_id ||
-                         error == ErrorCode::illegal_generation ||
-                         error == ErrorCode::rebalance_in_progress || kafka::retriable(error);
+                              error == ErrorCode::illegal_generation ||
+                              error == ErrorCode::rebalance_in_progress || kafka::retriable(error);
     if (!is_retriable || now - *rejected_since_ > kJoinRetryTimeout.count()) return fail(error);
     if (error == ErrorCode::unknown_member_id) assignment_.member_id.clear();
     timer_ = broker_->shard().after(milliseconds(pauses_.next()), [this] { join(); });
@@ -232,7 +238,9 @@ void GroupMember::on_rejected(ErrorCode error) {
 void GroupMember::fail(ErrorCode error) {
     stop();
     leave();
-    on_assignment_({.error = {error, {}}, .member_id = assignment_.member_id, .generation = assignment_.generation});
+    on_assignment_({.error = {error, {}},
+                    .member_id = assignment_.member_id,
+                    .generation = assignment_.generation});
 }
 
 void GroupMember::end(bool will_rejoin) {
@@ -242,7 +250,8 @@ void GroupMember::end(bool will_rejoin) {
 /// Whether this broker has stalled, or can't reach the coordinator. The client may have rejoined
 /// through another broker by now, with the same member id.
 bool GroupMember::is_stalled() const {
-    return last_response_at_ && broker_->shard().now() - *last_response_at_ > kClientFailoverTimeout.count();
+    return last_response_at_ &&
+           broker_->shard().now() - *last_response_at_ > kClientFailoverTimeout.count();
 }
 
 /// Returns false if the member was already stopped.
@@ -254,7 +263,9 @@ bool GroupMember::stop() {
 void GroupMember::leave() {
     if (assignment_.member_id.empty()) return;
     broker_->send(
-        kafka::encode_request(0, "grpc", leave_group_request(join_request_.group, assignment_.member_id), 5).bytes,
+        kafka::encode_request(0, "grpc",
+                              leave_group_request(join_request_.group, assignment_.member_id), 5)
+            .bytes,
         [self = shared_from_this()](const base::Result<base::Bytes>&) {}, kCoordinatorTimeout);
 }
 

@@ -50,7 +50,7 @@ class GroupMember : public std::enable_shared_from_this<GroupMember> {
         virtual io::Shard& shard() = 0;
         /// Same contract as KafkaClient's.
         virtual void send(base::Bytes request, KafkaClient::Done,
-                         std::chrono::milliseconds timeout) = 0;
+                          std::chrono::milliseconds timeout) = 0;
         /// Returns 0 if the topic does not exist.
         virtual int32_t partition_count(const std::string& topic) const = 0;
     };
@@ -67,7 +67,7 @@ class GroupMember : public std::enable_shared_from_this<GroupMember> {
   private:
     template <class Response, class Request>
     void send(const Request&, kafka::Version, std::chrono::milliseconds timeout,
-             void (GroupMember::*on_response)(const Response&));
+              void (GroupMember::*on_response)(const Response&));
     void send_join();
     void on_join_response(const kafka::JoinGroupResponse&);
     void on_sync_response(const kafka::SyncGroupResponse&);

@@ -74,7 +74,9 @@ class GroupMemberTest : public testing::Test {
         pending.done(base::Bytes(bytes.begin() + kafka::frame_size_bytes, bytes.end()));
         return *std::move(request);
     }
-    void find_coordinator() { respond<kafka::FindCoordinatorRequest>(kafka::FindCoordinatorResponse{}); }
+    void find_coordinator() {
+        respond<kafka::FindCoordinatorRequest>(kafka::FindCoordinatorResponse{});
+    }
     kafka::JoinGroupRequest join(ErrorCode error, const std::string& member_id) {
         kafka::JoinGroupResponse response;
         response.error_code = error;

@@ -20,9 +20,9 @@ namespace {
 
 /// Applies the check that a Kafka consumer's Metadata request would: DESCRIBE on each topic.
 std::optional<kafka::Error> check_topics_visible(const Call& call,
-                                          const std::vector<std::string>& topics) {
-    constexpr auto describe_topic = kafka::right(kafka::ApiKey::metadata, rights::Operation::describe,
-                                         rights::ResourceType::topic);
+                                                 const std::vector<std::string>& topics) {
+    constexpr auto describe_topic = kafka::right(
+        kafka::ApiKey::metadata, rights::Operation::describe, rights::ResourceType::topic);
     for (const auto& topic : topics)
         if (auto error = authorization_error(call, describe_topic, topic)) return error;
     return std::nullopt;
@@ -36,7 +36,7 @@ class MemberBroker final : public GroupMember::Broker {
 
     io::Shard& shard() override { return host_.local.shard; }
     void send(base::Bytes request, KafkaClient::Done done,
-             std::chrono::milliseconds timeout) override {
+              std::chrono::milliseconds timeout) override {
         host_.kafka.ask(client_info_, std::move(request), std::move(done), timeout);
     }
     int32_t partition_count(const std::string& name) const override {
@@ -122,12 +122,13 @@ class GroupStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, pri
         auto bytes = encode(pending_.front());
         pending_.pop_front();
         const size_t size = bytes.size();
-        reservation_.reserve_or_reject(size, [this, bytes = std::move(bytes)](base::Result<io::MemoryHold> hold) {
-            if (!hold.ok()) return finish(hold.status());
-            reply_ = *to_grpc(bytes);
-            reply_memory_.sending(*std::move(hold), bytes.size());
-            StartWrite(&reply_);
-        });
+        reservation_.reserve_or_reject(
+            size, [this, bytes = std::move(bytes)](base::Result<io::MemoryHold> hold) {
+                if (!hold.ok()) return finish(hold.status());
+                reply_ = *to_grpc(bytes);
+                reply_memory_.sending(*std::move(hold), bytes.size());
+                StartWrite(&reply_);
+            });
     }
 
     void finish(const base::Status& status, bool will_rejoin = false) {

@@ -21,7 +21,7 @@ constexpr milliseconds kMinAttemptTime{1000};
 }  // namespace
 
 KafkaClient::Visitor client_info_of(const Client& client) {
-    return {client.who, io::host_port(client.host, 0)};
+    return {client.principal, io::host_port(client.host, 0)};
 }
 
 KafkaCall::KafkaCall(Host& host, const Client& client, TranslatedRequest request,
@@ -47,7 +47,9 @@ void KafkaCall::cancel() {
     done_ = nullptr;
 }
 
-milliseconds KafkaCall::time_left() const { return milliseconds(deadline_ - host_.local.shard.now()); }
+milliseconds KafkaCall::time_left() const {
+    return milliseconds(deadline_ - host_.local.shard.now());
+}
 
 void KafkaCall::send() {
     host_.kafka.ask(
@@ -61,16 +63,18 @@ void KafkaCall::send() {
 void KafkaCall::on_response(const base::Result<base::Bytes>& response) {
     if (done_ == nullptr) return;
     auto translated = response.ok() ? request_.translate_response(*response)
-                              : base::Result<TranslatedReply>(response.status());
-    const bool is_retriable = translated.ok() ? translated->retriable_error != kafka::ErrorCode::none
-                                   : request_.idempotent && absl::IsUnavailable(translated.status());
+                                    : base::Result<TranslatedReply>(response.status());
+    const bool is_retriable = translated.ok()
+                                  ? translated->retriable_error != kafka::ErrorCode::none
+                                  : request_.idempotent && absl::IsUnavailable(translated.status());
     if (is_retriable && schedule_retry()) return;
     if (!translated.ok()) return finish({.status = translated.status()});
     const size_t bytes = translated->reply.size();
-    reservation_.reserve_or_reject(bytes, [this, reply = std::move(translated->reply)](base::Result<io::MemoryHold> hold) {
-        if (!hold.ok()) return finish({.status = hold.status()});
-        finish({.status = base::ok(), .reply = to_grpc(reply), .hold = *std::move(hold)});
-    });
+    reservation_.reserve_or_reject(
+        bytes, [this, reply = std::move(translated->reply)](base::Result<io::MemoryHold> hold) {
+            if (!hold.ok()) return finish({.status = hold.status()});
+            finish({.status = base::ok(), .reply = to_grpc(reply), .hold = *std::move(hold)});
+        });
 }
 
 /// Returns false if too little time is left.

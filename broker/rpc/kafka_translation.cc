@@ -60,7 +60,8 @@ ErrorCode retriable_or_none(int32_t code) {
 template <class Reply>
 ErrorCode find_retriable_error(const Reply& reply) {
     if constexpr (requires { reply.error_code(); })
-        if (const auto error = retriable_or_none(reply.error_code()); error != ErrorCode::none) return error;
+        if (const auto error = retriable_or_none(reply.error_code()); error != ErrorCode::none)
+            return error;
     if constexpr (requires { reply.offsets(); })
         for (const auto& row : reply.offsets())
             if (const auto error = retriable_or_none(row.error_code()); error != ErrorCode::none)
@@ -69,34 +70,37 @@ ErrorCode find_retriable_error(const Reply& reply) {
 }
 
 /// `make_reply` converts the Kafka response into the gRPC reply.
-template <class Response, class Request, class Reply>
-TranslatedRequest make_translation(const Request& request, kafka::Version version, MakeReply make_reply) {
+template <class Response, class Request, class MakeReply>
+TranslatedRequest make_translation(const Request& request, kafka::Version version,
+                                   MakeReply make_reply) {
     TranslatedRequest out;
     out.frame = kafka::encode_request(0, "grpc", request, version).bytes;
-    out.translate_response = [version,
-                make_reply = std::move(make_reply)](base::View bytes) -> base::Result<TranslatedReply> {
+    out.translate_response = [version, make_reply = std::move(make_reply)](
+                                 base::View bytes) -> base::Result<TranslatedReply> {
         ASSIGN_OR_RETURN(const Response response, kafka::decode_response<Response>(bytes, version));
         const auto proto = make_reply(response);
         TranslatedReply out{.reply = base::Bytes(proto.ByteSizeLong()),
-                                .retriable_error = find_retriable_error(proto)};
+                            .retriable_error = find_retriable_error(proto)};
         proto.SerializeToArray(out.reply.data(), static_cast<int>(out.reply.size()));
         return out;
     };
     return out;
 }
-template <class Response, class Request, class Reply>
-TranslatedRequest make_translation(CoordinatorKey coordinator, const Request& request, kafka::Version version,
-                       MakeReply make_reply) {
+template <class Response, class Request, class MakeReply>
+TranslatedRequest make_translation(CoordinatorKey coordinator, const Request& request,
+                                   kafka::Version version, MakeReply make_reply) {
     auto out = make_translation<Response>(request, version, std::move(make_reply));
     out.coordinator = std::move(coordinator);
     return out;
 }
 
 template <class Row>
-void set_reply_error(Row& row, ErrorCode code, const std::optional<std::string>& message = std::nullopt) {
+void set_reply_error(Row& row, ErrorCode code,
+                     const std::optional<std::string>& message = std::nullopt) {
     row.set_error_code(static_cast<int32_t>(code));
     if (code != ErrorCode::none)
-        row.set_error_message(message.value_or("").empty() ? std::string(kafka::name(code)) : *message);
+        row.set_error_message(message.value_or("").empty() ? std::string(kafka::name(code))
+                                                           : *message);
 }
 
 v1::TopicMetadata topic_metadata(const kafka::MetadataResponse::MetadataResponseTopic& topic) {
@@ -189,11 +193,13 @@ v1::OffsetCommitReply commit_reply(const Response& response) {
 /// attempt would make the second fail.
 template <class Reply, class Response, class Request, class Row>
 TranslatedRequest translate_topic_change(const Request& request, std::vector<Row> Response::*rows) {
-    auto out =
-        make_translation<Response>(request, Request::api.versions.to, [rows](const Response& response) {
+    auto out = make_translation<Response>(
+        request, Request::api.versions.to, [rows](const Response& response) {
             Reply out;
             if ((response.*rows).empty()) set_reply_error(out, ErrorCode::unknown_server_error);
-            else set_reply_error(out, (response.*rows)[0].error_code, (response.*rows)[0].error_message);
+            else
+                set_reply_error(out, (response.*rows)[0].error_code,
+                                (response.*rows)[0].error_message);
             return out;
         });
     out.idempotent = false;
@@ -203,9 +209,10 @@ TranslatedRequest translate_topic_change(const Request& request, std::vector<Row
 }  // namespace
 
 base::Status check_topic_count(size_t count) {
-    return count <= kMaxTopicsPerCall ? base::ok()
-                                : base::invalid("a call may name at most " +
-                                                std::to_string(kMaxTopicsPerCall) + " topics");
+    return count <= kMaxTopicsPerCall
+               ? base::ok()
+               : base::invalid("a call may name at most " + std::to_string(kMaxTopicsPerCall) +
+                               " topics");
 }
 
 base::Status check_string_length(std::string_view text) {
@@ -224,7 +231,7 @@ base::Bytes find_coordinator_frame(const CoordinatorKey& coordinator) {
 }
 
 base::Result<TranslatedRequest> translate_metadata(base::View message,
-                                         std::map<base::BrokerId, std::string> brokers) {
+                                                   std::map<base::BrokerId, std::string> brokers) {
     ASSIGN_OR_RETURN(const auto input, parse_proto<v1::MetadataRequest>(message));
     RETURN_IF_ERROR(check_topic_count(static_cast<size_t>(input.topics_size())));
     kafka::MetadataRequest request;
@@ -325,8 +332,9 @@ base::Result<TranslatedRequest> translate_leave_group(base::View message) {
         [](const kafka::LeaveGroupResponse& response) {
             v1::LeaveGroupReply out;
             const bool group_failed = response.error_code != ErrorCode::none;
-            set_reply_error(out, group_failed || response.members.empty() ? response.error_code
-                                                                : response.members[0].error_code);
+            set_reply_error(out, group_failed || response.members.empty()
+                                     ? response.error_code
+                                     : response.members[0].error_code);
             return out;
         });
 }
@@ -338,14 +346,14 @@ base::Result<TranslatedRequest> translate_offset_commit(base::View message) {
         if (input.producer_id() > 0 || input.producer_epoch() > 0)
             return base::invalid("producer_id and producer_epoch require a transactional_id");
         ASSIGN_OR_RETURN(const auto request, commit_request<kafka::OffsetCommitRequest>(input));
-        return make_translation<kafka::OffsetCommitResponse>({.id = input.group_id()}, request, 8,
-                                                     commit_reply<kafka::OffsetCommitResponse>);
+        return make_translation<kafka::OffsetCommitResponse>(
+            {.id = input.group_id()}, request, 8, commit_reply<kafka::OffsetCommitResponse>);
     }
     ASSIGN_OR_RETURN(auto request, commit_request<kafka::TxnOffsetCommitRequest>(input));
     RETURN_IF_ERROR(copy_producer(input, request));
     // From version 5 on, the request also adds the group to the transaction.
-    return make_translation<kafka::TxnOffsetCommitResponse>({.id = input.group_id()}, request, 5,
-                                                    commit_reply<kafka::TxnOffsetCommitResponse>);
+    return make_translation<kafka::TxnOffsetCommitResponse>(
+        {.id = input.group_id()}, request, 5, commit_reply<kafka::TxnOffsetCommitResponse>);
 }
 
 base::Result<TranslatedRequest> translate_offset_fetch(base::View message) {
@@ -395,7 +403,8 @@ base::Result<TranslatedRequest> translate_create_topic(base::View message) {
         RETURN_IF_ERROR(check_string_length(value));
         topic.configs.push_back({name, value});
     }
-    return translate_topic_change<v1::CreateTopicReply>(request, &kafka::CreateTopicsResponse::topics);
+    return translate_topic_change<v1::CreateTopicReply>(request,
+                                                        &kafka::CreateTopicsResponse::topics);
 }
 
 base::Result<TranslatedRequest> translate_delete_topic(base::View message) {
@@ -404,7 +413,8 @@ base::Result<TranslatedRequest> translate_delete_topic(base::View message) {
     kafka::DeleteTopicsRequest request;
     request.timeout_ms = kTopicTimeoutMs;
     request.topics.push_back({.name = input.name(), .topic_id = {}});
-    return translate_topic_change<v1::DeleteTopicReply>(request, &kafka::DeleteTopicsResponse::responses);
+    return translate_topic_change<v1::DeleteTopicReply>(request,
+                                                        &kafka::DeleteTopicsResponse::responses);
 }
 
 }  // namespace broker::rpc

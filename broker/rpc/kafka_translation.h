@@ -53,7 +53,7 @@ base::Status check_string_length(std::string_view);
 /// `message` is the serialized gRPC request. All fail with kInvalidArgument if it is malformed.
 /// `brokers` has the gRPC addresses of the brokers in service.
 base::Result<TranslatedRequest> translate_metadata(base::View message,
-                                         std::map<base::BrokerId, std::string> brokers);
+                                                   std::map<base::BrokerId, std::string> brokers);
 base::Result<TranslatedRequest> translate_init_producer_id(base::View message);
 base::Result<TranslatedRequest> translate_list_offsets(base::View message);
 base::Result<TranslatedRequest> translate_leave_group(base::View message);

@@ -41,11 +41,13 @@ Request kafka_request(const TranslatedRequest& translated) {
 
 /// Returns the gRPC reply for that Kafka response, and its retriable error in `retriable`.
 template <class Reply, class Response>
-Reply translated_reply(TranslatedRequest& translated, const Response& response, ErrorCode& retriable) {
+Reply translated_reply(TranslatedRequest& translated, const Response& response,
+                       ErrorCode& retriable) {
     const auto frame = base::View(translated.frame).subspan(kafka::frame_size_bytes);
     const auto version = kafka::read_request(frame)->header.api_version;
     const auto bytes = kafka::encode_response(0, response, version).bytes;
-    const auto result = translated.translate_response(base::View(bytes).subspan(kafka::frame_size_bytes));
+    const auto result =
+        translated.translate_response(base::View(bytes).subspan(kafka::frame_size_bytes));
     EXPECT_TRUE(result.ok()) << result.status();
     retriable = result->retriable_error;
     Reply out;
@@ -153,7 +155,8 @@ TEST(KafkaTranslation, GroupsCommittedOffsetsByTopic) {
 TEST(KafkaTranslation, AMemberLeavesByItsId) {
     v1::LeaveGroupRequest input;
     input.set_group_id("readers");
-    EXPECT_TRUE(absl::IsInvalidArgument(translate_leave_group(serialized(input)).status())) << "who?";
+    EXPECT_TRUE(absl::IsInvalidArgument(translate_leave_group(serialized(input)).status()))
+        << "who?";
     input.set_member_id("m1");
     auto translated = translate_leave_group(serialized(input));
     ASSERT_TRUE(translated.ok()) << translated.status();
@@ -171,7 +174,8 @@ TEST(KafkaTranslation, AMemberLeavesByItsId) {
     EXPECT_EQ(translated_reply<v1::LeaveGroupReply>(*translated, response).error_code(), 25);
     response.error_code = ErrorCode::not_coordinator;
     auto retriable = ErrorCode::none;
-    EXPECT_EQ(translated_reply<v1::LeaveGroupReply>(*translated, response, retriable).error_code(), 16);
+    EXPECT_EQ(translated_reply<v1::LeaveGroupReply>(*translated, response, retriable).error_code(),
+              16);
     EXPECT_EQ(retriable, ErrorCode::not_coordinator);
 }
 
@@ -193,9 +197,10 @@ TEST(KafkaTranslation, TransactionalIdSelectsTheCoordinator) {
     EXPECT_EQ(translated->coordinator->type, CoordinatorKey::Type::transactional_id);
     EXPECT_EQ(translated->coordinator->id, "shop");
     input.set_transaction_timeout_ms(5000);
-    EXPECT_EQ(kafka_request<kafka::InitProducerIdRequest>(*translate_init_producer_id(serialized(input)))
-                  .transaction_timeout_ms,
-              5000);
+    EXPECT_EQ(
+        kafka_request<kafka::InitProducerIdRequest>(*translate_init_producer_id(serialized(input)))
+            .transaction_timeout_ms,
+        5000);
 }
 
 TEST(KafkaTranslation, EndTxnReturnsTheNextEpoch) {
@@ -263,9 +268,10 @@ TEST(KafkaTranslation, CommitsOffsetsInATransaction) {
     EXPECT_EQ(request.member_id, "m1");
     EXPECT_EQ(request.generation_id_or_member_epoch, 4);
     input.clear_member_id();
-    EXPECT_EQ(kafka_request<kafka::TxnOffsetCommitRequest>(*translate_offset_commit(serialized(input)))
-                  .generation_id_or_member_epoch,
-              4)
+    EXPECT_EQ(
+        kafka_request<kafka::TxnOffsetCommitRequest>(*translate_offset_commit(serialized(input)))
+            .generation_id_or_member_epoch,
+        4)
         << "it was a member once";
     ASSERT_EQ(request.topics.size(), 1u);
     EXPECT_EQ(request.topics[0].partitions[0].committed_offset, 12);
@@ -304,7 +310,8 @@ TEST(KafkaTranslation, CreatesATopicWithClusterDefaults) {
 
     input.set_partitions(6);
     input.set_replication_factor(3);
-    const auto sized = kafka_request<kafka::CreateTopicsRequest>(*translate_create_topic(serialized(input)));
+    const auto sized =
+        kafka_request<kafka::CreateTopicsRequest>(*translate_create_topic(serialized(input)));
     EXPECT_EQ(sized.topics[0].num_partitions, 6);
     EXPECT_EQ(sized.topics[0].replication_factor, 3);
     input.set_replication_factor(65'537);

@@ -103,7 +103,7 @@ class MarkersStream final : public grpc::ServerWriteReactor<grpc::ByteBuffer>, p
     const CallHandle call_;
     grpc::ByteBuffer request_;
     MessageReader reader_;
-    size_t pending_ = 0;                     // markers without a result
+    size_t pending_ = 0;                  // markers without a result
     std::vector<MarkerWritten> written_;  // results not sent yet
     grpc::ByteBuffer reply_;
     bool sending_ = false;

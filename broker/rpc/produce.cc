@@ -150,8 +150,8 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
         if (auto why = broker::authorization_error(*call_, to_write_as_id, ask_.transactional_id))
             return why;
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
-    auto why =
-        broker::authorization_error(*call_, to_write, topic == nullptr ? ask_.topic.name : topic->name);
+    auto why = broker::authorization_error(*call_, to_write,
+                                           topic == nullptr ? ask_.topic.name : topic->name);
     // Here, because the leader would take the forwarded call for one of this broker's own.
     if (why || !to_audit) return why;
     audit_refused_forgery(*call_);

@@ -101,12 +101,15 @@ TEST(ReplyReservationTest, RepliesWaitForEachOtherUpToABound) {
     ReplyReservation first(memory, shards.at(0)), second(memory, shards.at(0)),
         third(memory, shards.at(0));
     io::MemoryHold held;
-    first.reserve_or_reject(large, [&](base::Result<io::MemoryHold> hold) { held = *std::move(hold); });
+    first.reserve_or_reject(large,
+                            [&](base::Result<io::MemoryHold> hold) { held = *std::move(hold); });
     EXPECT_TRUE(held);
     bool granted = false;
-    second.reserve_or_reject(large, [&](const base::Result<io::MemoryHold>& hold) { granted = hold.ok(); });
+    second.reserve_or_reject(
+        large, [&](const base::Result<io::MemoryHold>& hold) { granted = hold.ok(); });
     base::Status rejected;
-    third.reserve_or_reject(large, [&](const base::Result<io::MemoryHold>& hold) { rejected = hold.status(); });
+    third.reserve_or_reject(
+        large, [&](const base::Result<io::MemoryHold>& hold) { rejected = hold.status(); });
     EXPECT_TRUE(absl::IsResourceExhausted(rejected)) << rejected;
     shards.run_posted();
     EXPECT_FALSE(granted);

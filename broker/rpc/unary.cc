@@ -29,7 +29,8 @@ std::map<base::BrokerId, std::string> brokers_known_to(const Host& host) {
 }
 
 /// Of a method that Kafka has a request for.
-base::Result<TranslatedRequest> kafka_question(Method method, const Host& host, base::View message) {
+base::Result<TranslatedRequest> kafka_question(Method method, const Host& host,
+                                               base::View message) {
     switch (method) {
         case Method::metadata:
             return translate_metadata(message, brokers_known_to(host));
