@@ -62,7 +62,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Metadata and FindCoordinator wait up to half a second rather than name a broker "
              "whose process is gone",
      .why = "Clients double their backoff with each stale response",
-     .test = "broker/replicas/awaited_elections_test.cc::WhoAsksIsToldOnceTheLostBrokerIsFenced"},
+     .test = "broker/replicas/awaited_elections_test.cc::ResponsesWaitUntilTheLostBrokerIsFenced"},
     {.name = "wait-for-coordinator",
      .id = Difference::wait_for_coordinator,
      .what = "A transaction coordinator holds requests for up to half a second while it loads "
@@ -181,7 +181,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "A consumer over its quota gets its records first, then the pause. "
              "`request_percentage` counts until a request waits for a disk or another broker",
      .why = "A batch larger than the quota is still delivered",
-     .test = "broker/handlers/quotas_test.cc::OfConsumersLetABatchPassThatIsLarger"},
+     .test = "broker/handlers/quotas_test.cc::AConsumerQuotaLetsALargerBatchThrough"},
     {.name = "sasl-defaults",
      .what = "`sasl.enabled.mechanisms` defaults to SCRAM, and OAUTHBEARER never accepts unsigned "
              "tokens. Nodes authenticate to each other by certificate only",

@@ -41,7 +41,7 @@ class ListenerKeysTest : public testing::Test {
     std::string folder_ = testing::TempDir() + "/listener_keys_" + std::to_string(getpid());
 };
 
-TEST_F(ListenerKeysTest, TakesOverARenewedCertificate) {
+TEST_F(ListenerKeysTest, ReloadsARenewedCertificate) {
     issue("broker-1");
     const auto keys = ListenerKeys::open(configs, "SSL");
     ASSERT_TRUE(keys.ok()) << keys.status();
@@ -58,7 +58,7 @@ TEST_F(ListenerKeysTest, TakesOverARenewedCertificate) {
     EXPECT_EQ(told, (*keys)->loaded()->pem.certificates);
 }
 
-TEST_F(ListenerKeysTest, KeepsTheOldOneWhileTheNewOneIsOfNoUse) {
+TEST_F(ListenerKeysTest, KeepsTheOldCertificateWhileTheNewOneIsUnusable) {
     issue("broker-1");
     const auto keys = ListenerKeys::open(configs, "SSL");
     ASSERT_TRUE(keys.ok()) << keys.status();
@@ -111,7 +111,7 @@ TEST_F(ListenerKeysTest, TheLastRevocationListStaysWhileItsFileIsUnreadable) {
     EXPECT_EQ((*keys)->status().crl_rejected, "");
 }
 
-TEST_F(ListenerKeysTest, AListenersOwnOptionsGoFirst) {
+TEST_F(ListenerKeysTest, PerListenerOptionsTakePrecedence) {
     issue("broker-1");
     configs["listener.name.external.ssl.keystore.location"] = "/nowhere";
     EXPECT_TRUE(ListenerKeys::open(configs, "SSL").ok());

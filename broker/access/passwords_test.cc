@@ -41,7 +41,7 @@ TEST_F(PasswordsTest, AreCheckedOnThePoolOneAtATime) {
     EXPECT_EQ(verdicts_, "++-");
 }
 
-TEST_F(PasswordsTest, NoPasswordFitsAnUnknownUser) {
+TEST_F(PasswordsTest, NoPasswordMatchesAnUnknownUser) {
     check("10.0.0.1", "carl", "ann");
     check("10.0.0.2", "carl", "bob");
     users_ = {};
@@ -61,7 +61,7 @@ TEST_F(PasswordsTest, AWrongOneDelaysOnlyItsAddress) {
     EXPECT_EQ(verdicts_, "-+-");
 }
 
-TEST_F(PasswordsTest, TheQueueIsBoundedForEachNetworkAndInAll) {
+TEST_F(PasswordsTest, TheQueueIsBoundedPerNetworkAndInTotal) {
     check("10.0.0.1", "ann", "ann");  // in progress
     for (const char* address : {"2001:db8::1", "2001:db8::2", "2001:db8::3"})
         check(address, "ann", "ann");
@@ -72,7 +72,7 @@ TEST_F(PasswordsTest, TheQueueIsBoundedForEachNetworkAndInAll) {
     EXPECT_EQ(verdicts_, "!!+++++++");
 }
 
-TEST_F(PasswordsTest, NothingIsAnsweredAfterTheStop) {
+TEST_F(PasswordsTest, NoCallbackRunsAfterStop) {
     check("10.0.0.1", "ann", "ann");
     check("10.0.0.1", "ann", "ann");
     passwords_.stop();

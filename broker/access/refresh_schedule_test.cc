@@ -7,7 +7,7 @@ namespace {
 
 constexpr RefreshSchedule::Settings kKafkaRefreshDefaults{3'600'000, 100, 10'000};
 
-TEST(RefreshSchedule, RetriesWithABackoffUntilTheIssuerAnswers) {
+TEST(RefreshSchedule, RetriesWithBackoffUntilAFetchSucceeds) {
     RefreshSchedule schedule(kKafkaRefreshDefaults);
     base::InstantMs now = 5;
     for (const int64_t wait : {100, 200, 400, 800, 1600, 3200, 6400, 10'000, 10'000}) {
@@ -28,7 +28,7 @@ TEST(RefreshSchedule, AnUnknownKeyBringsTheNextFetchForward) {
     EXPECT_EQ(schedule.next(true), 10'007);
 }
 
-TEST(RefreshSchedule, TakesTheExtremesOfItsOptions) {
+TEST(RefreshSchedule, HandlesExtremeOptionValues) {
     RefreshSchedule eager({1, 0, 0});
     eager.fetched(false, 0);
     EXPECT_EQ(eager.next(true), RefreshSchedule::min_delay_ms);

@@ -31,7 +31,7 @@ std::vector<std::string> described(const Request& request, const Response& respo
     return out;
 }
 
-TEST(AuditedChanges, OnlyValuesThatAreKnownToBeNoSecretsAreShown) {
+TEST(AuditedChanges, OnlyValuesKnownNotToBeSecretAreShown) {
     kafka::IncrementalAlterConfigsRequest request;
     request.resources = {{4,
                           "1",
@@ -71,7 +71,7 @@ TEST(AuditedChanges, AFailingPartitionDoesNotHideOneThatChanged) {
         ElementsAre("topic:orders NONE offset.9=5 offset.0=5 error.9=UNKNOWN_TOPIC_OR_PARTITION"));
 }
 
-TEST(AuditedChanges, AnErrorOfTheWholeResponseIsThatOfEachResource) {
+TEST(AuditedChanges, ATopLevelErrorAppliesToEachResource) {
     kafka::AlterPartitionReassignmentsRequest request;
     request.topics = {{"orders", {{0, std::vector<int32_t>{1, 2}}, {1, std::nullopt}}}};
     kafka::AlterPartitionReassignmentsResponse response;

@@ -27,7 +27,7 @@ TEST(AuditEvent, IsStoredAsInVersion1) {
               R"("count":1,"details":{"partitions":"3"}})");
 }
 
-TEST(AuditEvent, TextOfClientsStaysText) {
+TEST(AuditEvent, ClientTextIsEscaped) {
     const auto json = to_json({.resource = "a\"}\n\xff"}, 0, "id");
     EXPECT_THAT(json, testing::HasSubstr(R"("resource":"a\"}\n)"));
     EXPECT_TRUE(kafka::valid_utf8(json));

@@ -64,7 +64,7 @@ TEST(AuditQueue, AFloodOfManyClientsIsBounded) {
     EXPECT_EQ(queue.counts().recorded + queue.counts().dropped, 1000U);
 }
 
-TEST(AuditQueue, AFullQueueKeepsItsOldestAndReportsTheRestOnceThereIsRoom) {
+TEST(AuditQueue, AFullQueueKeepsItsOldestRecordsAndReportsDropsLater) {
     Queue queue(Category::changes, 0, 0, {.queued_bytes = 1});
     for (int i = 0; i < 5; ++i) queue.add({.resource = std::to_string(i)}, i * Queue::kWindowMs);
     ASSERT_EQ(queue.records().size(), 1U);

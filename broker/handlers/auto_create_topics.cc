@@ -13,11 +13,10 @@ namespace broker {
 
 namespace {
 
-using Request = kafka::CreateTopicsRequest;
 
 /// Applies the broker options with this prefix. Unless the replication factor is set explicitly, it
 /// is capped at the number of brokers.
-void configure(Request::CreatableTopic& topic, const std::string& options, const Call& call) {
+void configure(kafka::CreateTopicsRequest::CreatableTopic& topic, const std::string& options, const Call& call) {
     const auto view = configs(call);
     topic.num_partitions = static_cast<int32_t>(view.broker_int(options + "num.partitions"));
     const std::string replication = options + "replication.factor";
@@ -31,8 +30,8 @@ void configure(Request::CreatableTopic& topic, const std::string& options, const
                      {"segment.bytes", std::to_string(view.broker_int(options + "segment.bytes"))}};
 }
 
-Request::CreatableTopic creatable(const Call& call, const std::string& name) {
-    Request::CreatableTopic topic;
+kafka::CreateTopicsRequest::CreatableTopic creatable(const Call& call, const std::string& name) {
+    kafka::CreateTopicsRequest::CreatableTopic topic;
     topic.name = name;
     topic.num_partitions = -1;
     topic.replication_factor = -1;
@@ -59,7 +58,7 @@ bool is_not_created_yet(kafka::ErrorCode code) {
 void audit_auto_creation(const Call& call, const std::string& topic, kafka::ErrorCode error) {
     if (error == kafka::ErrorCode::topic_already_exists) return;
     record_audit_event(call.local, {.client = audit_client(call),
-                                    .operation = std::string(Request::api.name),
+                                    .operation = std::string(kafka::CreateTopicsRequest::api.name),
                                     .resource_type = "topic",
                                     .resource = topic,
                                     .outcome = audit::outcome_of(error),
@@ -69,7 +68,7 @@ void audit_auto_creation(const Call& call, const std::string& topic, kafka::Erro
 
 void request_auto_creation(const CallPtr& call, const std::set<std::string>& names,
                            base::Function<void(std::map<std::string, kafka::Error>)> done) {
-    Request request;
+    kafka::CreateTopicsRequest request;
     for (const auto& name : names) request.topics.push_back(creatable(*call, name));
     request.timeout_ms = 5'000;
     const bool for_client = !std::ranges::all_of(names, internal_topic);

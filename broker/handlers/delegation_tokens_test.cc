@@ -75,7 +75,7 @@ class DelegationTokens : public testing::Test {
     const kafka::DescribeDelegationTokenRequest all{.owners = std::nullopt};
 };
 
-TEST_F(DelegationTokens, AreNotForStrangersNorForHoldersOfTokens) {
+TEST_F(DelegationTokens, AreDeniedToAnonymousClientsAndTokenHolders) {
     const std::vector refused(4, ErrorCode::delegation_token_request_not_allowed);
     broker.client.known = false;
     EXPECT_EQ(answers(), refused);
@@ -91,7 +91,7 @@ TEST_F(DelegationTokens, CannotBeUsedToShedGroups) {
     EXPECT_EQ(answers().front(), ErrorCode::delegation_token_request_not_allowed);
 }
 
-TEST_F(DelegationTokens, AreSeenByThoseTheyBelongToAndByWhoMay) {
+TEST_F(DelegationTokens, AreVisibleToTheirPrincipalsAndByAcl) {
     EXPECT_THAT(seen(all), ElementsAre("1", "2", "5")) << "as owner, renewer and requester";
     allow({{Operation::describe, ResourceType::delegation_token, "4"}});
     EXPECT_THAT(seen(all), ElementsAre("1", "2", "4", "5"));
@@ -99,7 +99,7 @@ TEST_F(DelegationTokens, AreSeenByThoseTheyBelongToAndByWhoMay) {
     EXPECT_THAT(seen(all), ElementsAre("1", "2", "3", "5"));
 }
 
-TEST_F(DelegationTokens, AreFoundByThoseTheyBelongTo) {
+TEST_F(DelegationTokens, CanBeFilteredByOwner) {
     allow({{Operation::describe, ResourceType::delegation_token, "*"}});
     EXPECT_THAT(seen(of({"ben"})), ElementsAre("2", "3"));
     EXPECT_THAT(seen(of({"ann", "cleo"})), ElementsAre("1", "2", "4", "5"));
@@ -107,7 +107,7 @@ TEST_F(DelegationTokens, AreFoundByThoseTheyBelongTo) {
     EXPECT_THAT(seen(of({})), IsEmpty()) << "as with Kafka, those of nobody";
 }
 
-TEST_F(DelegationTokens, AreShownWhole) {
+TEST_F(DelegationTokens, AreDescribedWithAllFields) {
     const auto token = broker.ask(describe_delegation_token, all).tokens.at(1);
     EXPECT_EQ(token.principal_type + " " + token.principal_name, "User ben");
     EXPECT_EQ(token.token_requester_principal_name, "ops");
@@ -116,7 +116,7 @@ TEST_F(DelegationTokens, AreShownWhole) {
     EXPECT_EQ(token.renewers[0].principal_name, "ann");
 }
 
-TEST_F(DelegationTokens, OfAnotherUserNeedARight) {
+TEST_F(DelegationTokens, CreatingOneForAnotherUserNeedsAnAcl) {
     kafka::CreateDelegationTokenRequest request;
     request.owner_principal_type = "User";
     request.owner_principal_name = "ben";

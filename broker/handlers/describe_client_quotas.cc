@@ -16,7 +16,7 @@ namespace {
 
 using Component = kafka::DescribeClientQuotasRequest::ComponentData;
 using Components = std::map<std::string, Component>;  // by type
-using Response = kafka::DescribeClientQuotasResponse;
+using QuotasResponse = kafka::DescribeClientQuotasResponse;
 
 enum Match : int8_t { exact, of_default, any };
 
@@ -30,7 +30,7 @@ std::map<std::string, std::string> names_of(const rights::QuotaEntity& entity) {
 }
 
 /// Returns an error if the filter component is invalid.
-std::optional<Error> refusal(const Component& component) {
+std::optional<Error> validate_component(const Component& component) {
     const auto& type = component.entity_type;
     if (type.empty()) return Error{ErrorCode::invalid_request, "Invalid empty entity type."};
     if (type != "user" && type != "client-id" && type != "ip")
@@ -47,7 +47,7 @@ std::optional<Error> refusal(const Component& component) {
 kafka::Outcome<Components> components_of(const std::vector<Component>& components) {
     Components out;
     for (const auto& component : components) {
-        if (auto error = refusal(component)) return *std::move(error);
+        if (auto error = validate_component(component)) return *std::move(error);
         if (!out.emplace(component.entity_type, component).second)
             return Error{ErrorCode::invalid_request,
                          "Entity type " + component.entity_type +
@@ -72,8 +72,8 @@ bool matches(const Components& components, bool strict,
     return true;
 }
 
-Response::EntryData entry_of(const std::map<std::string, std::string>& names) {
-    Response::EntryData out;
+QuotasResponse::EntryData entry_of(const std::map<std::string, std::string>& names) {
+    QuotasResponse::EntryData out;
     for (const auto& [type, name] : names)
         out.entity.push_back({type, name.empty() ? std::nullopt : std::optional(name)});
     return out;
@@ -82,8 +82,8 @@ Response::EntryData entry_of(const std::map<std::string, std::string>& names) {
 }  // namespace
 
 void describe_client_quotas(CallPtr call, kafka::DescribeClientQuotasRequest request,
-                            Reply<Response> reply) {
-    Response response;
+                            Reply<QuotasResponse> reply) {
+    QuotasResponse response;
     const auto refuse = [&](const Error& error) {
         controller::set_error(response, error);
         response.entries.reset();
@@ -96,7 +96,7 @@ void describe_client_quotas(CallPtr call, kafka::DescribeClientQuotasRequest req
         return refuse({code, "Cluster authorization failed."});
     const auto components = components_of(request.components);
     if (!components) return refuse(components.error());
-    std::map<rights::QuotaEntity, Response::EntryData> found;
+    std::map<rights::QuotaEntity, QuotasResponse::EntryData> found;
     call->local.image->quotas()->each(
         [&](rights::Quota quota, const rights::QuotaEntity& entity, double limit) {
             const auto names = names_of(entity);

@@ -29,7 +29,7 @@ bool wanted(const DescribeLogDirsRequest& request, const std::string& topic, int
     return false;
 }
 
-DescribeLogDirsResponse describe(const Call& call, const DescribeLogDirsRequest& request,
+DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDirsRequest& request,
                                  const Usages& usages) {
     const auto& dirs = call.services.partitions.log_dirs();
     std::vector<
@@ -87,7 +87,7 @@ void describe_own(CallPtr call, DescribeLogDirsRequest request,
                   Reply<DescribeLogDirsResponse> reply) {
     with_usages(call,
                 [call, request = std::move(request), reply = std::move(reply)](
-                    const Usages& usages) mutable { reply(describe(*call, request, usages)); });
+                    const Usages& usages) mutable { reply(log_dirs_response(*call, request, usages)); });
 }
 
 }  // namespace

@@ -45,7 +45,7 @@ class HandlerQuotas : public testing::Test {
     LonelyBroker broker{std::nullopt};
 };
 
-TEST_F(HandlerQuotas, OfProducersHoldAtOnceAndUntilTheyAreRemoved) {
+TEST_F(HandlerQuotas, AProducerQuotaAppliesUntilItIsRemoved) {
     EXPECT_EQ(pause_of_produce(), 0);
     set(Quota::producer_byte_rate, "ann", 1);
     EXPECT_GT(pause_of_produce(), 0);
@@ -54,7 +54,7 @@ TEST_F(HandlerQuotas, OfProducersHoldAtOnceAndUntilTheyAreRemoved) {
     EXPECT_EQ(pause_of_produce(), 0);
 }
 
-TEST_F(HandlerQuotas, OfConsumersLetABatchPassThatIsLarger) {
+TEST_F(HandlerQuotas, AConsumerQuotaLetsALargerBatchThrough) {
     pause_of_produce();
     EXPECT_EQ(fetched().throttle_time_ms, 0);
     set(Quota::consumer_byte_rate, "ann", 1);
@@ -64,7 +64,7 @@ TEST_F(HandlerQuotas, OfConsumersLetABatchPassThatIsLarger) {
 }
 
 // KAFKA-9658, KAFKA-9980.
-TEST_F(HandlerQuotas, OfRequestTimeHoldAtOnceAndUntilTheyAreRemoved) {
+TEST_F(HandlerQuotas, ARequestQuotaAppliesUntilItIsRemoved) {
     using std::chrono::seconds;
     const auto call = broker.call({}, 0);
     EXPECT_FALSE(limits_request_time(*call));
@@ -81,7 +81,7 @@ TEST_F(HandlerQuotas, OfRequestTimeHoldAtOnceAndUntilTheyAreRemoved) {
     EXPECT_EQ(throttle_ms(*call, seconds(5), 0), 0);
 }
 
-TEST_F(HandlerQuotas, CountPausesOnce) {
+TEST_F(HandlerQuotas, ThrottleTimeIsCountedOnce) {
     set(Quota::request_percentage, "ann", 1);
     const auto call = broker.call({}, 0);
     throttle_ms(*call, std::chrono::seconds(5), 400);
@@ -111,20 +111,20 @@ struct PausedClient : Responder {
     kafka::CreatePartitionsResponse told;
 };
 
-TEST(Reply, TellsTheLongerPause) {
+TEST(Reply, ReportsTheLongerThrottleTime) {
     const auto client = std::make_shared<PausedClient>(500);
     Reply<kafka::CreatePartitionsResponse>(client, 1, 1)({.throttle_time_ms = 200, .results = {}});
     EXPECT_EQ(client->told.throttle_time_ms, 500);
     EXPECT_EQ(client->paused.count(), 500);
 }
 
-TEST(Reply, PausesWhoWantsNone) {
+TEST(Reply, ThrottlesARequestWithoutAResponse) {
     const auto client = std::make_shared<PausedClient>(500);
     Reply<kafka::ProduceResponse>(client, 1, 1).none(200);
     EXPECT_EQ(client->paused.count(), 500);
 }
 
-TEST(Reply, LetsGoOnWhoWasRefused) {
+TEST(Reply, ReportsTheThrottleTimeWithoutPausingARejectedClient) {
     const auto client = std::make_shared<PausedClient>(0);
     Reply<kafka::CreatePartitionsResponse> reply(client, 1, 1);
     reply.skip_pause();

@@ -299,7 +299,7 @@ class HandlerRights : public testing::Test {
     LonelyBroker broker{rights::Authorizer::Settings{}};
 };
 
-TEST_F(HandlerRights, EachThatIsMissingHasItsRefusal) {
+TEST_F(HandlerRights, EachMissingAclCausesItsError) {
     for (const Row& row : rows()) {
         const auto name = kafka::api_of(row.api).name;
         allow(row.needs, "orders");
@@ -331,7 +331,7 @@ TEST_F(HandlerRights, AForbiddenTopicLooksLikeAMissingOne) {
 }
 
 // A handler without a row would go untested.
-TEST_F(HandlerRights, AllApisAreTried) {
+TEST_F(HandlerRights, AllApisAreCovered) {
     // APIs that need no ACL, listings that omit denied resources, and the delegation token APIs,
     // which have their own tests.
     std::set<ApiKey> tried{ApiKey::api_versions,
@@ -349,7 +349,7 @@ TEST_F(HandlerRights, AllApisAreTried) {
         EXPECT_TRUE(tried.contains(right.api)) << kafka::api_of(right.api).name;
 }
 
-TEST_F(HandlerRights, ListsOfAllTopicsLeaveOutWhatIsForbidden) {
+TEST_F(HandlerRights, TopicListingsOmitDeniedTopics) {
     kafka::MetadataRequest all;
     all.topics.reset();
     all.include_topic_authorized_operations = true;
@@ -364,7 +364,7 @@ TEST_F(HandlerRights, ListsOfAllTopicsLeaveOutWhatIsForbidden) {
               rights::bit(Operation::read) | rights::bit(Operation::describe));
 }
 
-TEST_F(HandlerRights, ATopicIsMadeOnlyForThoseWhoMayMakeIt) {
+TEST_F(HandlerRights, AutoCreationNeedsTheCreateAcl) {
     kafka::MetadataRequest request;
     request.topics->push_back({.topic_id = {}, .name = "new"});
     allow({topic(Operation::describe)}, "new");
@@ -375,7 +375,7 @@ TEST_F(HandlerRights, ATopicIsMadeOnlyForThoseWhoMayMakeIt) {
         << "it is allowed, but no controller has created the topic yet";
 }
 
-TEST_F(HandlerRights, TopicsByIdHaveNoNameForThoseWhoMayNotSeeThem) {
+TEST_F(HandlerRights, ADeniedTopicIdDoesNotRevealItsName) {
     kafka::MetadataRequest request;
     request.topics->push_back({.topic_id = LonelyBroker::orders, .name = std::nullopt});
     request.topics->push_back({.topic_id = {9, 9}, .name = std::nullopt});
@@ -436,7 +436,7 @@ TEST_F(HandlerRights, AclsThatOlderNodesWouldIgnoreAreNotForwardedBelowLevelEigh
               ErrorCode::unsupported_version);
 }
 
-TEST_F(HandlerRights, WhoSaysToBeAFollowerNeedsARightToTheCluster) {
+TEST_F(HandlerRights, AFollowerFetchNeedsClusterAction) {
     kafka::FetchRequest request;
     request.replica_state.replica_id = 2;
     request.topics.push_back(
@@ -481,7 +481,7 @@ TEST_F(HandlerRights, SomePartitionsOfATransactionMayBeForbidden) {
 }
 
 // The exact sets matter, because kafka-topics, kafka-acls and other tools compare them.
-TEST(OpenCluster, AllowsAllOperationsThatThereAre) {
+TEST(OpenCluster, AuthorizesEveryOperation) {
     LonelyBroker broker{std::nullopt};
     kafka::MetadataRequest request;
     request.topics.reset();

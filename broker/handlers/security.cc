@@ -73,7 +73,7 @@ std::vector<kafka::DescribeAclsResponse::DescribeAclsResource> by_resource(
     return out;
 }
 
-kafka::DescribeUserScramCredentialsResponse::DescribeUserScramCredentialsResult describe(
+kafka::DescribeUserScramCredentialsResponse::DescribeUserScramCredentialsResult describe_scram_user(
     const std::string& name, const metadata::ScramUser& user) {
     kafka::DescribeUserScramCredentialsResponse::DescribeUserScramCredentialsResult out;
     out.user = name;
@@ -147,11 +147,11 @@ void describe_user_scram_credentials(CallPtr call,
     if (request.users)
         for (auto& user : *request.users) ++asked[std::move(user.name)];
     if (asked.empty())
-        for (const auto& [name, user] : users) response.results.push_back(describe(name, *user));
+        for (const auto& [name, user] : users) response.results.push_back(describe_scram_user(name, *user));
     for (const auto& [name, times] : asked) {
         const auto* user = users.find(name);
         if (times == 1 && user != nullptr) {
-            response.results.push_back(describe(name, **user));
+            response.results.push_back(describe_scram_user(name, **user));
             continue;
         }
         auto& out = response.results.emplace_back();

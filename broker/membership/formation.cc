@@ -24,7 +24,7 @@ using std::chrono::steady_clock;
 using SecurityPtr = std::shared_ptr<const transport::Security>;
 
 constexpr milliseconds kPause{50};
-constexpr milliseconds kPatience{1000};  // for one answer
+constexpr milliseconds kJoinTimeout{1000};  // for one answer
 constexpr std::chrono::seconds kTellEvery{5};
 
 /// Answers others that ask, while this node is blank.
@@ -83,7 +83,7 @@ Replies ask(controller::rpc::Client& client, io::Shard& home,
         auto round = std::make_shared<Round>(Round{others.size(), std::move(done), {}});
         home.post([&, round] {
             for (const auto& other : others)
-                client.join(other.address, other.id.value, request, kPatience,
+                client.join(other.address, other.id.value, request, kJoinTimeout,
                             [round, id = other.id.value](base::Result<JoinReply> reply) {
                                 round->replies.emplace(id, std::move(reply));
                                 if (--round->left == 0) round->done(std::move(round->replies));

@@ -27,7 +27,7 @@ TEST_F(InitialUsers, AreLinesOfNamesAndPasswords) {
     EXPECT_TRUE(read_initial_users(Settings{}, true)->empty());
 }
 
-TEST_F(InitialUsers, PasswordsAreWhatTheEditorShows) {
+TEST_F(InitialUsers, PasswordsAreTrimmedButNotUnescaped) {
     EXPECT_EQ(*read("\xef\xbb\xbf"
                     "ann=Xk\\9q\\tz\\\r\nben = secret \t\r\ncy: a:b\r\ndi word"),
               (std::map<std::string, std::string>{
@@ -39,7 +39,7 @@ TEST_F(InitialUsers, MayBeInAnOptionToo) {
     EXPECT_EQ(read("cy=c")->size(), 3u);
 }
 
-TEST_F(InitialUsers, AnErrorTellsNoSecret) {
+TEST_F(InitialUsers, ErrorsRevealNoSecret) {
     for (const char* text :
          {"ann=secret\nann=secret\n", "ann=secret\nben=\n", "ann=secret\xff\n", "=secret"}) {
         const auto users = read(text);

@@ -97,7 +97,7 @@ class OlderController : public testing::Test {
     std::unique_ptr<ControllerLink> link_;
 };
 
-TEST_F(OlderController, IsAskedAtTheNewestVersionThatItKnows) {
+TEST_F(OlderController, GetsTheNewestVersionThatItSupports) {
     auto first = ask(kafka::BrokerHeartbeatRequest{});
     for (kafka::Version version = kNewest; version > 0; --version) expect_call(version, unknown());
     expect_call(0, beaten(0));
@@ -115,7 +115,7 @@ TEST_F(OlderController, IsAskedAtTheNewestVersionThatItKnows) {
     EXPECT_TRUE(third.get().ok());
 }
 
-TEST_F(OlderController, WhoseAnswerCantBeReadIsNotAskedAgain) {
+TEST_F(OlderController, AnUnreadableResponseIsNotRetried) {
     auto asked = ask(kafka::BrokerHeartbeatRequest{});
     expect_call(kNewest, {.body = "?"});
     const auto outcome = asked.get();
@@ -125,7 +125,7 @@ TEST_F(OlderController, WhoseAnswerCantBeReadIsNotAskedAgain) {
         << outcome.error().message;
 }
 
-TEST_F(OlderController, IsToldWhoseRequestItIs) {
+TEST_F(OlderController, ReceivesTheRequester) {
     const controller::Requester ann{
         .principal = "User:ann", .client_id = "app", .host = "10.0.0.1"};
     auto asked = ask(kafka::UpdateFeaturesRequest{}, kafka::Version{1}, ann);
@@ -136,7 +136,7 @@ TEST_F(OlderController, IsToldWhoseRequestItIs) {
     EXPECT_TRUE(asked.get().ok());
 }
 
-TEST_F(OlderController, IsNotAskedForWhatItWouldTakeForSomethingElse) {
+TEST_F(OlderController, GetsNoRequestThatItWouldMisread) {
     kafka::UpdateFeaturesRequest request;
     request.validate_only = true;  // which version 0 can't express
     auto asked = ask(request, kafka::Version{1});

@@ -7,7 +7,7 @@ namespace broker {
 namespace {
 
 /// A stall within this many times the calm after the last one belongs to the same trouble.
-constexpr base::InstantMs kSoon = 10;
+constexpr base::InstantMs kRelapseFactor = 10;
 
 }  // namespace
 
@@ -35,7 +35,7 @@ bool Stalls::look(std::optional<base::InstantMs> since, base::InstantMs now) {
 
 void Stalls::begin() {
     stalled_ = true;
-    const bool soon = over_at_ && looked_ - *over_at_ < kSoon * calm_needed_;
+    const bool soon = over_at_ && looked_ - *over_at_ < kRelapseFactor * calm_needed_;
     calm_needed_ =
         soon ? std::min(2 * calm_needed_, options_.longest_calm_ms) : options_.timeout_ms;
 }

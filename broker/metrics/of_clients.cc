@@ -5,7 +5,6 @@ namespace broker::metrics {
 
 namespace {
 
-constexpr double microseconds = 1e-6;
 constexpr double milliseconds_of_us = 1e-3;
 
 void tell_traffic(const Scrape& s, Samples& to, uint64_t Traffic::*value) {
@@ -89,7 +88,7 @@ Section of_clients() {
              "The same as a histogram.",
              [](const Scrape& s, Samples& to) {
                  each_request(s, false, [&](const std::string& name, size_t row) {
-                     to.add(s.requests_us[row], microseconds, {name});
+                     to.add(s.requests_us[row], kMicrosecond, {name});
                  });
              }},
             {"kafka_network_socketserver_networkprocessoravgidle_percent",

@@ -5,7 +5,6 @@ namespace broker::metrics {
 
 namespace {
 
-constexpr double microseconds = 1e-6;
 
 template <class Value>
 void tell_here(const Scrape& s, Samples& to, Value PartitionFigures::*value) {
@@ -104,7 +103,7 @@ Section of_logs() {
              "seconds",
              {},
              "How long the disk took to make records durable.",
-             [](const Scrape& s, Samples& to) { to.add(s.syncs_us, microseconds); }},
+             [](const Scrape& s, Samples& to) { to.add(s.syncs_us, kMicrosecond); }},
             {"moldau_log_dir_free_bytes",
              Kind::gauge,
              "bytes",

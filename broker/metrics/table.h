@@ -46,6 +46,9 @@ Section of_transactions();
 Section of_controllers();
 Section of_process();
 
+/// In seconds: the `unit` of histograms that count microseconds.
+inline constexpr double kMicrosecond = 1e-6;
+
 /// Where a metric puts its values. Values of labels come in the order of the table; those at the
 /// end may be left out.
 class Samples {

@@ -14,7 +14,7 @@ namespace broker {
 namespace {
 
 /// Probes are asked for every few seconds, and give up after one or more.
-constexpr std::chrono::milliseconds kPatience{2000};
+constexpr std::chrono::milliseconds kSurveyTimeout{2000};
 
 const char* name_of(controller::Failover::Reason reason) {
     using enum controller::Failover::Reason;
@@ -149,8 +149,8 @@ void Monitor::Core::add_loop(const std::string& name, io::Shard& shard,
 }
 
 void Monitor::Core::begin_surveys() {
-    turns_ = std::make_unique<Turns>(own_.at(0), kPatience, loops_);
-    metrics_ = std::make_unique<Metrics>(own_.at(0), kPatience, sources_);
+    turns_ = std::make_unique<Turns>(own_.at(0), kSurveyTimeout, loops_);
+    metrics_ = std::make_unique<Metrics>(own_.at(0), kSurveyTimeout, sources_);
 }
 
 void Monitor::Core::watch(io::Shard& home, controller::Service& service) {

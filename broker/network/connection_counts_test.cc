@@ -10,7 +10,7 @@ namespace {
 
 constexpr base::InstantMs kOpened = 1'000'000;
 
-TEST(ConnectionCounts, RefuseByEachLimitUntilSomebodyGoes) {
+TEST(ConnectionCounts, EnforceEachLimitUntilAConnectionIsReleased) {
     ConnectionCounts counts{rights::Windows{}};
     const auto refused_by = [&](const char* listener, const char* address) {
         const ConnectionLimits limits{.most = 4, .most_of_listener = 3, .most_of_address = 2};
@@ -29,7 +29,7 @@ TEST(ConnectionCounts, RefuseByEachLimitUntilSomebodyGoes) {
     EXPECT_EQ(refused_by("A", "10.0.0.1"), "");
 }
 
-TEST(ConnectionCounts, LetThoseWaitThatComeTooFast) {
+TEST(ConnectionCounts, DelayConnectionsAboveTheRate) {
     ConnectionCounts counts{rights::Windows{}};
     const auto admit = [&](base::InstantMs now) {
         return counts.admit("A", "10.0.0.1", {.rate = 2}, now);
@@ -43,7 +43,7 @@ TEST(ConnectionCounts, LetThoseWaitThatComeTooFast) {
     EXPECT_EQ(admit(kOpened + 60'000).wait_ms, 0);
 }
 
-TEST(ConnectionCounts, MeasureEachListenerByItself) {
+TEST(ConnectionCounts, MeasureEachListenerSeparately) {
     ConnectionCounts counts{rights::Windows{}};
     const ConnectionLimits limits{.rate_of_listener = 1};
     for (int i = 0; i < 11; ++i) counts.admit("A", "10.0.0.1", limits, kOpened);

@@ -28,17 +28,17 @@ class FrameProgressTest : public testing::Test {
 
 constexpr size_t mib = 1 << 20;
 
-TEST_F(FrameProgressTest, AStalledFrameGivesWayToThoseThatWait) {
+TEST_F(FrameProgressTest, AStalledFrameYieldsToWaitingRequests) {
     EXPECT_EQ(seconds(1 * mib, 0, true), 6);
     EXPECT_EQ(verdict, Verdict::stalled_while_others_wait);
 }
 
-TEST_F(FrameProgressTest, WhatHasMoreToBringMayStandStillForLonger) {
+TEST_F(FrameProgressTest, ALargerFrameMayStallForLonger) {
     EXPECT_EQ(seconds(90 * mib, 0, true), 5 + 1 + 1);
     EXPECT_EQ(verdict, Verdict::stalled_while_others_wait);
 }
 
-TEST_F(FrameProgressTest, ABusyMachineGetsOnNowAndThen) {
+TEST_F(FrameProgressTest, IntermittentProgressIsEnough) {
     size_t received = 0;
     for (int i = 0; i < 20; ++i) {
         if (i % 5 == 0) received += FrameProgress::step;
@@ -48,12 +48,12 @@ TEST_F(FrameProgressTest, ABusyMachineGetsOnNowAndThen) {
     }
 }
 
-TEST_F(FrameProgressTest, WhereNobodyWaitsItHasItsTime) {
+TEST_F(FrameProgressTest, WithoutContentionOnlyTheTimeoutApplies) {
     EXPECT_EQ(seconds(10 * mib, 0, false), 30 + 40 + 1);
     EXPECT_EQ(verdict, Verdict::late);
 }
 
-TEST_F(FrameProgressTest, ASlowClientKeepsItsTurn) {
+TEST_F(FrameProgressTest, ASlowClientKeepsItsMemory) {
     EXPECT_EQ(seconds(40 * mib, 100'000, true), 30 + 160 + 1);
     EXPECT_EQ(verdict, Verdict::late);
 }

@@ -9,7 +9,7 @@ namespace {
 
 namespace v1 = moldau::broker::v1;
 
-TEST(TransactionCalls, WhatOneBrokerAsksTheOtherReads) {
+TEST(TransactionCalls, AddPartitionMessagesRoundTrip) {
     const PartitionQuestion question{.transactional_id = "any \xff bytes",
                                      .producer = {1ll << 40, 32'766},
                                      .client_version = 2,
@@ -29,7 +29,7 @@ TEST(TransactionCalls, WhatOneBrokerAsksTheOtherReads) {
     EXPECT_EQ(answer->markers_sent, 1ull << 40);
 }
 
-TEST(TransactionCalls, MarkersAndTheirAnswersComeAsTheyWereSent) {
+TEST(TransactionCalls, MarkersAndTheirResultsRoundTrip) {
     const std::vector<MarkerToWrite> markers = {
         {.partition = {{~0ull, 2}, 3}, .marker = {{4}, 5, 6, true}, .transaction_version = 2},
         {.partition = {{1, 2}, 0}, .marker = {{4}, 0, 0, false}, .leader_epoch = 0, .number = 9}};
@@ -44,7 +44,7 @@ TEST(TransactionCalls, MarkersAndTheirAnswersComeAsTheyWereSent) {
     EXPECT_EQ(*answers, written);
 }
 
-TEST(TransactionCalls, WhatCantBeReadOrHeldIsRefused) {
+TEST(TransactionCalls, MalformedAndOversizedMessagesAreRejected) {
     const auto garbage = base::as_bytes("\x0a\x05garb");
     EXPECT_TRUE(absl::IsInvalidArgument(read_markers(garbage).status()));
     EXPECT_TRUE(absl::IsInvalidArgument(read_partition_question(garbage).status()));

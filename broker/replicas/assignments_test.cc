@@ -9,8 +9,8 @@ namespace {
 
 using base::BrokerId;
 
-constexpr base::TopicId kTopic{1, 2};
-constexpr BrokerId kSelf{1};
+constexpr base::TopicId kAssignedTopic{1, 2};
+constexpr BrokerId kAssignee{1};
 
 class AssignmentsTest : public testing::Test {
   protected:
@@ -26,7 +26,7 @@ class AssignmentsTest : public testing::Test {
         p.leader = {1};
         p.leader_epoch = 4;
         p.partition_epoch = 6;
-        decide({metadata::topic_record("t", kTopic), metadata::partition_record(kTopic, p)});
+        decide({metadata::topic_record("t", kAssignedTopic), metadata::partition_record(kAssignedTopic, p)});
     }
     void decide(std::vector<metadata::v1::Record> records) {
         delta = std::make_shared<metadata::Delta>(image);
@@ -34,8 +34,8 @@ class AssignmentsTest : public testing::Test {
         image = delta->apply({image->position().index + 1, 1});
     }
     bool concerned() const {
-        const base::TopicPartition id{kTopic, 0};
-        const Concerns concerns(*image, *delta, kSelf);
+        const base::TopicPartition id{kAssignedTopic, 0};
+        const Concerns concerns(*image, *delta, kAssignee);
         const bool concerned = concerns.concerns(id, *image->partition(id));
         EXPECT_TRUE(concerns.any() || !concerned);
         return concerned;
@@ -50,12 +50,12 @@ class AssignmentsTest : public testing::Test {
 
 TEST_F(AssignmentsTest, AllOfItIsOfOneImage) {
     const config::Configs statics;
-    const config::ConfigView configs(*image, kSelf, statics);
-    const auto topic = image->topic(kTopic);
-    const auto got = assignment(*image, configs, *topic, *topic->partition(0), kSelf);
+    const config::ConfigView configs(*image, kAssignee, statics);
+    const auto topic = image->topic(kAssignedTopic);
+    const auto got = assignment(*image, configs, *topic, *topic->partition(0), kAssignee);
     EXPECT_EQ(got.row.epoch, 4);
     EXPECT_EQ(got.row.version, topic->partition(0)->partition_epoch);
-    EXPECT_EQ(got.row.leader, kSelf);
+    EXPECT_EQ(got.row.leader, kAssignee);
     EXPECT_EQ(got.min_isr, 2) << "a cluster of three, and two replicas";
     ASSERT_EQ(got.brokers.size(), 2u);
     EXPECT_EQ(got.brokers.at({1}).epoch, image->broker({1})->epoch);

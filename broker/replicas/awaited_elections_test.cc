@@ -43,7 +43,7 @@ class AwaitedElectionsTest : public testing::Test {
     int told = 0;
 };
 
-TEST_F(AwaitedElectionsTest, WhoAsksIsToldOnceTheLostBrokerIsFenced) {
+TEST_F(AwaitedElectionsTest, ResponsesWaitUntilTheLostBrokerIsFenced) {
     EXPECT_FALSE(elections.any());
     EXPECT_EQ(ask(), 1) << "nobody is lost";
     elections.lost(BrokerId{1});
@@ -58,7 +58,7 @@ TEST_F(AwaitedElectionsTest, WhoAsksIsToldOnceTheLostBrokerIsFenced) {
     EXPECT_EQ(shards.timers(), 0u);
 }
 
-TEST_F(AwaitedElectionsTest, OnlyAnswersThatNameTheLostBrokerWait) {
+TEST_F(AwaitedElectionsTest, OnlyResponsesThatNameTheLostBrokerWait) {
     elections.lost(BrokerId{1});
     EXPECT_EQ(ask(2), 1);
     elections.when_over({}, shards.at(0), [this] { ++told; });
@@ -66,7 +66,7 @@ TEST_F(AwaitedElectionsTest, OnlyAnswersThatNameTheLostBrokerWait) {
     EXPECT_EQ(ask(1), 2);
 }
 
-TEST_F(AwaitedElectionsTest, ABrokerThatIsThereAfterAllHasLostNothing) {
+TEST_F(AwaitedElectionsTest, ABrokerThatReconnectsReleasesItsWaiters) {
     elections.lost(BrokerId{1});
     elections.lost(BrokerId{2});
     EXPECT_EQ(ask(1), 0);
@@ -77,7 +77,7 @@ TEST_F(AwaitedElectionsTest, ABrokerThatIsThereAfterAllHasLostNothing) {
     EXPECT_EQ(told, 2);
 }
 
-TEST_F(AwaitedElectionsTest, NobodyWaitsForLongWhereNobodyCanDecide) {
+TEST_F(AwaitedElectionsTest, TheWaitTimesOutWithoutAController) {
     elections.lost(BrokerId{1});
     EXPECT_EQ(ask(), 0);
     EXPECT_EQ(pass(499), 0);
@@ -90,7 +90,7 @@ TEST_F(AwaitedElectionsTest, NobodyWaitsForLongWhereNobodyCanDecide) {
     EXPECT_EQ(ask(), 3) << "there is somebody who decides";
 }
 
-TEST_F(AwaitedElectionsTest, AnotherOneThatComesAndGoesProlongsNothing) {
+TEST_F(AwaitedElectionsTest, AFlappingBrokerDoesNotExtendTheWait) {
     elections.lost(BrokerId{1});
     EXPECT_EQ(ask(), 0);
     for (int i = 0; i < 4; ++i) {
@@ -102,7 +102,7 @@ TEST_F(AwaitedElectionsTest, AnotherOneThatComesAndGoesProlongsNothing) {
     EXPECT_EQ(pass(100), 1);
 }
 
-TEST_F(AwaitedElectionsTest, OnlySoManyWait) {
+TEST_F(AwaitedElectionsTest, TheNumberOfWaitersIsBounded) {
     elections.lost(BrokerId{1});
     for (size_t i = 0; i < AwaitedElections::kMostWaiting; ++i) EXPECT_EQ(ask(), 0);
     EXPECT_EQ(ask(), 1);
@@ -110,7 +110,7 @@ TEST_F(AwaitedElectionsTest, OnlySoManyWait) {
     EXPECT_EQ(told, static_cast<int>(AwaitedElections::kMostWaiting) + 1);
 }
 
-TEST_F(AwaitedElectionsTest, StoppingAnswersAllAndLeavesNoTimer) {
+TEST_F(AwaitedElectionsTest, StopReleasesAllWaitersAndLeavesNoTimer) {
     elections.lost(BrokerId{1});
     EXPECT_EQ(ask(), 0);
     elections.stop();
@@ -120,13 +120,13 @@ TEST_F(AwaitedElectionsTest, StoppingAnswersAllAndLeavesNoTimer) {
     EXPECT_EQ(shards.timers(), 0u);
 }
 
-TEST_F(AwaitedElectionsTest, OneThatIsOutOfServiceLeadsNothing) {
+TEST_F(AwaitedElectionsTest, AFencedBrokerIsNotAwaited) {
     elections.changed(brokers({2}));
     elections.lost(BrokerId{1});
     EXPECT_EQ(ask(), 1);
 }
 
-TEST(HasSuccessor, WhoeverHoldsAllThatIsCommitted) {
+TEST(HasSuccessor, CountsTheIsrAndTheElr) {
     metadata::Partition p;
     p.replicas = {BrokerId{1}, BrokerId{2}};
     p.isr = {BrokerId{1}};

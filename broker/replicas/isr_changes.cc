@@ -14,7 +14,7 @@ using Request = kafka::AlterPartitionRequest;
 namespace {
 
 /// The leader proposes again what it hears nothing of, so there is no use in a longer wait.
-constexpr std::chrono::milliseconds kPatience{1000};
+constexpr std::chrono::milliseconds kAlterPartitionTimeout{1000};
 
 Request::PartitionData wanted(const base::TopicPartition& id, const replica::Proposal& proposal) {
     Request::PartitionData out;
@@ -70,7 +70,7 @@ void IsrChanges::ask() {
             request.topics.push_back({.topic_id = id.topic, .partitions = {}});
         request.topics.back().partitions.push_back(wanted(id, proposal));
     }
-    controller_.ask(std::move(request), kPatience, shard_,
+    controller_.ask(std::move(request), kAlterPartitionTimeout, shard_,
                     [this, asked = std::move(asked)](const Outcome& outcome) {
                         answered(asked, outcome);
                         ask();

@@ -10,7 +10,7 @@ using rights::Quota;
 constexpr auto produced = Quota::producer_byte_rate;
 constexpr base::InstantMs start = 1'000'000;
 
-TEST(ClientUsage, IsSharedByThoseOfOneQuota) {
+TEST(ClientUsage, IsSharedByTheClientsOfOneQuota) {
     ClientUsage usage{rights::Windows{}};
     const rights::Quotas::Limit of_user{.limit = 100, .by_user = true, .by_client_id = false};
     EXPECT_EQ(usage.spend(produced, of_user, {"ann", "app-1"}, 900, start), 0);
@@ -19,7 +19,7 @@ TEST(ClientUsage, IsSharedByThoseOfOneQuota) {
     EXPECT_EQ(usage.spend(Quota::consumer_byte_rate, of_user, {"ann", "app-1"}, 900, start), 0);
 }
 
-TEST(ClientUsage, IsOfEachClientIdWhereItsQuotaIs) {
+TEST(ClientUsage, IsPerClientIdIfTheQuotaIs) {
     ClientUsage usage{rights::Windows{}};
     const rights::Quotas::Limit of_both{.limit = 100, .by_user = true, .by_client_id = true};
     EXPECT_EQ(usage.spend(produced, of_both, {"ann", "app-1"}, 900, start), 0);
@@ -27,7 +27,7 @@ TEST(ClientUsage, IsOfEachClientIdWhereItsQuotaIs) {
     EXPECT_GT(usage.spend(produced, of_both, {"ann", "app-2"}, 900, start), 0);
 }
 
-TEST(ClientUsage, TellsLongClientIdsApart) {
+TEST(ClientUsage, DistinguishesLongClientIds) {
     ClientUsage usage{rights::Windows{}};
     const rights::Quotas::Limit of_id{.limit = 100, .by_user = false, .by_client_id = true};
     const std::string id(30'000, 'x');
@@ -48,7 +48,7 @@ TEST(ClientUsage, APauseOutlastsTheWindowsButNotItsQuota) {
     EXPECT_EQ(usage.pause_left_ms(produced, of_user, {"ann", ""}, start), 0);
 }
 
-TEST(ClientUsage, ForgetsIdleClientsWhenThereAreMany) {
+TEST(ClientUsage, EvictsIdleClientsAboveTheThreshold) {
     ClientUsage usage{rights::Windows{}};
     const rights::Quotas::Limit of_id{.limit = 100, .by_user = false, .by_client_id = true};
     for (size_t i = 0; i < ClientUsage::many; ++i)

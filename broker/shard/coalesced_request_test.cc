@@ -21,7 +21,7 @@ class SharedQuestionTest : public testing::Test {
     std::vector<std::string> done;
 };
 
-TEST_F(SharedQuestionTest, WhoComesWhileItIsOutWaitsForTheNext) {
+TEST_F(SharedQuestionTest, LateCallersWaitForTheNextRequest) {
     EXPECT_TRUE(join("a"));
     EXPECT_FALSE(join("b"));
     EXPECT_FALSE(join("c"));
@@ -35,7 +35,7 @@ TEST_F(SharedQuestionTest, WhoComesWhileItIsOutWaitsForTheNext) {
     EXPECT_TRUE(join("e")) << "nothing is out";
 }
 
-TEST_F(SharedQuestionTest, AnAnswerMayLeadToAnotherQuestion) {
+TEST_F(SharedQuestionTest, ACallbackMayStartAnotherRequest) {
     bool asks = false;
     EXPECT_TRUE(question.join([&] { asks = join("again"); }));
     EXPECT_FALSE(question.answered());
@@ -45,7 +45,7 @@ TEST_F(SharedQuestionTest, AnAnswerMayLeadToAnotherQuestion) {
     EXPECT_THAT(take(), ElementsAre("again"));
 }
 
-TEST_F(SharedQuestionTest, NobodyWaitsForABrokerThatStops) {
+TEST_F(SharedQuestionTest, StopReleasesAllWaiters) {
     EXPECT_TRUE(join("a"));
     EXPECT_FALSE(join("b"));
     question.stop();

@@ -22,7 +22,7 @@ std::shared_ptr<const rights::Acls> allowing(const std::string& topic) {
                                                                       rights::Permission::allow}}));
 }
 
-TEST(Decisions, HoldUntilTheAclsChange) {
+TEST(Decisions, KeepsDecisionsUntilCleared) {
     rights::Authorizer authorizer({}, allowing("orders"));
     Decisions decisions;
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
@@ -36,7 +36,7 @@ TEST(Decisions, HoldUntilTheAclsChange) {
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "audit").allowed);
 }
 
-TEST(Decisions, AreOfOneClientAndRight) {
+TEST(Decisions, IsKeyedByClientAndRight) {
     const rights::Authorizer authorizer({}, allowing("orders"));
     Decisions decisions;
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
@@ -49,7 +49,7 @@ TEST(Decisions, AreOfOneClientAndRight) {
         refused(ann, kafka::right(kafka::ApiKey::fetch, Operation::read, ResourceType::topic)));
 }
 
-TEST(Decisions, AreNotKeptWhileNoAclsAreLoaded) {
+TEST(Decisions, KeepsNothingWhileNoAclsAreLoaded) {
     rights::Authorizer authorizer({}, nullptr);
     Decisions decisions;
     EXPECT_FALSE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
@@ -57,7 +57,7 @@ TEST(Decisions, AreNotKeptWhileNoAclsAreLoaded) {
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
 }
 
-TEST(Decisions, AreBounded) {
+TEST(Decisions, IsBoundedInEntries) {
     const rights::Authorizer authorizer({}, allowing("orders"));
     Decisions decisions;
     for (size_t i = 0; i < Decisions::most + 10; ++i)
@@ -65,7 +65,7 @@ TEST(Decisions, AreBounded) {
     EXPECT_LE(decisions.size(), Decisions::most);
 }
 
-TEST(Decisions, AreBoundedInBytes) {
+TEST(Decisions, IsBoundedInBytes) {
     const rights::Authorizer authorizer({}, allowing("orders"));
     const std::string name(32'000, 'x');
     Decisions decisions;

@@ -27,7 +27,7 @@ bool departs(const metadata::ImagePtr& before, const metadata::ImagePtr& after) 
     return departures.any_since(50);
 }
 
-TEST(Departures, AreOfBrokersThatWereInService) {
+TEST(Departures, CountOnlyBrokersThatWereActive) {
     EXPECT_TRUE(departs(cluster_of(1), cluster_of(1, true)));
     EXPECT_TRUE(departs(cluster_of(1), metadata::Image::empty()));
     EXPECT_FALSE(departs(cluster_of(1, true), metadata::Image::empty()));
@@ -35,7 +35,7 @@ TEST(Departures, AreOfBrokersThatWereInService) {
     EXPECT_FALSE(departs(cluster_of(1), cluster_of(1)));
 }
 
-TEST(Departures, AProcessThatIsBackAtOnceWasAway) {
+TEST(Departures, IncludeAnImmediateRestart) {
     EXPECT_TRUE(departs(cluster_of(1), cluster_of(2)));
 }
 

@@ -7,7 +7,7 @@ namespace {
 
 constexpr auto later = Repeated::every_ms;
 
-TEST(Repeated, TellsALineAtOnceAndThenHowOftenItCame) {
+TEST(Repeated, LogsALineOnceAndThenWithItsCount) {
     Repeated lines;
     EXPECT_EQ(lines.tell("a", 0), 1);
     EXPECT_EQ(lines.tell("a", 1), std::nullopt);

@@ -30,7 +30,7 @@ class TopicWaitsTest : public testing::Test {
     std::vector<std::string> done;
 };
 
-TEST_F(TopicWaitsTest, WhatWaitsGoesOnInItsOrderOnceTheTopicIsKnown) {
+TEST_F(TopicWaitsTest, WaitersResumeInOrderOnceTheTopicIsKnown) {
     ask("a");
     ask("b");
     shards.pass(milliseconds(100));
@@ -43,7 +43,7 @@ TEST_F(TopicWaitsTest, WhatWaitsGoesOnInItsOrderOnceTheTopicIsKnown) {
     EXPECT_EQ(shards.timers(), 0u);
 }
 
-TEST_F(TopicWaitsTest, NobodyWaitsLong) {
+TEST_F(TopicWaitsTest, AWaitTimesOut) {
     ask("a");
     shards.pass(milliseconds(300));
     ask("b");
@@ -57,7 +57,7 @@ TEST_F(TopicWaitsTest, NobodyWaitsLong) {
     EXPECT_EQ(shards.timers(), 0u);
 }
 
-TEST_F(TopicWaitsTest, NobodyWaitsForABrokerThatStops) {
+TEST_F(TopicWaitsTest, StopReleasesAllWaiters) {
     ask("a");
     waits.stop();
     ask("b");
