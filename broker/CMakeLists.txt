@@ -10,38 +10,37 @@ moldau_embed(console_files broker::console
 moldau_library(broker
     SOURCES
         settings.cc
-        access/jwks_endpoint.cc access/passwords.cc
-        access/file_stamps.cc access/revocation_file.cc
-        access/access.cc access/issuer_keys.cc access/keys.cc access/scram_users.cc access/tokens.cc
+        access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
+        access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc
+        audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
         console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
         console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
-        console/reset.cc console/safety.cc console/sampler.cc console/scan.cc console/text_search.cc
-        console/timeline.cc console/topic_admin.cc console/topic_stats.cc console/topics.cc console/users.cc
-        handlers/add_to_txn.cc handlers/api_versions.cc handlers/auto_create_topics.cc
-        handlers/controlled.cc handlers/delegation_tokens.cc handlers/delete_records.cc handlers/describe_cluster.cc
-        handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
-        handlers/end_txn.cc handlers/fetch.cc handlers/find_coordinator.cc handlers/group_protocols.cc
-        handlers/groups.cc handlers/init_producer_id.cc handlers/list_config_resources.cc
-        handlers/list_offsets.cc handlers/log_dirs.cc handlers/metadata.cc
-        handlers/offset_fetch.cc handlers/offset_for_leader_epoch.cc handlers/offsets.cc
-        handlers/produce.cc handlers/producer_ids.cc handlers/sasl.cc handlers/security.cc
-        handlers/transactions.cc handlers/write_txn_markers.cc
-        membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc
-        membership/controller_link.cc membership/directories.cc membership/health.cc
-        membership/initial_users.cc membership/link_faults.cc membership/node_security.cc
-        membership/session.cc membership/stalls.cc
-        metrics/changes.cc metrics/doc.cc metrics/figures.cc metrics/observed.cc metrics/of_clients.cc
-        metrics/of_controllers.cc metrics/of_groups.cc metrics/of_partitions.cc metrics/of_security.cc
-        metrics/of_transactions.cc
-        metrics/of_certificates.cc metrics/table.cc
-        monitor/cluster_json.cc monitor/history.cc monitor/probes.cc monitor/routes.cc
-        network/advertised_loopback.cc network/connection.cc network/connection_counts.cc
-        network/connection_limits.cc network/connections.cc network/dispatch.cc
+        console/reset.cc console/safety.cc console/sampler.cc console/scan.cc console/text_search.cc console/timeline.cc
+        console/topic_admin.cc console/topic_stats.cc console/topics.cc console/users.cc
+        handlers/add_to_txn.cc handlers/api_versions.cc handlers/auto_create_topics.cc handlers/controlled.cc
+        handlers/delegation_tokens.cc handlers/delete_records.cc handlers/describe_client_quotas.cc
+        handlers/describe_cluster.cc handlers/describe_configs.cc handlers/describe_producers.cc
+        handlers/describe_topic_partitions.cc handlers/end_txn.cc handlers/fetch.cc handlers/find_coordinator.cc
+        handlers/group_protocols.cc handlers/groups.cc handlers/init_producer_id.cc handlers/list_config_resources.cc
+        handlers/list_offsets.cc handlers/log_dirs.cc handlers/metadata.cc handlers/offset_fetch.cc
+        handlers/offset_for_leader_epoch.cc handlers/offsets.cc handlers/produce.cc handlers/producer_ids.cc
+        handlers/sasl.cc handlers/security.cc handlers/transactions.cc handlers/write_txn_markers.cc
+        membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
+        membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
+        membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
+        membership/stalls.cc
+        metrics/changes.cc metrics/doc.cc metrics/figures.cc metrics/observed.cc metrics/of_certificates.cc
+        metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc metrics/of_logs.cc metrics/of_partitions.cc
+        metrics/of_security.cc metrics/of_transactions.cc metrics/table.cc
+        monitor/cluster_json.cc monitor/history.cc monitor/http_auth.cc monitor/monitor.cc monitor/probes.cc
+        monitor/routes.cc
+        network/advertised_loopback.cc network/audited.cc network/connection.cc network/connection_counts.cc
+        network/connection_limits.cc network/connections.cc network/dispatch.cc network/kafka_client.cc
         network/new_topics.cc network/route.cc
         node/node.cc node/node_service.cc node/start_check.cc
-        peers/fields.cc peers/forwarder.cc peers/transaction_calls.cc
-        replicas/assignments.cc replicas/cleaning.cc replicas/isr_changes.cc replicas/log_reporter.cc
-        replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc
+        peers/byte_flow.cc peers/dialler.cc peers/fields.cc peers/forwarder.cc peers/transaction_calls.cc
+        replicas/assignments.cc replicas/awaited_elections.cc replicas/cleaning.cc replicas/isr_changes.cc
+        replicas/log_reporter.cc replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
@@ -52,20 +51,7 @@ moldau_library(broker
         rpc/kafka_translation.cc rpc/markers_stream.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc
         rpc/relayed.cc rpc/replies.cc rpc/service.cc rpc/unary.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
-    THEN
-        handlers/describe_client_quotas.cc
-        membership/formation.cc membership/registration.cc
-        metrics/of_logs.cc
-        network/kafka_client.cc
-        peers/byte_flow.cc
-        replicas/awaited_elections.cc
-        audit/cluster_changes.cc audit/event.cc audit/queue.cc audit/topic.cc audit/topic_changes.cc audit/trail.cc
-        network/audited.cc
-    APART
-        ${console_files}
-        metrics/of_process.cc
-        monitor/monitor.cc monitor/http_auth.cc
-        peers/dialler.cc
+    APART ${console_files} metrics/of_process.cc
     DEPS
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         quorum replication replication_streams groups transactions identity rights tls
@@ -80,22 +66,21 @@ moldau_test(broker_test
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc
         membership/call_outcome_test.cc membership/clean_stop_test.cc membership/controller_link_test.cc
-        membership/initial_users_test.cc membership/session_test.cc membership/stalls_test.cc
-        network/advertised_loopback_test.cc network/connection_counts_test.cc network/frame_progress_test.cc network/idle_heap_test.cc
+        membership/initial_users_test.cc membership/older_controller_test.cc membership/session_test.cc
+        membership/stalls_test.cc
+        network/advertised_loopback_test.cc network/connection_counts_test.cc network/frame_progress_test.cc
+        network/idle_heap_test.cc
         peers/fields_test.cc peers/transaction_calls_test.cc
-        replicas/metadata_follower_test.cc replicas/throttles_test.cc
-        requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc
-        requests/lost_leaders_test.cc requests/markers_test.cc requests/pipeline_test.cc
-        requests/produce_routing_test.cc requests/produce_window_test.cc requests/refused_batches_test.cc
-        requests/resolve_test.cc requests/transaction_gate_test.cc requests/transaction_links_test.cc
-        requests/tunnel_test.cc
+        replicas/assignments_test.cc replicas/awaited_elections_test.cc replicas/metadata_follower_test.cc
+        replicas/throttles_test.cc
+        requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc
+        requests/markers_test.cc requests/pipeline_test.cc requests/produce_routing_test.cc
+        requests/produce_window_test.cc requests/refused_batches_test.cc requests/resolve_test.cc
+        requests/transaction_gate_test.cc requests/transaction_links_test.cc requests/tunnel_test.cc
         rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_translation_test.cc
         rpc/message_test.cc rpc/produce_queues_test.cc rpc/replies_test.cc
-        shard/client_usage_test.cc shard/decision_cache_test.cc shard/departures_test.cc shard/fetch_session_test.cc
-        shard/log_limiter_test.cc shard/coalesced_request_test.cc shard/topic_waits_test.cc
-    THEN
-        membership/older_controller_test.cc
-        replicas/assignments_test.cc replicas/awaited_elections_test.cc
+        shard/client_usage_test.cc shard/coalesced_request_test.cc shard/decision_cache_test.cc shard/departures_test.cc
+        shard/fetch_session_test.cc shard/log_limiter_test.cc shard/topic_waits_test.cc
     DEPS broker
     THREADS)
 
@@ -117,7 +102,7 @@ moldau_test(console_test
 
 moldau_test(monitor_test
     SOURCES
-        monitor/cluster_json_test.cc monitor/history_test.cc monitor/monitor_test.cc monitor/probes_test.cc
-        monitor/survey_test.cc monitor/http_auth_test.cc
+        monitor/cluster_json_test.cc monitor/history_test.cc monitor/http_auth_test.cc monitor/monitor_test.cc
+        monitor/probes_test.cc monitor/survey_test.cc
     DEPS broker
     THREADS)

@@ -14,11 +14,11 @@ namespace broker {
 
 namespace {
 
-constexpr std::chrono::seconds kLookAtKeysEvery{5};
+constexpr std::chrono::seconds kKeyCheckInterval{5};
 constexpr std::string_view kPlain = "PLAIN", kBearer = "OAUTHBEARER";
 
-base::Status refused(const std::string& listener, const std::string& option,
-                     const std::string& why) {
+base::Status invalid_listener_option(const std::string& listener, const std::string& option,
+                                     const std::string& why) {
     return base::invalid("listener " + listener + ": " + option + ": " + why);
 }
 
@@ -60,7 +60,8 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
         auto names = identity::PrincipalRules::parse(
             config::text_of(options, "ssl.principal.mapping.rules"));
         if (!names.ok())
-            return refused(listener, "ssl.principal.mapping.rules", base::message(names.status()));
+            return invalid_listener_option(listener, "ssl.principal.mapping.rules",
+                                           base::message(names.status()));
         out.names = *std::move(names);
         out.name_sources = options.list("ssl.principal.source");
     }
@@ -71,11 +72,12 @@ base::Status Access::add(const Settings& settings, const std::string& listener,
     for (const std::string& mechanism : out.mechanisms)
         if (const auto status = add_mechanism(out, options.for_mechanism(mechanism), mechanism);
             !status.ok())
-            return refused(listener, "sasl.enabled.mechanisms=" + mechanism, base::message(status));
+            return invalid_listener_option(listener, "sasl.enabled.mechanisms=" + mechanism,
+                                           base::message(status));
     return base::ok();
 }
 
-base::Status Access::add_mechanism(OfListener& to, const config::ListenerView& options,
+base::Status Access::add_mechanism(ListenerAuth& to, const config::ListenerView& options,
                                    const std::string& mechanism) {
     to.max_session_ms[mechanism] = config::number_of(options, "connections.max.reauth.ms");
     if (identity::scram_hash(mechanism)) return base::ok();
@@ -104,9 +106,10 @@ void Access::follow_controller_listener(const std::string& name) {
     const auto own = controller->loaded();
     for (auto& [other, listener] : listeners_) {
         if (!listener.keys || other == name) continue;
-        const auto theirs = listener.keys->loaded();
-        if (own->files.empty() || theirs->files.empty() || own->files[0] != theirs->files[0] ||
-            own->pem.certificates != theirs->pem.certificates)
+        const auto other_keys = listener.keys->loaded();
+        if (own->files.empty() || other_keys->files.empty() ||
+            own->files[0] != other_keys->files[0] ||
+            own->pem.certificates != other_keys->pem.certificates)
             continue;
         const auto follow = [controller, name](const ListenerKeys::Loaded& before,
                                                const ListenerKeys::Loaded& after) {
@@ -122,7 +125,7 @@ void Access::follow_controller_listener(const std::string& name) {
 }
 
 void Access::renew_keys() {
-    timer_ = shards_->at(0).after(kLookAtKeysEvery, [this] {
+    timer_ = shards_->at(0).after(kKeyCheckInterval, [this] {
         shards_->block([this] {
             if (followed_ != nullptr) followed_->renew_if_changed();
             for (auto& [name, listener] : listeners_) {
@@ -146,18 +149,20 @@ std::vector<CertificateStatus> Access::certificates() const {
     return out;
 }
 
-base::Result<Who> Access::owner(std::string_view listener, const X509* certificate) const {
-    if (certificate == nullptr) return Who{};
+base::Result<Principal> Access::owner(std::string_view listener, const X509* certificate) const {
+    if (certificate == nullptr) return Principal{};
     const auto found = listeners_.find(listener);
     CHECK(found != listeners_.end()) << "a certificate at the unknown listener " << listener;
-    const auto shown = identity::principal_name_of(*certificate, found->second.name_sources);
-    if (!shown)
+    const auto certificate_name =
+        identity::principal_name_of(*certificate, found->second.name_sources);
+    if (!certificate_name)
         return absl::PermissionDeniedError(
             "the certificate has none of the names in ssl.principal.source");
-    const auto name = found->second.names.apply(*shown);
+    const auto name = found->second.names.apply(*certificate_name);
     if (!name)
-        return absl::PermissionDeniedError("no rule of ssl.principal.mapping.rules fits " + *shown);
-    return Who{.principal = "User:" + *name, .known = true};
+        return absl::PermissionDeniedError("no rule of ssl.principal.mapping.rules fits " +
+                                           *certificate_name);
+    return Principal{.name = "User:" + *name, .authenticated = true};
 }
 
 identity::LoginRules Access::logins(std::string_view listener, const GetImage& image) const {

@@ -38,7 +38,7 @@ class Access {
 
     /// The principal of a client certificate; anonymous for null. kPermissionDenied if it has none
     /// of the names in ssl.principal.source, or no rule of ssl.principal.mapping.rules matches.
-    base::Result<Who> owner(std::string_view listener, const X509* certificate) const;
+    base::Result<Principal> owner(std::string_view listener, const X509* certificate) const;
 
     /// The listener's SASL mechanisms. `image` returns the current image, for its users, and is
     /// called on the thread of the connections that use the rules.
@@ -46,7 +46,7 @@ class Access {
     identity::LoginRules logins(std::string_view listener, const GetImage& image) const;
 
   private:
-    struct OfListener {
+    struct ListenerAuth {
         std::unique_ptr<ListenerKeys> keys;
         std::vector<std::string> name_sources = {"subject"};
         identity::PrincipalRules names;
@@ -59,12 +59,12 @@ class Access {
     Access();
 
     base::Status add(const Settings&, const std::string& listener, config::Protocol);
-    static base::Status add_mechanism(OfListener&, const config::ListenerView&,
+    static base::Status add_mechanism(ListenerAuth&, const config::ListenerView&,
                                       const std::string& mechanism);
     void follow_controller_listener(const std::string& name);
     void renew_keys();
 
-    std::map<std::string, OfListener, std::less<>> listeners_;
+    std::map<std::string, ListenerAuth, std::less<>> listeners_;
     ListenerKeys* followed_ = nullptr;    // the controller listener's, if others follow it
     std::string token_key_;               // delegation.token.secret.key
     std::unique_ptr<io::Shards> shards_;  // null if there are no keys to renew

@@ -51,7 +51,7 @@ base::Result<std::unique_ptr<IssuerKeys>> IssuerKeys::open(const config::Listene
     if (!first.ok() && out->endpoint_.is_file())
         return base::invalid("sasl.oauthbearer.jwks.endpoint.url=" + out->endpoint_.name() +
                              " has no keys: " + base::message(first));
-    out->shards_->at(0).post([self = out.get(), first] { self->fetched(first); });
+    out->shards_->at(0).post([self = out.get(), first] { self->on_fetched(first); });
     return out;
 }
 
@@ -63,11 +63,11 @@ base::Status IssuerKeys::fetch() {
     return base::ok();
 }
 
-void IssuerKeys::fetched(const base::Status& status) {
+void IssuerKeys::on_fetched(const base::Status& status) {
     if (stopping_) return;
     log_change(status);
     fetching_ = false;
-    schedule_.fetched(status.ok(), shards_->at(0).now());
+    schedule_.on_fetched(status.ok(), shards_->at(0).now());
     schedule_fetch();
 }
 
@@ -91,7 +91,7 @@ void IssuerKeys::schedule_fetch() {
     timer_ = shard.after(delay, [this, &shard] {
         fetching_ = true;
         shards_->block(
-            [this, &shard] { shard.post([this, status = fetch()] { fetched(status); }); });
+            [this, &shard] { shard.post([this, status = fetch()] { on_fetched(status); }); });
     });
 }
 

@@ -33,7 +33,7 @@ class IssuerKeys {
     IssuerKeys(JwksEndpoint, const config::ListenerView&);
     base::Result<identity::Token> verify(std::string_view token);
     base::Status fetch();
-    void fetched(const base::Status&);
+    void on_fetched(const base::Status&);
     void log_change(const base::Status&);
     void schedule_fetch();
 

@@ -25,7 +25,7 @@ base::Result<std::unique_ptr<ListenerKeys>> ListenerKeys::open(const config::Con
     ASSIGN_OR_RETURN(auto state, out->read());
     if (out->crl_) RETURN_IF_ERROR(out->crl_->load(state->trusted));
     out->stamps_ = stamps_of(state->files);
-    out->now_ = std::move(state);
+    out->loaded_ = std::move(state);
     out->update_status();
     return out;
 }
@@ -67,19 +67,19 @@ void ListenerKeys::renew_keys(const Hooks& hooks) {
     const std::string stamps = stamps_of(loaded()->files);
     // Retry after a rejection: the renewal may have been incomplete, and can finish without
     // changing a stamp.
-    if (stamps == stamps_ && refused_.empty()) return;
+    if (stamps == stamps_ && rejection_.empty()) return;
     stamps_ = stamps;
     auto read = this->read();
     const auto status = read.ok() ? check_renewal(**read, hooks) : read.status();
     if (!status.ok()) {
         const std::string why = base::message(status);
-        if (std::exchange(refused_, why) != why)
+        if (std::exchange(rejection_, why) != why)
             spdlog::error("[listener {}] new keys are not taken over, the old ones stay: {}",
                           listener_, why);
         return;
     }
-    refused_.clear();
-    now_ = *std::move(read);
+    rejection_.clear();
+    loaded_ = *std::move(read);
     spdlog::info("[listener {}] new keys are used from now on", listener_);
 }
 
@@ -96,7 +96,8 @@ base::Status ListenerKeys::check_renewal(const Loaded& after, const Hooks& hooks
 }
 
 void ListenerKeys::update_status() {
-    CertificateStatus status{listener_, loaded()->expiries, refused_, crl_ ? crl_->rejected() : ""};
+    CertificateStatus status{listener_, loaded()->expiries, rejection_,
+                             crl_ ? crl_->rejected() : ""};
     if (const auto list = revoked())
         for (auto& one : identity::expiries_of(*list)) status.expiries.push_back(std::move(one));
     const std::string warning = identity::expiry_warning(status.expiries, io::wall_clock());

@@ -48,7 +48,7 @@ class ListenerKeys {
                                                             const std::string& listener);
 
     /// Thread-safe.
-    std::shared_ptr<const Loaded> loaded() const { return now_.load(); }
+    std::shared_ptr<const Loaded> loaded() const { return loaded_.load(); }
     std::shared_ptr<const io::tls::Context> context() const { return loaded()->context; }
     /// Null without ssl.crl.location.
     std::shared_ptr<const identity::RevocationList> revoked() const;
@@ -71,11 +71,11 @@ class ListenerKeys {
     const std::string listener_;
     const config::ListenerView options_;
     std::optional<RevocationFile> crl_;
-    std::atomic<std::shared_ptr<const Loaded>> now_;
+    std::atomic<std::shared_ptr<const Loaded>> loaded_;
     std::atomic<std::shared_ptr<const CertificateStatus>> status_;
     std::atomic<std::shared_ptr<const Hooks>> hooks_{std::make_shared<const Hooks>()};
     std::string stamps_;          // of the files, at the last check
-    std::string refused_;         // why the current files were rejected
+    std::string rejection_;       // why the current files were rejected
     std::string expiry_warning_;  // the last one logged
     base::InstantMs warned_at_ = 0;
 };

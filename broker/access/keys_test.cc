@@ -22,9 +22,9 @@ class ListenerKeysTest : public testing::Test {
     ~ListenerKeysTest() override { std::filesystem::remove_all(folder_); }
 
     void issue(const std::string& name, std::vector<std::string> hosts = {"localhost"}) {
-        const auto made = identity::issue(authority, {name, std::move(hosts)}, validity);
-        ASSERT_TRUE(made.ok()) << made.status();
-        write(identity::to_pem(*made->key) + identity::to_pem(made->chain));
+        const auto issued = identity::issue(authority, {name, std::move(hosts)}, validity);
+        ASSERT_TRUE(issued.ok()) << issued.status();
+        write(identity::to_pem(*issued->key) + identity::to_pem(issued->chain));
     }
     /// Replaces the file atomically, as certificate tools do.
     void write(const std::string& text) {
@@ -46,16 +46,17 @@ TEST_F(ListenerKeysTest, ReloadsARenewedCertificate) {
     const auto keys = ListenerKeys::open(configs, "SSL");
     ASSERT_TRUE(keys.ok()) << keys.status();
     const auto before = (*keys)->context();
-    std::string told;
-    (*keys)->set_hooks(
-        {.after_check = [&](const ListenerKeys& now) { told = now.loaded()->pem.certificates; }});
+    std::string reported;
+    (*keys)->set_hooks({.after_check = [&](const ListenerKeys& now) {
+        reported = now.loaded()->pem.certificates;
+    }});
 
     (*keys)->renew_if_changed();
     EXPECT_EQ((*keys)->context(), before) << "nothing has changed";
     issue("broker-1");
     (*keys)->renew_if_changed();
     EXPECT_NE((*keys)->context(), before);
-    EXPECT_EQ(told, (*keys)->loaded()->pem.certificates);
+    EXPECT_EQ(reported, (*keys)->loaded()->pem.certificates);
 }
 
 TEST_F(ListenerKeysTest, KeepsTheOldCertificateWhileTheNewOneIsUnusable) {
@@ -127,10 +128,10 @@ TEST_F(ListenerKeysTest, NamesItsClientsByTheirCertificates) {
     settings.static_configs["ssl.principal.mapping.rules"] = "RULE:^CN=(.*),O=acme$/$1/U";
     const auto access = Access::open(settings);
     ASSERT_TRUE(access.ok()) << access.status();
-    const auto who = (*access)->owner("SSL", nullptr);
-    ASSERT_TRUE(who.ok());
-    EXPECT_EQ(who->principal, "User:ANONYMOUS");
-    EXPECT_FALSE(who->known);
+    const auto anonymous = (*access)->owner("SSL", nullptr);
+    ASSERT_TRUE(anonymous.ok());
+    EXPECT_EQ(anonymous->name, "User:ANONYMOUS");
+    EXPECT_FALSE(anonymous->authenticated);
     EXPECT_TRUE(
         absl::IsPermissionDenied((*access)->owner("SSL", authority.chain.front().get()).status()));
 }

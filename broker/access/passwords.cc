@@ -26,19 +26,20 @@ std::string network_of(const std::string& address) {
 const metadata::ScramUser& decoy_for(const Passwords::Users& users, const std::string& name) {
     auto at = users.begin();
     const std::string& secret = at->value->credentials.begin()->second.server_key;
-    const size_t drawn =
+    const size_t pick =
         std::hash<std::string>()(identity::hmac(identity::Hash::sha256, secret, name));
-    for (size_t skip = drawn % users.size(); skip > 0; --skip) ++at;
+    for (size_t skip = pick % users.size(); skip > 0; --skip) ++at;
     return *at->value;
 }
 
-bool is_right(const Passwords::Attempt& attempt) {
+bool is_correct(const Passwords::Attempt& attempt) {
     if (attempt.users.empty()) return false;
     const auto& decoy = decoy_for(attempt.users, attempt.name);
     const auto* user = attempt.users.find(attempt.name);
-    const auto& [hash, kept] = *(user != nullptr ? **user : decoy).credentials.begin();
-    const auto shown = identity::to_credential(hash, attempt.password, kept.salt, kept.iterations);
-    return identity::same_secret(shown.stored_key, kept.stored_key) && user != nullptr;
+    const auto& [hash, stored] = *(user != nullptr ? **user : decoy).credentials.begin();
+    const auto derived =
+        identity::to_credential(hash, attempt.password, stored.salt, stored.iterations);
+    return identity::same_secret(derived.stored_key, stored.stored_key) && user != nullptr;
 }
 
 }  // namespace
@@ -52,47 +53,48 @@ void Passwords::stop() {
 
 void Passwords::check(Attempt attempt, Done done) {
     std::string network = network_of(attempt.address);
-    Waiting one{std::move(network), std::move(attempt), std::move(done)};
-    shards_.at(0).run([self = self_, one = std::move(one)]() mutable {
-        if (*self != nullptr) (*self)->enqueue(std::move(one));
+    PendingCheck pending{std::move(network), std::move(attempt), std::move(done)};
+    shards_.at(0).run([self = self_, pending = std::move(pending)]() mutable {
+        if (*self != nullptr) (*self)->enqueue(std::move(pending));
     });
 }
 
-void Passwords::enqueue(Waiting one) {
-    const auto of_address = std::ranges::count(waiting_, one.network, &Waiting::network);
+void Passwords::enqueue(PendingCheck pending) {
+    const auto from_network = std::ranges::count(waiting_, pending.network, &PendingCheck::network);
     if (waiting_.size() >= limits_.max_waiting ||
-        static_cast<size_t>(of_address) >= limits_.max_per_address)
-        return one.done(Verdict::busy);
-    waiting_.push_back(std::move(one));
-    next();
+        static_cast<size_t>(from_network) >= limits_.max_per_address)
+        return pending.done(Verdict::busy);
+    waiting_.push_back(std::move(pending));
+    start_next();
 }
 
-void Passwords::next() {
+void Passwords::start_next() {
     if (busy_) return;
-    const auto first = std::ranges::find_if(
-        waiting_, [this](const Waiting& one) { return !pauses_.contains(one.network); });
+    const auto first = std::ranges::find_if(waiting_, [this](const PendingCheck& pending) {
+        return !pauses_.contains(pending.network);
+    });
     if (first == waiting_.end()) return;
     busy_ = true;
-    auto one = std::move(*first);
+    auto pending = std::move(*first);
     waiting_.erase(first);
-    shards_.block([&home = shards_.at(0), self = self_, one = std::move(one)]() mutable {
-        const bool right = is_right(one.attempt);
-        home.post([self = std::move(self), one = std::move(one), right]() mutable {
-            if (*self != nullptr) (*self)->checked(std::move(one), right);
+    shards_.block([&home = shards_.at(0), self = self_, pending = std::move(pending)]() mutable {
+        const bool correct = is_correct(pending.attempt);
+        home.post([self = std::move(self), pending = std::move(pending), correct]() mutable {
+            if (*self != nullptr) (*self)->on_checked(std::move(pending), correct);
         });
     });
 }
 
-void Passwords::checked(Waiting one, bool right) {
+void Passwords::on_checked(PendingCheck pending, bool correct) {
     busy_ = false;
-    if (!right)
-        pauses_[one.network] =
-            shards_.at(0).after(kWrongPasswordDelay, [this, network = one.network] {
+    if (!correct)
+        pauses_[pending.network] =
+            shards_.at(0).after(kWrongPasswordDelay, [this, network = pending.network] {
                 pauses_.erase(network);
-                next();
+                start_next();
             });
-    one.done(right ? Verdict::right : Verdict::wrong);
-    next();
+    pending.done(correct ? Verdict::correct : Verdict::wrong);
+    start_next();
 }
 
 }  // namespace broker

@@ -32,7 +32,7 @@ class Passwords {
     };
     /// An unknown user is `wrong`, after the same work as for a known one. `busy`: a limit was
     /// exceeded, and the password was not checked.
-    enum class Verdict : uint8_t { right, wrong, busy };
+    enum class Verdict : uint8_t { correct, wrong, busy };
     using Done = base::Function<void(Verdict)>;
 
     /// The shards must outlive this object.
@@ -44,18 +44,18 @@ class Passwords {
     void stop();
 
   private:
-    struct Waiting {
+    struct PendingCheck {
         std::string network;
         Attempt attempt;
         Done done;
     };
-    void enqueue(Waiting);
-    void next();
-    void checked(Waiting, bool right);
+    void enqueue(PendingCheck);
+    void start_next();
+    void on_checked(PendingCheck, bool correct);
 
     io::Shards& shards_;
     const Limits limits_;
-    std::deque<Waiting> waiting_;
+    std::deque<PendingCheck> waiting_;
     bool busy_ = false;
     std::map<std::string, std::unique_ptr<io::Timer>> pauses_;                     // by network
     const std::shared_ptr<Passwords*> self_ = std::make_shared<Passwords*>(this);  // null: stopped

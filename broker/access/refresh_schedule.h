@@ -23,8 +23,8 @@ class RefreshSchedule {
           max_backoff_ms_(std::min(bounded(settings.max_backoff_ms), refresh_ms_)),
           first_backoff_ms_(bounded(settings.backoff_ms)) {}
 
-    void fetched(bool ok, base::InstantMs now) {
-        last_ = now;
+    void on_fetched(bool ok, base::InstantMs now) {
+        last_fetch_ = now;
         backoff_ms_ =
             ok ? 0 : std::min(std::max(first_backoff_ms_, 2 * backoff_ms_), max_backoff_ms_);
     }
@@ -32,8 +32,8 @@ class RefreshSchedule {
     /// `key_missing`: a token has named an unknown key since the last fetch. Any client can send
     /// such a token, so it causes at most one fetch per maximum backoff.
     base::InstantMs next(bool key_missing) const {
-        if (backoff_ms_ > 0) return last_ + backoff_ms_;
-        return last_ + (key_missing ? max_backoff_ms_ : refresh_ms_);
+        if (backoff_ms_ > 0) return last_fetch_ + backoff_ms_;
+        return last_fetch_ + (key_missing ? max_backoff_ms_ : refresh_ms_);
     }
 
   private:
@@ -46,7 +46,7 @@ class RefreshSchedule {
     const int64_t refresh_ms_;
     const int64_t max_backoff_ms_;
     const int64_t first_backoff_ms_;
-    base::InstantMs last_ = 0;
+    base::InstantMs last_fetch_ = 0;
     int64_t backoff_ms_ = 0;  // 0: the last fetch succeeded
 };
 

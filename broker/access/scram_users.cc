@@ -23,21 +23,21 @@ const ScramCredential* credential(const metadata::ScramUser& user, Hash hash) {
 }
 
 /// The data from which credentials for unknown users are faked, so that they resemble real ones.
-struct Known {
+struct DecoySource {
     Users users;  // from which the fields below were derived
-    std::set<identity::ScramParameters> looks;
+    std::set<identity::ScramParameters> parameters;
     std::string first_key;  // empty if no user has this mechanism
 
-    void look_at(const Users& now, Hash hash) {
-        if (users.same_as(now)) return;
-        users = now;
-        looks.clear();
+    void update(const Users& current, Hash hash) {
+        if (users.same_as(current)) return;
+        users = current;
+        parameters.clear();
         first_key.clear();
         for (const auto& [name, user] : users) {
             const auto* one = credential(*user, hash);
             if (one == nullptr) continue;
-            if (looks.empty()) first_key = one->server_key;
-            looks.insert(identity::scram_parameters_of(*one));
+            if (parameters.empty()) first_key = one->server_key;
+            parameters.insert(identity::scram_parameters_of(*one));
         }
     }
     /// A value that all nodes share and, once there are users, no client knows.
@@ -56,22 +56,22 @@ std::string scram_random() {
 
 identity::MechanismFactory scram_logins(Hash hash, const Access::GetImage& image,
                                         std::string token_key) {
-    return [hash, image, known = std::make_shared<Known>(),
+    return [hash, image, decoys = std::make_shared<DecoySource>(),
             tokens = std::make_shared<Tokens>(hash, std::move(token_key))] {
-        const auto now = image();
-        known->look_at(now->scram_users(), hash);
-        auto lookup = [hash, image, tokens](const identity::ScramName& who) {
+        const auto current = image();
+        decoys->update(current->scram_users(), hash);
+        auto lookup = [hash, image, tokens](const identity::ScramName& login) {
             std::optional<ScramCredential> out;
-            const auto now = image();
-            if (who.token) return tokens->credential(*now, who.name);
-            const auto* user = now->scram_users().find(who.name);
+            const auto current = image();
+            if (login.token) return tokens->credential(*current, login.name);
+            const auto* user = current->scram_users().find(login.name);
             const auto* found = user != nullptr ? credential(**user, hash) : nullptr;
             if (found != nullptr) out = *found;
             return out;
         };
         return identity::scram(
-            identity::ScramServer(hash, absl::Base64Escape(scram_random()), known->secret(*now),
-                                  std::move(lookup), known->looks),
+            identity::ScramServer(hash, absl::Base64Escape(scram_random()),
+                                  decoys->secret(*current), std::move(lookup), decoys->parameters),
             [image](const std::string& id) { return Tokens::owner(*image(), id); });
     };
 }

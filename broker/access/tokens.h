@@ -23,12 +23,12 @@ class Tokens {
                                                             const std::string& id);
 
   private:
-    identity::ScramCredential make(const std::string& id) const;
+    identity::ScramCredential derive(const std::string& id) const;
 
     const identity::Hash hash_;
     const std::string secret_key_;
     /// Cached, since deriving a credential takes a millisecond or more.
-    std::map<std::string, identity::ScramCredential> made_;
+    std::map<std::string, identity::ScramCredential> cache_;
 };
 
 }  // namespace broker

@@ -49,15 +49,15 @@ TEST(AuditedChanges, OnlyValuesKnownNotToBeSecretAreShown) {
 }
 
 TEST(AuditedChanges, ATopicDeletedByIdHasItsNameAndAMadeUpIdIsNoChange) {
-    constexpr base::TopicId made_up{0, 8};
+    constexpr base::TopicId unknown_id{0, 8};
     kafka::DeleteTopicsRequest request;
-    request.topics = {{std::nullopt, kOrders}, {std::nullopt, made_up}};
+    request.topics = {{std::nullopt, kOrders}, {std::nullopt, unknown_id}};
     kafka::DeleteTopicsResponse response;
-    response.responses = {{std::nullopt, made_up, ErrorCode::request_timed_out, {}},
+    response.responses = {{std::nullopt, unknown_id, ErrorCode::request_timed_out, {}},
                           {std::nullopt, kOrders, ErrorCode::request_timed_out, {}}};
     EXPECT_THAT(described(request, response),
                 ElementsAre("topic:orders REQUEST_TIMED_OUT topic_id=" + kOrders.to_string(),
-                            "topic: UNKNOWN_TOPIC_ID topic_id=" + made_up.to_string()));
+                            "topic: UNKNOWN_TOPIC_ID topic_id=" + unknown_id.to_string()));
 }
 
 TEST(AuditedChanges, AFailingPartitionDoesNotHideOneThatChanged) {

@@ -106,7 +106,7 @@ void describe(const kafka::AlterClientQuotasRequest& request,
         for (const auto& op : entry.ops)
             if (op.remove) change.details.emplace_back("delete." + op.key, "");
             else change.details.emplace_back("set." + op.key, fmt::format("{}", op.value));
-        sink.add(results.of(std::move(change)));
+        sink.add(results.apply(std::move(change)));
     }
 }
 
@@ -115,9 +115,9 @@ void describe(const kafka::AlterUserScramCredentialsRequest& request,
     Results results;
     for (const auto& row : response.results) results.add(row.user, row.error_code);
     for (const auto& one : request.deletions)
-        sink.add(results.of({"user", one.name, {{"delete", scram_mechanism(one.mechanism)}}}));
+        sink.add(results.apply({"user", one.name, {{"delete", scram_mechanism(one.mechanism)}}}));
     for (const auto& one : request.upsertions)
-        sink.add(results.of({"user", one.name, {{"set", scram_mechanism(one.mechanism)}}}));
+        sink.add(results.apply({"user", one.name, {{"set", scram_mechanism(one.mechanism)}}}));
 }
 
 void describe(const kafka::CreateDelegationTokenRequest& request,
@@ -151,7 +151,7 @@ void describe(const kafka::UpdateFeaturesRequest& request,
     Results results(response.error_code);
     for (const auto& row : response.results) results.add(row.feature, row.error_code);
     for (const auto& update : request.feature_updates) {
-        Change change = results.of(
+        Change change = results.apply(
             {"feature", update.feature, {{"level", std::to_string(update.max_version_level)}}});
         // version 2 has no per-feature results
         if (!change.error) change.error = response.error_code;

@@ -28,7 +28,7 @@ class Results {
     }
 
     /// Returns the change with its result, and with the partition errors that differ from it.
-    Change of(const std::string& key, Change change) const {
+    Change apply(const std::string& key, Change change) const {
         if (overall_ != kafka::ErrorCode::none) change.error = overall_;
         const auto found = results_.find(key);
         if (change.error || found == results_.end()) return change;
@@ -40,9 +40,9 @@ class Results {
         return change;
     }
     /// Uses the resource's name as the key.
-    Change of(Change change) const {
+    Change apply(Change change) const {
         const std::string key = change.resource;
-        return of(key, std::move(change));
+        return apply(key, std::move(change));
     }
 
   private:

@@ -13,11 +13,11 @@ namespace broker::audit {
 
 namespace {
 
-constexpr int8_t kTopicResource = 2;
+constexpr int8_t kTopicConfigResource = 2;
 
 /// Includes every config that affects whether records are accepted and retained, so that changes of
 /// the cluster-wide defaults can't affect the topic.
-std::map<std::string, std::string> wanted_configs(const config::ConfigView& view) {
+std::map<std::string, std::string> required_configs(const config::ConfigView& view) {
     constexpr int64_t segments = 16;  // retention deletes whole segments
     const int64_t retention_bytes = view.broker_int("audit.retention.bytes");
     const int64_t segment_bytes = std::min<int64_t>(retention_bytes / segments, 1 << 30);
@@ -38,7 +38,7 @@ std::map<std::string, std::string> wanted_configs(const config::ConfigView& view
 
 template <class Resource>
 std::optional<kafka::Error> fixed_if_audit_topic(const Resource& resource) {
-    if (resource.resource_type != kTopicResource || resource.resource_name != audit_topic)
+    if (resource.resource_type != kTopicConfigResource || resource.resource_name != audit_topic)
         return std::nullopt;
     return kafka::Error{kafka::ErrorCode::policy_violation,
                         "clients can't change the configs of the audit topic: set "
@@ -65,7 +65,7 @@ kafka::CreateTopicsRequest create_topic_request(const Settings& settings,
     // The controller adds replicas as brokers join.
     topic.replication_factor = static_cast<int16_t>(std::min<int64_t>(
         view.broker_int("offsets.topic.replication.factor"), std::ssize(image.brokers())));
-    for (const auto& [name, value] : wanted_configs(view)) topic.configs.push_back({name, value});
+    for (const auto& [name, value] : required_configs(view)) topic.configs.push_back({name, value});
     return request;
 }
 
@@ -74,9 +74,10 @@ std::optional<kafka::IncrementalAlterConfigsRequest> update_configs_request(
     const auto& current = image.topic_configs(audit_topic);
     kafka::IncrementalAlterConfigsRequest request;
     auto& resource = request.resources.emplace_back();
-    resource.resource_type = kTopicResource;
+    resource.resource_type = kTopicConfigResource;
     resource.resource_name = audit_topic;
-    for (const auto& [name, value] : wanted_configs({image, settings.id, settings.static_configs}))
+    for (const auto& [name, value] :
+         required_configs({image, settings.id, settings.static_configs}))
         if (const auto found = current.find(name); found == current.end() || found->second != value)
             resource.configs.push_back({.name = name, .value = value});
     if (resource.configs.empty()) return std::nullopt;

@@ -20,7 +20,7 @@ std::string id_list(const std::vector<int32_t>& ids) {
 }
 
 /// Hides the value unless the option is known not to be secret. A URL may contain a password.
-std::string shown_value(const std::string& name, const std::optional<std::string>& value) {
+std::string redacted_value(const std::string& name, const std::optional<std::string>& value) {
     if (!value) return {};
     const bool has_user_info =
         value->find("://") != std::string::npos && value->find('@') != std::string::npos;
@@ -39,7 +39,7 @@ Details::value_type config_detail(const Config& config) {
         if (config.config_operation == 2) verb = "append";
         if (config.config_operation == 3) verb = "subtract";
     }
-    return {verb + "." + config.name, shown_value(config.name, config.value)};
+    return {verb + "." + config.name, redacted_value(config.name, config.value)};
 }
 
 std::string config_resource_type(int8_t type) {
@@ -71,7 +71,7 @@ void describe_config_changes(const Request& request, const Response& response,
         Change change{config_resource_type(resource.resource_type), resource.resource_name};
         if (change.resource.empty()) change.resource = "<default>";
         for (const auto& config : resource.configs) change.details.push_back(config_detail(config));
-        sink.add(results.of(key(resource), std::move(change)));
+        sink.add(results.apply(key(resource), std::move(change)));
     }
 }
 
@@ -101,7 +101,7 @@ void describe(const kafka::CreateTopicsRequest& request,
         for (const auto& assigned : topic.assignments)
             change.details.emplace_back(fmt::format("replicas.{}", assigned.partition_index),
                                         id_list(assigned.broker_ids));
-        sink.add(results.of(std::move(change)));
+        sink.add(results.apply(std::move(change)));
     }
 }
 
@@ -115,15 +115,15 @@ void describe(const kafka::DeleteTopicsRequest& request,
         by_name.add(*row.name, row.error_code);
         names[row.topic_id] = *row.name;
     }
-    for (const auto& name : request.topic_names) sink.add(by_name.of({"topic", name}));
+    for (const auto& name : request.topic_names) sink.add(by_name.apply({"topic", name}));
     for (const auto& topic : request.topics) {
         if (topic.name) {
-            sink.add(by_name.of({"topic", *topic.name}));
+            sink.add(by_name.apply({"topic", *topic.name}));
             continue;
         }
         const std::string id = topic.topic_id.to_string();
         const auto known = sink.image.topic(topic.topic_id);
-        Change change = by_id.of(
+        Change change = by_id.apply(
             id, {"topic", known ? known->name : names[topic.topic_id], {{"topic_id", id}}});
         // Any client can send made-up ids with a short timeout. They must not count as changes.
         if (change.resource.empty() && change.error &&
@@ -138,7 +138,8 @@ void describe(const kafka::CreatePartitionsRequest& request,
     Results results;
     for (const auto& row : response.results) results.add(row.name, row.error_code);
     for (const auto& topic : request.topics)
-        sink.add(results.of({"topic", topic.name, {{"partitions", std::to_string(topic.count)}}}));
+        sink.add(
+            results.apply({"topic", topic.name, {{"partitions", std::to_string(topic.count)}}}));
 }
 
 void describe(const kafka::AlterConfigsRequest& request,
@@ -160,7 +161,7 @@ void describe(const kafka::DeleteRecordsRequest& request,
         for (const auto& partition : topic.partitions)
             change.details.emplace_back(fmt::format("offset.{}", partition.partition_index),
                                         std::to_string(partition.offset));
-        if (!topic.partitions.empty()) sink.add(results.of(std::move(change)));
+        if (!topic.partitions.empty()) sink.add(results.apply(std::move(change)));
     }
 }
 
@@ -174,7 +175,7 @@ void describe(const kafka::AlterPartitionReassignmentsRequest& request,
             change.details.emplace_back(
                 fmt::format("replicas.{}", partition.partition_index),
                 partition.replicas ? id_list(*partition.replicas) : "cancel");
-        if (!topic.partitions.empty()) sink.add(results.of(std::move(change)));
+        if (!topic.partitions.empty()) sink.add(results.apply(std::move(change)));
     }
 }
 
@@ -190,7 +191,7 @@ void describe(const kafka::ElectLeadersRequest& request,
             results.add(topic.topic, partition.partition_id, partition.error_code);
     for (const auto& topic : *request.topic_partitions)
         if (!topic.partitions.empty())
-            sink.add(results.of(
+            sink.add(results.apply(
                 {"topic", topic.topic, {type, {"partitions", id_list(topic.partitions)}}}));
 }
 
@@ -202,7 +203,7 @@ void describe(const kafka::AlterReplicaLogDirsRequest& request,
     for (const auto& dir : request.dirs)
         for (const auto& topic : dir.topics)
             if (!topic.partitions.empty())
-                sink.add(results.of(
+                sink.add(results.apply(
                     {"topic",
                      topic.name,
                      {{"log_dir", dir.path}, {"partitions", id_list(topic.partitions)}}}));
@@ -215,11 +216,11 @@ void describe(const kafka::WriteTxnMarkersRequest& request,
     for (const auto& marker : request.markers)
         for (const auto& topic : marker.topics)
             if (!topic.partition_indexes.empty())
-                sink.add(results.of({"topic",
-                                     topic.name,
-                                     {{"marker", marker.transaction_result ? "commit" : "abort"},
-                                      {"producer_id", std::to_string(marker.producer_id)},
-                                      {"partitions", id_list(topic.partition_indexes)}}}));
+                sink.add(results.apply({"topic",
+                                        topic.name,
+                                        {{"marker", marker.transaction_result ? "commit" : "abort"},
+                                         {"producer_id", std::to_string(marker.producer_id)},
+                                         {"partitions", id_list(topic.partition_indexes)}}}));
 }
 
 void describe(const kafka::DeleteGroupsRequest& request,
@@ -228,7 +229,8 @@ void describe(const kafka::DeleteGroupsRequest& request,
     for (const auto& row : response.results) results.add(row.group_id, row.error_code);
     for (const auto& group : request.groups_names)
         // With single.endpoint, every broker receives the request.
-        if (auto change = results.of({"group", group}); change.error != ErrorCode::not_coordinator)
+        if (auto change = results.apply({"group", group});
+            change.error != ErrorCode::not_coordinator)
             sink.add(std::move(change));
 }
 
@@ -241,10 +243,10 @@ void describe(const kafka::OffsetDeleteRequest& request,
         for (const auto& partition : topic.partitions)
             partitions.push_back(partition.partition_index);
         if (partitions.empty()) continue;
-        sink.add(
-            results.of(topic.name, {"group",
-                                    request.group_id,
-                                    {{"topic", topic.name}, {"partitions", id_list(partitions)}}}));
+        sink.add(results.apply(topic.name,
+                               {"group",
+                                request.group_id,
+                                {{"topic", topic.name}, {"partitions", id_list(partitions)}}}));
     }
 }
 
@@ -271,7 +273,7 @@ void describe(const kafka::OffsetCommitRequest& request,
                 fmt::format("error.{}-{}", name_of(topic), partition.partition_index),
                 kafka::name(partition.error_code));
         }
-    sink.add(results.of(std::move(change)));
+    sink.add(results.apply(std::move(change)));
 }
 
 }  // namespace broker::audit

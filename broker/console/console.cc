@@ -194,12 +194,12 @@ Console::Console(const Services& services, const std::vector<std::unique_ptr<Loc
     });
 }
 
-void Console::let_go() {
+void Console::detach() {
     *kafka_ = nullptr;
     sampler_.reset();
 }
 
-void Console::take(const metadata::ImagePtr& image, const metadata::Delta& delta) {
+void Console::on_image(const metadata::ImagePtr& image, const metadata::Delta& delta) {
     image_ = image;
     if (authorizer_) authorizer_->use(image->acls());
     timeline_.apply(*image, delta, io::wall_clock());
@@ -210,7 +210,7 @@ void Console::set_controller(int32_t id) {
     timeline_.set_controller(id, io::wall_clock());
 }
 
-bool Console::open_to_all(const std::string& path) const { return file_at(path) != nullptr; }
+bool Console::is_public(const std::string& path) const { return file_at(path) != nullptr; }
 
 std::optional<std::string> Console::origin_error(const http::Request& request) const {
     if (request.posted)
@@ -226,7 +226,7 @@ std::optional<std::string> Console::origin_error(const http::Request& request) c
            " is not known to be this cluster's. To allow it: console.hosts";
 }
 
-void Console::answer(const http::Request& request, std::shared_ptr<const Who> principal,
+void Console::handle(const http::Request& request, std::shared_ptr<const Principal> principal,
                      Reply reply) {
     constexpr std::string_view api = "/console/api/";
     // Exactly one of the paths below calls it.
@@ -265,7 +265,7 @@ void Console::dispatch(const RequestContext& context, const Route& route, Reply 
         return reply(error_response(403,
                                     "users and ACLs are managed here only by users who log in, "
                                     "which needs authorizer.class.name"));
-    const auto& principal = context.principal->principal;
+    const auto& principal = context.principal->name;
     if (route.requirement == Route::cluster &&
         !is_allowed(context, Operation::describe, ResourceType::cluster, rights::kClusterName))
         return reply(error_response(403, principal + " may not describe the cluster"));
@@ -288,7 +288,7 @@ std::optional<std::string> Console::message_access_error(const RequestContext& c
 bool Console::is_allowed(const RequestContext& context, Operation operation, ResourceType type,
                          std::string_view name) const {
     return !authorizer_ ||
-           authorizer_->decide({context.principal->principal, io::host_of(context.request.peer),
+           authorizer_->decide({context.principal->name, io::host_of(context.request.peer),
                                 context.principal->groups},
                                operation, type, name);
 }
@@ -301,7 +301,7 @@ monitor::Sees Console::topic_visibility(const RequestContext& context) const {
 
 void Console::serve_session(const RequestContext& context, Reply reply) {
     reply(json_response(
-        {{"user", authorizer_ ? Json(context.principal->principal) : Json()},
+        {{"user", authorizer_ ? Json(context.principal->name) : Json()},
          {"broker", settings_.id.value},
          {"cluster", image_->cluster_id()},
          {"write", console_writes(settings_) && !message_access_error(context)},
@@ -336,7 +336,7 @@ void Console::serve_group_chart(const RequestContext& context, Reply reply) {
     const auto group = text_parameter(context.query(), "group");
     if (!is_allowed(context, Operation::describe, ResourceType::group, group))
         return reply(
-            error_response(403, context.principal->principal + " may not describe such a group"));
+            error_response(403, context.principal->name + " may not describe such a group"));
     reply(
         json_response(charts_.group_json(group, topic_visibility(context), io::monotonic_clock())));
 }

@@ -21,24 +21,24 @@ namespace broker::console {
 
 /// Serves the web console at /console: see docs/console.md. Apart from the timeline and the charts'
 /// samples, everything is computed on request.
-class Console final : public Guest {
+class Console final : public ConsoleHandler {
   public:
     /// Uses the broker's services and shards until the monitor detaches it from the broker.
     Console(const Services&, const std::vector<std::unique_ptr<Local>>& locals,
             io::Shards& monitor_shards, KafkaClient&);
 
-    bool open_to_all(const std::string& path) const override;
-    void answer(const http::Request&, std::shared_ptr<const Who>, Reply) override;
-    void take(const metadata::ImagePtr&, const metadata::Delta&) override;
+    bool is_public(const std::string& path) const override;
+    void handle(const http::Request&, std::shared_ptr<const Principal>, Reply) override;
+    void on_image(const metadata::ImagePtr&, const metadata::Delta&) override;
     void set_controller(int32_t id) override;
     void set_in_session(bool in_session) override { contact_.in_session = in_session; }
-    void let_go() override;
+    void detach() override;
 
   private:
     /// The context of one HTTP request while its handler runs.
     struct RequestContext {
         const http::Request& request;
-        const std::shared_ptr<const Who>& principal;
+        const std::shared_ptr<const Principal>& principal;
         Session session;
 
         const Query& query() const { return request.target.query; }

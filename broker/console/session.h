@@ -16,8 +16,6 @@
 
 namespace broker::console {
 
-using Visitor = KafkaClient::Visitor;
-
 /// Maps both T and base::Result<T> to T.
 template <class T>
 struct UnwrapResult {
@@ -33,7 +31,7 @@ class Session {
   public:
     /// `*kafka` becomes null when the broker stops.
     Session(std::shared_ptr<KafkaClient*> kafka, io::Shards& monitor_shards,
-            metadata::ImagePtr image, Visitor client_info)
+            metadata::ImagePtr image, KafkaClient::Caller client_info)
         : kafka_(std::move(kafka)),
           monitor_shards_(&monitor_shards),
           image_(std::move(image)),
@@ -61,7 +59,7 @@ class Session {
                     });
             });
         };
-        (*kafka_)->ask(client_info_, std::move(frame.bytes), std::move(on_response));
+        (*kafka_)->send(client_info_, std::move(frame.bytes), std::move(on_response));
     }
     /// Passes the response itself to `done`. Only for responses without records.
     template <class Response, class Request, class Done>
@@ -91,7 +89,7 @@ class Session {
     std::shared_ptr<KafkaClient*> kafka_;
     io::Shards* monitor_shards_;
     metadata::ImagePtr image_;
-    Visitor client_info_;
+    KafkaClient::Caller client_info_;
 };
 
 using Reply = http::Server::Reply;

@@ -75,7 +75,8 @@ void Timeline::compare(const metadata::Image& image, const std::string& topic,
     }
     for (const auto id : before.isr)
         if (!metrics::has(after.isr, id)) {
-            ++entry.changes[{Kind::left, id.value, -1, metrics::why_it_left(image, after, id)}];
+            ++entry.changes[{Kind::left, id.value, -1,
+                             metrics::isr_shrink_reason(image, after, id)}];
             changed = true;
         }
     for (const auto id : after.isr)

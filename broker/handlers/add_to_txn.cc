@@ -25,9 +25,9 @@ using AddResponse = kafka::AddPartitionsToTxnResponse;
 using TopicsToAdd = std::vector<kafka::AddPartitionsToTxnTopic>;
 using AddResults = std::vector<AddResponse::TopicResult>;
 
-constexpr kafka::Version with_fencing = 2;    // of both APIs
-constexpr kafka::Version of_leaders = 4;      // sent by leaders on behalf of a produce
-constexpr kafka::Version with_abortable = 5;  // TRANSACTION_ABORTABLE
+constexpr kafka::Version fencing_version = 2;       // of both APIs
+constexpr kafka::Version first_leader_version = 4;  // sent by leaders on behalf of a produce
+constexpr kafka::Version abortable_version = 5;     // TRANSACTION_ABORTABLE
 
 /// Builds the results from `error_of(Partition)`, in the order of the request.
 template <class ErrorOf>
@@ -43,11 +43,11 @@ AddResults results_of(const TopicsToAdd& topics, ErrorOf error_of) {
 }
 
 /// The authorization result by topic name. Empty for leaders, which have authorized their client.
-std::map<std::string, ErrorCode> refusals(const Call& call, const TopicsToAdd& topics) {
+std::map<std::string, ErrorCode> authorize_topics(const Call& call, const TopicsToAdd& topics) {
     constexpr auto to_write =
         kafka::right(ApiKey::add_partitions_to_txn, Operation::write, ResourceType::topic);
     std::map<std::string, ErrorCode> out;
-    if (call.version >= of_leaders) return out;
+    if (call.version >= first_leader_version) return out;
     for (const auto& topic : topics)
         out[topic.name] = internal_topic(topic.name) ? ErrorCode::topic_authorization_failed
                                                      : authorize(call, to_write, topic.name);
@@ -56,49 +56,49 @@ std::map<std::string, ErrorCode> refusals(const Call& call, const TopicsToAdd& t
 
 /// Why the partition can't be added. Other shards may have newer metadata, which is harmless:
 /// clients retry.
-ErrorCode why_not(const Call& call, const std::map<std::string, ErrorCode>& refused,
-                  const TransactionPartition& p) {
-    const auto forbidden = refused.find(p.topic);
-    if (forbidden != refused.end() && forbidden->second != ErrorCode::none)
-        return forbidden->second;
+ErrorCode partition_error(const Call& call, const std::map<std::string, ErrorCode>& denials,
+                          const TransactionPartition& p) {
+    const auto denial = denials.find(p.topic);
+    if (denial != denials.end() && denial->second != ErrorCode::none) return denial->second;
     const auto topic = call.local.newest->topic(p.topic);
     return topic && topic->partition(p.index) != nullptr ? ErrorCode::none
                                                          : ErrorCode::unknown_topic_or_partition;
 }
 
 /// Adds all partitions or none. With verify_only, only checks whether each is in the transaction.
-void add_partitions(const CallPtr& call, AddRequest::Transaction asked,
+void add_partitions(const CallPtr& call, AddRequest::Transaction transaction,
                     base::Function<void(AddResults)> done) {
-    transactions::AddPartitions add{.transactional_id = std::move(asked.transactional_id),
-                                    .producer = {asked.producer_id, asked.producer_epoch}};
-    const auto refused = refusals(*call, asked.topics);
-    bool any_refused = false;
-    for (const auto& topic : asked.topics)
+    transactions::AddPartitions add{
+        .transactional_id = std::move(transaction.transactional_id),
+        .producer = {transaction.producer_id, transaction.producer_epoch}};
+    const auto denials = authorize_topics(*call, transaction.topics);
+    bool any_failed = false;
+    for (const auto& topic : transaction.topics)
         for (const int32_t index : topic.partitions) {
             const TransactionPartition p{topic.name, index};
-            any_refused = any_refused || why_not(*call, refused, p) != ErrorCode::none;
+            any_failed = any_failed || partition_error(*call, denials, p) != ErrorCode::none;
             add.partitions.insert(p);
         }
-    if (any_refused)
-        return done(results_of(asked.topics, [&](const TransactionPartition& p) {
-            const auto error = why_not(*call, refused, p);
+    if (any_failed)
+        return done(results_of(transaction.topics, [&](const TransactionPartition& p) {
+            const auto error = partition_error(*call, denials, p);
             return error == ErrorCode::none ? ErrorCode::operation_not_attempted : error;
         }));
     auto& coordinators = call->services.transactions;
     auto& shard = call->local.shard;
-    if (!asked.verify_only) {
-        add.client_version = call->version >= of_leaders ? int16_t{2} : int16_t{0};
+    if (!transaction.verify_only) {
+        add.client_version = call->version >= first_leader_version ? int16_t{2} : int16_t{0};
         return coordinators.add(
             shard, std::move(add),
-            [call, topics = std::move(asked.topics),
-             done = std::move(done)](const transactions::Response& answer) mutable {
-                const auto error = told(answer.error, call->version, with_fencing);
+            [call, topics = std::move(transaction.topics),
+             done = std::move(done)](const transactions::Response& result) mutable {
+                const auto error = fencing_error_for(result.error, call->version, fencing_version);
                 done(results_of(topics, [error](const TransactionPartition&) { return error; }));
             });
     }
     const auto partitions = add.partitions;
     coordinators.verify(shard, std::move(add),
-                        [call, partitions, topics = std::move(asked.topics),
+                        [call, partitions, topics = std::move(transaction.topics),
                          done = std::move(done)](const std::vector<ErrorCode>& errors) mutable {
                             std::map<TransactionPartition, ErrorCode> found;
                             for (const auto& p : partitions)
@@ -106,7 +106,7 @@ void add_partitions(const CallPtr& call, AddRequest::Transaction asked,
                             done(results_of(topics, [&](const TransactionPartition& p) {
                                 const auto error = found.at(p);
                                 return error == ErrorCode::transaction_abortable &&
-                                               call->version < with_abortable
+                                               call->version < abortable_version
                                            ? ErrorCode::invalid_txn_state
                                            : error;
                             }));
@@ -120,7 +120,7 @@ void add_partitions_to_txn(CallPtr call, AddRequest request, Reply<AddResponse> 
                                            ResourceType::transactional_id);
     constexpr auto to_lead = kafka::right(ApiKey::add_partitions_to_txn, Operation::cluster_action,
                                           ResourceType::cluster);
-    if (call->version < of_leaders) {
+    if (call->version < first_leader_version) {
         const auto code = authorize(*call, to_write, request.v3_and_below_transactional_id);
         if (code != ErrorCode::none) {
             AddResponse response;
@@ -139,22 +139,22 @@ void add_partitions_to_txn(CallPtr call, AddRequest request, Reply<AddResponse> 
                                   reply(response);
                               });
     }
-    if (turned_away(*call, to_lead, rights::kClusterName, reply)) return;
+    if (reply_if_denied(*call, to_lead, rights::kClusterName, reply)) return;
     struct State {
         CallPtr call;
         Reply<AddResponse> reply;
         AddResponse response = {};
-        size_t left = 0;
+        size_t pending = 0;
     };
     auto state = std::make_shared<State>(State{call, std::move(reply)});
-    state->left = request.transactions.size();
-    if (state->left == 0) return state->reply(state->response);
-    for (const auto& asked : request.transactions)
-        state->response.results_by_transaction.push_back({asked.transactional_id, {}});
+    state->pending = request.transactions.size();
+    if (state->pending == 0) return state->reply(state->response);
+    for (const auto& transaction : request.transactions)
+        state->response.results_by_transaction.push_back({transaction.transactional_id, {}});
     for (size_t i = 0; i < request.transactions.size(); ++i)
         add_partitions(call, std::move(request.transactions[i]), [state, i](AddResults results) {
             state->response.results_by_transaction[i].topic_results = std::move(results);
-            if (--state->left == 0) state->reply(state->response);
+            if (--state->pending == 0) state->reply(state->response);
         });
 }
 
@@ -164,10 +164,10 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
         kafka::right(ApiKey::add_offsets_to_txn, Operation::write, ResourceType::transactional_id);
     constexpr auto to_read =
         kafka::right(ApiKey::add_offsets_to_txn, Operation::read, ResourceType::group);
-    if (turned_away(*call, to_write, request.transactional_id, reply) ||
-        turned_away(*call, to_read, request.group_id, reply))
+    if (reply_if_denied(*call, to_write, request.transactional_id, reply) ||
+        reply_if_denied(*call, to_read, request.group_id, reply))
         return;
-    auto go_on = [call, request = std::move(request), reply = std::move(reply)]() mutable {
+    auto add_partition = [call, request = std::move(request), reply = std::move(reply)]() mutable {
         const auto index =
             coordinating_partition(*call->local.image, offsets_topic, request.group_id);
         if (index < 0) return reply({.error_code = ErrorCode::coordinator_not_available});
@@ -178,14 +178,16 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
         coordinators.add(call->local.shard, std::move(add),
                          [call, reply = std::move(reply)](const transactions::Response& a) mutable {
                              kafka::AddOffsetsToTxnResponse response;
-                             response.error_code = told(a.error, call->version, with_fencing);
+                             response.error_code =
+                                 fencing_error_for(a.error, call->version, fencing_version);
                              reply(response);
                          });
     };
     // The offsets topic is missing if no group has looked up its coordinator yet.
-    if (call->local.image->topic(offsets_topic)) return go_on();
-    auto_create_topics(call, {std::string(offsets_topic)},
-                       [go_on = std::move(go_on)](const auto&) mutable { go_on(); });
+    if (call->local.image->topic(offsets_topic)) return add_partition();
+    auto_create_topics(
+        call, {std::string(offsets_topic)},
+        [add_partition = std::move(add_partition)](const auto&) mutable { add_partition(); });
 }
 
 }  // namespace broker::handlers

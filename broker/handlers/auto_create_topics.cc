@@ -13,13 +13,13 @@ namespace broker {
 
 namespace {
 
-
 /// Applies the broker options with this prefix. Unless the replication factor is set explicitly, it
 /// is capped at the number of brokers.
-void configure(kafka::CreateTopicsRequest::CreatableTopic& topic, const std::string& options, const Call& call) {
+void configure_internal_topic(kafka::CreateTopicsRequest::CreatableTopic& topic,
+                              const std::string& prefix, const Call& call) {
     const auto view = configs(call);
-    topic.num_partitions = static_cast<int32_t>(view.broker_int(options + "num.partitions"));
-    const std::string replication = options + "replication.factor";
+    topic.num_partitions = static_cast<int32_t>(view.broker_int(prefix + "num.partitions"));
+    const std::string replication = prefix + "replication.factor";
     int64_t replicas = view.broker_int(replication);
     if (!view.broker_set(replication)) {
         const auto brokers = static_cast<int64_t>(call.local.image->brokers().size());
@@ -27,19 +27,20 @@ void configure(kafka::CreateTopicsRequest::CreatableTopic& topic, const std::str
     }
     topic.replication_factor = static_cast<int16_t>(replicas);
     topic.configs = {{"cleanup.policy", "compact"},
-                     {"segment.bytes", std::to_string(view.broker_int(options + "segment.bytes"))}};
+                     {"segment.bytes", std::to_string(view.broker_int(prefix + "segment.bytes"))}};
 }
 
-kafka::CreateTopicsRequest::CreatableTopic creatable(const Call& call, const std::string& name) {
+kafka::CreateTopicsRequest::CreatableTopic creatable_topic(const Call& call,
+                                                           const std::string& name) {
     kafka::CreateTopicsRequest::CreatableTopic topic;
     topic.name = name;
     topic.num_partitions = -1;
     topic.replication_factor = -1;
     if (name == offsets_topic) {
-        configure(topic, "offsets.topic.", call);
+        configure_internal_topic(topic, "offsets.topic.", call);
         topic.configs.push_back({"compression.type", "producer"});
     } else if (name == transactions_topic) {
-        configure(topic, "transaction.state.log.", call);
+        configure_internal_topic(topic, "transaction.state.log.", call);
         const auto min_isr = configs(call).broker_int("transaction.state.log.min.isr");
         topic.configs.push_back({"compression.type", "uncompressed"});
         topic.configs.push_back({"min.insync.replicas", std::to_string(min_isr)});
@@ -69,7 +70,7 @@ void audit_auto_creation(const Call& call, const std::string& topic, kafka::Erro
 void request_auto_creation(const CallPtr& call, const std::set<std::string>& names,
                            base::Function<void(std::map<std::string, kafka::Error>)> done) {
     kafka::CreateTopicsRequest request;
-    for (const auto& name : names) request.topics.push_back(creatable(*call, name));
+    for (const auto& name : names) request.topics.push_back(creatable_topic(*call, name));
     request.timeout_ms = 5'000;
     const bool for_client = !std::ranges::all_of(names, internal_topic);
     handlers::ask_controller(

@@ -20,7 +20,7 @@ using controller::set_error;
 class BrokerCheck final : public controller::RightsCheck {
   public:
     explicit BrokerCheck(const Call& call)
-        : RightsCheck(*call.local.image, call.principal->principal), call_(call) {}
+        : RightsCheck(*call.local.image, call.principal->name), call_(call) {}
 
     bool may(const kafka::Right&, std::string_view name) const override;
     /// Also refuses to create, grow or delete an internal topic.

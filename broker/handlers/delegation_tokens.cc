@@ -20,21 +20,21 @@ using rights::ResourceType;
 namespace {
 
 /// Unauthenticated clients, whose traffic others may read, and token holders can't use these APIs.
-bool may_have_tokens(const Call& call) {
-    return call.principal->known && !call.principal->by_token;
+bool can_use_token_apis(const Call& call) {
+    return call.principal->authenticated && !call.principal->by_token;
 }
 
 template <class Request, class Response>
 void change_token(const CallPtr& call, Request request, Reply<Response> reply) {
-    if (!may_have_tokens(*call))
+    if (!can_use_token_apis(*call))
         return reply(refused(request, {ErrorCode::delegation_token_request_not_allowed, {}}));
     ask_controller(
         call, std::move(request),
         [reply = std::move(reply)](Response response) mutable { reply(response); }, call->version);
 }
 
-bool is_asked_for(const metadata::DelegationToken& token,
-                  const kafka::DescribeDelegationTokenRequest& request) {
+bool matches_owners(const metadata::DelegationToken& token,
+                    const kafka::DescribeDelegationTokenRequest& request) {
     return !request.owners || std::ranges::any_of(*request.owners, [&](const auto& one) {
         return token.is_visible_to(one.principal_type + ":" + one.principal_name);
     });
@@ -42,12 +42,12 @@ bool is_asked_for(const metadata::DelegationToken& token,
 
 bool may_see_token(const Call& call, const std::string& id,
                    const metadata::DelegationToken& token) {
-    constexpr auto the_token = kafka::right(ApiKey::describe_delegation_token, Operation::describe,
-                                            ResourceType::delegation_token);
-    constexpr auto those_of_owner = kafka::right(ApiKey::describe_delegation_token,
-                                                 Operation::describe_tokens, ResourceType::user);
-    return token.is_visible_to(call.principal->principal) || is_authorized(call, the_token, id) ||
-           is_authorized(call, those_of_owner, token.owner);
+    constexpr auto token_right = kafka::right(ApiKey::describe_delegation_token,
+                                              Operation::describe, ResourceType::delegation_token);
+    constexpr auto owner_right = kafka::right(ApiKey::describe_delegation_token,
+                                              Operation::describe_tokens, ResourceType::user);
+    return token.is_visible_to(call.principal->name) || is_authorized(call, token_right, id) ||
+           is_authorized(call, owner_right, token.owner);
 }
 
 kafka::DescribeDelegationTokenResponse::DescribedDelegationToken described_token(
@@ -76,7 +76,7 @@ void create_delegation_token(CallPtr call, kafka::CreateDelegationTokenRequest r
                              Reply<kafka::CreateDelegationTokenResponse> reply) {
     // A token carries no groups, so it would evade the ACLs that deny something to the user's
     // groups.
-    if (!may_have_tokens(*call) || !call->principal->groups.empty())
+    if (!can_use_token_apis(*call) || !call->principal->groups.empty())
         return reply(refused(request, {ErrorCode::delegation_token_request_not_allowed, {}}));
     BrokerCheck check(*call);
     if (const auto why = controller::why_unauthorized(check, request))
@@ -98,12 +98,12 @@ void describe_delegation_token(CallPtr call, kafka::DescribeDelegationTokenReque
                                Reply<kafka::DescribeDelegationTokenResponse> reply) {
     kafka::DescribeDelegationTokenResponse response;
     const auto secret_key = metadata::token_secret_key(call->services.settings.static_configs);
-    if (!may_have_tokens(*call))
+    if (!can_use_token_apis(*call))
         response.error_code = ErrorCode::delegation_token_request_not_allowed;
     else if (secret_key.empty()) response.error_code = ErrorCode::delegation_token_auth_disabled;
     if (response.error_code != ErrorCode::none) return reply(response);
     for (const auto& [id, token] : call->local.image->delegation_tokens())
-        if (is_asked_for(*token, request) && may_see_token(*call, id, *token))
+        if (matches_owners(*token, request) && may_see_token(*call, id, *token))
             response.tokens.push_back(described_token(id, *token, secret_key));
     reply(response);
 }

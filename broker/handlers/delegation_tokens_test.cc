@@ -22,7 +22,7 @@ using testing::IsEmpty;
 class DelegationTokens : public testing::Test {
   protected:
     DelegationTokens() {
-        broker.client.known = true;
+        broker.client.authenticated = true;
         const auto token = [](const std::string& id, std::string owner,
                               std::vector<std::string> renewers,
                               const std::string& requester = "User:ops") {
@@ -30,7 +30,7 @@ class DelegationTokens : public testing::Test {
                 id, metadata::DelegationToken{
                         .owner = std::move(owner), .requester = requester, .renewers = renewers});
         };
-        broker.decide({token("1", "User:ann", {}), token("2", "User:ben", {"User:ann"}),
+        broker.commit({token("1", "User:ann", {}), token("2", "User:ben", {"User:ann"}),
                        token("3", "User:ben", {}), token("4", "User:cleo", {}),
                        token("5", "User:dora", {}, "User:ann")});
         allow({});
@@ -47,68 +47,68 @@ class DelegationTokens : public testing::Test {
             acls.push_back({{type, name}, "User:ann", "*", operation, rights::Permission::allow});
         broker.local().authorizer->use(
             std::make_shared<const rights::Acls>(rights::Acls{}.with(std::move(acls))));
-        broker.local().decisions.forget();
+        broker.local().decisions.clear();
     }
-    std::vector<std::string> seen(const kafka::DescribeDelegationTokenRequest& request) {
-        const auto response = broker.ask(describe_delegation_token, request);
+    std::vector<std::string> visible_ids(const kafka::DescribeDelegationTokenRequest& request) {
+        const auto response = broker.send(describe_delegation_token, request);
         EXPECT_EQ(response.error_code, ErrorCode::none);
         std::vector<std::string> ids;
         for (const auto& token : response.tokens) ids.push_back(token.token_id);
         return ids;
     }
-    static kafka::DescribeDelegationTokenRequest of(const std::vector<std::string>& users) {
+    static kafka::DescribeDelegationTokenRequest by_owners(const std::vector<std::string>& users) {
         kafka::DescribeDelegationTokenRequest request;
         for (const auto& user : users) request.owners->push_back({"User", user});
         return request;
     }
     /// The error code of each of the four APIs.
-    std::vector<ErrorCode> answers() {
+    std::vector<ErrorCode> error_codes() {
         return {
-            broker.ask(create_delegation_token, kafka::CreateDelegationTokenRequest{}).error_code,
-            broker.ask(renew_delegation_token, kafka::RenewDelegationTokenRequest{}).error_code,
-            broker.ask(expire_delegation_token, kafka::ExpireDelegationTokenRequest{}).error_code,
-            broker.ask(describe_delegation_token, kafka::DescribeDelegationTokenRequest{})
+            broker.send(create_delegation_token, kafka::CreateDelegationTokenRequest{}).error_code,
+            broker.send(renew_delegation_token, kafka::RenewDelegationTokenRequest{}).error_code,
+            broker.send(expire_delegation_token, kafka::ExpireDelegationTokenRequest{}).error_code,
+            broker.send(describe_delegation_token, kafka::DescribeDelegationTokenRequest{})
                 .error_code};
     }
 
-    LonelyBroker broker{rights::Authorizer::Settings{}, {{"delegation.token.secret.key", "key"}}};
+    TestBroker broker{rights::Authorizer::Settings{}, {{"delegation.token.secret.key", "key"}}};
     const kafka::DescribeDelegationTokenRequest all{.owners = std::nullopt};
 };
 
 TEST_F(DelegationTokens, AreDeniedToAnonymousClientsAndTokenHolders) {
     const std::vector refused(4, ErrorCode::delegation_token_request_not_allowed);
-    broker.client.known = false;
-    EXPECT_EQ(answers(), refused);
-    broker.client = {.principal = "User:ann", .by_token = true, .known = true};
-    EXPECT_EQ(answers(), refused);
+    broker.client.authenticated = false;
+    EXPECT_EQ(error_codes(), refused);
+    broker.client = {.name = "User:ann", .by_token = true, .authenticated = true};
+    EXPECT_EQ(error_codes(), refused);
     broker.client.by_token = false;
-    const auto asked = ErrorCode::request_timed_out;  // forwarded to the absent controller
-    EXPECT_EQ(answers(), (std::vector{asked, asked, asked, ErrorCode::none}));
+    const auto forwarded = ErrorCode::request_timed_out;  // forwarded to the absent controller
+    EXPECT_EQ(error_codes(), (std::vector{forwarded, forwarded, forwarded, ErrorCode::none}));
 }
 
 TEST_F(DelegationTokens, CannotBeUsedToShedGroups) {
     broker.client.groups = {"Group:interns"};
-    EXPECT_EQ(answers().front(), ErrorCode::delegation_token_request_not_allowed);
+    EXPECT_EQ(error_codes().front(), ErrorCode::delegation_token_request_not_allowed);
 }
 
 TEST_F(DelegationTokens, AreVisibleToTheirPrincipalsAndByAcl) {
-    EXPECT_THAT(seen(all), ElementsAre("1", "2", "5")) << "as owner, renewer and requester";
+    EXPECT_THAT(visible_ids(all), ElementsAre("1", "2", "5")) << "as owner, renewer and requester";
     allow({{Operation::describe, ResourceType::delegation_token, "4"}});
-    EXPECT_THAT(seen(all), ElementsAre("1", "2", "4", "5"));
+    EXPECT_THAT(visible_ids(all), ElementsAre("1", "2", "4", "5"));
     allow({{Operation::describe_tokens, ResourceType::user, "User:ben"}});
-    EXPECT_THAT(seen(all), ElementsAre("1", "2", "3", "5"));
+    EXPECT_THAT(visible_ids(all), ElementsAre("1", "2", "3", "5"));
 }
 
 TEST_F(DelegationTokens, CanBeFilteredByOwner) {
     allow({{Operation::describe, ResourceType::delegation_token, "*"}});
-    EXPECT_THAT(seen(of({"ben"})), ElementsAre("2", "3"));
-    EXPECT_THAT(seen(of({"ann", "cleo"})), ElementsAre("1", "2", "4", "5"));
-    EXPECT_THAT(seen(of({"nobody"})), IsEmpty());
-    EXPECT_THAT(seen(of({})), IsEmpty()) << "as with Kafka, those of nobody";
+    EXPECT_THAT(visible_ids(by_owners({"ben"})), ElementsAre("2", "3"));
+    EXPECT_THAT(visible_ids(by_owners({"ann", "cleo"})), ElementsAre("1", "2", "4", "5"));
+    EXPECT_THAT(visible_ids(by_owners({"nobody"})), IsEmpty());
+    EXPECT_THAT(visible_ids(by_owners({})), IsEmpty()) << "as with Kafka, those of nobody";
 }
 
 TEST_F(DelegationTokens, AreDescribedWithAllFields) {
-    const auto token = broker.ask(describe_delegation_token, all).tokens.at(1);
+    const auto token = broker.send(describe_delegation_token, all).tokens.at(1);
     EXPECT_EQ(token.principal_type + " " + token.principal_name, "User ben");
     EXPECT_EQ(token.token_requester_principal_name, "ops");
     EXPECT_EQ(base::as_text(token.hmac), metadata::token_hmac("key", "2"));
@@ -120,20 +120,22 @@ TEST_F(DelegationTokens, CreatingOneForAnotherUserNeedsAnAcl) {
     kafka::CreateDelegationTokenRequest request;
     request.owner_principal_type = "User";
     request.owner_principal_name = "ben";
-    const auto told = [&] { return broker.ask(create_delegation_token, request).error_code; };
-    EXPECT_EQ(told(), ErrorCode::delegation_token_authorization_failed);
+    const auto create_error = [&] {
+        return broker.send(create_delegation_token, request).error_code;
+    };
+    EXPECT_EQ(create_error(), ErrorCode::delegation_token_authorization_failed);
     allow({{Operation::create_tokens, ResourceType::user, "User:ben"}});
-    EXPECT_EQ(told(), ErrorCode::request_timed_out) << "the controller was asked";
+    EXPECT_EQ(create_error(), ErrorCode::request_timed_out) << "the controller was asked";
     allow({});
     request.owner_principal_name = "ann";
-    EXPECT_EQ(told(), ErrorCode::request_timed_out) << "one's own need none";
+    EXPECT_EQ(create_error(), ErrorCode::request_timed_out) << "one's own need none";
 }
 
 TEST(WithoutATokenKey, ThereAreNoTokens) {
-    LonelyBroker broker{std::nullopt};
-    broker.client.known = true;
+    TestBroker broker{std::nullopt};
+    broker.client.authenticated = true;
     EXPECT_EQ(
-        broker.ask(describe_delegation_token, kafka::DescribeDelegationTokenRequest{}).error_code,
+        broker.send(describe_delegation_token, kafka::DescribeDelegationTokenRequest{}).error_code,
         ErrorCode::delegation_token_auth_disabled);
 }
 

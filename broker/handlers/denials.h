@@ -13,8 +13,8 @@ namespace broker::handlers {
 
 /// Replies with the authorization error and returns true if the client lacks the right.
 template <class Response>
-bool turned_away(const Call& call, const kafka::Right& right, std::string_view name,
-                 Reply<Response>& reply) {
+bool reply_if_denied(const Call& call, const kafka::Right& right, std::string_view name,
+                     Reply<Response>& reply) {
     const auto why = authorization_error(call, right, name);
     if (!why) return false;
     Response response;
@@ -26,8 +26,8 @@ bool turned_away(const Call& call, const kafka::Right& right, std::string_view n
 
 /// Removes the names that the client is not authorized for, and returns a response row for each.
 template <class Row>
-std::vector<Row> take_refused(const Call& call, const kafka::Right& right,
-                              std::vector<std::string>& names, std::string Row::*name_of) {
+std::vector<Row> remove_denied(const Call& call, const kafka::Right& right,
+                               std::vector<std::string>& names, std::string Row::*name_of) {
     std::vector<Row> out;
     std::erase_if(names, [&](const std::string& name) {
         const auto code = authorize(call, right, name);
@@ -42,12 +42,12 @@ std::vector<Row> take_refused(const Call& call, const kafka::Right& right,
 
 /// Wraps `reply` so that the rows of denied resources are appended to the response.
 template <class Response, class Row>
-Reply<Response> adding(std::vector<Row> refused, std::vector<Row> Response::*rows,
-                       Reply<Response> reply) {
-    if (refused.empty()) return reply;
+Reply<Response> with_denied_rows(std::vector<Row> denied, std::vector<Row> Response::*rows,
+                                 Reply<Response> reply) {
+    if (denied.empty()) return reply;
     return Reply<Response>(std::make_shared<PartFromHere<Response>>(
-        [refused = std::move(refused), rows, reply = std::move(reply)](Response response) mutable {
-            std::move(refused.begin(), refused.end(), std::back_inserter(response.*rows));
+        [denied = std::move(denied), rows, reply = std::move(reply)](Response response) mutable {
+            std::move(denied.begin(), denied.end(), std::back_inserter(response.*rows));
             reply(response);
         }));
 }

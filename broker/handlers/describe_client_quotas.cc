@@ -14,11 +14,11 @@ using kafka::ErrorCode;
 
 namespace {
 
-using Component = kafka::DescribeClientQuotasRequest::ComponentData;
-using Components = std::map<std::string, Component>;  // by type
+using QuotaFilterComponent = kafka::DescribeClientQuotasRequest::ComponentData;
+using QuotaFilter = std::map<std::string, QuotaFilterComponent>;  // by type
 using QuotasResponse = kafka::DescribeClientQuotasResponse;
 
-enum Match : int8_t { exact, of_default, any };
+enum QuotaMatch : int8_t { exact, default_name, any };
 
 /// An entity's types and their names; "" is the default.
 std::map<std::string, std::string> names_of(const rights::QuotaEntity& entity) {
@@ -30,7 +30,7 @@ std::map<std::string, std::string> names_of(const rights::QuotaEntity& entity) {
 }
 
 /// Returns an error if the filter component is invalid.
-std::optional<Error> validate_component(const Component& component) {
+std::optional<Error> validate_component(const QuotaFilterComponent& component) {
     const auto& type = component.entity_type;
     if (type.empty()) return Error{ErrorCode::invalid_request, "Invalid empty entity type."};
     if (type != "user" && type != "client-id" && type != "ip")
@@ -44,8 +44,8 @@ std::optional<Error> validate_component(const Component& component) {
     return std::nullopt;
 }
 
-kafka::Outcome<Components> components_of(const std::vector<Component>& components) {
-    Components out;
+kafka::Outcome<QuotaFilter> components_of(const std::vector<QuotaFilterComponent>& components) {
+    QuotaFilter out;
     for (const auto& component : components) {
         if (auto error = validate_component(component)) return *std::move(error);
         if (!out.emplace(component.entity_type, component).second)
@@ -60,7 +60,7 @@ kafka::Outcome<Components> components_of(const std::vector<Component>& component
     return out;
 }
 
-bool matches(const Components& components, bool strict,
+bool matches(const QuotaFilter& components, bool strict,
              const std::map<std::string, std::string>& names) {
     if (strict && names.size() != components.size()) return false;
     for (const auto& [type, component] : components) {

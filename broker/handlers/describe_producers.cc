@@ -13,10 +13,10 @@ namespace broker::handlers {
 namespace {
 
 using kafka::DescribeProducersResponse;
-using ProducersFound = DescribeProducersResponse::TopicResponse::PartitionResponse;
+using PartitionProducers = DescribeProducersResponse::TopicResponse::PartitionResponse;
 
 /// A topic of the request, in the form that scatter() expects.
-struct AskedPartition {
+struct RequestedTopic {
     std::string name;
     std::vector<int32_t> partitions;
 };
@@ -27,8 +27,8 @@ struct ProducersCopy {
 };
 using ProducersCopies = std::vector<std::vector<ProducersCopy>>;  // by topic and partition
 
-ProducersFound describe_partition(int32_t index, const ProducersCopy& copy) {
-    ProducersFound found;
+PartitionProducers describe_partition(int32_t index, const ProducersCopy& copy) {
+    PartitionProducers found;
     found.partition_index = index;
     found.error_code = copy.error;
     if (copy.error != kafka::ErrorCode::none) found.error_message = std::nullopt;
@@ -46,7 +46,7 @@ ProducersFound describe_partition(int32_t index, const ProducersCopy& copy) {
     return found;
 }
 
-DescribeProducersResponse producers_response(const std::vector<AskedPartition>& topics,
+DescribeProducersResponse producers_response(const std::vector<RequestedTopic>& topics,
                                              const ProducersCopies& copies) {
     DescribeProducersResponse response;
     for (size_t t = 0; t < topics.size(); ++t) {
@@ -64,16 +64,16 @@ void describe_producers(CallPtr call, kafka::DescribeProducersRequest request,
                         Reply<DescribeProducersResponse> reply) {
     constexpr auto to_read = kafka::right(kafka::ApiKey::describe_producers,
                                           rights::Operation::read, rights::ResourceType::topic);
-    std::vector<AskedPartition> topics;
-    std::set<std::pair<std::string, int32_t>> told;
+    std::vector<RequestedTopic> topics;
+    std::set<std::pair<std::string, int32_t>> seen;
     for (auto& topic : request.topics) {
         // Drop duplicates, or a small request could cause a huge response.
         std::erase_if(topic.partition_indexes,
-                      [&](int32_t index) { return !told.emplace(topic.name, index).second; });
+                      [&](int32_t index) { return !seen.emplace(topic.name, index).second; });
         topics.push_back({std::move(topic.name), std::move(topic.partition_indexes)});
     }
     // Followers respond too, so that tools can compare replicas.
-    const auto place = [&](const AskedPartition& topic, int32_t index) {
+    const auto locate = [&](const RequestedTopic& topic, int32_t index) {
         const auto self = call->services.settings.id;
         Resolved at =
             resolve(*call->local.image, *call->local.newest, {topic.name, {}, false}, index, self);
@@ -83,15 +83,15 @@ void describe_producers(CallPtr call, kafka::DescribeProducersRequest request,
         return at;
     };
     scatter<ProducersCopy>(
-        call, to_read, topics, place,
+        call, to_read, topics, locate,
         [](const replication::Partition& partition, int32_t) {
             return ProducersCopy{.states = partition.log().producers().states()};
         },
         [](const kafka::Error& error) { return ProducersCopy{error.code}; },
         [call, topics, reply = std::move(reply)](ProducersCopies copies) mutable {
             size_t rows = 0;
-            for (const auto& of_topic : copies)
-                for (const auto& copy : of_topic) rows += copy.states.size();
+            for (const auto& topic_copies : copies)
+                for (const auto& copy : topic_copies) rows += copy.states.size();
             reply.build(*call, rows, [topics, copies = std::move(copies)] {
                 return producers_response(topics, copies);
             });

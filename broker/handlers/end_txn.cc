@@ -10,21 +10,21 @@ namespace broker::handlers {
 void end_txn(CallPtr call, kafka::EndTxnRequest request, Reply<kafka::EndTxnResponse> reply) {
     constexpr auto to_write = kafka::right(kafka::ApiKey::end_txn, rights::Operation::write,
                                            rights::ResourceType::transactional_id);
-    if (turned_away(*call, to_write, request.transactional_id, reply)) return;
-    constexpr kafka::Version with_fencing = 2, with_new_epoch = 5;
+    if (reply_if_denied(*call, to_write, request.transactional_id, reply)) return;
+    constexpr kafka::Version fencing_version = 2, epoch_bump_version = 5;
     transactions::EndTransaction end{
         .transactional_id = std::move(request.transactional_id),
         .producer = {request.producer_id, request.producer_epoch},
         .commit = request.committed,
-        .client_version = call->version >= with_new_epoch ? int16_t{2} : int16_t{0}};
+        .client_version = call->version >= epoch_bump_version ? int16_t{2} : int16_t{0}};
     auto& coordinators = call->services.transactions;
     coordinators.end(
         call->local.shard, std::move(end),
-        [call, reply = std::move(reply)](const transactions::Response& answer) mutable {
+        [call, reply = std::move(reply)](const transactions::Response& result) mutable {
             kafka::EndTxnResponse response;
-            response.error_code = told(answer.error, call->version, with_fencing);
-            response.producer_id = answer.producer.id;
-            response.producer_epoch = answer.producer.epoch;
+            response.error_code = fencing_error_for(result.error, call->version, fencing_version);
+            response.producer_id = result.producer.id;
+            response.producer_epoch = result.producer.epoch;
             reply(response);
         });
 }

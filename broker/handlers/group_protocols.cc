@@ -15,18 +15,18 @@ using rights::Operation;
 using rights::ResourceType;
 
 struct HeartbeatRights {
-    kafka::Right to_read;  // the group
-    kafka::Right to_see;   // topics
+    kafka::Right to_read;      // the group
+    kafka::Right to_describe;  // topics
 };
 
 /// Authorization errors take precedence over UNSUPPORTED_VERSION.
 template <class Request, class Response>
-void refuse(const Call& call, const Request& request, const HeartbeatRights& rights,
-            Reply<Response> reply, const char* why) {
-    if (turned_away(call, rights.to_read, request.group_id, reply)) return;
+void reject_heartbeat(const Call& call, const Request& request, const HeartbeatRights& rights,
+                      Reply<Response> reply, const char* why) {
+    if (reply_if_denied(call, rights.to_read, request.group_id, reply)) return;
     if (request.subscribed_topic_names)
         for (const auto& topic : *request.subscribed_topic_names)
-            if (turned_away(call, rights.to_see, topic, reply)) return;
+            if (reply_if_denied(call, rights.to_describe, topic, reply)) return;
     Response response;
     response.error_code = kafka::ErrorCode::unsupported_version;
     response.error_message = why;
@@ -40,8 +40,9 @@ void consumer_group_heartbeat(CallPtr call, kafka::ConsumerGroupHeartbeatRequest
     constexpr auto api = ApiKey::consumer_group_heartbeat;
     constexpr HeartbeatRights rights{kafka::right(api, Operation::read, ResourceType::group),
                                      kafka::right(api, Operation::describe, ResourceType::topic)};
-    refuse(*call, request, rights, std::move(reply),
-           "The consumer group protocol is not supported yet: set group.protocol=classic");
+    reject_heartbeat(
+        *call, request, rights, std::move(reply),
+        "The consumer group protocol is not supported yet: set group.protocol=classic");
 }
 
 void share_group_heartbeat(CallPtr call, kafka::ShareGroupHeartbeatRequest request,
@@ -49,7 +50,8 @@ void share_group_heartbeat(CallPtr call, kafka::ShareGroupHeartbeatRequest reque
     constexpr auto api = ApiKey::share_group_heartbeat;
     constexpr HeartbeatRights rights{kafka::right(api, Operation::read, ResourceType::group),
                                      kafka::right(api, Operation::describe, ResourceType::topic)};
-    refuse(*call, request, rights, std::move(reply), "Share groups are not supported yet");
+    reject_heartbeat(*call, request, rights, std::move(reply),
+                     "Share groups are not supported yet");
 }
 
 }  // namespace broker::handlers

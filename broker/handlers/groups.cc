@@ -38,7 +38,7 @@ void pass_on(CallPtr call, Request request, Reply<Response> reply, Method method
     void handler(CallPtr call, kafka::Name##Request request, Reply<kafka::Name##Response> reply) { \
         constexpr auto to_read =                                                                   \
             kafka::right(ApiKey::handler, Operation::read, ResourceType::group);                   \
-        if (turned_away(*call, to_read, request.group_id, reply)) return;                          \
+        if (reply_if_denied(*call, to_read, request.group_id, reply)) return;                      \
         pass_on(std::move(call), std::move(request), std::move(reply),                             \
                 &groups::Coordinators::method);                                                    \
     }
@@ -126,8 +126,9 @@ void describe_groups(CallPtr call, kafka::DescribeGroupsRequest request,
     using Response = kafka::DescribeGroupsResponse;
     constexpr auto to_see =
         kafka::right(ApiKey::describe_groups, Operation::describe, ResourceType::group);
-    auto refused = take_refused(*call, to_see, request.groups, &Response::DescribedGroup::group_id);
-    reply = adding(std::move(refused), &Response::groups, std::move(reply));
+    auto refused =
+        remove_denied(*call, to_see, request.groups, &Response::DescribedGroup::group_id);
+    reply = with_denied_rows(std::move(refused), &Response::groups, std::move(reply));
     ask_all(std::move(call), std::move(request), std::move(reply), describe_own_groups,
             [](Response& all, const Response& part) { add_coordinated(all.groups, part.groups); });
 }
@@ -137,9 +138,9 @@ void delete_groups(CallPtr call, kafka::DeleteGroupsRequest request,
     using Response = kafka::DeleteGroupsResponse;
     constexpr auto to_delete =
         kafka::right(ApiKey::delete_groups, Operation::remove, ResourceType::group);
-    auto refused = take_refused(*call, to_delete, request.groups_names,
-                                &Response::DeletableGroupResult::group_id);
-    reply = adding(std::move(refused), &Response::results, std::move(reply));
+    auto refused = remove_denied(*call, to_delete, request.groups_names,
+                                 &Response::DeletableGroupResult::group_id);
+    reply = with_denied_rows(std::move(refused), &Response::results, std::move(reply));
     ask_all(
         std::move(call), std::move(request), std::move(reply),
         passing_on(&groups::Coordinators::delete_groups),

@@ -42,7 +42,8 @@ void init_transactional(const CallPtr& call, kafka::InitProducerIdRequest reques
     coordinators.initialize(
         call->local.shard, std::move(init),
         [call, reply = std::move(reply)](const transactions::Response& answer) mutable {
-            reply(given(told(answer.error, call->version, with_fencing), answer.producer));
+            reply(given(fencing_error_for(answer.error, call->version, with_fencing),
+                        answer.producer));
         });
 }
 

@@ -13,7 +13,7 @@ void list_config_resources(CallPtr call, kafka::ListConfigResourcesRequest reque
     constexpr auto to_list =
         kafka::right(kafka::ApiKey::list_config_resources, rights::Operation::describe_configs,
                      rights::ResourceType::cluster);
-    if (turned_away(*call, to_list, rights::kClusterName, reply)) return;
+    if (reply_if_denied(*call, to_list, rights::kClusterName, reply)) return;
     kafka::ListConfigResourcesResponse response;
     auto types = request.resource_types;
     // Version 0 was there for client metrics alone, of which there are none.

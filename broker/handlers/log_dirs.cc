@@ -21,7 +21,8 @@ using kafka::DescribeLogDirsRequest;
 using kafka::DescribeLogDirsResponse;
 using Usages = std::vector<replication::Partitions::Usage>;
 
-bool wanted(const DescribeLogDirsRequest& request, const std::string& topic, int32_t index) {
+bool is_partition_requested(const DescribeLogDirsRequest& request, const std::string& topic,
+                            int32_t index) {
     if (!request.topics) return true;
     for (const auto& t : *request.topics)
         if (t.topic == topic)
@@ -30,14 +31,14 @@ bool wanted(const DescribeLogDirsRequest& request, const std::string& topic, int
 }
 
 DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDirsRequest& request,
-                                 const Usages& usages) {
+                                          const Usages& usages) {
     const auto& dirs = call.services.partitions.log_dirs();
     std::vector<
         std::map<std::string, std::vector<DescribeLogDirsResponse::DescribeLogDirsPartition>>>
         by_dir(dirs.size());
     for (const auto& usage : usages) {
         const auto topic = call.local.image->topic(usage.id.topic);
-        if (!topic || !wanted(request, topic->name, usage.id.index)) continue;
+        if (!topic || !is_partition_requested(request, topic->name, usage.id.index)) continue;
         by_dir[usage.log_dir][topic->name].push_back(
             {.partition_index = usage.id.index,
              .partition_size = static_cast<int64_t>(usage.bytes),
@@ -53,8 +54,8 @@ DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDir
         }
         const auto free = call.services.partitions.free_bytes(i);
         if (free.ok()) out.usable_bytes = static_cast<int64_t>(*free);
-        std::error_code unknown;  // on error the size is -1
-        const auto space = std::filesystem::space(dirs[i], unknown);
+        std::error_code ignored;  // on error the size is -1
+        const auto space = std::filesystem::space(dirs[i], ignored);
         out.total_bytes = static_cast<int64_t>(space.capacity);
         for (auto& [topic, partitions] : by_dir[i])
             out.topics.push_back({topic, std::move(partitions)});
@@ -68,7 +69,7 @@ void with_usages(const CallPtr& call, Done done) {
     struct State {
         Done done;
         Usages usages;
-        size_t left;
+        size_t pending;
     };
     auto& shards = call->services.shards;
     auto state = std::make_shared<State>(State{std::move(done), {}, shards.count()});
@@ -77,17 +78,18 @@ void with_usages(const CallPtr& call, Done done) {
             auto usages = call->services.partitions.usage(shard);
             call->local.shard.post([state, usages = std::move(usages)] {
                 state->usages.insert(state->usages.end(), usages.begin(), usages.end());
-                if (--state->left == 0) state->done(state->usages);
+                if (--state->pending == 0) state->done(state->usages);
             });
         });
     }
 }
 
-void describe_own(CallPtr call, DescribeLogDirsRequest request,
-                  Reply<DescribeLogDirsResponse> reply) {
-    with_usages(call,
-                [call, request = std::move(request), reply = std::move(reply)](
-                    const Usages& usages) mutable { reply(log_dirs_response(*call, request, usages)); });
+void describe_local_dirs(CallPtr call, DescribeLogDirsRequest request,
+                         Reply<DescribeLogDirsResponse> reply) {
+    with_usages(call, [call, request = std::move(request),
+                       reply = std::move(reply)](const Usages& usages) mutable {
+        reply(log_dirs_response(*call, request, usages));
+    });
 }
 
 }  // namespace
@@ -97,15 +99,16 @@ void describe_log_dirs(CallPtr call, DescribeLogDirsRequest request,
     constexpr auto to_describe =
         kafka::right(kafka::ApiKey::describe_log_dirs, rights::Operation::describe,
                      rights::ResourceType::cluster);
-    if (turned_away(*call, to_describe, rights::kClusterName, reply)) return;
-    if (!call->relay) return describe_own(std::move(call), std::move(request), std::move(reply));
+    if (reply_if_denied(*call, to_describe, rights::kClusterName, reply)) return;
+    if (!call->relay)
+        return describe_local_dirs(std::move(call), std::move(request), std::move(reply));
     // Brokers usually name their directories alike, so each path is prefixed with the broker's id.
-    gather(call, request, std::move(reply), describe_own,
+    gather(call, request, std::move(reply), describe_local_dirs,
            [](DescribeLogDirsResponse& all, const DescribeLogDirsResponse& part,
-              base::BrokerId whose) {
+              base::BrokerId broker_id) {
                for (const auto& one : part.results) {
                    auto& out = all.results.emplace_back(one);
-                   out.log_dir = std::to_string(whose.value) + ":" + one.log_dir;
+                   out.log_dir = std::to_string(broker_id.value) + ":" + one.log_dir;
                }
            });
 }
@@ -115,25 +118,25 @@ namespace {
 using kafka::ErrorCode;
 
 /// The directory of each partition, as an index into Partitions::log_dirs().
-using Places = absl::flat_hash_map<base::TopicPartition, size_t>;
+using LogDirIndexes = absl::flat_hash_map<base::TopicPartition, size_t>;
 
 /// Replicas can't move: only the directory that a replica is already in is accepted.
-ErrorCode answer_to_move(const Call& call, const Places& places, const std::string& to,
-                         const std::string& topic, int32_t index) {
+ErrorCode move_result(const Call& call, const LogDirIndexes& dir_indexes, const std::string& to,
+                      const std::string& topic, int32_t index) {
     const auto& dirs = call.services.partitions.log_dirs();
     const auto dir = std::ranges::find(dirs, to);
     if (dir == dirs.end()) return ErrorCode::log_dir_not_found;
     const auto known = call.local.image->topic(topic);
-    const auto place = known ? places.find({known->id, index}) : places.end();
-    if (place == places.end()) return ErrorCode::replica_not_available;
-    const bool there = place->second == static_cast<size_t>(dir - dirs.begin());
-    return there ? ErrorCode::none : ErrorCode::unsupported_version;
+    const auto current = known ? dir_indexes.find({known->id, index}) : dir_indexes.end();
+    if (current == dir_indexes.end()) return ErrorCode::replica_not_available;
+    const bool already_there = current->second == static_cast<size_t>(dir - dirs.begin());
+    return already_there ? ErrorCode::none : ErrorCode::unsupported_version;
 }
 
 /// Builds the response from `error_of(directory, topic, partition)`.
 template <class ErrorOf>
-kafka::AlterReplicaLogDirsResponse answer_each(const kafka::AlterReplicaLogDirsRequest& request,
-                                               ErrorOf error_of) {
+kafka::AlterReplicaLogDirsResponse move_response(const kafka::AlterReplicaLogDirsRequest& request,
+                                                 ErrorOf error_of) {
     kafka::AlterReplicaLogDirsResponse response;
     for (const auto& dir : request.dirs) {
         for (const auto& topic : dir.topics) {
@@ -152,14 +155,14 @@ void alter_replica_log_dirs(CallPtr call, kafka::AlterReplicaLogDirsRequest requ
                             Reply<kafka::AlterReplicaLogDirsResponse> reply) {
     constexpr auto to_alter = kafka::right(kafka::ApiKey::alter_replica_log_dirs,
                                            rights::Operation::alter, rights::ResourceType::cluster);
-    if (const auto refused = authorize(*call, to_alter); refused != ErrorCode::none)
-        return reply(answer_each(request, [refused](const auto&...) { return refused; }));
+    if (const auto denial = authorize(*call, to_alter); denial != ErrorCode::none)
+        return reply(move_response(request, [denial](const auto&...) { return denial; }));
     with_usages(call, [call, request = std::move(request),
                        reply = std::move(reply)](const Usages& usages) mutable {
-        Places places;
-        for (const auto& usage : usages) places.emplace(usage.id, usage.log_dir);
-        reply(answer_each(request, [&](const auto&... replica) {
-            return answer_to_move(*call, places, replica...);
+        LogDirIndexes dir_indexes;
+        for (const auto& usage : usages) dir_indexes.emplace(usage.id, usage.log_dir);
+        reply(move_response(request, [&](const auto&... replica) {
+            return move_result(*call, dir_indexes, replica...);
         }));
     });
 }

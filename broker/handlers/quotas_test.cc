@@ -17,50 +17,50 @@ using rights::Quota;
 class HandlerQuotas : public testing::Test {
   protected:
     void set(Quota quota, const std::string& user, std::optional<double> limit) {
-        broker.decide({metadata::quota_record(
+        broker.commit({metadata::quota_record(
             quota, {.user = user, .client_id = std::nullopt, .ip = std::nullopt}, limit)});
     }
-    int32_t pause_of_produce() {
+    int32_t produce_throttle_ms() {
         kafka::BatchBuilder builder{kafka::BatchBuilder::Options{}};
         builder.add(1000, "k", "value");
         const auto batch = std::move(builder).build();
         kafka::ProduceRequest request;
         request.acks = 1;
         auto& topic = request.topic_data.emplace_back();
-        topic.topic_id = LonelyBroker::orders;
+        topic.topic_id = TestBroker::orders;
         topic.partition_data.push_back({.index = 0, .records = kafka::Records(batch)});
-        const auto told = broker.ask(produce, request);
-        EXPECT_EQ(told.responses.at(0).partition_responses.at(0).error_code,
+        const auto response = broker.send(produce, request);
+        EXPECT_EQ(response.responses.at(0).partition_responses.at(0).error_code,
                   kafka::ErrorCode::none);
-        return told.throttle_time_ms;
+        return response.throttle_time_ms;
     }
-    kafka::FetchResponse fetched() {
+    kafka::FetchResponse fetch_response() {
         kafka::FetchRequest request;
         request.topics.push_back({.topic = {},
-                                  .topic_id = LonelyBroker::orders,
+                                  .topic_id = TestBroker::orders,
                                   .partitions = {{.partition = 0, .partition_max_bytes = 1000}}});
-        return broker.ask(fetch, request);
+        return broker.send(fetch, request);
     }
 
-    LonelyBroker broker{std::nullopt};
+    TestBroker broker{std::nullopt};
 };
 
 TEST_F(HandlerQuotas, AProducerQuotaAppliesUntilItIsRemoved) {
-    EXPECT_EQ(pause_of_produce(), 0);
+    EXPECT_EQ(produce_throttle_ms(), 0);
     set(Quota::producer_byte_rate, "ann", 1);
-    EXPECT_GT(pause_of_produce(), 0);
+    EXPECT_GT(produce_throttle_ms(), 0);
     set(Quota::producer_byte_rate, "ann", std::nullopt);
     set(Quota::producer_byte_rate, "bob", 1);
-    EXPECT_EQ(pause_of_produce(), 0);
+    EXPECT_EQ(produce_throttle_ms(), 0);
 }
 
 TEST_F(HandlerQuotas, AConsumerQuotaLetsALargerBatchThrough) {
-    pause_of_produce();
-    EXPECT_EQ(fetched().throttle_time_ms, 0);
+    produce_throttle_ms();
+    EXPECT_EQ(fetch_response().throttle_time_ms, 0);
     set(Quota::consumer_byte_rate, "ann", 1);
-    const auto told = fetched();
-    EXPECT_GT(told.throttle_time_ms, 0);
-    EXPECT_GT(told.responses.at(0).partitions.at(0).records->size(), 0u);
+    const auto response = fetch_response();
+    EXPECT_GT(response.throttle_time_ms, 0);
+    EXPECT_GT(response.responses.at(0).partitions.at(0).records->size(), 0u);
 }
 
 // KAFKA-9658, KAFKA-9980.
@@ -93,12 +93,12 @@ TEST_F(HandlerQuotas, ThrottleTimeIsCountedOnce) {
 
 /// A stand-in for the connection.
 struct PausedClient : Responder {
-    explicit PausedClient(int32_t busy_ms) : by_time(busy_ms) {}
-    int32_t throttle_ms(int32_t ms) override { return std::max(ms, by_time); }
+    explicit PausedClient(int32_t busy_ms) : request_throttle_ms(busy_ms) {}
+    int32_t throttle_ms(int32_t ms) override { return std::max(ms, request_throttle_ms); }
     void pause(std::chrono::milliseconds time) override { paused = time; }
     void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>>) override {
         const auto body = base::View(frame.bytes).subspan(kCorrelationAndLength);
-        told = kafka::decode<kafka::CreatePartitionsResponse>(body, 1).value();
+        response = kafka::decode<kafka::CreatePartitionsResponse>(body, 1).value();
     }
     void respond(Frame) override {}
     void no_response() override {}
@@ -106,15 +106,15 @@ struct PausedClient : Responder {
     bool is_open() const override { return true; }
 
     static constexpr size_t kCorrelationAndLength = 8;
-    const int32_t by_time;
+    const int32_t request_throttle_ms;
     std::chrono::milliseconds paused{0};
-    kafka::CreatePartitionsResponse told;
+    kafka::CreatePartitionsResponse response;
 };
 
 TEST(Reply, ReportsTheLongerThrottleTime) {
     const auto client = std::make_shared<PausedClient>(500);
     Reply<kafka::CreatePartitionsResponse>(client, 1, 1)({.throttle_time_ms = 200, .results = {}});
-    EXPECT_EQ(client->told.throttle_time_ms, 500);
+    EXPECT_EQ(client->response.throttle_time_ms, 500);
     EXPECT_EQ(client->paused.count(), 500);
 }
 
@@ -129,7 +129,7 @@ TEST(Reply, ReportsTheThrottleTimeWithoutPausingARejectedClient) {
     Reply<kafka::CreatePartitionsResponse> reply(client, 1, 1);
     reply.skip_pause();
     reply({.throttle_time_ms = 200, .results = {}});
-    EXPECT_EQ(client->told.throttle_time_ms, 200);
+    EXPECT_EQ(client->response.throttle_time_ms, 200);
     EXPECT_EQ(client->paused.count(), 0);
 }
 

@@ -27,39 +27,39 @@ constexpr auto no_cluster = ErrorCode::cluster_authorization_failed;
 constexpr auto no_id = ErrorCode::transactional_id_authorization_failed;
 
 /// Collects all error codes of a response, at any depth.
-class Codes {
+class ErrorCodeCollector {
   public:
     template <class Value, class... Versions>
     void operator()(const char*, const Value& value, Versions...) {
-        look_at(value);
+        visit(value);
     }
     template <class Value, class... Versions>
     void tag(int, const char*, const Value& value, Versions...) {
-        look_at(value);
+        visit(value);
     }
     template <class Value>
-    void look_at(const Value& value) {
+    void visit(const Value& value) {
         if constexpr (std::is_same_v<Value, ErrorCode>) found.insert(value);
         else if constexpr (requires { Value::fields(value, *this); }) Value::fields(value, *this);
     }
     template <class Value>
-    void look_at(const std::optional<Value>& value) {
-        if (value) look_at(*value);
+    void visit(const std::optional<Value>& value) {
+        if (value) visit(*value);
     }
     template <class Value>
-    void look_at(const std::vector<Value>& values) {
-        for (const auto& value : values) look_at(value);
+    void visit(const std::vector<Value>& values) {
+        for (const auto& value : values) visit(value);
     }
 
     std::set<ErrorCode> found;
 };
 
-struct Told {
+struct ResponseSummary {
     std::set<ErrorCode> codes;
     std::string bytes;
 };
 
-struct Need {
+struct RequiredAcl {
     Operation operation;
     ResourceType type;
     std::string name;  // empty: the topic of the request
@@ -68,24 +68,24 @@ struct Need {
 
 struct Row {
     ApiKey api;
-    std::function<Told(LonelyBroker&, const std::string& topic)> ask;
-    std::vector<Need> needs;
+    std::function<ResponseSummary(TestBroker&, const std::string& topic)> send;
+    std::vector<RequiredAcl> needs;
 };
 
 template <class Request, class Response>
 Row row(void (*handler)(CallPtr, Request, Reply<Response>), kafka::Version version,
         std::type_identity_t<void (*)(Request&, const std::string&)> fill,
-        std::vector<Need> needs) {
-    const auto ask = [=](LonelyBroker& broker, const std::string& topic) {
+        std::vector<RequiredAcl> needs) {
+    const auto send = [=](TestBroker& broker, const std::string& topic) {
         Request request;
         fill(request, topic);
-        const auto response = broker.ask(handler, request, version);
-        Codes codes;
-        codes.look_at(response);
-        return Told{codes.found,
-                    std::string(base::as_text(kafka::encode(response, version).bytes))};
+        const auto response = broker.send(handler, request, version);
+        ErrorCodeCollector codes;
+        codes.visit(response);
+        return ResponseSummary{codes.found,
+                               std::string(base::as_text(kafka::encode(response, version).bytes))};
     };
-    return {Request::api.key, ask, std::move(needs)};
+    return {Request::api.key, send, std::move(needs)};
 }
 
 /// Adds partition 0 of the topic, whatever the request's fields are called.
@@ -99,10 +99,12 @@ void add(Topics& topics, const std::string& name) {
     else topic.partition_indexes.emplace_back();
 }
 
-Need topic(Operation operation) { return {operation, ResourceType::topic, "", no_topic}; }
-Need group(Operation operation) { return {operation, ResourceType::group, "g", no_group}; }
-Need id(Operation operation) { return {operation, ResourceType::transactional_id, "t", no_id}; }
-Need cluster(Operation operation) {
+RequiredAcl topic(Operation operation) { return {operation, ResourceType::topic, "", no_topic}; }
+RequiredAcl group(Operation operation) { return {operation, ResourceType::group, "g", no_group}; }
+RequiredAcl id(Operation operation) {
+    return {operation, ResourceType::transactional_id, "t", no_id};
+}
+RequiredAcl cluster(Operation operation) {
     return {operation, ResourceType::cluster, "kafka-cluster", no_cluster};
 }
 
@@ -283,9 +285,9 @@ std::vector<Row> rows() {
 
 class HandlerRights : public testing::Test {
   protected:
-    void allow(const std::vector<Need>& needs, const std::string& topic) {
+    void allow(const std::vector<RequiredAcl>& needs, const std::string& topic) {
         std::vector<rights::Acl> acls;
-        for (const Need& need : needs)
+        for (const RequiredAcl& need : needs)
             acls.push_back({{need.type, need.name.empty() ? topic : need.name},
                             "User:ann",
                             "*",
@@ -293,25 +295,25 @@ class HandlerRights : public testing::Test {
                             rights::Permission::allow});
         broker.local().authorizer->use(
             std::make_shared<const rights::Acls>(rights::Acls{}.with(std::move(acls))));
-        broker.local().decisions.forget();
+        broker.local().decisions.clear();
     }
 
-    LonelyBroker broker{rights::Authorizer::Settings{}};
+    TestBroker broker{rights::Authorizer::Settings{}};
 };
 
 TEST_F(HandlerRights, EachMissingAclCausesItsError) {
     for (const Row& row : rows()) {
         const auto name = kafka::api_of(row.api).name;
         allow(row.needs, "orders");
-        const auto allowed = row.ask(broker, "orders").codes;
+        const auto allowed = row.send(broker, "orders").codes;
         for (const auto code : {no_topic, no_group, no_cluster, no_id})
             EXPECT_THAT(allowed, Not(Contains(code))) << name << " with all its rights";
         for (size_t missing = 0; missing < row.needs.size(); ++missing) {
             auto others = row.needs;
             others.erase(others.begin() + static_cast<ptrdiff_t>(missing));
             allow(others, "orders");
-            const Need& need = row.needs[missing];
-            EXPECT_THAT(row.ask(broker, "orders").codes, Contains(need.refusal))
+            const RequiredAcl& need = row.needs[missing];
+            EXPECT_THAT(row.send(broker, "orders").codes, Contains(need.refusal))
                 << name << " without " << rights::name(need.operation) << " on "
                 << rights::name(need.type);
         }
@@ -321,10 +323,10 @@ TEST_F(HandlerRights, EachMissingAclCausesItsError) {
 TEST_F(HandlerRights, AForbiddenTopicLooksLikeAMissingOne) {
     for (const Row& row : rows()) {
         auto others = row.needs;
-        if (std::erase_if(others, [](const Need& need) { return need.name.empty(); }) == 0)
+        if (std::erase_if(others, [](const RequiredAcl& need) { return need.name.empty(); }) == 0)
             continue;
         allow(others, "");
-        const auto exists = row.ask(broker, "orders"), missing = row.ask(broker, "absent");
+        const auto exists = row.send(broker, "orders"), missing = row.send(broker, "absent");
         EXPECT_EQ(exists.bytes, absl::StrReplaceAll(missing.bytes, {{"absent", "orders"}}))
             << kafka::api_of(row.api).name;
     }
@@ -354,11 +356,11 @@ TEST_F(HandlerRights, TopicListingsOmitDeniedTopics) {
     all.topics.reset();
     all.include_topic_authorized_operations = true;
     allow({}, "");
-    EXPECT_TRUE(broker.ask(metadata, all).topics.empty());
-    EXPECT_TRUE(broker.ask(describe_topic_partitions, kafka::DescribeTopicPartitionsRequest{})
+    EXPECT_TRUE(broker.send(metadata, all).topics.empty());
+    EXPECT_TRUE(broker.send(describe_topic_partitions, kafka::DescribeTopicPartitionsRequest{})
                     .topics.empty());
     allow({topic(Operation::read)}, "orders");
-    const auto seen = broker.ask(metadata, all).topics;
+    const auto seen = broker.send(metadata, all).topics;
     ASSERT_EQ(seen.size(), 1u);
     EXPECT_EQ(seen[0].topic_authorized_operations,
               rights::bit(Operation::read) | rights::bit(Operation::describe));
@@ -368,35 +370,35 @@ TEST_F(HandlerRights, AutoCreationNeedsTheCreateAcl) {
     kafka::MetadataRequest request;
     request.topics->push_back({.topic_id = {}, .name = "new"});
     allow({topic(Operation::describe)}, "new");
-    EXPECT_EQ(broker.ask(metadata, request).topics.at(0).error_code, no_topic);
+    EXPECT_EQ(broker.send(metadata, request).topics.at(0).error_code, no_topic);
     allow({topic(Operation::describe), topic(Operation::create)}, "new");
-    EXPECT_EQ(broker.ask(metadata, request).topics.at(0).error_code,
+    EXPECT_EQ(broker.send(metadata, request).topics.at(0).error_code,
               ErrorCode::unknown_topic_or_partition)
         << "it is allowed, but no controller has created the topic yet";
 }
 
 TEST_F(HandlerRights, ADeniedTopicIdDoesNotRevealItsName) {
     kafka::MetadataRequest request;
-    request.topics->push_back({.topic_id = LonelyBroker::orders, .name = std::nullopt});
+    request.topics->push_back({.topic_id = TestBroker::orders, .name = std::nullopt});
     request.topics->push_back({.topic_id = {9, 9}, .name = std::nullopt});
     allow({}, "");
-    const auto told = broker.ask(metadata, request).topics;
-    EXPECT_EQ(told.at(0).error_code, no_topic);
-    EXPECT_EQ(told.at(0).name, std::nullopt);
-    EXPECT_EQ(told.at(0).topic_id, LonelyBroker::orders);
-    EXPECT_EQ(told.at(1).error_code, ErrorCode::unknown_topic_id);
+    const auto result = broker.send(metadata, request).topics;
+    EXPECT_EQ(result.at(0).error_code, no_topic);
+    EXPECT_EQ(result.at(0).name, std::nullopt);
+    EXPECT_EQ(result.at(0).topic_id, TestBroker::orders);
+    EXPECT_EQ(result.at(1).error_code, ErrorCode::unknown_topic_id);
 
     kafka::DeleteTopicsRequest remove;
-    remove.topics.push_back({.name = std::nullopt, .topic_id = LonelyBroker::orders});
-    EXPECT_EQ(broker.ask(delete_topics, remove).responses.at(0).name, std::nullopt);
+    remove.topics.push_back({.name = std::nullopt, .topic_id = TestBroker::orders});
+    EXPECT_EQ(broker.send(delete_topics, remove).responses.at(0).name, std::nullopt);
     allow({topic(Operation::describe)}, "orders");
-    const auto refused = broker.ask(delete_topics, remove).responses.at(0);
+    const auto refused = broker.send(delete_topics, remove).responses.at(0);
     EXPECT_EQ(refused.name, "orders");
     EXPECT_EQ(refused.error_code, no_topic);
 }
 
 TEST_F(HandlerRights, DeletingByNameNeedsDescribeToo) {
-    broker.decide({metadata::acl_record({{ResourceType::topic, "*"},
+    broker.commit({metadata::acl_record({{ResourceType::topic, "*"},
                                          "User:ann",
                                          "*",
                                          Operation::all,
@@ -407,11 +409,11 @@ TEST_F(HandlerRights, DeletingByNameNeedsDescribeToo) {
                                          Operation::describe,
                                          rights::Permission::deny})});
     const kafka::DeleteTopicsRequest request{.topic_names = {"orders"}};
-    EXPECT_EQ(broker.ask(delete_topics, request, 5).responses.at(0).error_code, no_topic);
+    EXPECT_EQ(broker.send(delete_topics, request, 5).responses.at(0).error_code, no_topic);
 }
 
 TEST_F(HandlerRights, OneUsersLogInsAreEachCheckedByTheirOwnGroups) {
-    broker.decide({metadata::acl_record({{ResourceType::topic, "orders"},
+    broker.commit({metadata::acl_record({{ResourceType::topic, "orders"},
                                          "Group:sales",
                                          "10.0.0.0/8",
                                          Operation::describe,
@@ -420,7 +422,7 @@ TEST_F(HandlerRights, OneUsersLogInsAreEachCheckedByTheirOwnGroups) {
     request.topics->push_back({.topic_id = {}, .name = "orders"});
     const auto code_with = [&](std::vector<std::string> groups) {
         broker.client.groups = std::move(groups);
-        return broker.ask(metadata, request).topics.at(0).error_code;
+        return broker.send(metadata, request).topics.at(0).error_code;
     };
     EXPECT_EQ(code_with({}), no_topic);
     EXPECT_EQ(code_with({"Group:sales"}), ErrorCode::none);
@@ -432,7 +434,7 @@ TEST_F(HandlerRights, AclsThatOlderNodesWouldIgnoreAreNotForwardedBelowLevelEigh
     allow({cluster(Operation::alter)}, "");
     kafka::CreateAclsRequest request;
     request.creations.emplace_back().host = "10.0.0.0/8";
-    EXPECT_EQ(broker.ask(create_acls, request).results.at(0).error_code,
+    EXPECT_EQ(broker.send(create_acls, request).results.at(0).error_code,
               ErrorCode::unsupported_version);
 }
 
@@ -440,14 +442,14 @@ TEST_F(HandlerRights, AFollowerFetchNeedsClusterAction) {
     kafka::FetchRequest request;
     request.replica_state.replica_id = 2;
     request.topics.push_back(
-        {.topic = {}, .topic_id = LonelyBroker::orders, .partitions = {{.partition = 0}}});
-    const auto told = [&] {
-        return broker.ask(fetch, request).responses.at(0).partitions.at(0).error_code;
+        {.topic = {}, .topic_id = TestBroker::orders, .partitions = {{.partition = 0}}});
+    const auto result = [&] {
+        return broker.send(fetch, request).responses.at(0).partitions.at(0).error_code;
     };
     allow({topic(Operation::read)}, "orders");
-    EXPECT_EQ(told(), no_topic);
+    EXPECT_EQ(result(), no_topic);
     allow({cluster(Operation::cluster_action)}, "");
-    EXPECT_EQ(told(), no_cluster) << "followers speak gRPC";
+    EXPECT_EQ(result(), no_cluster) << "followers speak gRPC";
 }
 
 TEST_F(HandlerRights, RecordsOfATransactionNeedARightToItsId) {
@@ -464,8 +466,8 @@ TEST_F(HandlerRights, RecordsOfATransactionNeedARightToItsId) {
     orders.name = "orders";
     orders.partition_data.push_back({.index = 0, .records = kafka::Records(batch)});
     allow({topic(Operation::write)}, "orders");
-    const auto told = broker.ask(produce, request, 9);
-    EXPECT_EQ(told.responses.at(0).partition_responses.at(0).error_code, no_id);
+    const auto result = broker.send(produce, request, 9);
+    EXPECT_EQ(result.responses.at(0).partition_responses.at(0).error_code, no_id);
 }
 
 TEST_F(HandlerRights, SomePartitionsOfATransactionMayBeForbidden) {
@@ -474,22 +476,23 @@ TEST_F(HandlerRights, SomePartitionsOfATransactionMayBeForbidden) {
     add(request.v3_and_below_topics, "orders");
     add(request.v3_and_below_topics, "audit");
     allow({id(Operation::write), topic(Operation::write)}, "orders");
-    const auto told = broker.ask(add_partitions_to_txn, request, 3).results_by_topic_v3_and_below;
-    EXPECT_EQ(told.at(0).results_by_partition.at(0).partition_error_code,
+    const auto result =
+        broker.send(add_partitions_to_txn, request, 3).results_by_topic_v3_and_below;
+    EXPECT_EQ(result.at(0).results_by_partition.at(0).partition_error_code,
               ErrorCode::operation_not_attempted);
-    EXPECT_EQ(told.at(1).results_by_partition.at(0).partition_error_code, no_topic);
+    EXPECT_EQ(result.at(1).results_by_partition.at(0).partition_error_code, no_topic);
 }
 
 // The exact sets matter, because kafka-topics, kafka-acls and other tools compare them.
 TEST(OpenCluster, AuthorizesEveryOperation) {
-    LonelyBroker broker{std::nullopt};
+    TestBroker broker{std::nullopt};
     kafka::MetadataRequest request;
     request.topics.reset();
     request.include_topic_authorized_operations = true;
-    EXPECT_EQ(broker.ask(metadata, request).topics.at(0).topic_authorized_operations, 0xdf8);
+    EXPECT_EQ(broker.send(metadata, request).topics.at(0).topic_authorized_operations, 0xdf8);
     kafka::DescribeClusterRequest cluster;
     cluster.include_cluster_authorized_operations = true;
-    EXPECT_EQ(broker.ask(describe_cluster, cluster).cluster_authorized_operations, 0x1fa0);
+    EXPECT_EQ(broker.send(describe_cluster, cluster).cluster_authorized_operations, 0x1fa0);
 }
 
 }  // namespace

@@ -11,20 +11,20 @@ namespace {
 using kafka::ErrorCode;
 
 template <class Response>
-void answer(const CallPtr& call, Response response, Reply<Response> reply) {
+void reply_to_login(const CallPtr& call, Response response, Reply<Response> reply) {
     call->login->delay_on_failure(
         [response = std::move(response), reply = std::move(reply)]() mutable { reply(response); });
 }
 
-kafka::SaslAuthenticateResponse authenticate_response(const ClientLogin::Outcome& taken) {
+kafka::SaslAuthenticateResponse authenticate_response(const ClientLogin::Outcome& outcome) {
     kafka::SaslAuthenticateResponse response;
-    if (taken) {
-        const auto token = base::as_bytes(taken->token);
+    if (outcome) {
+        const auto token = base::as_bytes(outcome->token);
         response.auth_bytes.assign(token.begin(), token.end());
-        response.session_lifetime_ms = taken->lifetime_ms;
+        response.session_lifetime_ms = outcome->lifetime_ms;
     } else {
-        response.error_code = taken.error().code;
-        response.error_message = taken.error().message;
+        response.error_code = outcome.error().code;
+        response.error_message = outcome.error().message;
     }
     return response;
 }
@@ -41,7 +41,7 @@ void sasl_handshake(CallPtr call, kafka::SaslHandshakeRequest request,
     response.error_code = call->login->handshake(request.mechanism, call->version == 0);
     for (const auto& [mechanism, begin] : call->login->rules().mechanisms)
         response.mechanisms.push_back(mechanism);
-    answer(call, std::move(response), std::move(reply));
+    reply_to_login(call, std::move(response), std::move(reply));
 }
 
 void sasl_authenticate(CallPtr call, kafka::SaslAuthenticateRequest request,
@@ -54,10 +54,10 @@ void sasl_authenticate(CallPtr call, kafka::SaslAuthenticateRequest request,
     }
     call->login->authenticate(
         base::as_text(request.auth_bytes),
-        [call, reply = std::move(reply)](const ClientLogin::Outcome& taken) mutable {
-            if (!taken && taken.error().code == ErrorCode::network_exception)
-                return reply.close(taken.error().message);
-            answer(call, authenticate_response(taken), std::move(reply));
+        [call, reply = std::move(reply)](const ClientLogin::Outcome& outcome) mutable {
+            if (!outcome && outcome.error().code == ErrorCode::network_exception)
+                return reply.close(outcome.error().message);
+            reply_to_login(call, authenticate_response(outcome), std::move(reply));
         });
 }
 

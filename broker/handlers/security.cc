@@ -22,7 +22,7 @@ using rights::ResourceType;
 namespace {
 
 /// Returns an error if the client lacks the right on the cluster.
-std::optional<Error> refusal_of(const Call& call, const kafka::Right& right) {
+std::optional<Error> cluster_auth_error(const Call& call, const kafka::Right& right) {
     const auto code = authorize(call, right);
     if (code == ErrorCode::none) return std::nullopt;
     return Error{code, "Cluster authorization failed."};
@@ -30,15 +30,15 @@ std::optional<Error> refusal_of(const Call& call, const kafka::Right& right) {
 
 /// Also fails with SECURITY_DISABLED if there is no authorizer. Tools read that as "there are no
 /// ACLs"; MirrorMaker 2 polls at every sync interval.
-std::optional<Error> acl_refusal(const Call& call, const kafka::Right& right) {
-    if (auto error = refusal_of(call, right)) return error;
+std::optional<Error> acl_api_error(const Call& call, const kafka::Right& right) {
+    if (auto error = cluster_auth_error(call, right)) return error;
     if (call.services.settings.authorizer) return std::nullopt;
     return Error{ErrorCode::security_disabled, "No authorizer is configured on the broker"};
 }
 
 template <class Request, class Response>
-void change(const CallPtr& call, Request request, Reply<Response> reply,
-            const std::optional<Error>& refusal) {
+void forward_unless_denied(const CallPtr& call, Request request, Reply<Response> reply,
+                           const std::optional<Error>& refusal) {
     if (refusal) return reply(refused(request, *refusal));
     ask_controller(
         call, std::move(request),
@@ -89,7 +89,7 @@ void describe_acls(CallPtr call, kafka::DescribeAclsRequest request,
                    Reply<kafka::DescribeAclsResponse> reply) {
     kafka::DescribeAclsResponse response;
     const auto filter = filter_of(request);
-    auto error = acl_refusal(
+    auto error = acl_api_error(
         *call, kafka::right(ApiKey::describe_acls, Operation::describe, ResourceType::cluster));
     if (auto why = rights::validation_error(filter); !error && !why.empty())
         error = Error{ErrorCode::invalid_request, std::move(why)};
@@ -105,31 +105,33 @@ void create_acls(CallPtr call, kafka::CreateAclsRequest request,
                  Reply<kafka::CreateAclsResponse> reply) {
     constexpr auto right =
         kafka::right(ApiKey::create_acls, Operation::alter, ResourceType::cluster);
-    auto error = acl_refusal(*call, right);
+    auto error = acl_api_error(*call, right);
     // An older controller would store an ACL that older brokers then ignore.
     if (!error) error = controller::newer_acl_refusal(*call->local.image, request);
-    change(call, std::move(request), std::move(reply), error);
+    forward_unless_denied(call, std::move(request), std::move(reply), error);
 }
 
 void delete_acls(CallPtr call, kafka::DeleteAclsRequest request,
                  Reply<kafka::DeleteAclsResponse> reply) {
     constexpr auto right =
         kafka::right(ApiKey::delete_acls, Operation::alter, ResourceType::cluster);
-    change(call, std::move(request), std::move(reply), acl_refusal(*call, right));
+    forward_unless_denied(call, std::move(request), std::move(reply), acl_api_error(*call, right));
 }
 
 void alter_client_quotas(CallPtr call, kafka::AlterClientQuotasRequest request,
                          Reply<kafka::AlterClientQuotasResponse> reply) {
     constexpr auto right =
         kafka::right(ApiKey::alter_client_quotas, Operation::alter_configs, ResourceType::cluster);
-    change(call, std::move(request), std::move(reply), refusal_of(*call, right));
+    forward_unless_denied(call, std::move(request), std::move(reply),
+                          cluster_auth_error(*call, right));
 }
 
 void alter_user_scram_credentials(CallPtr call, kafka::AlterUserScramCredentialsRequest request,
                                   Reply<kafka::AlterUserScramCredentialsResponse> reply) {
     constexpr auto right =
         kafka::right(ApiKey::alter_user_scram_credentials, Operation::alter, ResourceType::cluster);
-    change(call, std::move(request), std::move(reply), refusal_of(*call, right));
+    forward_unless_denied(call, std::move(request), std::move(reply),
+                          cluster_auth_error(*call, right));
 }
 
 void describe_user_scram_credentials(CallPtr call,
@@ -138,17 +140,18 @@ void describe_user_scram_credentials(CallPtr call,
     kafka::DescribeUserScramCredentialsResponse response;
     constexpr auto right = kafka::right(ApiKey::describe_user_scram_credentials,
                                         Operation::describe, ResourceType::cluster);
-    if (const auto error = refusal_of(*call, right)) {
+    if (const auto error = cluster_auth_error(*call, right)) {
         set_error(response, *error);
         return reply(response);
     }
     const auto& users = call->local.image->scram_users();
-    std::map<std::string, int> asked;
+    std::map<std::string, int> requested;
     if (request.users)
-        for (auto& user : *request.users) ++asked[std::move(user.name)];
-    if (asked.empty())
-        for (const auto& [name, user] : users) response.results.push_back(describe_scram_user(name, *user));
-    for (const auto& [name, times] : asked) {
+        for (auto& user : *request.users) ++requested[std::move(user.name)];
+    if (requested.empty())
+        for (const auto& [name, user] : users)
+            response.results.push_back(describe_scram_user(name, *user));
+    for (const auto& [name, times] : requested) {
         const auto* user = users.find(name);
         if (times == 1 && user != nullptr) {
             response.results.push_back(describe_scram_user(name, **user));

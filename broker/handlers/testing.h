@@ -28,12 +28,12 @@ namespace broker {
 
 /// Broker 1 without a network. It leads the only partition of the topic "orders", and requests to
 /// the controller fail with REQUEST_TIMED_OUT. Handlers see `client` at 10.0.0.1.
-class LonelyBroker {
+class TestBroker {
   public:
     static constexpr base::TopicId orders{1, 2};
 
-    explicit LonelyBroker(std::optional<rights::Authorizer::Settings> authorizer,
-                          config::Configs static_configs = {}) {
+    explicit TestBroker(std::optional<rights::Authorizer::Settings> authorizer,
+                        config::Configs static_configs = {}) {
         CHECK(disk_.make_directories("/data").ok());
         settings_.id = base::BrokerId{1};
         settings_.log_dirs = {"/data"};
@@ -55,7 +55,7 @@ class LonelyBroker {
                                    *access_, usage_, forwarder_});
         enter_service();
     }
-    ~LonelyBroker() {
+    ~TestBroker() {
         shards_.settle();
         links_->stop();
         forwarder_.stop();
@@ -66,7 +66,7 @@ class LonelyBroker {
     Local& local() { return *locals_.front(); }
 
     /// Applies records as if the controller had committed them.
-    void decide(const std::vector<metadata::v1::Record>& records) {
+    void commit(const std::vector<metadata::v1::Record>& records) {
         auto delta = std::make_shared<metadata::Delta>(image_);
         for (const auto& record : records) CHECK(delta->replay(record).ok());
         image_ = delta->apply({image_->position().index + 1, 1});
@@ -82,37 +82,37 @@ class LonelyBroker {
             .client_id = "app",
             .client_host = "10.0.0.1",
             .listener = "PLAINTEXT",
-            .principal = std::make_shared<const Who>(client),
+            .principal = std::make_shared<const Principal>(client),
             .frame = frame_of(request),
         });
     }
 
     template <class Request, class Response>
-    Response ask(void (*handler)(CallPtr, Request, Reply<Response>), Request request,
-                 kafka::Version version = Request::api.versions.to) {
-        std::optional<Response> answer;
-        auto asked = call(kafka::encode(request, version).bytes, version);
-        handler(std::move(asked), std::move(request),
+    Response send(void (*handler)(CallPtr, Request, Reply<Response>), Request request,
+                  kafka::Version version = Request::api.versions.to) {
+        std::optional<Response> result;
+        auto request_call = call(kafka::encode(request, version).bytes, version);
+        handler(std::move(request_call), std::move(request),
                 Reply<Response>(std::make_shared<handlers::PartFromHere<Response>>(
-                    [&](const Response& response) { answer = response; })));
+                    [&](const Response& response) { result = response; })));
         shards_.settle();
-        CHECK(answer) << Request::api.name << " is not answered";
-        return *std::move(answer);
+        CHECK(result) << Request::api.name << " is not answered";
+        return *std::move(result);
     }
 
-    Who client{.principal = "User:ann"};
+    Principal client{.name = "User:ann"};
 
   private:
     void enter_service() {
         metadata::Broker broker;
         broker.id = settings_.id;
         broker.endpoints.push_back({.listener = "PLAINTEXT", .host = "here", .port = 9092});
-        decide({metadata::broker_record(broker)});
+        commit({metadata::broker_record(broker)});
         follower_->registered(image_->broker(settings_.id)->epoch);
         metadata::Partition partition;
         partition.leader = settings_.id;
         partition.replicas = partition.isr = {settings_.id};
-        decide({metadata::broker_change_record(*image_->broker(settings_.id), false, std::nullopt),
+        commit({metadata::broker_change_record(*image_->broker(settings_.id), false, std::nullopt),
                 metadata::topic_record("orders", orders),
                 metadata::partition_record(orders, partition)});
         shards_.settle();
@@ -129,7 +129,7 @@ class LonelyBroker {
     Settings settings_;
     NoTopics topics_;
     groups::Coordinators groups_{shards_, {}, topics_};
-    NothingOutside outside_;
+    StubOutside outside_;
     transactions::Coordinators transactions_{shards_, {}, outside_};
     std::unique_ptr<io::Shards> network_ = io::Shards::start(1, 1);  // never used for a call
     rpc::Forwarder forwarder_{*network_, nullptr};

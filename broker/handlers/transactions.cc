@@ -20,8 +20,8 @@ using kafka::ApiKey;
 using rights::Operation;
 using rights::ResourceType;
 
-void list_own_transactions(CallPtr call, kafka::ListTransactionsRequest request,
-                           Reply<kafka::ListTransactionsResponse> reply) {
+void list_local_transactions(CallPtr call, kafka::ListTransactionsRequest request,
+                             Reply<kafka::ListTransactionsResponse> reply) {
     std::shared_ptr<const RE2> pattern;
     if (const auto& text = request.transactional_id_pattern; text && !text->empty()) {
         pattern = std::make_shared<const RE2>(*text, RE2::Quiet);
@@ -32,10 +32,10 @@ void list_own_transactions(CallPtr call, kafka::ListTransactionsRequest request,
         }
     }
     const auto visible = [call, pattern](const transactions::ListedTransaction& one) {
-        constexpr auto to_see = kafka::right(ApiKey::list_transactions, Operation::describe,
-                                             ResourceType::transactional_id);
+        constexpr auto to_describe = kafka::right(ApiKey::list_transactions, Operation::describe,
+                                                  ResourceType::transactional_id);
         return (!pattern || RE2::FullMatch(one.transactional_id, *pattern)) &&
-               is_authorized(*call, to_see, one.transactional_id);
+               is_authorized(*call, to_describe, one.transactional_id);
     };
     auto respond = [call, unknown = transactions::unknown_states(request),
                     reply = std::move(reply)](auto listing) mutable {
@@ -52,17 +52,17 @@ void list_own_transactions(CallPtr call, kafka::ListTransactionsRequest request,
                                      std::move(respond));
 }
 
-void describe_own_transactions(CallPtr call, kafka::DescribeTransactionsRequest request,
-                               Reply<kafka::DescribeTransactionsResponse> reply) {
+void describe_local_transactions(CallPtr call, kafka::DescribeTransactionsRequest request,
+                                 Reply<kafka::DescribeTransactionsResponse> reply) {
     auto& coordinators = call->services.transactions;
     coordinators.describe(call->local.shard, std::move(request),
                           [call, reply = std::move(reply)](auto response) mutable {
-                              constexpr auto to_see =
+                              constexpr auto to_describe =
                                   kafka::right(ApiKey::describe_transactions, Operation::describe,
                                                ResourceType::topic);
                               for (auto& one : response.transaction_states)
                                   std::erase_if(one.topics, [&](const auto& topic) {
-                                      return !is_authorized(*call, to_see, topic.topic);
+                                      return !is_authorized(*call, to_describe, topic.topic);
                                   });
                               reply(response);
                           });
@@ -73,7 +73,7 @@ void describe_own_transactions(CallPtr call, kafka::DescribeTransactionsRequest 
 void list_transactions(CallPtr call, kafka::ListTransactionsRequest request,
                        Reply<kafka::ListTransactionsResponse> reply) {
     using Response = kafka::ListTransactionsResponse;
-    ask_all(std::move(call), std::move(request), std::move(reply), list_own_transactions,
+    ask_all(std::move(call), std::move(request), std::move(reply), list_local_transactions,
             [](Response& all, const Response& part) {
                 if (all.error_code == kafka::ErrorCode::none) all.error_code = part.error_code;
                 // the same from every broker
@@ -87,11 +87,11 @@ void list_transactions(CallPtr call, kafka::ListTransactionsRequest request,
 void describe_transactions(CallPtr call, kafka::DescribeTransactionsRequest request,
                            Reply<kafka::DescribeTransactionsResponse> reply) {
     using Response = kafka::DescribeTransactionsResponse;
-    constexpr auto to_see = kafka::right(ApiKey::describe_transactions, Operation::describe,
-                                         ResourceType::transactional_id);
-    auto refused = take_refused(*call, to_see, request.transactional_ids,
-                                &Response::TransactionState::transactional_id);
-    reply = adding(std::move(refused), &Response::transaction_states, std::move(reply));
+    constexpr auto to_describe = kafka::right(ApiKey::describe_transactions, Operation::describe,
+                                              ResourceType::transactional_id);
+    auto refused = remove_denied(*call, to_describe, request.transactional_ids,
+                                 &Response::TransactionState::transactional_id);
+    reply = with_denied_rows(std::move(refused), &Response::transaction_states, std::move(reply));
     if (!call->local.image->topic(transactions_topic)) {
         Response none;
         for (auto& id : request.transactional_ids) {
@@ -101,7 +101,7 @@ void describe_transactions(CallPtr call, kafka::DescribeTransactionsRequest requ
         }
         return reply(none);
     }
-    ask_all(std::move(call), std::move(request), std::move(reply), describe_own_transactions,
+    ask_all(std::move(call), std::move(request), std::move(reply), describe_local_transactions,
             [](Response& all, const Response& part) {
                 using State = Response::TransactionState;
                 // Every broker but the id's coordinator returns NOT_COORDINATOR.

@@ -13,7 +13,7 @@ using kafka::Error;
 using kafka::ErrorCode;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kPause{20};
+constexpr milliseconds kControllerRetryBackoff{20};
 
 }  // namespace
 
@@ -27,34 +27,34 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
           request_(std::move(request)),
           deadline_(io::monotonic_clock() + timeout.count()),
           client_(std::move(client)),
-          of_client_(version.has_value()),
-          newest_(version.value_or(request_->api().versions.to)),
+          from_client_(version.has_value()),
+          max_version_(version.value_or(request_->api().versions.to)),
           on_(on),
           done_(std::move(done)) {}
 
-    void go() {
+    void send() {
         const uint64_t round = ++round_;
-        pause_.reset();
-        asked_ = link_.service_.standing().leader;
-        const auto left = deadline_ - io::monotonic_clock();
-        if (left <= 0) return fail(timed_out());
+        retry_timer_.reset();
+        target_ = link_.service_.standing().leader;
+        const auto remaining = deadline_ - io::monotonic_clock();
+        if (remaining <= 0) return fail(timed_out());
         // A failed controller service no longer learns of new leaders.
         if (const auto& failure = link_.service_.failure(); failure.code != ErrorCode::none)
             return fail(failure);
-        if (link_.service_.standing().active) return ask_here(round);
-        if (asked_ && link_.client_ != nullptr && *asked_ != link_.service_.self()) {
+        if (link_.service_.standing().active) return send_local(round);
+        if (target_ && link_.client_ != nullptr && *target_ != link_.service_.self()) {
             const auto& voters = link_.service_.configuration().voters;
-            if (const auto leader = voters.find(*asked_); leader != voters.end()) {
+            if (const auto leader = voters.find(*target_); leader != voters.end()) {
                 // Use all of the remaining time: if this controller hangs, a leader change ends the
                 // wait.
-                return ask_there(round, leader->second, milliseconds(left));
+                return send_remote(round, leader->second, milliseconds(remaining));
             }
         }
-        wait();
+        retry_later();
     }
     /// Resends the request to a new leader, since the previous one can no longer decide it.
     void leader_changed(const std::optional<raft::Member>& leader) {
-        if (leader && leader != asked_) go();
+        if (leader && leader != target_) send();
     }
     void fail(const Error& error) { finish(error, 0); }
     static Error timed_out() {
@@ -62,67 +62,69 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
     }
 
   private:
-    bool current(uint64_t round) const { return !over_ && round == round_; }
-    void wait() {
+    bool is_current(uint64_t round) const { return !finished_ && round == round_; }
+    void retry_later() {
         if (round_ == 1) spdlog::debug("a request waits for an active controller");
-        pause_ = link_.home_.after(kPause, [self = shared_from_this()] { self->go(); });
+        retry_timer_ = link_.home_.after(kControllerRetryBackoff,
+                                         [self = shared_from_this()] { self->send(); });
     }
-    void ask_here(uint64_t round) {
+    void send_local(uint64_t round) {
         link_.service_.submit(
             request_, link_.home_,
             [self = shared_from_this(), round](const Error& error, int64_t index) {
-                if (self->current(round)) self->answered(error, index);
+                if (self->is_current(round)) self->on_result(error, index);
             },
-            client_, newest_);
+            client_, max_version_);
     }
-    void ask_there(uint64_t round, const std::string& address, milliseconds timeout) {
+    void send_remote(uint64_t round, const std::string& address, milliseconds timeout) {
         const auto key = request_->api().key;
         const auto known = link_.newest_known_.find(key);
-        const auto version =
-            known == link_.newest_known_.end() ? newest_ : std::min(newest_, known->second);
+        const auto version = known == link_.newest_known_.end()
+                                 ? max_version_
+                                 : std::min(max_version_, known->second);
         const controller::rpc::Call call{link_.cluster_id_,          link_.self_,
                                          static_cast<int16_t>(key),  version,
                                          request_->encoded(version), client_};
-        if (of_client_ && version < newest_ && !request_->same_as(call.body, version))
+        if (from_client_ && version < max_version_ && !request_->same_as(call.body, version))
             return fail(too_old());
-        link_.client_->call(address, asked_->id, call, timeout,
+        link_.client_->call(address, target_->id, call, timeout,
                             [self = shared_from_this(), round,
                              version](base::Result<controller::rpc::CallResult> r) {
-                                if (self->current(round))
-                                    self->told(call_outcome(std::move(r)), version);
+                                if (self->is_current(round))
+                                    self->on_remote_result(call_outcome(std::move(r)), version);
                             });
     }
     Error too_old() const {
         return {ErrorCode::unsupported_version,
-                "node " + std::to_string(asked_->id) +
+                "node " + std::to_string(target_->id) +
                     ", the active controller, runs an older version of Moldau that does not "
                     "support this request: upgrade it first"};
     }
-    void told(const CallOutcome& outcome, kafka::Version version) {
+    void on_remote_result(const CallOutcome& outcome, kafka::Version version) {
         if (outcome) {
             const auto read = request_->read_response(outcome->response, version);
             if (!read.ok()) return fail({ErrorCode::unknown_server_error, base::message(read)});
             return finish({}, outcome->index);
         }
         if (outcome.error().code != ErrorCode::unsupported_version)
-            return answered(outcome.error(), 0);
+            return on_result(outcome.error(), 0);
         // Nothing was decided. The error does not list the supported versions, so try the next
         // lower.
         if (version <= request_->api().versions.from) return fail(too_old());
         const auto older = static_cast<kafka::Version>(version - 1);
         auto& known = link_.newest_known_.try_emplace(request_->api().key, older).first->second;
         known = std::min(known, older);
-        go();
+        send();
     }
-    void answered(const Error& error, int64_t index) {
+    void on_result(const Error& error, int64_t index) {
         // Retry: another node may become the active controller, or this one later.
-        if (error.code == ErrorCode::not_controller) return wait();
+        if (error.code == ErrorCode::not_controller) return retry_later();
         finish(error, index);
     }
     void finish(const Error& error, int64_t index) {
         const auto alive = shared_from_this();
-        over_ = true;
-        pause_.reset();
+        finished_ = true;
+        retry_timer_.reset();
         link_.attempts_.erase(alive);
         on_.run([done = std::move(done_), error, index]() mutable { done(error, index); });
     }
@@ -131,15 +133,15 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
     const std::shared_ptr<controller::AnyRequest> request_;
     const base::InstantMs deadline_;
     const controller::Requester client_;
-    const bool of_client_;
-    const kafka::Version newest_;
+    const bool from_client_;
+    const kafka::Version max_version_;
     io::Shard& on_;
     controller::Service::Done done_;
 
-    std::optional<raft::Member> asked_;
+    std::optional<raft::Member> target_;
     uint64_t round_ = 0;
-    bool over_ = false;
-    std::unique_ptr<io::Timer> pause_;
+    bool finished_ = false;
+    std::unique_ptr<io::Timer> retry_timer_;
 };
 
 ControllerLink::ControllerLink(io::Shard& home, controller::Service& service,
@@ -164,7 +166,7 @@ void ControllerLink::ask_any(std::shared_ptr<controller::AnyRequest> request, mi
 void ControllerLink::begin(const std::shared_ptr<Attempt>& attempt) {
     if (stopped_) return attempt->fail(Attempt::timed_out());
     attempts_.insert(attempt);
-    attempt->go();
+    attempt->send();
 }
 
 void ControllerLink::standing_changed(const quorum::Standing& now) {

@@ -58,10 +58,10 @@ base::Result<std::map<std::string, std::string>> read_initial_users(const Settin
     if (!text.ok() && !new_to_its_cluster) return out;
     if (!text.ok())
         return base::precondition("initial.users.file: " + base::message(text.status()));
-    InitialPasswords of_file;
-    RETURN_IF_ERROR(add_initial_users("initial.users.file=" + path + ": ", *text, of_file));
-    of_file.merge(out);
-    return of_file;
+    InitialPasswords from_file;
+    RETURN_IF_ERROR(add_initial_users("initial.users.file=" + path + ": ", *text, from_file));
+    from_file.merge(out);
+    return from_file;
 }
 
 }  // namespace broker

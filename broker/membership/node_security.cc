@@ -24,9 +24,9 @@ base::Result<transport::Security::Settings> security_settings(const Settings& se
     const std::string& listener = settings.cluster.listener;
     const config::ListenerView options(settings.static_configs, listener);
     transport::Security::Settings out;
-    out.principal_of = [&access, listener](const X509& shown) -> base::Result<std::string> {
-        ASSIGN_OR_RETURN(const Who who, access.owner(listener, &shown));
-        return who.principal;
+    out.principal_of = [&access, listener](const X509& certificate) -> base::Result<std::string> {
+        ASSIGN_OR_RETURN(const Principal principal, access.owner(listener, &certificate));
+        return principal.name;
     };
     ASSIGN_OR_RETURN(out.super_users, rights::super_users(config::text_of(options, "super.users")));
     out.mixed = config::accepts_tls_and_plaintext(settings.static_configs);
@@ -97,21 +97,21 @@ base::Result<std::shared_ptr<transport::Security>> node_security(const Settings&
     if (const auto usable = check_at_start(*loaded, own); !usable.ok())
         return base::invalid("listener " + settings.cluster.listener + ": " +
                              base::message(usable));
-    ASSIGN_OR_RETURN(auto made, transport::Security::make(own, keys_of(*loaded)));
-    RETURN_IF_ERROR(made->renew(keys_of(*loaded), keys->revoked()));
+    ASSIGN_OR_RETURN(auto security, transport::Security::make(own, keys_of(*loaded)));
+    RETURN_IF_ERROR(security->renew(keys_of(*loaded), keys->revoked()));
     ListenerKeys::Hooks hooks;
-    hooks.try_renewal = [made, own](const LoadedKeys& before,
-                                    const LoadedKeys& after) -> base::Status {
+    hooks.try_renewal = [security, own](const LoadedKeys& before,
+                                        const LoadedKeys& after) -> base::Status {
         RETURN_IF_ERROR(check_renewal_alone(before, after, own));
-        return transport::try_keys(made, keys_of(after));
+        return transport::try_keys(security, keys_of(after));
     };
-    hooks.after_check = [made](const ListenerKeys& now) {
-        const auto status = made->renew(keys_of(*now.loaded()), now.revoked());
+    hooks.after_check = [security](const ListenerKeys& now) {
+        const auto status = security->renew(keys_of(*now.loaded()), now.revoked());
         CHECK(status.ok()) << status;  // these keys were parsed before
-        made->certificates().close_invalid(io::wall_clock());
+        security->certificates().close_invalid(io::wall_clock());
     };
     keys->set_hooks(std::move(hooks));
-    return made;
+    return security;
 }
 
 }  // namespace broker

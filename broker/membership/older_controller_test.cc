@@ -17,7 +17,7 @@ using controller::rpc::CallResult;
 using kafka::ErrorCode;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kLong{600'000};
+constexpr milliseconds kNeverExpires{600'000};
 constexpr auto kNewest = kafka::BrokerHeartbeatRequest::api.versions.to;
 
 /// Two voters, of which the other one leads. Calls to it wait until the test responds.
@@ -62,27 +62,28 @@ class OlderController : public testing::Test {
         });
     }
     template <class Request>
-    auto ask(Request request, std::optional<kafka::Version> version = std::nullopt,
-             controller::Requester client = {}) {
+    auto send(Request request, std::optional<kafka::Version> version = std::nullopt,
+              controller::Requester client = {}) {
         using Response = typename controller::ResponseTo<Request>::type;
         using Outcome = kafka::Outcome<controller::Service::Answered<Response>>;
-        auto told = std::make_shared<std::promise<Outcome>>();
+        auto outcome_promise = std::make_shared<std::promise<Outcome>>();
         link_->ask(
-            std::move(request), kLong, home(), [told](Outcome out) { told->set_value(out); },
-            version, std::move(client));
-        return told->get_future();
+            std::move(request), kNeverExpires, home(),
+            [outcome_promise](Outcome out) { outcome_promise->set_value(out); }, version,
+            std::move(client));
+        return outcome_promise->get_future();
     }
     /// Expects the next call to use this version, and responds with `result`.
-    void expect_call(kafka::Version version, const CallResult& answer) {
+    void expect_call(kafka::Version version, const CallResult& result) {
         auto* kept = controller_.take_kept(1).at(0);
         EXPECT_EQ(kept->call.api_version, version);
-        controller_.answer(kept, answer);
+        controller_.answer(kept, result);
     }
-    static CallResult unknown() {
+    static CallResult unsupported() {
         return {.error_code = static_cast<int16_t>(ErrorCode::unsupported_version),
                 .error_message = "no request of this kind and version is decided by a controller"};
     }
-    static CallResult beaten(kafka::Version version) {
+    static CallResult heartbeat_result(kafka::Version version) {
         kafka::BrokerHeartbeatResponse response;
         response.is_caught_up = true;
         return {.body = std::string(base::as_text(kafka::encode(response, version).bytes))};
@@ -98,27 +99,28 @@ class OlderController : public testing::Test {
 };
 
 TEST_F(OlderController, GetsTheNewestVersionThatItSupports) {
-    auto first = ask(kafka::BrokerHeartbeatRequest{});
-    for (kafka::Version version = kNewest; version > 0; --version) expect_call(version, unknown());
-    expect_call(0, beaten(0));
+    auto first = send(kafka::BrokerHeartbeatRequest{});
+    for (kafka::Version version = kNewest; version > 0; --version)
+        expect_call(version, unsupported());
+    expect_call(0, heartbeat_result(0));
     const auto outcome = first.get();
     ASSERT_TRUE(outcome.ok()) << outcome.error().message;
     EXPECT_TRUE(outcome->response.is_caught_up);
 
-    auto second = ask(kafka::BrokerHeartbeatRequest{});
-    expect_call(0, beaten(0));
+    auto second = send(kafka::BrokerHeartbeatRequest{});
+    expect_call(0, heartbeat_result(0));
     EXPECT_TRUE(second.get().ok());
 
     lead(2);  // as after an upgrade
-    auto third = ask(kafka::BrokerHeartbeatRequest{});
-    expect_call(kNewest, beaten(kNewest));
+    auto third = send(kafka::BrokerHeartbeatRequest{});
+    expect_call(kNewest, heartbeat_result(kNewest));
     EXPECT_TRUE(third.get().ok());
 }
 
 TEST_F(OlderController, AnUnreadableResponseIsNotRetried) {
-    auto asked = ask(kafka::BrokerHeartbeatRequest{});
+    auto pending = send(kafka::BrokerHeartbeatRequest{});
     expect_call(kNewest, {.body = "?"});
-    const auto outcome = asked.get();
+    const auto outcome = pending.get();
     ASSERT_FALSE(outcome.ok());
     EXPECT_EQ(outcome.error().code, ErrorCode::unknown_server_error);
     EXPECT_NE(outcome.error().message.find("truncated"), std::string::npos)
@@ -128,20 +130,20 @@ TEST_F(OlderController, AnUnreadableResponseIsNotRetried) {
 TEST_F(OlderController, ReceivesTheRequester) {
     const controller::Requester ann{
         .principal = "User:ann", .client_id = "app", .host = "10.0.0.1"};
-    auto asked = ask(kafka::UpdateFeaturesRequest{}, kafka::Version{1}, ann);
+    auto pending = send(kafka::UpdateFeaturesRequest{}, kafka::Version{1}, ann);
     auto* kept = controller_.take_kept(1).at(0);
     EXPECT_EQ(kept->call.requester, ann);
     const auto body = kafka::encode(kafka::UpdateFeaturesResponse{}, 1);
     controller_.answer(kept, CallResult{.body = std::string(base::as_text(body.bytes))});
-    EXPECT_TRUE(asked.get().ok());
+    EXPECT_TRUE(pending.get().ok());
 }
 
 TEST_F(OlderController, GetsNoRequestThatItWouldMisread) {
     kafka::UpdateFeaturesRequest request;
     request.validate_only = true;  // which version 0 can't express
-    auto asked = ask(request, kafka::Version{1});
-    expect_call(1, unknown());
-    const auto outcome = asked.get();
+    auto pending = send(request, kafka::Version{1});
+    expect_call(1, unsupported());
+    const auto outcome = pending.get();
     ASSERT_FALSE(outcome.ok());
     EXPECT_EQ(outcome.error().code, ErrorCode::unsupported_version);
     EXPECT_NE(outcome.error().message.find("node 1, the active controller, runs an older version"),
@@ -149,7 +151,7 @@ TEST_F(OlderController, GetsNoRequestThatItWouldMisread) {
         << outcome.error().message;
 
     request.validate_only = false;
-    auto again = ask(request, kafka::Version{1});
+    auto again = send(request, kafka::Version{1});
     const auto body = kafka::encode(kafka::UpdateFeaturesResponse{}, 0);
     expect_call(0, {.body = std::string(base::as_text(body.bytes))});
     EXPECT_TRUE(again.get().ok());

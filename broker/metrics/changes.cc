@@ -24,7 +24,7 @@ void Changes::compare(const metadata::Image& image, const metadata::Partition& b
     if (active_ && metadata::is_unclean_election(before, after)) ++unclean_elections_;
     if (after.leader != self_) return;
     for (const auto id : before.isr)
-        if (!has(after.isr, id)) ++isr_[{Isr::shrinks, why_it_left(image, after, id)}];
+        if (!has(after.isr, id)) ++isr_[{Isr::shrinks, isr_shrink_reason(image, after, id)}];
     for (const auto id : after.isr)
         if (!has(before.isr, id))
             ++isr_[{Isr::expands, id == after.leader ? "elected" : "caught_up"}];

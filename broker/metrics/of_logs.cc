@@ -5,7 +5,6 @@ namespace broker::metrics {
 
 namespace {
 
-
 template <class Value>
 void tell_here(const Scrape& s, Samples& to, Value PartitionFigures::*value) {
     for (const auto& [id, figures] : s.here)

@@ -7,7 +7,7 @@ namespace broker::metrics {
 namespace {
 
 template <class Value>
-void tell_throttling(const Scrape& s, Samples& to, Value value) {
+void add_throttling(const Scrape& s, Samples& to, Value value) {
     for (size_t i = 0; i < s.throttled.size(); ++i)
         to.add(value(s.throttled[i]), {std::string(rights::name(static_cast<rights::Quota>(i)))});
 }
@@ -87,7 +87,7 @@ Section of_security() {
                  "\"connection_creation_rate\" connections that had to wait, also for "
                  "max.connection.creation.rate.",
                  [](const Scrape& s, Samples& to) {
-                     tell_throttling(s, to, [](const Throttling& t) { return t.times; });
+                     add_throttling(s, to, [](const Throttling& t) { return t.times; });
                  }},
                 {"moldau_throttle_seconds_total",
                  Kind::counter,
@@ -95,7 +95,7 @@ Section of_security() {
                  {"quota"},
                  "The time that they had to pause.",
                  [](const Scrape& s, Samples& to) {
-                     tell_throttling(s, to, [](const Throttling& t) {
+                     add_throttling(s, to, [](const Throttling& t) {
                          return static_cast<double>(t.ms) / 1000;
                      });
                  }},

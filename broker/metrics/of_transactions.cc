@@ -12,9 +12,9 @@ namespace {
 constexpr base::InstantMs late_after_ms = 300'000;
 
 template <class Number>
-Number sum(const Scrape& s, Number TransactionFigures::*figure) {
+Number sum(const Scrape& s, Number TransactionFigures::*member) {
     Number all = 0;
-    for (const auto& shard : s.shards) all += shard->transactions.*figure;
+    for (const auto& shard : s.shards) all += shard->transactions.*member;
     return all;
 }
 
@@ -77,10 +77,10 @@ Section of_transactions() {
              "Time by which an open transaction exceeds its timeout, at most. Consumers with "
              "read_committed don't get past it.",
              [](const Scrape& s, Samples& to) {
-                 int64_t most = 0;
+                 int64_t longest_ms = 0;
                  for (const auto& shard : s.shards)
-                     most = std::max(most, shard->transactions.overdue_ms);
-                 to.add(static_cast<double>(most) / 1000);
+                     longest_ms = std::max(longest_ms, shard->transactions.overdue_ms);
+                 to.add(static_cast<double>(longest_ms) / 1000);
              }},
             {"moldau_transactions_timed_out_total",
              Kind::counter,
@@ -102,8 +102,8 @@ Section of_transactions() {
              "For how long a transaction has been late, at most; 0 if there is none.",
              [](const Scrape& s, Samples& to) {
                  const auto late = late_ms(s);
-                 const auto most = std::ranges::max_element(late);
-                 to.add(most == late.end() ? 0 : static_cast<double>(*most) / 1000);
+                 const auto longest_ms = std::ranges::max_element(late);
+                 to.add(longest_ms == late.end() ? 0 : static_cast<double>(*longest_ms) / 1000);
              }},
         }};
 }

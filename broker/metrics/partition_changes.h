@@ -14,8 +14,8 @@ inline bool has(const std::vector<base::BrokerId>& ids, base::BrokerId id) {
 
 /// Infers from the new state why a replica left the ISR: "fenced", "shutdown", "moved", or
 /// "lagging" if the leader removed it.
-inline const char* why_it_left(const metadata::Image& image, const metadata::Partition& after,
-                               base::BrokerId id) {
+inline const char* isr_shrink_reason(const metadata::Image& image, const metadata::Partition& after,
+                                     base::BrokerId id) {
     const auto* broker = image.broker(id);
     if (!has(after.replicas, id)) return "moved";
     if (broker == nullptr || broker->fenced) return "fenced";

@@ -31,7 +31,7 @@ class Monitor::Core {
     void take(const quorum::Standing&);
     void set_in_session(bool in_session);
     void failed_over(const controller::Failover&);
-    void open_console(base::Function<std::unique_ptr<Guest>(io::Shards&)>& make);
+    void open_console(base::Function<std::unique_ptr<ConsoleHandler>(io::Shards&)>& make);
     void close_console();
     void let_go();
 
@@ -67,7 +67,7 @@ class Monitor::Core {
     const base::InstantMs began_ = io::monotonic_clock();
     const Access& access_;
     io::Shards& own_;
-    monitor::Visitors visitors_;
+    monitor::HttpAuth auth_;
     probes::Stage stage_ = probes::Stage::starting;
     const char* waits_for_ = "for the other controllers";
     metadata::ImagePtr image_ = metadata::Image::empty();
@@ -79,7 +79,7 @@ class Monitor::Core {
     std::vector<Metrics::Thread> sources_;
     std::unique_ptr<Turns> turns_;
     std::unique_ptr<Metrics> metrics_;
-    std::unique_ptr<Guest> console_;  // null: not there yet
+    std::unique_ptr<ConsoleHandler> console_;  // null: not there yet
     monitor::History history_;
     metrics::Changes changes_;
     std::map<std::string, base::Histogram> failovers_ms_;

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kProbes[] = {"/livez", "/startedz", "/readyz"};
 
-http::Response log_in(const char* why) {
+http::Response unauthorized(const char* why) {
     return {.status = 401,
             .body = std::string(why) + "\n",
             .challenge = "Basic realm=\"Moldau\", charset=\"UTF-8\""};
@@ -41,25 +41,25 @@ std::optional<BasicLogin> basic_login(std::string_view authorization) {
     return BasicLogin{text->substr(0, colon), text->substr(colon + 1)};
 }
 
-Visitors::Visitors(const Settings& settings, const Access& access, io::Shards& own)
+HttpAuth::HttpAuth(const Settings& settings, const Access& access, io::Shards& shards)
     : settings_(settings),
       access_(access),
-      passwords_(own, {.max_waiting = 256, .max_per_address = 4}) {
+      passwords_(shards, {.max_waiting = 256, .max_per_address = 4}) {
     if (settings.authorizer) authorizer_.emplace(*settings.authorizer, nullptr);
 }
 
-void Visitors::take(const metadata::ImagePtr& image) {
+void HttpAuth::set_image(const metadata::ImagePtr& image) {
     image_ = image;
     if (authorizer_) authorizer_->use(image->acls());
 }
 
-bool Visitors::open_to_all(const std::string& path) const {
+bool HttpAuth::is_public(const std::string& path) const {
     return !authorizer_ || std::ranges::find(kProbes, path) != std::end(kProbes) ||
            (path == "/metrics" && settings_.http->open_metrics);
 }
 
-std::optional<http::Response> Visitors::refusal(const std::string& principal,
-                                                const std::string& peer) const {
+std::optional<http::Response> HttpAuth::authorize(const std::string& principal,
+                                                  const std::string& peer) const {
     const auto decision =
         authorizer_->decide({principal, io::host_of(peer)}, rights::Operation::describe,
                             rights::ResourceType::cluster, rights::kClusterName);
@@ -68,30 +68,30 @@ std::optional<http::Response> Visitors::refusal(const std::string& principal,
         403, principal + " may not describe the cluster: " + rights::to_string(decision) + "\n"};
 }
 
-void Visitors::admit(const http::Request& request, Done done) {
-    if (open_to_all(request.target.path)) return done(std::nullopt);
+void HttpAuth::admit(const http::Request& request, Done done) {
+    if (is_public(request.target.path)) return done(std::nullopt);
     identify(request, [this, peer = request.peer, path = request.target.path,
-                       done = std::move(done)](Identity who) mutable {
-        if (!who.ok()) return done(who.error());
-        auto refused = refusal((*who)->principal, peer);
-        if (refused) note_denial((*who)->principal, peer, path);
-        done(std::move(refused));
+                       done = std::move(done)](Identity principal) mutable {
+        if (!principal.ok()) return done(principal.error());
+        auto denial = authorize((*principal)->name, peer);
+        if (denial) note_denial((*principal)->name, peer, path);
+        done(std::move(denial));
     });
 }
 
-void Visitors::identify(const http::Request& request, base::Function<void(Identity)> done) {
-    if (!authorizer_) return done(std::make_shared<const Who>());
+void HttpAuth::identify(const http::Request& request, base::Function<void(Identity)> done) {
+    if (!authorizer_) return done(std::make_shared<const Principal>());
     if (request.certificate != nullptr) {
-        auto who = access_.owner(HttpSettings::kListener, request.certificate);
-        if (!who.ok()) {
-            note_failed_login({}, request.peer, "TLS", base::message(who.status()));
-            return done(http::Response{403, base::message(who.status()) + "\n"});
+        auto principal = access_.owner(HttpSettings::kListener, request.certificate);
+        if (!principal.ok()) {
+            note_failed_login({}, request.peer, "TLS", base::message(principal.status()));
+            return done(http::Response{403, base::message(principal.status()) + "\n"});
         }
-        note_login(who->principal, request.peer, "TLS");
-        return done(std::make_shared<const Who>(*std::move(who)));
+        note_login(principal->name, request.peer, "TLS");
+        return done(std::make_shared<const Principal>(*std::move(principal)));
     }
     auto login = basic_login(request.authorization);
-    if (!login) return done(log_in("log in by the name and the password of a user"));
+    if (!login) return done(unauthorized("log in by the name and the password of a user"));
     passwords_.check(
         {io::host_of(request.peer), image_->scram_users(), login->name, std::move(login->password)},
         [this, name = login->name, peer = request.peer,
@@ -101,19 +101,20 @@ void Visitors::identify(const http::Request& request, base::Function<void(Identi
             if (verdict == Passwords::Verdict::wrong) {
                 constexpr const char* wrong = "the name or the password is wrong";
                 note_failed_login(name, peer, "Basic", wrong);
-                return done(log_in(wrong));
+                return done(unauthorized(wrong));
             }
             note_login("User:" + name, peer, "Basic");
-            done(std::make_shared<const Who>(Who{.principal = "User:" + name, .known = true}));
+            done(std::make_shared<const Principal>(
+                Principal{.name = "User:" + name, .authenticated = true}));
         });
 }
 
-void Visitors::note_login(const std::string& principal, const std::string& peer,
+void HttpAuth::note_login(const std::string& principal, const std::string& peer,
                           const char* mechanism) {
     record(audit::login_succeeded(http_client(principal, peer), mechanism));
 }
 
-void Visitors::note_failed_login(const std::string& user, const std::string& peer,
+void HttpAuth::note_failed_login(const std::string& user, const std::string& peer,
                                  const char* mechanism, const std::string& reason) {
     ++failed_logins_;
     const bool exists = image_->scram_users().contains(user);
@@ -121,11 +122,11 @@ void Visitors::note_failed_login(const std::string& user, const std::string& pee
     record(audit::login_failed(client, mechanism, reason));
     const std::string line = fmt::format("[listener HTTP] log-in by {} from {} failed: {}",
                                          mechanism, client.address, reason);
-    if (const auto times = logged_.tell(line, io::monotonic_clock()))
+    if (const auto times = log_limiter_.should_log(line, io::monotonic_clock()))
         spdlog::warn("{}{}", line, times_suffix(*times));
 }
 
-void Visitors::note_denial(const std::string& principal, const std::string& peer,
+void HttpAuth::note_denial(const std::string& principal, const std::string& peer,
                            const std::string& path) {
     ++denials_;
     const auto client = http_client(principal, peer);
@@ -137,11 +138,11 @@ void Visitors::note_denial(const std::string& principal, const std::string& peer
     const std::string line =
         fmt::format("authorization failed, {} from {}: HTTP request for {}",
                     kafka::printable(principal), client.address, kafka::printable(path));
-    if (const auto times = logged_.tell(line, io::monotonic_clock()))
+    if (const auto times = log_limiter_.should_log(line, io::monotonic_clock()))
         spdlog::info("{}{}", line, times_suffix(*times));
 }
 
-void Visitors::record(audit::Event event) {
+void HttpAuth::record(audit::Event event) {
     if (!audit_) return;
     event.time = io::wall_clock();
     audit_->record(*image_, std::move(event), io::monotonic_clock());

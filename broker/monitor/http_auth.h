@@ -18,16 +18,16 @@ namespace broker::monitor {
 /// one, only the probes are, and the metrics unless http.metrics.open is false. Other paths need a
 /// client certificate or a Basic password, and the right to describe the cluster. Runs on the
 /// monitor's shard.
-class Visitors {
+class HttpAuth {
   public:
-    Visitors(const Settings&, const Access&, io::Shards& own);
+    HttpAuth(const Settings&, const Access&, io::Shards& shards);
 
     /// Uses the image's users and ACLs from now on.
-    void take(const metadata::ImagePtr&);
+    void set_image(const metadata::ImagePtr&);
 
     /// Authenticates by certificate or password; without an authorizer, every client is anonymous.
     /// `done` may run inline, and receives the principal or an error response.
-    using Identity = base::Expected<std::shared_ptr<const Who>, http::Response>;
+    using Identity = base::Expected<std::shared_ptr<const Principal>, http::Response>;
     void identify(const http::Request&, base::Function<void(Identity)> done);
 
     /// `done` may run inline, and receives an error response, or nullopt if the request is allowed.
@@ -49,9 +49,9 @@ class Visitors {
     void note_failed_login(const std::string& user, const std::string& peer, const char* mechanism,
                            const std::string& reason);
     void record(audit::Event);
-    bool open_to_all(const std::string& path) const;
-    std::optional<http::Response> refusal(const std::string& principal,
-                                          const std::string& peer) const;
+    bool is_public(const std::string& path) const;
+    std::optional<http::Response> authorize(const std::string& principal,
+                                            const std::string& peer) const;
 
     const Settings& settings_;
     const Access& access_;
@@ -59,7 +59,7 @@ class Visitors {
     std::optional<rights::Authorizer> authorizer_;  // unset: all paths are public
     Passwords passwords_;
     std::shared_ptr<audit::Trail> audit_;  // null if auditing is off
-    Repeated logged_;
+    LogLimiter log_limiter_;
     uint64_t failed_logins_ = 0;
     uint64_t denials_ = 0;
 };

@@ -5,7 +5,7 @@
 namespace broker::monitor {
 namespace {
 
-TEST(VisitorsTest, ParsesBasicCredentials) {
+TEST(HttpAuthTest, ParsesBasicCredentials) {
     const auto login = basic_login("basic YW5uOnNlOmNyZXQ=");
     ASSERT_TRUE(login);
     EXPECT_EQ(login->name, "ann");

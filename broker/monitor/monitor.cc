@@ -16,7 +16,7 @@ namespace {
 /// Probes are asked for every few seconds, and give up after one or more.
 constexpr std::chrono::milliseconds kSurveyTimeout{2000};
 
-const char* name_of(controller::Failover::Reason reason) {
+const char* failover_reason_name(controller::Failover::Reason reason) {
     using enum controller::Failover::Reason;
     switch (reason) {
         case process_gone:
@@ -119,7 +119,7 @@ void Monitor::failed_over(const controller::Failover& one) {
     post([one](Core& core) { core.failed_over(one); });
 }
 
-void Monitor::open_console(base::Function<std::unique_ptr<Guest>(io::Shards&)> make) {
+void Monitor::open_console(base::Function<std::unique_ptr<ConsoleHandler>(io::Shards&)> make) {
     post([make = std::move(make)](Core& core) mutable { core.open_console(make); });
 }
 
@@ -137,7 +137,7 @@ Monitor::Core::Core(const Settings& settings, const Access& access, io::Shards& 
     : settings_(settings),
       access_(access),
       own_(own),
-      visitors_(settings_, access, own),
+      auth_(settings_, access, own),
       changes_(settings.id),
       readiness_(settings.http->ready_patience.count()) {}
 
@@ -162,7 +162,7 @@ void Monitor::Core::watch(const Services& services,
                           const std::vector<std::unique_ptr<Local>>& locals) {
     services_ = &services;
     audit_ = locals.front()->audit;
-    visitors_.set_audit(audit_);
+    auth_.set_audit(audit_);
     for (const auto& local : locals)
         add_loop(std::to_string(local->shard.index()), local->shard,
                  [&services, &of = *local] { return metrics::look_at(services, of); });
@@ -183,9 +183,9 @@ void Monitor::Core::let_go() {
 void Monitor::Core::take(const metadata::ImagePtr& image, const metadata::Delta& delta,
                          base::InstantMs now) {
     image_ = image;
-    visitors_.take(image);
+    auth_.set_image(image);
     changes_.take(*image, delta, now);
-    if (console_) console_->take(image, delta);
+    if (console_) console_->on_image(image, delta);
 }
 
 void Monitor::Core::take(const quorum::Standing& standing) {
@@ -199,19 +199,20 @@ void Monitor::Core::set_in_session(bool in_session) {
     if (console_) console_->set_in_session(in_session);
 }
 
-void Monitor::Core::open_console(base::Function<std::unique_ptr<Guest>(io::Shards&)>& make) {
+void Monitor::Core::open_console(
+    base::Function<std::unique_ptr<ConsoleHandler>(io::Shards&)>& make) {
     console_ = make(own_);
-    console_->take(image_, metadata::Delta(image_));
+    console_->on_image(image_, metadata::Delta(image_));
     console_->set_controller(active_controller());
     console_->set_in_session(in_session_);
 }
 
 void Monitor::Core::close_console() {
-    if (console_) console_->let_go();
+    if (console_) console_->detach();
 }
 
 void Monitor::Core::failed_over(const controller::Failover& one) {
-    auto& took = failovers_ms_.try_emplace(name_of(one.reason), 3).first->second;
+    auto& took = failovers_ms_.try_emplace(failover_reason_name(one.reason), 3).first->second;
     took.add(static_cast<uint64_t>(std::max<base::InstantMs>(one.took_ms, 0)));
 }
 

@@ -19,7 +19,7 @@ class Shards;
 namespace broker {
 
 class Access;
-class Guest;
+class ConsoleHandler;
 struct Local;
 struct Services;
 
@@ -48,7 +48,7 @@ class Monitor {
     void set_in_session(bool);
     void failed_over(const controller::Failover&);
     /// Serves the console, which is made on the monitor's shard, the only one of these.
-    void open_console(base::Function<std::unique_ptr<Guest>(io::Shards&)> make);
+    void open_console(base::Function<std::unique_ptr<ConsoleHandler>(io::Shards&)> make);
     /// It asks nothing of the broker any more once this returns. Not from one of its threads.
     void close_console();
     /// What was watched goes: nothing of it is asked for any more once this returns. Before its

@@ -68,8 +68,8 @@ void Monitor::Core::answer(const http::Request& request, Reply reply) {
     const auto& path = request.target.path;
     if (path == kConsole || path.starts_with(std::string(kConsole) + "/"))
         return console(request, std::move(reply));
-    visitors_.admit(request, [this, target = request.target,
-                              reply = std::move(reply)](std::optional<Response> refusal) mutable {
+    auth_.admit(request, [this, target = request.target,
+                          reply = std::move(reply)](std::optional<Response> refusal) mutable {
         if (refusal) reply(*std::move(refusal));
         else answer_admitted(target, std::move(reply));
     });
@@ -79,16 +79,15 @@ void Monitor::Core::answer(const http::Request& request, Reply reply) {
 void Monitor::Core::console(const http::Request& request, Reply reply) {
     if (!console_)
         return reply({503, "brokers have a console once they serve; see /readyz?verbose\n"});
-    if (console_->open_to_all(request.target.path))
-        return console_->answer(request, std::make_shared<const Who>(), std::move(reply));
-    visitors_.identify(request, [this, request, reply = std::move(reply)](
-                                    monitor::Visitors::Identity who) mutable {
+    if (console_->is_public(request.target.path))
+        return console_->handle(request, std::make_shared<const Principal>(), std::move(reply));
+    auth_.identify(request, [this, request,
+                             reply = std::move(reply)](monitor::HttpAuth::Identity who) mutable {
         if (!who.ok()) return reply(who.error());
-        console_->answer(request, *who,
+        console_->handle(request, *who,
                          [this, who = *who, peer = request.peer, path = request.target.path,
                           reply = std::move(reply)](Response response) mutable {
-                             if (response.status == 403)
-                                 visitors_.note_denial(who->principal, peer, path);
+                             if (response.status == 403) auth_.note_denial(who->name, peer, path);
                              reply(std::move(response));
                          });
     });
@@ -151,8 +150,8 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
     out.image = image_;
     out.failovers_ms = failovers_ms_;
     out.process = io::process_use();
-    out.http_logins.failed = visitors_.failed_logins();
-    out.http_authorizations.denied = visitors_.denials();
+    out.http_logins.failed = auth_.failed_logins();
+    out.http_authorizations.denied = auth_.denials();
     if (audit_) out.audit_counts = audit_->counts();
     out.certificates = access_.certificates();
     out.wall_clock = io::wall_clock();

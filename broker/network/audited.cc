@@ -10,29 +10,29 @@ namespace broker {
 
 namespace {
 
-class AuditedAnswers final : public Responder {
+class AuditingResponder final : public Responder {
   public:
-    AuditedAnswers(const Call& call, const kafka::Api& api, bool dry_run, DescribeChanges describe,
-                   std::shared_ptr<Responder> answers)
+    AuditingResponder(const Call& call, const kafka::Api& api, bool dry_run,
+                      DescribeChanges describe, std::shared_ptr<Responder> responder)
         : local_(call.local),
           image_(call.local.newest),
           client_(audit_client(call)),
           api_(api),
           dry_run_(dry_run),
           describe_(std::move(describe)),
-          answers_(std::move(answers)) {}
+          responder_(std::move(responder)) {}
 
     /// A request that ends without a response may still have changed something.
-    ~AuditedAnswers() override {
+    ~AuditingResponder() override {
         if (describe_) record({});
     }
 
     void respond(kafka::Encoded frame,
                  std::vector<std::vector<storage::FileSlice>> files) override {
         if (!record(base::View(frame.bytes).subspan(kafka::frame_size_bytes)))
-            return answers_->respond(std::move(frame), std::move(files));
-        auto send = [answers = answers_, frame = std::move(frame)]() mutable {
-            answers->respond(std::move(frame), {});
+            return responder_->respond(std::move(frame), std::move(files));
+        auto send = [responder = responder_, frame = std::move(frame)]() mutable {
+            responder->respond(std::move(frame), {});
         };
         local_.audit->after_changes_written(
             io::monotonic_clock(), [&shard = local_.shard, send = std::move(send)]() mutable {
@@ -41,13 +41,13 @@ class AuditedAnswers final : public Responder {
     }
     void respond(Frame frame) override {
         record(frame.bytes);
-        answers_->respond(std::move(frame));
+        responder_->respond(std::move(frame));
     }
-    void no_response() override { answers_->no_response(); }
-    int32_t throttle_ms(int32_t ms) override { return answers_->throttle_ms(ms); }
-    void pause(std::chrono::milliseconds time) override { answers_->pause(time); }
-    void close(const std::string& why) override { answers_->close(why); }
-    bool is_open() const override { return answers_->is_open(); }
+    void no_response() override { responder_->no_response(); }
+    int32_t throttle_ms(int32_t ms) override { return responder_->throttle_ms(ms); }
+    void pause(std::chrono::milliseconds time) override { responder_->pause(time); }
+    void close(const std::string& why) override { responder_->close(why); }
+    bool is_open() const override { return responder_->is_open(); }
 
   private:
     /// Returns whether any event is of Category::changes.
@@ -78,16 +78,16 @@ class AuditedAnswers final : public Responder {
     const kafka::Api api_;
     const bool dry_run_;
     DescribeChanges describe_;  // null once recorded
-    const std::shared_ptr<Responder> answers_;
+    const std::shared_ptr<Responder> responder_;
 };
 
 }  // namespace
 
 std::shared_ptr<Responder> record_changes(const Call& call, const kafka::Api& api, bool dry_run,
                                           DescribeChanges describe,
-                                          std::shared_ptr<Responder> answers) {
-    return std::make_shared<AuditedAnswers>(call, api, dry_run, std::move(describe),
-                                            std::move(answers));
+                                          std::shared_ptr<Responder> responder) {
+    return std::make_shared<AuditingResponder>(call, api, dry_run, std::move(describe),
+                                               std::move(responder));
 }
 
 }  // namespace broker

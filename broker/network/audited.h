@@ -26,19 +26,19 @@ std::shared_ptr<Responder> record_changes(const Call&, const kafka::Api&, bool d
 /// Returns the sink, wrapped if the request changes something that the audit trail records.
 template <class Response, class Request>
 std::shared_ptr<Responder> audited(const Call& call, const Request& request,
-                                   std::shared_ptr<Responder> answers) {
-    if (!call.local.audit) return answers;
+                                   std::shared_ptr<Responder> responder) {
+    if (!call.local.audit) return responder;
     // Commits by group members are ordinary consumption, not changes.
     if constexpr (std::is_same_v<Request, kafka::OffsetCommitRequest>)
-        if (request.generation_id_or_member_epoch >= 0) return answers;
+        if (request.generation_id_or_member_epoch >= 0) return responder;
     bool dry_run = false;
     if constexpr (requires { request.validate_only; }) dry_run = request.validate_only;
-    Request kept = request;
+    Request copy = request;
     if constexpr (std::is_same_v<Request, kafka::DeleteGroupsRequest>)
         if (call.relay)  // each coordinator records its own groups
-            std::erase_if(kept.groups_names,
+            std::erase_if(copy.groups_names,
                           [&](const auto& group) { return coordinated_elsewhere(call, group); });
-    auto describe = [request = std::move(kept), version = call.version](
+    auto describe = [request = std::move(copy), version = call.version](
                         base::View frame, const audit::ChangeSink& sink) {
         if (frame.empty()) return audit::describe(request, Response(), sink);
         // This is the broker's own response, so no decoding budget applies.
@@ -48,7 +48,7 @@ std::shared_ptr<Responder> audited(const Call& call, const Request& request,
         if (has_header && response.ok()) audit::describe(request, *response, sink);
         else audit::describe(request, Response(), sink);
     };
-    return record_changes(call, Request::api, dry_run, std::move(describe), std::move(answers));
+    return record_changes(call, Request::api, dry_run, std::move(describe), std::move(responder));
 }
 
 }  // namespace broker

@@ -28,18 +28,18 @@ constexpr base::InstantMs max_close_delay_ms = 200;
 /// How long the client has to close its side too, counted from the last bytes it sent.
 constexpr base::InstantMs half_closed_timeout_ms = 10'000;
 /// A client that is silent for this long after AddOffsetsToTxn may be stalled.
-constexpr base::InstantMs stranded_after_ms = 500;
+constexpr base::InstantMs stalled_after_ms = 500;
 /// librdkafka's metadata.max.age.ms: how long it caches a coordinator.
-constexpr base::InstantMs coordinator_kept_ms = 900'000;
+constexpr base::InstantMs coordinator_cache_ms = 900'000;
 /// The maximum request size before authentication.
-constexpr uint32_t most_before_login = 64 << 10;
+constexpr uint32_t max_bytes_before_login = 64 << 10;
 /// The time allowed for reading a response while other requests wait for its memory.
 constexpr ClientDelay::Limit response_limit{3000, 256 << 10};
 
 /// Acknowledges a partial request immediately. A client with Nagle's algorithm, such as librdkafka,
 /// sends the rest only after the ACK, which the kernel delays by up to 40 ms. With TLS this is the
 /// common case.
-void ask_for_the_rest(int descriptor) {
+void send_quick_ack(int descriptor) {
     const int on = 1;
     if (descriptor >= 0) ::setsockopt(descriptor, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
 }
@@ -51,10 +51,10 @@ void ask_for_the_rest(int descriptor) {
 class Connection::Slot : public Responder {
   public:
     /// `limited`: the call if its time counts against a quota, or else null.
-    Slot(std::shared_ptr<Connection> connection, Pipeline<Answer>::Slot place,
+    Slot(std::shared_ptr<Connection> connection, Pipeline<Response>::Slot ticket,
          const kafka::Api& api, CallPtr limited = nullptr)
         : connection_(std::move(connection)),
-          place_(place),
+          ticket_(ticket),
           api_(api),
           limited_(std::move(limited)) {}
 
@@ -65,7 +65,7 @@ class Connection::Slot : public Responder {
     void respond(kafka::Encoded frame,
                  std::vector<std::vector<storage::FileSlice>> files) override {
         CHECK(files.size() == frame.splices.size());
-        Answer out{.pieces = {}, .memory_bytes = frame.bytes.size()};
+        Response out{.pieces = {}, .memory_bytes = frame.bytes.size()};
         const base::Slice whole(std::move(frame.bytes));
         size_t from = 0;
         for (size_t i = 0; i < files.size(); ++i) {
@@ -79,7 +79,7 @@ class Connection::Slot : public Responder {
         finish(std::move(out));
     }
     void respond(Frame frame) override {
-        Answer out{.pieces = {}, .memory_bytes = frame.bytes.size()};
+        Response out{.pieces = {}, .memory_bytes = frame.bytes.size()};
         for (auto& piece : with_length(std::move(frame))) out.pieces.emplace_back(std::move(piece));
         finish(std::move(out));
     }
@@ -101,7 +101,7 @@ class Connection::Slot : public Responder {
         connection_->produce_window_.begin(bytes);
     }
     /// The handler has returned to the event loop; the response may follow later.
-    void handled() {
+    void on_handler_returned() {
         if (limited_) spend_request_time(*limited_, busy());
         handled_ = true;
     }
@@ -114,45 +114,46 @@ class Connection::Slot : public Responder {
         const auto now = std::chrono::steady_clock::now();
         return now - std::exchange(counted_until_, now);
     }
-    void finish(std::optional<Answer> answer) {
+    void finish(std::optional<Response> response) {
         const auto connection = std::exchange(connection_, nullptr);
-        connection->local_.counters.answered(api_, std::chrono::steady_clock::now() - began_);
+        connection->local_.counters.answered(api_, std::chrono::steady_clock::now() - start_time_);
         if (api_.key == kafka::ApiKey::fetch) connection->fetches_by_quota_ = false;
         if (produce_bytes_ > 0)
             connection->produce_window_.complete(produce_bytes_, connection->local_.shard.now());
-        connection->finish(place_, std::move(answer));
+        connection->finish(ticket_, std::move(response));
     }
 
     std::shared_ptr<Connection> connection_;
-    const Pipeline<Answer>::Slot place_;
+    const Pipeline<Response>::Slot ticket_;
     const kafka::Api& api_;
-    const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+    const std::chrono::steady_clock::time_point start_time_ = std::chrono::steady_clock::now();
     const CallPtr limited_;
-    std::chrono::steady_clock::time_point counted_until_ = began_;
+    std::chrono::steady_clock::time_point counted_until_ = start_time_;
     size_t produce_bytes_ = 0;
     bool handled_ = false;
 };
 
 Connection::Connection(Services& services, Local& local, std::unique_ptr<io::Stream> stream,
-                       Visitor visitor)
+                       ClientInfo client)
     : services_(services),
       local_(local),
       stream_(std::move(stream)),
-      visitor_(std::move(visitor)),
+      client_(std::move(client)),
       peer_(io::host_of(stream_->peer())),
-      memory_(visitor_.origin == Origin::broker ? services.memory.forwarded
-                                                : services.memory.requests),
+      memory_(client_.origin == Origin::broker ? services.memory.forwarded
+                                               : services.memory.requests),
       frames_(services.settings.max_request_bytes, memory_),
-      login_(visitor_.logins == nullptr
+      login_(client_.logins == nullptr
                  ? nullptr
-                 : std::make_shared<ClientLogin>(local, *visitor_.logins, *visitor_.passwords,
-                                                 visitor_.listener, peer_)),
-      family_(visitor_.family),
+                 : std::make_shared<ClientLogin>(local, *client_.logins, *client_.passwords,
+                                                 client_.listener, peer_)),
+      family_(client_.family),
       refused_batches_(differs(Difference::reject_behind_rejected)
                            ? std::make_shared<RefusedBatches>()
                            : nullptr),
-      last_active_(began_) {
-    if (login_) frames_.set_most(std::min(most_before_login, services.settings.max_request_bytes));
+      last_active_(start_time_) {
+    if (login_)
+        frames_.set_most(std::min(max_bytes_before_login, services.settings.max_request_bytes));
 }
 
 void Connection::start() { pump(); }
@@ -161,25 +162,26 @@ bool Connection::differs(Difference difference) const {
     return services_.settings.differences.applies(difference, family_);
 }
 
-const std::shared_ptr<const Who>& Connection::who() const {
-    return login_ && login_->principal() ? login_->principal() : visitor_.who;
+const std::shared_ptr<const Principal>& Connection::principal() const {
+    return login_ && login_->principal() ? login_->principal() : client_.principal;
 }
 
 std::shared_ptr<Relay> Connection::make_relay() {
     const auto weak = weak_from_this();
     return std::make_shared<Relay>(
-        services_, local_, rpc::RelayedClient{stream_->peer(), visitor_.listener, who(), family_},
-        Relay::Events{.room = [this] { return answer_bytes_ < most_answer_bytes; },
+        services_, local_,
+        rpc::RelayedClient{stream_->peer(), client_.listener, principal(), family_},
+        Relay::Events{.room = [this] { return response_bytes_ < max_response_bytes; },
                       .lost =
                           [weak](const std::string& why) {
                               if (const auto self = weak.lock()) self->close(why);
                           }});
 }
 
-bool Connection::may_take_more() const {
-    const size_t max_requests = differs(Difference::concurrent_requests) ? most_requests : 1;
+bool Connection::can_start_request() const {
+    const size_t max_requests = differs(Difference::concurrent_requests) ? max_in_flight : 1;
     if (login_ && login_->is_checking_password()) return false;
-    return !pause_timer_ && pipeline_.size() < max_requests && answer_bytes_ < most_answer_bytes;
+    return !pause_timer_ && pipeline_.size() < max_requests && response_bytes_ < max_response_bytes;
 }
 
 bool Connection::admits(kafka::ApiKey key) const {
@@ -205,7 +207,7 @@ void Connection::pause(std::chrono::milliseconds time) {
 void Connection::pump() {
     if (pumping_) return;
     pumping_ = true;
-    while (open_ && may_take_more() && !memory_wait_) {
+    while (open_ && can_start_request() && !memory_wait_) {
         const bool login_failed = login_ && login_->failed();
         if (login_failed) held_.reset();
         if (held_) {
@@ -220,7 +222,7 @@ void Connection::pump() {
             frame_progress_.reset();
             if (login_failed) continue;
             if (login_ && login_->expects_raw_token()) {
-                take_token(frame);
+                handle_raw_token(frame);
                 continue;
             }
             const auto request = kafka::read_request(frame.bytes);
@@ -246,7 +248,7 @@ void Connection::pump() {
 void Connection::read() {
     if (reading_) return;
     reading_ = true;
-    if (frames_.inside_frame()) ask_for_the_rest(stream_->descriptor());
+    if (frames_.inside_frame()) send_quick_ack(stream_->descriptor());
     stream_->read_some(frames_.space(), [self = shared_from_this()](base::Result<size_t> n) {
         self->reading_ = false;
         if (!self->open_) return;
@@ -269,16 +271,16 @@ void Connection::wait_for_memory() {
 }
 
 /// After SaslHandshake v0, requests and responses are raw SASL tokens without headers.
-void Connection::take_token(const Frame& frame) {
-    const auto answers = std::make_shared<Slot>(
+void Connection::handle_raw_token(const Frame& frame) {
+    const auto responder = std::make_shared<Slot>(
         shared_from_this(), pipeline_.begin(Effect::changes),
         *kafka::find_api(static_cast<int16_t>(kafka::ApiKey::sasl_authenticate)));
-    login_->authenticate(base::as_text(frame.bytes), [answers, self = shared_from_this()](
-                                                         const ClientLogin::Outcome& taken) {
-        self->login_->delay_on_failure([answers, taken, self] {
-            if (taken) return answers->respond(frame_of(base::as_bytes(taken->token)));
+    login_->authenticate(base::as_text(frame.bytes), [responder, self = shared_from_this()](
+                                                         const ClientLogin::Outcome& outcome) {
+        self->login_->delay_on_failure([responder, outcome, self] {
+            if (outcome) return responder->respond(frame_of(base::as_bytes(outcome->token)));
             self->close("its client failed to log in");
-            answers->no_response();
+            responder->no_response();
         });
     });
 }
@@ -286,7 +288,7 @@ void Connection::take_token(const Frame& frame) {
 void Connection::note_request(const kafka::Request& request) {
     using enum kafka::ApiKey;
     const auto key = request.api->key;
-    if (key == api_versions && visitor_.origin == Origin::client)
+    if (key == api_versions && client_.origin == Origin::client)
         family_ = family_named_by(request, services_.settings);
     if (key == join_group || key == sync_group || key == heartbeat || key == offset_commit)
         leader_view_->pin();
@@ -304,19 +306,20 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
         return login_->principal()
                    ? close("its session has expired, and the client did not log in again")
                    : refuse(std::string(request.api->name) + " before a log-in by SASL");
-    if (relay_ && !relay_->relays_as(*who())) return close("its client's groups have changed");
+    if (relay_ && !relay_->relays_as(*principal()))
+        return close("its client's groups have changed");
     note_request(request);
-    if (!relay_ && services_.settings.single_endpoint && visitor_.origin == Origin::client &&
+    if (!relay_ && services_.settings.single_endpoint && client_.origin == Origin::client &&
         (!login_ || login_->principal()))
         relay_ = make_relay();
-    const auto place = pipeline_.begin(effect_of(key));
+    const auto ticket = pipeline_.begin(effect_of(key));
     auto call = std::make_shared<Call>(Call{.services = services_,
                                             .local = local_,
                                             .version = request.header.api_version,
                                             .client_id = request.header.client_id.value_or(""),
                                             .client_host = peer_,
-                                            .listener = visitor_.listener,
-                                            .principal = who(),
+                                            .listener = client_.listener,
+                                            .principal = principal(),
                                             .login = login_,
                                             .frame = std::move(frame),
                                             .family = family_,
@@ -325,20 +328,20 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
                                             .relay = relay_});
     const bool limited = (!login_ || login_->principal()) && limits_request_time(*call);
     const auto slot =
-        std::make_shared<Slot>(shared_from_this(), place, *request.api, limited ? call : nullptr);
+        std::make_shared<Slot>(shared_from_this(), ticket, *request.api, limited ? call : nullptr);
     if (key == kafka::ApiKey::produce) slot->enter_produce_window(call->frame.bytes.size());
     if (key == kafka::ApiKey::fetch)
         fetches_by_quota_ = has_quota(*call, rights::Quota::consumer_byte_rate);
     dispatch(request, std::move(call), slot);
-    slot->handled();
+    slot->on_handler_returned();
 }
 
-void Connection::finish(Pipeline<Answer>::Slot place, std::optional<Answer> answer) {
+void Connection::finish(Pipeline<Response>::Slot ticket, std::optional<Response> response) {
     CHECK(local_.shard.here());
     if (!open_) return;
-    if (closing_ == Closing::half_closed) answer.reset();
-    if (answer) answer_bytes_ += answer->memory_bytes;
-    pipeline_.finish(place, std::move(answer));
+    if (closing_ == Closing::half_closed) response.reset();
+    if (response) response_bytes_ += response->memory_bytes;
+    pipeline_.finish(ticket, std::move(response));
     if (login_ && login_->principal()) frames_.set_most(services_.settings.max_request_bytes);
     write();
     if (login_ && login_->failed()) begin_close({});
@@ -352,13 +355,13 @@ void Connection::write() {
     if (writing_.empty()) return;
     writing_delay_.reset();
     std::vector<io::Piece> pieces;
-    for (auto& answer : writing_)
-        std::move(answer.pieces.begin(), answer.pieces.end(), std::back_inserter(pieces));
+    for (auto& response : writing_)
+        std::move(response.pieces.begin(), response.pieces.end(), std::back_inserter(pieces));
     stream_->write(std::move(pieces), [self = shared_from_this()](const base::Status& status) {
         if (!self->open_) return;
         if (!status.ok()) return self->close(base::message(status));
         self->last_active_ = io::monotonic_clock();
-        for (const auto& answer : self->writing_) self->answer_bytes_ -= answer.memory_bytes;
+        for (const auto& response : self->writing_) self->response_bytes_ -= response.memory_bytes;
         self->writing_.clear();
         self->write();
         if (self->relay_) self->relay_->resume();
@@ -368,7 +371,7 @@ void Connection::write() {
 
 void Connection::leader_lost(const LostLeader& lost) {
     // The relaying broker handles this for its own clients.
-    if (!open_ || closing_ != Closing::no || visitor_.origin == Origin::broker) return;
+    if (!open_ || closing_ != Closing::no || client_.origin == Origin::broker) return;
     // With single.endpoint any broker accepts the client's requests, so the connection can stay.
     if (relay_) return relay_->give_up(lost.id);
     if (!differs(Difference::refresh_on_lost_leader)) return;
@@ -379,11 +382,11 @@ void Connection::leader_lost(const LostLeader& lost) {
     begin_close(next_produce_wait);
 }
 
-void Connection::leave_if_stranded(base::InstantMs now) {
-    if (!offsets_added_ || closing_ != Closing::no || visitor_.origin == Origin::broker) return;
+void Connection::close_if_stalled(base::InstantMs now) {
+    if (!offsets_added_ || closing_ != Closing::no || client_.origin == Origin::broker) return;
     if (!differs(Difference::close_stalled_transaction)) return;
-    if (pipeline_.size() > 0 || now - last_active_ < stranded_after_ms) return;
-    if (!local_.departures.any_since(now - coordinator_kept_ms)) return;
+    if (pipeline_.size() > 0 || now - last_active_ < stalled_after_ms) return;
+    if (!local_.departures.any_since(now - coordinator_cache_ms)) return;
     spdlog::debug("closing the connection from {}: it may wait for a coordinator that is gone",
                   peer_);
     send_away();
@@ -424,19 +427,19 @@ void Connection::continue_close() {
 }
 
 /// Applies only to responses held in memory, that is, those relayed from other brokers.
-bool Connection::leaves_response_unread() {
+bool Connection::is_response_overdue() {
     if (writing_.empty()) return false;
-    writing_delay_.look();
+    writing_delay_.tick();
     if (!relay_ || !services_.memory.responses.contended()) return false;
     size_t bytes = 0;
-    for (const auto& answer : writing_) bytes += answer.memory_bytes;
+    for (const auto& response : writing_) bytes += response.memory_bytes;
     return writing_delay_.exceeds(response_limit, bytes);
 }
 
 void Connection::check_frame() {
     const FrameProgress::Frame frame{
         .expected = reading_ && frames_.inside_frame(),
-        .blocked_by_client = !reading_ && answer_bytes_ >= most_answer_bytes,
+        .blocked_by_client = !reading_ && response_bytes_ >= max_response_bytes,
         .large_bytes = frames_.large_frame_bytes(),
         .received = frames_.large_frame_received()};
     switch (
@@ -455,17 +458,17 @@ void Connection::check_frame() {
 void Connection::check_login(base::InstantMs now) {
     if (!login_) return;
     if (login_->is_user_deleted()) return close("its user or its delegation token was deleted");
-    if (!login_->principal() && now - began_ > services_.settings.frame_limit.count())
+    if (!login_->principal() && now - start_time_ > services_.settings.frame_limit.count())
         refuse("no log-in by SASL within request.frame.timeout.ms");
 }
 
-void Connection::look_after(base::InstantMs now) {
+void Connection::tick(base::InstantMs now) {
     if (!open_) return;
     if (refused_batches_) refused_batches_->look(now);
     check_frame();
     if (open_) check_login(now);
     if (!open_) return;
-    if (leaves_response_unread())
+    if (is_response_overdue())
         return refuse("its client does not read a response while others wait for memory");
     const auto idle_limit = services_.settings.idle_limit.count();  // negative: no limit
     // Idle: no request is in progress, or the client is not reading a response.
@@ -475,16 +478,17 @@ void Connection::look_after(base::InstantMs now) {
     const auto served_at = login_ && login_->failed() ? closing_since_ : last_active_;
     if (closing_ == Closing::half_closed && now - served_at > half_closed_timeout_ms)
         return close("the client did not close its side");
-    leave_if_stranded(now);
+    close_if_stalled(now);
 }
 
 void Connection::refuse(const std::string& why) {
     constexpr base::InstantMs warn_every_ms = 1000;
-    ++local_.refused;
+    ++local_.dropped_connections;
     const auto now = io::monotonic_clock();
     if (now - local_.warned_at >= warn_every_ms) {
         local_.warned_at = now;
-        spdlog::warn("connection from {} closed: {} ({} such so far)", peer_, why, local_.refused);
+        spdlog::warn("connection from {} closed: {} ({} such so far)", peer_, why,
+                     local_.dropped_connections);
     }
     close(why);
 }

@@ -21,11 +21,11 @@ namespace broker {
 /// The peer of a connection: a client, or another broker that relays for one.
 enum class Origin : uint8_t { client, broker };
 
-struct Visitor {
+struct ClientInfo {
     std::string listener;  // the listener's name
     Origin origin = Origin::client;
     /// From the client's certificate, or from the relaying broker.
-    std::shared_ptr<const Who> who = Call::anonymous();
+    std::shared_ptr<const Principal> principal = Call::anonymous();
     const identity::LoginRules* logins = nullptr;  // null if the listener has no SASL
     Passwords* passwords = nullptr;                // set with `logins`
     /// From the relaying broker. A direct client identifies itself in ApiVersions instead.
@@ -37,18 +37,18 @@ struct Visitor {
 class Connection : public std::enable_shared_from_this<Connection> {
   public:
     /// The maximum number of requests that are in progress or whose responses wait to be sent.
-    static constexpr size_t most_requests = 128;
+    static constexpr size_t max_in_flight = 128;
     /// Reading stops while this many response bytes wait in memory for a slow reader.
-    static constexpr size_t most_answer_bytes = 8 << 20;
+    static constexpr size_t max_response_bytes = 8 << 20;
 
-    Connection(Services&, Local&, std::unique_ptr<io::Stream>, Visitor);
+    Connection(Services&, Local&, std::unique_ptr<io::Stream>, ClientInfo);
 
     /// `closed` is called once, on the connection's shard. Must be set before start().
     void on_close(base::Function<void()> closed) { closed_ = std::move(closed); }
     void start();
     /// Drops the connection if it has been idle or slow for too long. Called once per
     /// ClientDelay::interval.
-    void look_after(base::InstantMs now);
+    void tick(base::InstantMs now);
     /// Closes the connection gracefully if its client is librdkafka and may be waiting for that
     /// broker.
     void leader_lost(const LostLeader&);
@@ -60,7 +60,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void close(const std::string& why);
 
   private:
-    struct Answer {
+    struct Response {
         std::vector<io::Piece> pieces;
         size_t memory_bytes = 0;
     };
@@ -69,24 +69,24 @@ class Connection : public std::enable_shared_from_this<Connection> {
     bool differs(config::Difference) const;
     void pump();
     void read();
-    bool may_take_more() const;
+    bool can_start_request() const;
     bool admits(kafka::ApiKey) const;
     void pause(std::chrono::milliseconds);
     std::shared_ptr<Relay> make_relay();
     void begin(Frame, const kafka::Request&);
     void note_request(const kafka::Request&);
-    void take_token(const Frame&);
-    const std::shared_ptr<const Who>& who() const;
+    void handle_raw_token(const Frame&);
+    const std::shared_ptr<const Principal>& principal() const;
     void check_login(base::InstantMs now);
-    void finish(Pipeline<Answer>::Slot, std::optional<Answer>);
+    void finish(Pipeline<Response>::Slot, std::optional<Response>);
     void write();
     void wait_for_memory();
     void check_frame();
-    bool leaves_response_unread();
+    bool is_response_overdue();
     /// After a group's coordinator is lost, librdkafka may wait for it until one of its connections
     /// opens or closes (librdkafka issue 5511). Its transaction then stalls after AddOffsetsToTxn.
     /// Closes the connection if it shows that pattern.
-    void leave_if_stranded(base::InstantMs now);
+    void close_if_stalled(base::InstantMs now);
     /// Starts a graceful close: rejects produces, responds to all requests received, and then shuts
     /// down the sending side, but not before `delay` has passed.
     void begin_close(std::chrono::milliseconds delay);
@@ -99,13 +99,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
     Services& services_;
     Local& local_;
     std::unique_ptr<io::Stream> stream_;
-    const Visitor visitor_;
+    const ClientInfo client_;
     const std::string peer_;
     base::Function<void()> closed_;
     io::MemoryBudget& memory_;  // for its requests
     FrameReader frames_;
     const std::shared_ptr<ClientLogin> login_;  // null: the listener has no SASL
-    Pipeline<Answer> pipeline_;
+    Pipeline<Response> pipeline_;
     ProduceWindow produce_window_;
     struct Held {
         Frame frame;
@@ -127,13 +127,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::unique_ptr<io::Timer> pause_timer_;  // while the client is over its quota
     base::InstantMs paused_until_ = 0;
     std::optional<Held> held_;  // parsed, but waiting for earlier requests
-    std::vector<Answer> writing_;
+    std::vector<Response> writing_;
     ClientDelay writing_delay_;
-    size_t answer_bytes_ = 0;
+    size_t response_bytes_ = 0;
     bool reading_ = false;
     bool pumping_ = false;
     bool open_ = true;
-    const base::InstantMs began_ = io::monotonic_clock();
+    const base::InstantMs start_time_ = io::monotonic_clock();
     std::unique_ptr<io::MemoryBudget::Wait> memory_wait_;  // for the partially read frame
     base::InstantMs last_active_;
     FrameProgress frame_progress_;

@@ -6,13 +6,13 @@ namespace broker {
 
 namespace {
 
-size_t count_of(const absl::flat_hash_map<std::string, size_t>& counts, const std::string& of) {
-    const auto found = counts.find(of);
+size_t count_of(const absl::flat_hash_map<std::string, size_t>& counts, const std::string& key) {
+    const auto found = counts.find(key);
     return found == counts.end() ? 0 : found->second;
 }
 
-void take_one(absl::flat_hash_map<std::string, size_t>& counts, const std::string& of) {
-    const auto found = counts.find(of);
+void decrement(absl::flat_hash_map<std::string, size_t>& counts, const std::string& key) {
+    const auto found = counts.find(key);
     if (found != counts.end() && --found->second == 0) counts.erase(found);
 }
 
@@ -22,10 +22,10 @@ ConnectionCounts::Admission ConnectionCounts::admit(const std::string& listener,
                                                     const std::string& address,
                                                     const ConnectionLimits& limits,
                                                     base::InstantMs now) {
-    if (all_ >= limits.most) return {.refused_by = "max.connections"};
-    if (count_of(by_listener_, listener) >= limits.most_of_listener)
+    if (all_ >= limits.max_total) return {.refused_by = "max.connections"};
+    if (count_of(by_listener_, listener) >= limits.max_per_listener)
         return {.refused_by = "max.connections of its listener"};
-    if (count_of(by_address_, address) >= limits.most_of_address)
+    if (count_of(by_address_, address) >= limits.max_per_address)
         return {.refused_by = "max.connections.per.ip"};
     auto& rate = rates_.try_emplace(listener, windows_).first->second;
     int64_t wait_ms = 0;
@@ -35,10 +35,10 @@ ConnectionCounts::Admission ConnectionCounts::admit(const std::string& listener,
         wait_ms = std::max(wait_ms, usage.throttle_ms(limit, now));
     };
     count(rate_, limits.rate);
-    count(rate, limits.rate_of_listener);
-    if (wait_ms > longest_wait_ms) {
+    count(rate, limits.listener_rate);
+    if (wait_ms > max_wait_ms) {
         if (limits.rate > 0) rate_.add(-1, now);
-        if (limits.rate_of_listener > 0) rate.add(-1, now);
+        if (limits.listener_rate > 0) rate.add(-1, now);
         return {.refused_by = "max.connection.creation.rate"};
     }
     ++all_;
@@ -49,8 +49,8 @@ ConnectionCounts::Admission ConnectionCounts::admit(const std::string& listener,
 
 void ConnectionCounts::release(const std::string& listener, const std::string& address) {
     --all_;
-    take_one(by_listener_, listener);
-    take_one(by_address_, address);
+    decrement(by_listener_, listener);
+    decrement(by_address_, address);
 }
 
 }  // namespace broker

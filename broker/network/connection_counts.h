@@ -16,7 +16,7 @@ namespace broker {
 class ConnectionCounts {
   public:
     /// A connection that would wait longer is refused, since its client would have given up.
-    static constexpr int64_t longest_wait_ms = 10'000;
+    static constexpr int64_t max_wait_ms = 10'000;
 
     explicit ConnectionCounts(rights::Windows windows) : windows_(windows), rate_(windows) {}
 

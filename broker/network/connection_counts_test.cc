@@ -13,7 +13,7 @@ constexpr base::InstantMs kOpened = 1'000'000;
 TEST(ConnectionCounts, EnforceEachLimitUntilAConnectionIsReleased) {
     ConnectionCounts counts{rights::Windows{}};
     const auto refused_by = [&](const char* listener, const char* address) {
-        const ConnectionLimits limits{.most = 4, .most_of_listener = 3, .most_of_address = 2};
+        const ConnectionLimits limits{.max_total = 4, .max_per_listener = 3, .max_per_address = 2};
         const auto* why = counts.admit(listener, address, limits, kOpened).refused_by;
         return std::string(why == nullptr ? "" : why);
     };
@@ -45,7 +45,7 @@ TEST(ConnectionCounts, DelayConnectionsAboveTheRate) {
 
 TEST(ConnectionCounts, MeasureEachListenerSeparately) {
     ConnectionCounts counts{rights::Windows{}};
-    const ConnectionLimits limits{.rate_of_listener = 1};
+    const ConnectionLimits limits{.listener_rate = 1};
     for (int i = 0; i < 11; ++i) counts.admit("A", "10.0.0.1", limits, kOpened);
     EXPECT_GT(counts.admit("A", "10.0.0.2", limits, kOpened).wait_ms, 0);
     EXPECT_EQ(counts.admit("B", "10.0.0.1", limits, kOpened).wait_ms, 0);
@@ -63,14 +63,14 @@ TEST(ConnectionLimits, AreThoseOfTheListenerAndTheAddress) {
                             const metadata::ImagePtr& image = metadata::Image::empty()) {
         return connection_limits(*image, settings, listener, address);
     };
-    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").most, 100u);
-    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").most_of_listener, 50u);
-    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").rate_of_listener, 5);
+    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").max_total, 100u);
+    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").max_per_listener, 50u);
+    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").listener_rate, 5);
     EXPECT_EQ(limits("EXTERNAL", "10.0.0.2").rate, 0);
-    EXPECT_EQ(limits("INTERNAL", "10.0.0.2").most_of_listener, SIZE_MAX);
-    EXPECT_EQ(limits("INTERNAL", "10.0.0.2").most_of_address, 7u);
-    EXPECT_EQ(limits("INTERNAL", "10.0.0.1").most_of_address, 20u);
-    EXPECT_EQ(limits("INTERNAL", "::1").most_of_address, 30u);
+    EXPECT_EQ(limits("INTERNAL", "10.0.0.2").max_per_listener, SIZE_MAX);
+    EXPECT_EQ(limits("INTERNAL", "10.0.0.2").max_per_address, 7u);
+    EXPECT_EQ(limits("INTERNAL", "10.0.0.1").max_per_address, 20u);
+    EXPECT_EQ(limits("INTERNAL", "::1").max_per_address, 30u);
 
     // Dynamic values, as Kafka's tools set them.
     metadata::Delta delta{metadata::Image::empty()};
@@ -79,7 +79,7 @@ TEST(ConnectionLimits, AreThoseOfTheListenerAndTheAddress) {
     };
     set("max.connections", "60");
     set("max.connection.creation.rate", "9");
-    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2", delta.apply()).most, 60u);
+    EXPECT_EQ(limits("EXTERNAL", "10.0.0.2", delta.apply()).max_total, 60u);
     EXPECT_EQ(limits("EXTERNAL", "10.0.0.2", delta.apply()).rate, 9);
 }
 

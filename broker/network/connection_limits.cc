@@ -14,7 +14,7 @@ namespace broker {
 
 namespace {
 
-std::optional<size_t> count_in(std::string_view text) {
+std::optional<size_t> parse_count(std::string_view text) {
     size_t out = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
     if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
@@ -25,16 +25,16 @@ std::optional<size_t> count_in(std::string_view text) {
 std::optional<size_t> override_of(const std::string& overrides, const std::string& address) {
     for (const auto& one : base::split_list(overrides))
         if (io::host_of(one) == address)
-            return count_in(std::string_view(one).substr(one.rfind(':') + 1));
+            return parse_count(std::string_view(one).substr(one.rfind(':') + 1));
     return std::nullopt;
 }
 
 /// The value of listener.name.NAME.OPTION, without fallback.
-std::optional<size_t> of_listener(const Settings& settings, const std::string& listener,
-                                  const char* option) {
+std::optional<size_t> listener_limit(const Settings& settings, const std::string& listener,
+                                     const char* option) {
     const auto key = config::ListenerKey{absl::AsciiStrToLower(listener), "", option}.text();
     const auto found = settings.static_configs.find(key);
-    return found == settings.static_configs.end() ? std::nullopt : count_in(found->second);
+    return found == settings.static_configs.end() ? std::nullopt : parse_count(found->second);
 }
 
 }  // namespace
@@ -45,17 +45,17 @@ ConnectionLimits connection_limits(const metadata::Image& image, const Settings&
     const auto count = [&](const char* option) {
         return static_cast<size_t>(view.broker_int(option));
     };
-    constexpr const char* most = "max.connections";
+    constexpr const char* max_connections = "max.connections";
     constexpr const char* rate = "max.connection.creation.rate";
     ConnectionLimits out;
-    out.most = io::connections_within(count(most), io::descriptor_limit());
-    out.most_of_listener = of_listener(settings, listener, most).value_or(SIZE_MAX);
-    out.most_of_address =
+    out.max_total = io::connections_within(count(max_connections), io::descriptor_limit());
+    out.max_per_listener = listener_limit(settings, listener, max_connections).value_or(SIZE_MAX);
+    out.max_per_address =
         override_of(view.broker_string("max.connections.per.ip.overrides"), address)
             .value_or(count("max.connections.per.ip"));
     const auto per_second = view.broker_int(rate);
     if (per_second < INT32_MAX) out.rate = static_cast<double>(per_second);
-    out.rate_of_listener = static_cast<double>(of_listener(settings, listener, rate).value_or(0));
+    out.listener_rate = static_cast<double>(listener_limit(settings, listener, rate).value_or(0));
     return out;
 }
 

@@ -20,8 +20,8 @@ namespace {
 using std::chrono::milliseconds;
 
 /// A client that retries after learning the new leader does so within this time.
-constexpr milliseconds quiet_for{150};
-constexpr milliseconds quiet_patience{1000};
+constexpr milliseconds drain_quiet_period{150};
+constexpr milliseconds drain_timeout{1000};
 /// After a restart all clients log in at once, and many may share an address.
 constexpr Passwords::Limits kPlainLimits{.max_waiting = 4096, .max_per_address = 256};
 
@@ -48,44 +48,44 @@ void Connections::accept(std::unique_ptr<io::Stream> stream, const std::string& 
     auto& shard = stream->shard();
     const int descriptor = stream->descriptor();  // negative for a relayed connection
     const bool affordable = descriptor < 0 || io::leaves_enough_for_a_connection(descriptor);
-    Visitor visitor{.listener = listener};
+    ClientInfo client{.listener = listener};
     if (relayed != nullptr) {
-        visitor.origin = Origin::broker;
-        visitor.who = relayed->who;
-        visitor.family = relayed->family;
+        client.origin = Origin::broker;
+        client.principal = relayed->principal;
+        client.family = relayed->family;
     }
-    home.run([this, visitor = std::move(visitor), address, affordable, &shard,
+    home.run([this, client = std::move(client), address, affordable, &shard,
               stream = std::move(stream)]() mutable {
         const Entry entry = affordable
-                                ? enter(visitor, address)
+                                ? enter(client, address)
                                 : Entry{.refused_by = "too few file descriptors are left of " +
                                                       std::to_string(io::descriptor_limit()) +
                                                       ", see RLIMIT_NOFILE"};
-        if (entry.refused_by.empty()) warn_if_misled(visitor.listener, address);
+        if (entry.refused_by.empty()) warn_if_misled(client.listener, address);
         else tell_refused(address, entry.refused_by);
         if (!entry.refused_by.empty() && !entry.ends) return shard.run([s = std::move(stream)] {});
         shard.run([this, entry, address, &shard, stream = std::move(stream),
-                   visitor = std::move(visitor)]() mutable {
-            if (entry.wait.count() == 0)
-                return take(std::move(stream), address, std::move(visitor));
+                   client = std::move(client)]() mutable {
+            if (entry.wait.count() == 0) return take(std::move(stream), address, std::move(client));
             wait(shard.index(), entry.wait,
                  [this, ends = entry.ends, address, stream = std::move(stream),
-                  visitor = std::move(visitor)]() mutable {
-                     if (ends) return release(visitor.listener, address);
-                     take(std::move(stream), address, std::move(visitor));
+                  client = std::move(client)]() mutable {
+                     if (ends) return release(client.listener, address);
+                     take(std::move(stream), address, std::move(client));
                  });
         });
     });
 }
 
-Connections::Entry Connections::enter(const Visitor& visitor, const std::string& address) {
+Connections::Entry Connections::enter(const ClientInfo& client, const std::string& address) {
     const auto now = io::monotonic_clock();
     auto& local = *locals_.front();
-    auto limits = connection_limits(*local.image, services_.settings, visitor.listener, address);
+    auto limits = connection_limits(*local.image, services_.settings, client.listener, address);
     // The relaying broker has already admitted its client.
-    const bool relayed = visitor.origin == Origin::broker;
-    if (relayed) limits = {.most = limits.most, .most_of_address = limits.most_of_address};
-    const auto admission = counts_.admit(visitor.listener, address, limits, now);
+    const bool relayed = client.origin == Origin::broker;
+    if (relayed)
+        limits = {.max_total = limits.max_total, .max_per_address = limits.max_per_address};
+    const auto admission = counts_.admit(client.listener, address, limits, now);
     if (admission.refused_by != nullptr) return {.refused_by = admission.refused_by};
     Entry out{.refused_by = {}, .wait = std::chrono::milliseconds(admission.wait_ms)};
     if (const auto wait_ms = relayed ? 0 : over_quota(address); wait_ms > 0)
@@ -124,45 +124,45 @@ void Connections::wait(size_t shard, std::chrono::milliseconds time, base::Funct
 }
 
 void Connections::take(std::unique_ptr<io::Stream> stream, const std::string& address,
-                       Visitor visitor) {
+                       ClientInfo client) {
     const auto* keys =
-        visitor.origin == Origin::broker ? nullptr : services_.access.keys(visitor.listener);
-    if (keys == nullptr) admitted(std::move(stream), address, std::move(visitor));
-    else secure(*keys, std::move(stream), address, std::move(visitor));
+        client.origin == Origin::broker ? nullptr : services_.access.keys(client.listener);
+    if (keys == nullptr) admitted(std::move(stream), address, std::move(client));
+    else secure(*keys, std::move(stream), address, std::move(client));
 }
 
 void Connections::secure(const ListenerKeys& keys, std::unique_ptr<io::Stream> stream,
-                         const std::string& address, Visitor visitor) {
+                         const std::string& address, ClientInfo client) {
     const size_t shard = stream->shard().index();
     io::tls::accept(*keys.context(), std::move(stream), services_.settings.frame_limit,
                     [this, shard, address,
-                     visitor = std::move(visitor)](base::Result<io::tls::Secured> secured) mutable {
-                        auto who = secured.ok() ? services_.access.owner(visitor.listener,
-                                                                         secured->peer.get())
-                                                : secured.status();
-                        if (!who.ok()) {
-                            tell_insecure(shard, visitor, address, who.status());
-                            return release(visitor.listener, address);
+                     client = std::move(client)](base::Result<io::tls::Secured> secured) mutable {
+                        auto principal = secured.ok() ? services_.access.owner(client.listener,
+                                                                               secured->peer.get())
+                                                      : secured.status();
+                        if (!principal.ok()) {
+                            tell_insecure(shard, client, address, principal.status());
+                            return release(client.listener, address);
                         }
-                        visitor.who = std::make_shared<const Who>(*std::move(who));
-                        admitted(std::move(secured->stream), address, std::move(visitor));
+                        client.principal = std::make_shared<const Principal>(*std::move(principal));
+                        admitted(std::move(secured->stream), address, std::move(client));
                     });
 }
 
 /// Logs at most once a second, so that a scanner can't fill the log.
-void Connections::tell_insecure(size_t shard, const Visitor& visitor, const std::string& address,
+void Connections::tell_insecure(size_t shard, const ClientInfo& client, const std::string& address,
                                 const base::Status& why) {
     constexpr base::InstantMs warn_every_ms = 1000;
     if (absl::IsCancelled(why)) return;  // a TCP probe, such as a load balancer's
     auto& local = *locals_[shard];
     record_audit_event(
-        local, audit::login_failed({{}, address, visitor.listener}, "TLS", base::message(why)));
+        local, audit::login_failed({{}, address, client.listener}, "TLS", base::message(why)));
     const auto count = ++local.counters.logins.failed;
     const auto now = io::monotonic_clock();
     if (now - local.login_warned_at < warn_every_ms) return;
     local.login_warned_at = now;
     spdlog::warn("[listener {}] TLS handshake with {} failed: {} ({} failed log-ins so far)",
-                 visitor.listener, address, base::message(why), count);
+                 client.listener, address, base::message(why), count);
 }
 
 /// Warns only once, since the cause is the same for all clients.
@@ -187,25 +187,25 @@ void Connections::tell_refused(const std::string& address, const std::string& wh
 }
 
 void Connections::admitted(std::unique_ptr<io::Stream> stream, const std::string& address,
-                           Visitor visitor) {
+                           ClientInfo client) {
     const size_t shard = stream->shard().index();
-    if (of_shard_[shard].stopped) return release(visitor.listener, address);
+    if (of_shard_[shard].stopped) return release(client.listener, address);
     const auto& logins = of_shard_[shard].logins;
     const auto rules =
-        visitor.origin == Origin::client ? logins.find(visitor.listener) : logins.end();
+        client.origin == Origin::client ? logins.find(client.listener) : logins.end();
     if (rules != logins.end()) {
         // With SASL, a client certificate does not determine the principal.
-        visitor.who = Call::anonymous();
-        visitor.logins = &rules->second;
-        visitor.passwords = &passwords_;
+        client.principal = Call::anonymous();
+        client.logins = &rules->second;
+        client.passwords = &passwords_;
     }
-    if (visitor.origin == Origin::client && visitor.who->known)
+    if (client.origin == Origin::client && client.principal->authenticated)
         record_audit_event(
             *locals_[shard],
-            audit::login_succeeded({visitor.who->principal, address, visitor.listener}, "TLS"));
-    const std::string listener = visitor.listener;
+            audit::login_succeeded({client.principal->name, address, client.listener}, "TLS"));
+    const std::string listener = client.listener;
     auto connection = std::make_shared<Connection>(services_, *locals_[shard], std::move(stream),
-                                                   std::move(visitor));
+                                                   std::move(client));
     of_shard_[shard].connections.insert(connection);
     connection->on_close([this, shard, listener, address, weak = std::weak_ptr(connection)] {
         of_shard_[shard].connections.erase(weak.lock());
@@ -231,7 +231,7 @@ void Connections::start() {
 void Connections::look_after(size_t shard) {
     const auto now = io::monotonic_clock();
     const auto all = of_shard_[shard].connections;  // closing changes the set
-    for (const auto& connection : all) connection->look_after(now);
+    for (const auto& connection : all) connection->tick(now);
     if (shard == 0 && idle_heap_.should_return(services_.memory.reserved_in_total()))
         services_.shards.block([] { io::return_free_heap(); });
     of_shard_[shard].timer = services_.shards.at(shard).after(ClientDelay::interval,
@@ -251,9 +251,9 @@ size_t Connections::count(const std::function<bool(Connection&)>& is) {
     for (size_t i = 0; i < of_shard_.size(); ++i)
         services_.shards.at(i).post([this, i, &is, &found] {
             const auto all = of_shard_[i].connections;  // closing changes the set
-            size_t those = 0;
-            for (const auto& connection : all) those += is(*connection) ? 1 : 0;
-            found[i].set_value(those);
+            size_t matching = 0;
+            for (const auto& connection : all) matching += is(*connection) ? 1 : 0;
+            found[i].set_value(matching);
         });
     size_t all = 0;
     for (auto& one : found) all += one.get_future().get();
@@ -261,11 +261,11 @@ size_t Connections::count(const std::function<bool(Connection&)>& is) {
 }
 
 void Connections::send_away() {
-    const auto until = io::monotonic_clock() + quiet_patience.count();
+    const auto until = io::monotonic_clock() + drain_timeout.count();
     auto busy = count([](Connection& c) { return c.send_away(), true; });
     while (busy > 0 && io::monotonic_clock() < until) {
-        std::this_thread::sleep_for(quiet_for);
-        const auto since = io::monotonic_clock() - quiet_for.count();
+        std::this_thread::sleep_for(drain_quiet_period);
+        const auto since = io::monotonic_clock() - drain_quiet_period.count();
         busy = count([since](Connection& c) { return c.served_after(since); });
     }
 }

@@ -58,15 +58,15 @@ class Connections {
         std::chrono::milliseconds wait{0};  // before anything is read from it
         bool ends = false;                  // after that: its address is over its quota
     };
-    Entry enter(const Visitor&, const std::string& address);
+    Entry enter(const ClientInfo&, const std::string& address);
     /// How long the address has to wait for its next connection, in ms; 0: this one is in order.
     int64_t over_quota(const std::string& address);
-    void take(std::unique_ptr<io::Stream>, const std::string& address, Visitor);
-    void admitted(std::unique_ptr<io::Stream>, const std::string& address, Visitor);
+    void take(std::unique_ptr<io::Stream>, const std::string& address, ClientInfo);
+    void admitted(std::unique_ptr<io::Stream>, const std::string& address, ClientInfo);
     /// The same where the listener speaks TLS.
     void secure(const ListenerKeys&, std::unique_ptr<io::Stream>, const std::string& address,
-                Visitor);
-    void tell_insecure(size_t shard, const Visitor&, const std::string& address,
+                ClientInfo);
+    void tell_insecure(size_t shard, const ClientInfo&, const std::string& address,
                        const base::Status& why);
     /// Calls `then` after that time, unless all is stopped before. On the shard.
     void wait(size_t shard, std::chrono::milliseconds, base::Function<void()> then);

@@ -11,10 +11,10 @@ namespace broker {
 class FrameProgress {
   public:
     /// The minimum rate for a large request: a slow link passes, a silent one does not.
-    static constexpr size_t bytes_a_second = 256 << 10;
+    static constexpr size_t bytes_per_second = 256 << 10;
     /// How long a request may stall while others wait for its memory, scaled by the bytes still
     /// missing. A client on a CPU-starved machine makes progress within this time.
-    static constexpr ClientDelay::Limit standstill{5000, 64 << 20};
+    static constexpr ClientDelay::Limit stall_limit{5000, 64 << 20};
     /// The number of bytes that counts as progress.
     static constexpr size_t step = 64 << 10;
 
@@ -33,11 +33,11 @@ class FrameProgress {
         const bool advanced = frame.received < received_ || frame.received >= received_ + step;
         if (advanced) received_ = frame.received;
         const bool silent = !advanced && (frame.expected || frame.blocked_by_client);
-        silent ? silence_.look() : silence_.reset();
-        frame.expected ? age_.look() : age_.reset();
-        if (age_.exceeds({limit_ms, bytes_a_second}, frame.large_bytes)) return Verdict::late;
+        silent ? silence_.tick() : silence_.reset();
+        frame.expected ? age_.tick() : age_.reset();
+        if (age_.exceeds({limit_ms, bytes_per_second}, frame.large_bytes)) return Verdict::late;
         if (contended && frame.large_bytes > 0 &&
-            silence_.exceeds(standstill, frame.large_bytes - frame.received))
+            silence_.exceeds(stall_limit, frame.large_bytes - frame.received))
             return Verdict::stalled_while_others_wait;
         return Verdict::in_time;
     }

@@ -10,10 +10,10 @@ using Verdict = FrameProgress::Verdict;
 class FrameProgressTest : public testing::Test {
   protected:
     /// The number of seconds until a frame at this rate is rejected, at most 200.
-    int seconds(size_t large_bytes, size_t bytes_a_second, bool contended) {
+    int seconds(size_t large_bytes, size_t bytes_per_second, bool contended) {
         size_t received = 0;
         for (int i = 1; i <= 200; ++i) {
-            received += bytes_a_second;
+            received += bytes_per_second;
             verdict =
                 progress.check({.expected = true, .large_bytes = large_bytes, .received = received},
                                30'000, contended);

@@ -18,11 +18,11 @@ namespace broker {
 
 namespace {
 
-constexpr char kNoMoreQuestions[] = "the broker is stopping";
+constexpr char kBrokerStopping[] = "the broker is stopping";
 
 /// Assembles a response, including the parts that are in files. Blocks.
-base::Result<base::Bytes> read_whole(const kafka::Encoded& frame,
-                                     const std::vector<std::vector<storage::FileSlice>>& files) {
+base::Result<base::Bytes> read_whole_response(
+    const kafka::Encoded& frame, const std::vector<std::vector<storage::FileSlice>>& files) {
     base::Bytes out;
     out.reserve(frame.size());
     size_t from = kafka::frame_size_bytes;
@@ -48,24 +48,23 @@ base::Result<base::Bytes> read_whole(const kafka::Encoded& frame,
 
 }  // namespace
 
-class KafkaClient::Question final : public Responder,
-                                    public std::enable_shared_from_this<Question> {
+class KafkaClient::PendingRequest final : public Responder,
+                                          public std::enable_shared_from_this<PendingRequest> {
   public:
-    Question(KafkaClient& client, Done done) : client_(client), done_(std::move(done)) {}
+    PendingRequest(KafkaClient& client, Done done) : client_(client), done_(std::move(done)) {}
 
-    void begin(const Visitor& visitor, const base::Bytes& bytes,
-               std::chrono::milliseconds patience) {
+    void begin(const Caller& caller, const base::Bytes& bytes, std::chrono::milliseconds timeout) {
         auto& local = client_.local_;
         relay_ = std::make_shared<Relay>(
             client_.services_, local,
-            rpc::RelayedClient{visitor.address, HttpSettings::kListener, visitor.who},
+            rpc::RelayedClient{caller.address, HttpSettings::kListener, caller.principal},
             Relay::Events{.room = [] { return true; },
                           .lost =
                               [weak = weak_from_this()](const std::string& why) {
                                   if (const auto self = weak.lock())
                                       self->finish(base::unavailable(why));
                               }});
-        watch(patience);
+        watch(timeout);
         Frame frame = frame_of(base::View(bytes).subspan(kafka::frame_size_bytes));
         const auto request = kafka::read_request(frame.bytes);
         CHECK(request.ok()) << request.status();
@@ -73,9 +72,9 @@ class KafkaClient::Question final : public Responder,
                                             .local = local,
                                             .version = request->header.api_version,
                                             .client_id = request->header.client_id.value_or(""),
-                                            .client_host = io::host_of(visitor.address),
+                                            .client_host = io::host_of(caller.address),
                                             .listener = HttpSettings::kListener,
-                                            .principal = visitor.who,
+                                            .principal = caller.principal,
                                             .frame = std::move(frame),
                                             .relay = relay_});
         quota_.emplace(*call_, std::nullopt).start(nullptr, [this, request = *request](bool) {
@@ -86,12 +85,13 @@ class KafkaClient::Question final : public Responder,
 
     void respond(kafka::Encoded frame,
                  std::vector<std::vector<storage::FileSlice>> files) override {
-        if (files.empty()) return finish(read_whole(frame, files));
+        if (files.empty()) return finish(read_whole_response(frame, files));
         client_.services_.shards.block(
             [self = shared_from_this(), frame = std::move(frame), files = std::move(files)] {
-                self->client_.local_.shard.post([self, whole = read_whole(frame, files)]() mutable {
-                    self->finish(std::move(whole));
-                });
+                self->client_.local_.shard.post(
+                    [self, whole = read_whole_response(frame, files)]() mutable {
+                        self->finish(std::move(whole));
+                    });
             });
     }
     void respond(Frame frame) override {
@@ -101,13 +101,13 @@ class KafkaClient::Question final : public Responder,
     void close(const std::string& why) override { finish(base::internal(why)); }
     bool is_open() const override { return done_ != nullptr; }
 
-    void finish(base::Result<base::Bytes> answer) {
+    void finish(base::Result<base::Bytes> response) {
         if (!done_) return;
         const auto self = shared_from_this();
-        client_.open_.erase(self);
+        client_.pending_.erase(self);
         quota_->cancel();
         relay_->close();
-        std::exchange(done_, nullptr)(std::move(answer));
+        std::exchange(done_, nullptr)(std::move(response));
         // Deferred, because this may be running inside the timer or the relay.
         client_.local_.shard.post([self] {
             self->timer_.reset();
@@ -119,11 +119,11 @@ class KafkaClient::Question final : public Responder,
 
   private:
     /// Enforces the timeout, and gives up on fenced brokers: one that hangs may never respond.
-    void watch(std::chrono::milliseconds patience) {
-        constexpr std::chrono::milliseconds often{1000};
+    void watch(std::chrono::milliseconds timeout) {
+        constexpr std::chrono::milliseconds check_interval{1000};
         auto& local = client_.local_;
-        const auto until = local.shard.now() + patience.count();
-        timer_ = local.shard.after(std::min(patience, often), [this, &local, until] {
+        const auto until = local.shard.now() + timeout.count();
+        timer_ = local.shard.after(std::min(timeout, check_interval), [this, &local, until] {
             const std::chrono::milliseconds left(until - local.shard.now());
             if (left.count() <= 0)
                 return finish(base::unavailable("the cluster has not answered in time"));
@@ -145,22 +145,22 @@ KafkaClient::KafkaClient(Services& services, Local& local) : services_(services)
 
 KafkaClient::~KafkaClient() = default;
 
-void KafkaClient::ask(const Visitor& visitor, base::Bytes request, Done done,
-                      std::chrono::milliseconds patience) {
+void KafkaClient::send(const Caller& caller, base::Bytes request, Done done,
+                       std::chrono::milliseconds timeout) {
     local_.shard.post(
-        [this, visitor, request = std::move(request), done = std::move(done), patience]() mutable {
-            if (stopped_) return done(base::unavailable(kNoMoreQuestions));
-            const auto question = std::make_shared<Question>(*this, std::move(done));
-            open_.insert(question);
-            question->begin(visitor, request, patience);
+        [this, caller, request = std::move(request), done = std::move(done), timeout]() mutable {
+            if (stopped_) return done(base::unavailable(kBrokerStopping));
+            const auto pending = std::make_shared<PendingRequest>(*this, std::move(done));
+            pending_.insert(pending);
+            pending->begin(caller, request, timeout);
         });
 }
 
 void KafkaClient::stop() {
     io::run_on(local_.shard, [this] {
         stopped_ = true;
-        const auto all = open_;
-        for (const auto& question : all) question->finish(base::unavailable(kNoMoreQuestions));
+        const auto all = pending_;
+        for (const auto& pending : all) pending->finish(base::unavailable(kBrokerStopping));
     });
 }
 

@@ -18,8 +18,8 @@ namespace broker {
 class KafkaClient {
   public:
     /// The client on whose behalf a request is sent.
-    struct Visitor {
-        std::shared_ptr<const Who> who;
+    struct Caller {
+        std::shared_ptr<const Principal> principal;
         std::string address;  // ADDRESS:PORT
     };
     /// Receives the response without its size prefix, or an error.
@@ -29,18 +29,18 @@ class KafkaClient {
     ~KafkaClient();
 
     /// `request` is a whole frame. `done` is called once, never inline, on the shard. Thread-safe.
-    void ask(const Visitor&, base::Bytes request, Done done,
-             std::chrono::milliseconds patience = std::chrono::seconds(10));
+    void send(const Caller&, base::Bytes request, Done done,
+              std::chrono::milliseconds timeout = std::chrono::seconds(10));
     /// Fails all pending and future requests. Blocks; must not be called on the shard.
     void stop();
 
   private:
-    class Question;
+    class PendingRequest;
 
     Services& services_;
     Local& local_;
-    std::set<std::shared_ptr<Question>> open_;  // on the shard
-    bool stopped_ = false;                      // on the shard
+    std::set<std::shared_ptr<PendingRequest>> pending_;  // on the shard
+    bool stopped_ = false;                               // on the shard
 };
 
 }  // namespace broker

@@ -31,25 +31,26 @@ bool may_be_behind(const Call& call) {
 }
 
 /// False for a denied topic, since the delay would reveal whether the topic exists.
-bool unknown(const Call& call, const kafka::Right& right, std::string_view topic) {
+bool is_unknown_topic(const Call& call, const kafka::Right& right, std::string_view topic) {
     return !call.local.image->topic(topic) && is_authorized(call, right, topic);
 }
 
 template <ApiKey api, Operation operation, class Topics>
 bool any_unknown(const Call& call, const Topics& topics) {
     constexpr auto right = kafka::right(api, operation, rights::ResourceType::topic);
-    return std::ranges::any_of(
-        topics, [&](const auto& asked) { return unknown(call, right, name_of(asked)); });
+    return std::ranges::any_of(topics, [&](const auto& requested) {
+        return is_unknown_topic(call, right, name_of(requested));
+    });
 }
 
-void ask(const CallPtr& call) {
-    kafka::ListPartitionReassignmentsRequest nothing;  // only the response's log position matters
-    nothing.timeout_ms = 500;
-    nothing.topics.emplace();
-    const auto answered = [call](const auto&) {
-        if (call->local.newest_metadata.answered()) ask(call);
+void query_controller_position(const CallPtr& call) {
+    kafka::ListPartitionReassignmentsRequest empty;  // only the response's log position matters
+    empty.timeout_ms = 500;
+    empty.topics.emplace();
+    const auto on_response = [call](const auto&) {
+        if (call->local.newest_metadata.complete()) query_controller_position(call);
     };
-    handlers::ask_controller(call, std::move(nothing), answered, std::nullopt,
+    handlers::ask_controller(call, std::move(empty), on_response, std::nullopt,
                              /*for_client=*/false);
 }
 
@@ -77,9 +78,10 @@ bool names_unknown_topic(const Call& call, const kafka::DescribeConfigsRequest& 
     constexpr auto to_describe = kafka::right(ApiKey::describe_configs, Operation::describe_configs,
                                               rights::ResourceType::topic);
     return std::ranges::any_of(in.resources,
-                               [&](const auto& asked) {
-                                   return asked.resource_type == handlers::resource::topic &&
-                                          unknown(call, to_describe, asked.resource_name);
+                               [&](const auto& requested) {
+                                   return requested.resource_type == handlers::resource::topic &&
+                                          is_unknown_topic(call, to_describe,
+                                                           requested.resource_name);
                                }) &&
            may_be_behind(call);
 }
@@ -92,16 +94,17 @@ bool names_unknown_topic(const Call& call, const kafka::MetadataRequest& in) {
     constexpr auto to_describe =
         kafka::right(ApiKey::metadata, Operation::describe, rights::ResourceType::topic);
     return std::ranges::any_of(*in.topics,
-                               [&](const auto& asked) {
-                                   return asked.name
-                                              ? !creates && unknown(call, to_describe, *asked.name)
-                                              : !call.local.image->topic(asked.topic_id);
+                               [&](const auto& requested) {
+                                   return requested.name
+                                              ? !creates && is_unknown_topic(call, to_describe,
+                                                                             *requested.name)
+                                              : !call.local.image->topic(requested.topic_id);
                                }) &&
            may_be_behind(call);
 }
 
 void catch_up(const CallPtr& call, base::Function<void()> then) {
-    if (call->local.newest_metadata.join(std::move(then))) ask(call);
+    if (call->local.newest_metadata.join(std::move(then))) query_controller_position(call);
 }
 
 }  // namespace broker

@@ -119,7 +119,7 @@ base::Status Node::Parts::join() {
     rpc_service->open(*services, locals, *forwarder, *connections);
     member->set_serving(true);
     console_client = std::make_unique<KafkaClient>(*services, *locals.front());
-    monitor->open_console([this](io::Shards& own) -> std::unique_ptr<Guest> {
+    monitor->open_console([this](io::Shards& own) -> std::unique_ptr<ConsoleHandler> {
         return std::make_unique<console::Console>(*services, locals, own, *console_client);
     });
     return base::ok();

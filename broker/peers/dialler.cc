@@ -65,9 +65,10 @@ class Dialler::Call final : public ByteFlow,
         state_.calls.insert(this);
         context_.AddMetadata(kClientKey, client.address);
         context_.AddMetadata(kListenerKey, client.listener);
-        if (client.who->known) context_.AddMetadata(kPrincipalKey, client.who->principal);
-        if (client.who->by_token) context_.AddMetadata(kTokenKey, "1");
-        for (const auto& group : client.who->groups) context_.AddMetadata(kGroupKey, group);
+        if (client.principal->authenticated)
+            context_.AddMetadata(kPrincipalKey, client.principal->name);
+        if (client.principal->by_token) context_.AddMetadata(kTokenKey, "1");
+        for (const auto& group : client.principal->groups) context_.AddMetadata(kGroupKey, group);
         if (client.family == config::ClientFamily::other)
             context_.AddMetadata(kOtherFamilyKey, "1");
         stub_.PrepareBidiStreamingCall(&context_, kMethod, {}, this);

@@ -12,7 +12,7 @@ namespace broker::rpc {
 namespace {
 
 // A reply holds at least one batch, whatever its size.
-constexpr size_t kMostMessageBytes = 128 << 20;
+constexpr size_t kMaxForwardedBytes = 128 << 20;
 
 }  // namespace
 
@@ -20,7 +20,7 @@ constexpr size_t kMostMessageBytes = 128 << 20;
 struct Forwarder::Line {
     Line(io::Shard& at, const std::shared_ptr<const transport::Security>& security)
         : shard(at),
-          caller(at, {.most_message_bytes = kMostMessageBytes, .security = security}),
+          caller(at, {.most_message_bytes = kMaxForwardedBytes, .security = security}),
           dialler(at, security) {}
 
     io::Shard& shard;
@@ -43,11 +43,11 @@ Forwarder::Line& Forwarder::line(base::BrokerId to) {
 
 template <class Call>
 void Forwarder::with_caller(base::BrokerId to, Done done, Call call) {
-    auto& way = line(to);
-    way.shard.run([&way, to, done = std::move(done), call = std::move(call)]() mutable {
-        const auto address = way.addresses.find(to);
-        if (address != way.addresses.end())
-            return call(way.caller, address->second, std::move(done));
+    auto& route = line(to);
+    route.shard.run([&route, to, done = std::move(done), call = std::move(call)]() mutable {
+        const auto address = route.addresses.find(to);
+        if (address != route.addresses.end())
+            return call(route.caller, address->second, std::move(done));
         grpc::ByteBuffer none;
         done(base::unavailable("failed to connect: broker " + std::to_string(to.value) +
                                " has no known address"),
@@ -58,11 +58,11 @@ void Forwarder::with_caller(base::BrokerId to, Done done, Call call) {
 void Forwarder::call(io::Shard& from, base::BrokerId to, const char* method,
                      const grpc::ByteBuffer& request, std::chrono::milliseconds timeout,
                      Done done) {
-    auto back = [&from, done = std::move(done)](const base::Status& status,
-                                                grpc::ByteBuffer& reply) mutable {
+    auto on_done = [&from, done = std::move(done)](const base::Status& status,
+                                                   grpc::ByteBuffer& reply) mutable {
         from.run([status, reply, done = std::move(done)]() mutable { done(status, reply); });
     };
-    with_caller(to, std::move(back),
+    with_caller(to, std::move(on_done),
                 [to, method, request, timeout](transport::Caller& caller,
                                                const std::string& address, Done done) {
                     caller.call(address, to.value, method, request, timeout, std::move(done));
@@ -72,31 +72,31 @@ void Forwarder::call(io::Shard& from, base::BrokerId to, const char* method,
 void Forwarder::stream(io::Shard& from, base::BrokerId to, const char* method,
                        const grpc::ByteBuffer& request, std::chrono::milliseconds timeout,
                        Each each, Done done) {
-    auto taker = std::make_shared<Each>(std::move(each));
-    auto back = [&from, taker, done = std::move(done)](const base::Status& status,
-                                                       grpc::ByteBuffer& reply) mutable {
-        from.run([status, reply, taker, done = std::move(done)]() mutable {
-            *taker = nullptr;  // destroy it on the shard that uses it
+    auto callback = std::make_shared<Each>(std::move(each));
+    auto on_done = [&from, callback, done = std::move(done)](const base::Status& status,
+                                                             grpc::ByteBuffer& reply) mutable {
+        from.run([status, reply, callback, done = std::move(done)]() mutable {
+            *callback = nullptr;  // destroy it on the shard that uses it
             done(status, reply);
         });
     };
-    auto pass_on = [&from, taker](grpc::ByteBuffer& reply) {
-        from.run([taker, reply]() mutable { (*taker)(reply); });
+    auto on_reply = [&from, callback](grpc::ByteBuffer& reply) {
+        from.run([callback, reply]() mutable { (*callback)(reply); });
     };
-    with_caller(to, std::move(back),
-                [to, method, request, timeout, pass_on = std::move(pass_on)](
+    with_caller(to, std::move(on_done),
+                [to, method, request, timeout, on_reply = std::move(on_reply)](
                     transport::Caller& caller, const std::string& address, Done done) mutable {
-                    caller.stream(address, to.value, method, request, timeout, std::move(pass_on),
+                    caller.stream(address, to.value, method, request, timeout, std::move(on_reply),
                                   std::move(done));
                 });
 }
 
 std::unique_ptr<io::Stream> Forwarder::relay(io::Shard& from, base::BrokerId to,
                                              const RelayedClient& client) {
-    auto& way = *lines_[from.index()];
-    const auto address = way.addresses.find(to);
-    if (address == way.addresses.end()) return nullptr;
-    return way.dialler.dial(address->second, to.value, client);
+    auto& route = *lines_[from.index()];
+    const auto address = route.addresses.find(to);
+    if (address == route.addresses.end()) return nullptr;
+    return route.dialler.dial(address->second, to.value, client);
 }
 
 const std::map<base::BrokerId, std::string>& Forwarder::addresses(const io::Shard& from) const {
@@ -104,25 +104,25 @@ const std::map<base::BrokerId, std::string>& Forwarder::addresses(const io::Shar
 }
 
 void Forwarder::set_addresses(const std::map<base::BrokerId, std::string>& addresses) {
-    for (auto& way : lines_)
-        way->shard.run([&way = *way, addresses] {
-            way.addresses = addresses;
-            way.dialler.redial();
+    for (auto& route : lines_)
+        route->shard.run([&route = *route, addresses] {
+            route.addresses = addresses;
+            route.dialler.redial();
         });
 }
 
 void Forwarder::set_cut(const std::set<int32_t>& nodes) {
-    for (auto& way : lines_)
-        way->shard.run([&way = *way, nodes] {
-            way.caller.set_cut(nodes);
-            way.dialler.set_cut(nodes);
+    for (auto& route : lines_)
+        route->shard.run([&route = *route, nodes] {
+            route.caller.set_cut(nodes);
+            route.dialler.set_cut(nodes);
         });
 }
 
 void Forwarder::stop() {
-    for (auto& way : lines_) {
-        way->caller.stop();
-        way->dialler.stop();
+    for (auto& route : lines_) {
+        route->caller.stop();
+        route->dialler.stop();
     }
 }
 

@@ -11,7 +11,7 @@ namespace broker::rpc {
 struct RelayedClient {
     std::string address;   // ADDRESS:PORT
     std::string listener;  // the name of the listener that it connected to
-    std::shared_ptr<const Who> who = std::make_shared<const Who>();
+    std::shared_ptr<const Principal> principal = std::make_shared<const Principal>();
     config::ClientFamily family = config::ClientFamily::moldau;
 };
 

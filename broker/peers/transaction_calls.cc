@@ -28,20 +28,20 @@ base::Result<Message> parse(base::View bytes) {
     return out;
 }
 
-class ByForwarder final : public TransactionCalls {
+class ForwardedTransactionCalls final : public TransactionCalls {
   public:
-    explicit ByForwarder(Forwarder& forwarder) : forwarder_(forwarder) {}
+    explicit ForwardedTransactionCalls(Forwarder& forwarder) : forwarder_(forwarder) {}
 
-    void ask(io::Shard& from, base::BrokerId coordinator, const PartitionQuestion& question,
-             std::chrono::milliseconds timeout,
-             base::Function<void(base::Result<PartitionAnswer>)> done) override {
-        forwarder_.call(from, coordinator, kAddToTransaction, transport::to_grpc(encode(question)),
+    void add_partition(io::Shard& from, base::BrokerId coordinator,
+                       const AddPartitionRequest& request, std::chrono::milliseconds timeout,
+                       base::Function<void(base::Result<AddPartitionResult>)> done) override {
+        forwarder_.call(from, coordinator, kAddToTransaction, transport::to_grpc(encode(request)),
                         timeout,
                         [done = std::move(done)](const base::Status& status,
                                                  const grpc::ByteBuffer& reply) mutable {
                             if (!status.ok()) return done(status);
                             const auto bytes = transport::from_grpc(reply);
-                            done(read_partition_answer(base::as_bytes(bytes)));
+                            done(read_add_partition_result(base::as_bytes(bytes)));
                         });
     }
 
@@ -68,42 +68,42 @@ class ByForwarder final : public TransactionCalls {
 }  // namespace
 
 std::unique_ptr<TransactionCalls> transaction_calls(Forwarder& forwarder) {
-    return std::make_unique<ByForwarder>(forwarder);
+    return std::make_unique<ForwardedTransactionCalls>(forwarder);
 }
 
-std::string encode(const PartitionQuestion& question) {
+std::string encode(const AddPartitionRequest& request) {
     v1::AddToTransactionRequest out;
-    out.set_transactional_id(question.transactional_id);
-    out.set_producer_id(question.producer.id);
-    out.set_producer_epoch(question.producer.epoch);
-    out.set_client_version(question.client_version);
-    out.set_topic(question.partition.topic);
-    out.set_partition(question.partition.index);
+    out.set_transactional_id(request.transactional_id);
+    out.set_producer_id(request.producer.id);
+    out.set_producer_epoch(request.producer.epoch);
+    out.set_client_version(request.client_version);
+    out.set_topic(request.partition.topic);
+    out.set_partition(request.partition.index);
     return out.SerializeAsString();
 }
 
-base::Result<PartitionQuestion> read_partition_question(base::View bytes) {
+base::Result<AddPartitionRequest> read_add_partition_request(base::View bytes) {
     ASSIGN_OR_RETURN(auto in, parse<v1::AddToTransactionRequest>(bytes));
-    return PartitionQuestion{
+    return AddPartitionRequest{
         .transactional_id = std::move(*in.mutable_transactional_id()),
         .producer = {in.producer_id(), static_cast<int16_t>(in.producer_epoch())},
         .client_version = static_cast<int16_t>(in.client_version()),
         .partition = {std::move(*in.mutable_topic()), in.partition()}};
 }
 
-std::string encode(const PartitionAnswer& answer) {
+std::string encode(const AddPartitionResult& result) {
     v1::AddToTransactionReply out;
-    out.set_error_code(static_cast<int32_t>(answer.error));
-    out.set_coordinator_epoch(answer.coordinator_epoch);
-    out.set_markers_sent(answer.markers_sent);
+    out.set_error_code(static_cast<int32_t>(result.error));
+    out.set_coordinator_epoch(result.coordinator_epoch);
+    out.set_markers_sent(result.markers_sent);
     return out.SerializeAsString();
 }
 
-base::Result<PartitionAnswer> read_partition_answer(base::View bytes) {
+base::Result<AddPartitionResult> read_add_partition_result(base::View bytes) {
     ASSIGN_OR_RETURN(const auto in, parse<v1::AddToTransactionReply>(bytes));
-    return PartitionAnswer{.error = static_cast<kafka::ErrorCode>(in.error_code()),
-                           .coordinator_epoch = in.coordinator_epoch(),
-                           .markers_sent = in.markers_sent()};
+    return AddPartitionResult{.error = static_cast<kafka::ErrorCode>(in.error_code()),
+                              .coordinator_epoch = in.coordinator_epoch(),
+                              .markers_sent = in.markers_sent()};
 }
 
 std::string encode(const std::vector<MarkerToWrite>& markers) {
@@ -131,7 +131,7 @@ base::Result<std::vector<MarkerToWrite>> read_markers(base::View bytes) {
     Fields fields(bytes);
     while (fields.next()) {
         if (fields.tag() != bytes_tag(v1::WriteMarkersRequest::kMarkersFieldNumber)) continue;
-        if (out.size() == most_markers) return base::invalid("too many markers in one message");
+        if (out.size() == max_markers) return base::invalid("too many markers in one message");
         ASSIGN_OR_RETURN(const auto one, parse<v1::Marker>(fields.bytes()));
         out.push_back({.partition = {{one.topic_id_high(), one.topic_id_low()}, one.partition()},
                        .marker = {.producer = {one.producer_id()},

@@ -20,13 +20,13 @@ namespace broker::rpc {
 class Forwarder;
 
 /// AddToTransaction of proto/broker.proto, which a partition's leader sends to a coordinator.
-struct PartitionQuestion {
+struct AddPartitionRequest {
     std::string transactional_id;
     transactions::Producer producer;
     int16_t client_version = 0;
     transactions::Partition partition;
 };
-struct PartitionAnswer {
+struct AddPartitionResult {
     kafka::ErrorCode error = kafka::ErrorCode::none;
     base::LeaderEpoch coordinator_epoch = -1;
     uint64_t markers_sent = 0;
@@ -45,7 +45,7 @@ struct MarkerToWrite {
     bool operator==(const MarkerToWrite&) const = default;
 };
 /// The limit for one message.
-inline constexpr size_t most_markers = 5000;
+inline constexpr size_t max_markers = 5000;
 /// The result for the marker at `index` in the request.
 struct MarkerWritten {
     size_t index = 0;
@@ -59,9 +59,9 @@ class TransactionCalls {
   public:
     virtual ~TransactionCalls() = default;
 
-    virtual void ask(io::Shard& from, base::BrokerId coordinator, const PartitionQuestion&,
-                     std::chrono::milliseconds timeout,
-                     base::Function<void(base::Result<PartitionAnswer>)> done) = 0;
+    virtual void add_partition(io::Shard& from, base::BrokerId coordinator,
+                               const AddPartitionRequest&, std::chrono::milliseconds timeout,
+                               base::Function<void(base::Result<AddPartitionResult>)> done) = 0;
     /// `written` reports results as they arrive, and `done` is called after the last of them.
     virtual void write(io::Shard& from, base::BrokerId leader, const std::vector<MarkerToWrite>&,
                        std::chrono::milliseconds timeout,
@@ -73,12 +73,12 @@ std::unique_ptr<TransactionCalls> transaction_calls(Forwarder&);
 
 // Message codecs. Malformed input yields kInvalidArgument.
 
-std::string encode(const PartitionQuestion&);
-std::string encode(const PartitionAnswer&);
+std::string encode(const AddPartitionRequest&);
+std::string encode(const AddPartitionResult&);
 std::string encode(const std::vector<MarkerToWrite>&);
 std::string encode(const std::vector<MarkerWritten>&);
-base::Result<PartitionQuestion> read_partition_question(base::View);
-base::Result<PartitionAnswer> read_partition_answer(base::View);
+base::Result<AddPartitionRequest> read_add_partition_request(base::View);
+base::Result<AddPartitionResult> read_add_partition_result(base::View);
 base::Result<std::vector<MarkerToWrite>> read_markers(base::View);
 base::Result<std::vector<MarkerWritten>> read_written(base::View);
 

@@ -26,7 +26,8 @@ class AssignmentsTest : public testing::Test {
         p.leader = {1};
         p.leader_epoch = 4;
         p.partition_epoch = 6;
-        decide({metadata::topic_record("t", kAssignedTopic), metadata::partition_record(kAssignedTopic, p)});
+        decide({metadata::topic_record("t", kAssignedTopic),
+                metadata::partition_record(kAssignedTopic, p)});
     }
     void decide(std::vector<metadata::v1::Record> records) {
         delta = std::make_shared<metadata::Delta>(image);

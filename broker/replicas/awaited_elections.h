@@ -21,7 +21,7 @@ namespace broker {
 class AwaitedElections {
   public:
     /// Once this many requests wait, further ones proceed immediately.
-    static constexpr size_t kMostWaiting = 10'000;
+    static constexpr size_t kMaxWaiting = 10'000;
 
     explicit AwaitedElections(io::Shard& home) : home_(home) {}
 
@@ -40,24 +40,24 @@ class AwaitedElections {
     void when_over(std::set<base::BrokerId> leaders, io::Shard& here, base::Function<void()> done);
 
   private:
-    struct Waiting {
+    struct Waiter {
         std::set<base::BrokerId> leaders;
         io::Shard* on;
         base::Function<void()> done;
     };
 
-    void look();
-    void wait(Waiting);
+    void release_waiters();
+    void wait(Waiter);
 
     io::Shard& home_;
     metadata::ImagePtr image_ = metadata::Image::empty();
     std::set<base::BrokerId> lost_;
-    std::atomic<bool> any_ = false;        // whether lost_ is non-empty
-    std::unique_ptr<io::Timer> patience_;  // started by the first lost broker
+    std::atomic<bool> any_ = false;     // whether lost_ is non-empty
+    std::unique_ptr<io::Timer> timer_;  // started by the first lost broker
     /// The wait expired without a decision. No request waits again until the metadata changes.
-    bool in_vain_ = false;
+    bool timed_out_ = false;
     bool stopped_ = false;
-    std::vector<Waiting> waiting_;
+    std::vector<Waiter> waiting_;
 };
 
 /// Whether another broker may lead the partition if its leader is lost.

@@ -29,70 +29,70 @@ class AwaitedElectionsTest : public testing::Test {
         return delta.apply({1, 1});
     }
     /// Submits a request whose response names this leader. Returns the number of responses so far.
-    int ask(int leader = 1) {
-        elections.when_over({BrokerId{leader}}, shards.at(0), [this] { ++told; });
-        return told;
+    int request(int leader = 1) {
+        elections.when_over({BrokerId{leader}}, shards.at(0), [this] { ++responses; });
+        return responses;
     }
     int pass(int ms) {
         shards.pass(milliseconds(ms));
-        return told;
+        return responses;
     }
 
     io::FakeShards shards;
     AwaitedElections elections{shards.at(0)};
-    int told = 0;
+    int responses = 0;
 };
 
 TEST_F(AwaitedElectionsTest, ResponsesWaitUntilTheLostBrokerIsFenced) {
     EXPECT_FALSE(elections.any());
-    EXPECT_EQ(ask(), 1) << "nobody is lost";
+    EXPECT_EQ(request(), 1) << "nobody is lost";
     elections.lost(BrokerId{1});
     EXPECT_TRUE(elections.any());
-    EXPECT_EQ(ask(), 1);
+    EXPECT_EQ(request(), 1);
     elections.changed(brokers({1, 2}));
-    EXPECT_EQ(told, 1) << "something else has changed";
+    EXPECT_EQ(responses, 1) << "something else has changed";
     elections.changed(brokers({2}));
-    EXPECT_EQ(told, 2);
-    EXPECT_EQ(ask(), 3);
+    EXPECT_EQ(responses, 2);
+    EXPECT_EQ(request(), 3);
     EXPECT_FALSE(elections.any());
     EXPECT_EQ(shards.timers(), 0u);
 }
 
 TEST_F(AwaitedElectionsTest, OnlyResponsesThatNameTheLostBrokerWait) {
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(2), 1);
-    elections.when_over({}, shards.at(0), [this] { ++told; });
-    EXPECT_EQ(told, 2) << "names no leader";
-    EXPECT_EQ(ask(1), 2);
+    EXPECT_EQ(request(2), 1);
+    elections.when_over({}, shards.at(0), [this] { ++responses; });
+    EXPECT_EQ(responses, 2) << "names no leader";
+    EXPECT_EQ(request(1), 2);
 }
 
 TEST_F(AwaitedElectionsTest, ABrokerThatReconnectsReleasesItsWaiters) {
     elections.lost(BrokerId{1});
     elections.lost(BrokerId{2});
-    EXPECT_EQ(ask(1), 0);
-    EXPECT_EQ(ask(2), 0);
+    EXPECT_EQ(request(1), 0);
+    EXPECT_EQ(request(2), 0);
     elections.found(BrokerId{1});
-    EXPECT_EQ(told, 1);
+    EXPECT_EQ(responses, 1);
     elections.found(BrokerId{2});
-    EXPECT_EQ(told, 2);
+    EXPECT_EQ(responses, 2);
 }
 
 TEST_F(AwaitedElectionsTest, TheWaitTimesOutWithoutAController) {
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(), 0);
+    EXPECT_EQ(request(), 0);
     EXPECT_EQ(pass(499), 0);
     EXPECT_EQ(pass(1), 1);
-    EXPECT_EQ(ask(), 2) << "nor does who asks later";
+    EXPECT_EQ(request(), 2) << "nor does who asks later";
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(), 3) << "it was dialled in vain";
+    EXPECT_EQ(request(), 3) << "it was dialled in vain";
     elections.changed(brokers({1, 2}));
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(), 3) << "there is somebody who decides";
+    EXPECT_EQ(request(), 3) << "there is somebody who decides";
 }
 
 TEST_F(AwaitedElectionsTest, AFlappingBrokerDoesNotExtendTheWait) {
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(), 0);
+    EXPECT_EQ(request(), 0);
     for (int i = 0; i < 4; ++i) {
         elections.lost(BrokerId{2});
         EXPECT_EQ(pass(100), 0);
@@ -104,26 +104,26 @@ TEST_F(AwaitedElectionsTest, AFlappingBrokerDoesNotExtendTheWait) {
 
 TEST_F(AwaitedElectionsTest, TheNumberOfWaitersIsBounded) {
     elections.lost(BrokerId{1});
-    for (size_t i = 0; i < AwaitedElections::kMostWaiting; ++i) EXPECT_EQ(ask(), 0);
-    EXPECT_EQ(ask(), 1);
+    for (size_t i = 0; i < AwaitedElections::kMaxWaiting; ++i) EXPECT_EQ(request(), 0);
+    EXPECT_EQ(request(), 1);
     elections.changed(brokers({2}));
-    EXPECT_EQ(told, static_cast<int>(AwaitedElections::kMostWaiting) + 1);
+    EXPECT_EQ(responses, static_cast<int>(AwaitedElections::kMaxWaiting) + 1);
 }
 
 TEST_F(AwaitedElectionsTest, StopReleasesAllWaitersAndLeavesNoTimer) {
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(), 0);
+    EXPECT_EQ(request(), 0);
     elections.stop();
-    EXPECT_EQ(told, 1);
+    EXPECT_EQ(responses, 1);
     elections.lost(BrokerId{2});
-    EXPECT_EQ(ask(2), 2);
+    EXPECT_EQ(request(2), 2);
     EXPECT_EQ(shards.timers(), 0u);
 }
 
 TEST_F(AwaitedElectionsTest, AFencedBrokerIsNotAwaited) {
     elections.changed(brokers({2}));
     elections.lost(BrokerId{1});
-    EXPECT_EQ(ask(), 1);
+    EXPECT_EQ(request(), 1);
 }
 
 TEST(HasSuccessor, CountsTheIsrAndTheElr) {

@@ -7,6 +7,6 @@ namespace broker {
 
 /// This broker's compaction options, from an image and its static configs.
 replication::CleaningOptions cleaning_options(const metadata::Image&, base::BrokerId self,
-                                              const config::Configs& statics);
+                                              const config::Configs& static_configs);
 
 }  // namespace broker

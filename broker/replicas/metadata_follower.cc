@@ -56,7 +56,8 @@ MetadataFollower::MetadataFollower(const Settings& settings, io::Shards& shards,
 void MetadataFollower::take(metadata::ImagePtr image,
                             std::shared_ptr<const metadata::Delta> delta) {
     if (stopping_) return;
-    for (auto& local : locals_) local->shard.post([&to = *local, image] { to.know(image); });
+    for (auto& local : locals_)
+        local->shard.post([&to = *local, image] { to.update_newest(image); });
     changes_.push_back({std::move(image), std::move(delta)});
     if (!busy_) next();
 }
@@ -209,7 +210,7 @@ void MetadataFollower::open_partitions() {
     auto all = std::make_shared<Barrier>(home_, open.size() + locals_.size(), [this] { show(); });
     for (auto& local : locals_)
         local->shard.post([&to = *local, all, image = change.image] {
-            to.know(image);
+            to.update_newest(image);
             all->arrive();
         });
     for (const auto& p : open)
@@ -279,10 +280,10 @@ void MetadataFollower::show() {
     const bool fewer = !changes_.front().delta->removed_topics().empty();
     for (auto& local : locals_)
         local->shard.post([&to = *local, all, fewer, image = changes_.front().image] {
-            to.act_by(image);
+            to.apply_image(image);
             to.topic_rules.clear();
             if (fewer) to.counters.forget_topics(*image);
-            to.topic_waits.image_shown();
+            to.topic_waits.on_new_image();
             all->arrive();
         });
 }

@@ -128,7 +128,7 @@ class MetadataFollowerTest : public testing::Test {
     Settings settings;
     NoTopics topics;
     groups::Coordinators groups{shards, {}, topics};
-    NothingOutside outside;
+    StubOutside outside;
     transactions::Coordinators transactions{shards, {}, outside};
     std::vector<std::unique_ptr<Local>> locals;
     std::unique_ptr<replication::Partitions> partitions;

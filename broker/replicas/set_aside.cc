@@ -4,8 +4,8 @@ namespace broker {
 
 replication::set_aside::Options set_aside_options(const metadata::ImagePtr& image,
                                                   base::BrokerId self,
-                                                  const config::Configs& statics) {
-    const config::ConfigView configs(*image, self, statics);
+                                                  const config::Configs& static_configs) {
+    const config::ConfigView configs(*image, self, static_configs);
     return {
         .max_bytes = static_cast<uint64_t>(configs.broker_int("log.set.aside.bytes")),
         .retention_ms = configs.broker_int("log.set.aside.ms"),

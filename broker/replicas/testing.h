@@ -16,7 +16,7 @@ class NoTopics final : public groups::Topics {
     }
 };
 
-class NothingOutside final : public transactions::Environment {
+class StubOutside final : public transactions::Environment {
   public:
     void write_markers(
         io::Shard&, transactions::Markers,

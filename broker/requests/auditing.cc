@@ -14,8 +14,8 @@ audit::Client audit_client(const Call& call) {
     // gRPC's Produce and Fetch have no listener. Its other calls share that of the console.
     const bool grpc = call.listener.empty() ||
                       (call.listener == HttpSettings::kListener && call.client_id == "grpc");
-    if (grpc) return {call.principal->principal, call.client_host, "gRPC"};
-    return {call.principal->principal, call.client_host, call.listener, call.client_id};
+    if (grpc) return {call.principal->name, call.client_host, "gRPC"};
+    return {call.principal->name, call.client_host, call.listener, call.client_id};
 }
 
 void record_audit_event(const Local& local, audit::Event event) {

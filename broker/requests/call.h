@@ -26,8 +26,8 @@ class Relay;
 /// The context of one request, shared by the code that handles it. Used on the connection's shard;
 /// other shards may read only the immutable fields (version, client).
 struct Call {
-    static const std::shared_ptr<const Who>& anonymous() {
-        static const auto principal = std::make_shared<const Who>();
+    static const std::shared_ptr<const Principal>& anonymous() {
+        static const auto principal = std::make_shared<const Principal>();
         return principal;
     }
 
@@ -37,7 +37,7 @@ struct Call {
     std::string client_id;
     std::string client_host;  // numeric address
     std::string listener;     // name of the listener that received the request
-    std::shared_ptr<const Who> principal = anonymous();
+    std::shared_ptr<const Principal> principal = anonymous();
     std::shared_ptr<ClientLogin> login = nullptr;  // null: the listener has no SASL
     Frame frame;  // the request's record views point into it; writable
     config::ClientFamily family = config::ClientFamily::moldau;

@@ -16,10 +16,10 @@ using kafka::ErrorCode;
 
 namespace {
 
-Who to_principal(const identity::AuthenticatedUser& authenticated) {
-    Who principal{.principal = "User:" + authenticated.name,
-                  .by_token = !authenticated.token.empty(),
-                  .known = true};
+Principal to_principal(const identity::AuthenticatedUser& authenticated) {
+    Principal principal{.name = "User:" + authenticated.name,
+                        .by_token = !authenticated.token.empty(),
+                        .authenticated = true};
     for (const auto& group : authenticated.groups) principal.groups.push_back("Group:" + group);
     return principal;
 }
@@ -81,7 +81,7 @@ void ClientLogin::check_password(identity::PlainLogin login) {
     auto resume = [weak = weak_from_this(), name = login.user, users](Passwords::Verdict verdict) {
         const auto self = weak.lock();
         if (!self || !self->is_checking_password()) return;
-        if (verdict == Passwords::Verdict::right &&
+        if (verdict == Passwords::Verdict::correct &&
             !same_credentials(users, self->local_.image->scram_users(), name))
             verdict = Passwords::Verdict::wrong;
         std::exchange(self->on_password_checked_,
@@ -112,9 +112,9 @@ ClientLogin::Outcome ClientLogin::finish_step(base::Result<identity::Login::Resp
     }
     if (login_.in_progress()) return *std::move(step);
     const auto& authenticated = *login_.user();
-    principal_ = std::make_shared<const Who>(to_principal(authenticated));
+    principal_ = std::make_shared<const Principal>(to_principal(authenticated));
     ++local_.counters.logins.succeeded;
-    auto event = audit::login_succeeded({principal_->principal, address_, listener_}, mechanism_);
+    auto event = audit::login_succeeded({principal_->name, address_, listener_}, mechanism_);
     if (principal_->by_token) event.details.emplace_back("delegation_token", authenticated.token);
     for (size_t i = 0; i < principal_->groups.size(); ++i)
         event.details.emplace_back("group." + std::to_string(i), principal_->groups[i]);

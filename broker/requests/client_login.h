@@ -49,7 +49,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     bool expects_raw_token() const { return raw_tokens_ && login_.in_progress(); }
     bool failed() const { return failed_; }
     /// Null until the client has authenticated.
-    const std::shared_ptr<const Who>& principal() const { return principal_; }
+    const std::shared_ptr<const Principal>& principal() const { return principal_; }
     /// Whether the authenticated user, or the delegation token that it used, was deleted since.
     bool is_user_deleted() const;
 
@@ -68,7 +68,7 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     identity::Login login_;
     std::string mechanism_;
     std::string claimed_principal_;  // the claimed user, if the cluster has such a user
-    std::shared_ptr<const Who> principal_;
+    std::shared_ptr<const Principal> principal_;
     bool versions_requested_ = false;
     bool raw_tokens_ = false;
     bool failed_ = false;

@@ -171,7 +171,7 @@ void MarkerSender::enqueue(Local& local, base::BrokerId leader, const MarkerSetP
     }
     message->markers.push_back(marker);
     message->waiting.push_back({marker_set, partition});
-    if (message->markers.size() == rpc::most_markers) flush(local, leader);
+    if (message->markers.size() == rpc::max_markers) flush(local, leader);
 }
 
 void MarkerSender::flush(Local& local, base::BrokerId leader) {

@@ -46,9 +46,9 @@ class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCal
             p.leader_epoch = 4;
             EXPECT_TRUE(delta.replay(metadata::partition_record(kMarkedTopic, p)).ok());
         }
-        local().know(delta.apply({++index_, 1}));
+        local().update_newest(delta.apply({++index_, 1}));
         local().image = local().newest;
-        local().topic_waits.image_shown();
+        local().topic_waits.on_new_image();
     }
     Local& local() { return *locals[0]; }
 
@@ -78,8 +78,8 @@ class MarkerSenderTest : public testing::Test, MarkerWriter, rpc::TransactionCal
         EXPECT_EQ(topic, "orders");
         local_writes.emplace_back(marker, std::move(done));
     }
-    void ask(io::Shard&, base::BrokerId, const rpc::PartitionQuestion&, milliseconds,
-             base::Function<void(base::Result<rpc::PartitionAnswer>)>) override {}
+    void add_partition(io::Shard&, base::BrokerId, const rpc::AddPartitionRequest&, milliseconds,
+                       base::Function<void(base::Result<rpc::AddPartitionResult>)>) override {}
     void write(io::Shard&, base::BrokerId leader, const std::vector<rpc::MarkerToWrite>& markers,
                milliseconds, base::Function<void(const std::vector<rpc::MarkerWritten>&)> written,
                base::Function<void(const base::Status&)> done) override {

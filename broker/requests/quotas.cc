@@ -10,7 +10,7 @@ namespace broker {
 
 namespace {
 
-std::string_view user_of(const Call& call) { return rights::user_of(call.principal->principal); }
+std::string_view user_of(const Call& call) { return rights::user_of(call.principal->name); }
 
 /// Requests between brokers have no quota.
 std::optional<rights::Quotas::Limit> limit_of(const Call& call, rights::Quota quota) {
@@ -68,7 +68,7 @@ uint32_t max_burst(const Call& call, rights::Quota quota) {
     const auto limit = limit_of(call, quota);
     if (!limit) return unlimited;
     return static_cast<uint32_t>(
-        std::clamp<double>(call.services.usage.most_at_once(*limit), 1, unlimited));
+        std::clamp<double>(call.services.usage.max_burst(*limit), 1, unlimited));
 }
 
 }  // namespace broker

@@ -9,7 +9,7 @@ namespace broker {
 
 namespace {
 
-std::string name_of(base::BrokerId id) { return "broker " + std::to_string(id.value); }
+std::string broker_label(base::BrokerId id) { return "broker " + std::to_string(id.value); }
 
 }  // namespace
 
@@ -30,7 +30,7 @@ std::shared_ptr<Tunnel> Relay::tunnel(base::BrokerId to) {
                                const auto self = weak.lock();
                                if (self == nullptr) return;
                                self->tunnels_.erase(to);
-                               if (owed) self->events_.lost(name_of(to) + ": " + why);
+                               if (owed) self->events_.lost(broker_label(to) + ": " + why);
                            }});
     tunnels_.emplace(to, made);
     made->read();
@@ -41,7 +41,7 @@ void Relay::send(base::BrokerId to, std::vector<base::Slice> request,
                  std::shared_ptr<Responder> answers) {
     if (closed_) return;
     const auto way = tunnel(to);
-    if (way == nullptr) return events_.lost(name_of(to) + ": its address is not known");
+    if (way == nullptr) return events_.lost(broker_label(to) + ": its address is not known");
     way->send(std::move(request), std::move(answers));
 }
 
@@ -56,7 +56,7 @@ void Relay::resume() {
 
 void Relay::give_up(base::BrokerId gone) {
     const auto found = tunnels_.find(gone);
-    if (found != tunnels_.end()) found->second->end(name_of(gone) + " is out of service");
+    if (found != tunnels_.end()) found->second->end(broker_label(gone) + " is out of service");
 }
 
 void Relay::close() {

@@ -36,8 +36,8 @@ class Relay : public std::enable_shared_from_this<Relay> {
     void pass_on(base::BrokerId to, Frame request, std::shared_ptr<Responder>);
 
     /// Whether the other brokers know the client as this. A new log-in may change its groups.
-    bool relays_as(const Who& who) const {
-        return &who == client_.who.get() || who.groups == client_.who->groups;
+    bool relays_as(const Principal& who) const {
+        return &who == client_.principal.get() || who.groups == client_.principal->groups;
     }
     ProduceRouting& produce_routing() { return produce_routing_; }
     void resume();

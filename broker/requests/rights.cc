@@ -17,7 +17,7 @@ const rights::Authorizer* authorizer_for(const Call& call) {
 }
 
 rights::Client acl_client(const Call& call) {
-    return {call.principal->principal, call.client_host, call.principal->groups};
+    return {call.principal->name, call.client_host, call.principal->groups};
 }
 
 void log_decision(const Call& call, const kafka::Right& right, std::string_view name,
@@ -29,7 +29,7 @@ void log_decision(const Call& call, const kafka::Right& right, std::string_view 
         return;
     }
     const auto line = controller::describe_decision(acl_client(call), right, name, decision);
-    const auto times = call.local.refusals.tell(line, io::monotonic_clock());
+    const auto times = call.local.refusals.should_log(line, io::monotonic_clock());
     if (!times) return;
     // The remedy comes last, so that the rest of the line can be pasted into a shell.
     spdlog::info("authorization failed, {}{}; {}", line,
@@ -73,8 +73,7 @@ controller::Requester requester_of(const Call& call) {
     if (authorizer != nullptr && !authorizer->is_super_user(acl_client(call)))
         check = call.services.settings.authorizer->allow_if_no_acl ? AclCheck::allow_if_no_acl
                                                                    : AclCheck::deny_if_no_acl;
-    return {call.principal->principal, call.client_id, call.client_host, call.principal->groups,
-            check};
+    return {call.principal->name, call.client_id, call.client_host, call.principal->groups, check};
 }
 
 int32_t authorized_operations(const Call& call, rights::ResourceType type, std::string_view name) {

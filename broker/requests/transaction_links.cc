@@ -24,9 +24,9 @@ const metadata::Partition* transaction_state_partition(const metadata::Image& im
 
 }  // namespace
 
-rpc::PartitionAnswer coordinator_response(ErrorCode error,
-                                          const metadata::Partition* state_partition,
-                                          base::BrokerId self, uint64_t markers_sent) {
+rpc::AddPartitionResult coordinator_response(ErrorCode error,
+                                             const metadata::Partition* state_partition,
+                                             base::BrokerId self, uint64_t markers_sent) {
     if (state_partition == nullptr || state_partition->leader != self)
         return {.error = error == ErrorCode::none ? ErrorCode::not_coordinator : error};
     return {.error = error,
@@ -73,14 +73,14 @@ void TransactionLinks::call_coordinator(
     const auto* state_partition = transaction_state_partition(newest, index);
     if (state_partition == nullptr || state_partition->leader.value < 0)
         return done({.error = ErrorCode::coordinator_not_available});
-    const rpc::PartitionQuestion partition_request{
+    const rpc::AddPartitionRequest partition_request{
         .transactional_id = request.transactional_id,
         .producer = request.producer,
         .client_version = request.client_version,
         .partition = {request.topic, request.partition.index}};
     // The first result wins: the coordinator's response, or metadata that names a new coordinator.
     const auto pending = std::make_shared<decltype(done)>(std::move(done));
-    const auto respond = [pending](const rpc::PartitionAnswer& response) {
+    const auto respond = [pending](const rpc::AddPartitionResult& response) {
         if (auto callback = std::exchange(*pending, nullptr))
             callback({response.error, {response.coordinator_epoch, response.markers_sent}});
     };
@@ -93,16 +93,16 @@ void TransactionLinks::call_coordinator(
             respond({.error = ErrorCode::not_coordinator});
         return *pending != nullptr;
     });
-    calls_->ask(from, state_partition->leader, partition_request, timeout,
-                [respond](const auto& response) {
-                    if (response.ok()) respond(*response);
-                    else respond({.error = ErrorCode::network_exception});
-                });
+    calls_->add_partition(from, state_partition->leader, partition_request, timeout,
+                          [respond](const auto& response) {
+                              if (response.ok()) respond(*response);
+                              else respond({.error = ErrorCode::network_exception});
+                          });
 }
 
 void TransactionLinks::handle_partition_request(
-    io::Shard& from, const rpc::PartitionQuestion& request,
-    base::Function<void(const rpc::PartitionAnswer&)> done) {
+    io::Shard& from, const rpc::AddPartitionRequest& request,
+    base::Function<void(const rpc::AddPartitionResult&)> done) {
     transactions::AddPartitions add_request{.transactional_id = request.transactional_id,
                                             .producer = request.producer,
                                             .partitions = {request.partition},

@@ -35,9 +35,9 @@ class Forwarder;
 /// `state_partition` is the coordinator's partition in the newest metadata, which may name a new
 /// leader before the replica knows. Each broker numbers its own markers, so the new leader's could
 /// have lower numbers than ours and be rejected as late. The response is then not_coordinator.
-rpc::PartitionAnswer coordinator_response(kafka::ErrorCode,
-                                          const metadata::Partition* state_partition,
-                                          base::BrokerId self, uint64_t markers_sent);
+rpc::AddPartitionResult coordinator_response(kafka::ErrorCode,
+                                             const metadata::Partition* state_partition,
+                                             base::BrokerId self, uint64_t markers_sent);
 
 /// Connects transaction coordinators and partition leaders, on this broker and on others: leaders
 /// verify a transaction before they accept its records, and coordinators send them markers.
@@ -64,8 +64,8 @@ class TransactionLinks final : private TransactionGate::Outside {
         sender_.send(from, std::move(markers), std::move(on_result));
     }
     /// Handles a partition leader's request to a coordinator on this broker.
-    void handle_partition_request(io::Shard& from, const rpc::PartitionQuestion&,
-                                  base::Function<void(const rpc::PartitionAnswer&)> done);
+    void handle_partition_request(io::Shard& from, const rpc::AddPartitionRequest&,
+                                  base::Function<void(const rpc::AddPartitionResult&)> done);
 
   private:
     bool is_transaction_open(const base::TopicPartition&,

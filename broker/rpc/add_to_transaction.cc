@@ -12,7 +12,8 @@ namespace broker::rpc {
 void AddToTransaction::run(Done done) {
     done_ = std::move(done);
     host_.services.transaction_links.handle_partition_request(
-        host_.local.shard, request_, [self = shared_from_this()](const PartitionAnswer& response) {
+        host_.local.shard, request_,
+        [self = shared_from_this()](const AddPartitionResult& response) {
             auto callback = std::exchange(self->done_, nullptr);
             if (callback == nullptr) return;
             auto reply = transport::to_grpc(encode(response));

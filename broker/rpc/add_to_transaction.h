@@ -10,7 +10,7 @@ namespace broker::rpc {
 class AddToTransaction final : public Operation,
                                public std::enable_shared_from_this<AddToTransaction> {
   public:
-    AddToTransaction(Host& host, PartitionQuestion request)
+    AddToTransaction(Host& host, AddPartitionRequest request)
         : host_(host), request_(std::move(request)) {}
 
     void run(Done done) override;
@@ -18,7 +18,7 @@ class AddToTransaction final : public Operation,
 
   private:
     Host& host_;
-    const PartitionQuestion request_;
+    const AddPartitionRequest request_;
     Done done_;
 };
 

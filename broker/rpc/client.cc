@@ -15,16 +15,16 @@ std::string parse_peer_address(const std::string& peer) {
 }
 
 size_t share_key(const Client& client) {
-    return absl::Hash<std::string>()(client.principal->known ? client.principal->principal
-                                                             : client.host);
+    return absl::Hash<std::string>()(client.principal->authenticated ? client.principal->name
+                                                                     : client.host);
 }
 
 Client client_of(const grpc::CallbackServerContext& context, const transport::Security* security) {
     const auto peer = transport::peer_of(context, security);
     const std::string& address = peer.address;
     return {.host = parse_peer_address(address),
-            .principal = std::make_shared<const Who>(
-                Who{.principal = peer.principal, .known = peer.known, .node = peer.node}),
+            .principal = std::make_shared<const Principal>(
+                Principal{.name = peer.principal, .authenticated = peer.known, .node = peer.node}),
             .connection = std::hash<std::string>()(address)};
 }
 

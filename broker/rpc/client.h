@@ -16,7 +16,7 @@ namespace broker::rpc {
 /// The caller of a gRPC method.
 struct Client {
     std::string host;  // numeric address
-    std::shared_ptr<const Who> principal = std::make_shared<const Who>();
+    std::shared_ptr<const Principal> principal = std::make_shared<const Principal>();
     size_t connection = 0;  // hash of its address and port
 };
 

@@ -37,7 +37,7 @@ class MemberBroker final : public GroupMember::Broker {
     io::Shard& shard() override { return host_.local.shard; }
     void send(base::Bytes request, KafkaClient::Done done,
               std::chrono::milliseconds timeout) override {
-        host_.kafka.ask(client_info_, std::move(request), std::move(done), timeout);
+        host_.kafka.send(client_info_, std::move(request), std::move(done), timeout);
     }
     int32_t partition_count(const std::string& name) const override {
         const auto topic = host_.local.image->topic(name);
@@ -47,7 +47,7 @@ class MemberBroker final : public GroupMember::Broker {
   private:
     const std::shared_ptr<const Pass> pass_;
     Host& host_;
-    const KafkaClient::Visitor client_info_;
+    const KafkaClient::Caller client_info_;
 };
 
 /// Serves a JoinGroup call. The client is a member of the group for as long as the call lasts.

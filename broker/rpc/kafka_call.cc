@@ -20,7 +20,7 @@ constexpr milliseconds kMinAttemptTime{1000};
 
 }  // namespace
 
-KafkaClient::Visitor client_info_of(const Client& client) {
+KafkaClient::Caller client_info_of(const Client& client) {
     return {client.principal, io::host_port(client.host, 0)};
 }
 
@@ -52,7 +52,7 @@ milliseconds KafkaCall::time_left() const {
 }
 
 void KafkaCall::send() {
-    host_.kafka.ask(
+    host_.kafka.send(
         client_info_, request_.frame,
         [self = shared_from_this()](const base::Result<base::Bytes>& response) {
             self->on_response(response);
@@ -83,7 +83,7 @@ bool KafkaCall::schedule_retry() {
     if (time_left() < pause + kMinAttemptTime) return false;
     timer_ = host_.local.shard.after(pause, [this] {
         if (!request_.coordinator) return send();
-        host_.kafka.ask(
+        host_.kafka.send(
             client_info_, find_coordinator_frame(*request_.coordinator),
             [self = shared_from_this()](const base::Result<base::Bytes>&) {
                 if (self->done_ != nullptr) self->send();

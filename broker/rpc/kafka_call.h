@@ -11,7 +11,7 @@
 
 namespace broker::rpc {
 
-KafkaClient::Visitor client_info_of(const Client&);
+KafkaClient::Caller client_info_of(const Client&);
 
 /// Serves a gRPC call by sending the equivalent Kafka request with the client's principal. The
 /// partition's leader or the coordinator responds.
@@ -37,7 +37,7 @@ class KafkaCall final : public Operation, public std::enable_shared_from_this<Ka
 
     const std::shared_ptr<const Pass> pass_;  // declared first, so destroyed last
     Host& host_;
-    const KafkaClient::Visitor client_info_;
+    const KafkaClient::Caller client_info_;
     TranslatedRequest request_;
     const std::shared_ptr<Message> message_;
     const base::InstantMs deadline_;

@@ -37,16 +37,19 @@ class Relayed final : public ByteFlow,
 
   private:
     RelayedClient client() {
-        Who who;
+        Principal principal;
         // Where the listener is open, anybody could name himself.
         const bool trusted = client_of(context_, host().security).principal->node;
-        who.known = trusted && context_.client_metadata().contains(kPrincipalKey);
-        if (who.known) who.principal = told(kPrincipalKey);
-        who.by_token = who.known && context_.client_metadata().contains(kTokenKey);
+        principal.authenticated = trusted && context_.client_metadata().contains(kPrincipalKey);
+        if (principal.authenticated) principal.name = told(kPrincipalKey);
+        principal.by_token =
+            principal.authenticated && context_.client_metadata().contains(kTokenKey);
         for (const auto& [key, value] : context_.client_metadata())
-            if (who.known && key == kGroupKey) who.groups.emplace_back(value.data(), value.size());
+            if (principal.authenticated && key == kGroupKey)
+                principal.groups.emplace_back(value.data(), value.size());
         const bool other = context_.client_metadata().contains(kOtherFamilyKey);
-        return {told(kClientKey), told(kListenerKey), std::make_shared<const Who>(std::move(who)),
+        return {told(kClientKey), told(kListenerKey),
+                std::make_shared<const Principal>(std::move(principal)),
                 other ? config::ClientFamily::other : config::ClientFamily::moldau};
     }
     std::string told(const char* key) const {

@@ -70,7 +70,7 @@ class ReplyMemory {
     void check() {
         timer_.reset();
         if (!hold_) return;
-        delay_.look();
+        delay_.tick();
         if (budget_.contended() && delay_.exceeds(kLimit, bytes_))
             return call_.abort(base::exhausted(
                 "the reply was not read in time while others waited for memory; call again"));

@@ -68,7 +68,7 @@ base::Result<std::shared_ptr<Operation>> operation(Method method, Host& host, co
             return std::make_shared<Fetch>(host, client, std::move(ask), kFetchPatience);
         }
         case Method::add_to_transaction: {
-            ASSIGN_OR_RETURN(auto question, read_partition_question(message->bytes));
+            ASSIGN_OR_RETURN(auto question, read_add_partition_request(message->bytes));
             return std::make_shared<AddToTransaction>(host, std::move(question));
         }
         default: {

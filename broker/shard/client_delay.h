@@ -13,17 +13,17 @@ class ClientDelay {
   public:
     static constexpr std::chrono::milliseconds interval{1000};
 
-    void look() { ms_ += interval.count(); }
+    void tick() { ms_ += interval.count(); }
     void reset() { ms_ = 0; }
 
     /// A large message gets more time, so that it can complete on a slow link.
     struct Limit {
-        base::InstantMs patience_ms;
-        size_t bytes_a_second;
+        base::InstantMs timeout_ms;
+        size_t bytes_per_second;
     };
     bool exceeds(const Limit& limit, size_t bytes) const {
-        return ms_ > limit.patience_ms +
-                         static_cast<base::InstantMs>(bytes * 1000 / limit.bytes_a_second);
+        return ms_ > limit.timeout_ms +
+                         static_cast<base::InstantMs>(bytes * 1000 / limit.bytes_per_second);
     }
 
   private:

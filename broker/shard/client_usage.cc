@@ -21,10 +21,10 @@ int64_t ClientUsage::spend(rights::Quota quota, const rights::Quotas::Limit& lim
                            const Client& client, double amount, base::InstantMs now) {
     Key key = key_of(quota, limit, client);
     const std::lock_guard lock(mutex_);
-    if (used_.size() >= forget_at_) {
+    if (used_.size() >= evict_at_) {
         std::erase_if(used_,
                       [now](const auto& one) { return one.second.usage.per_second(now) <= 0; });
-        forget_at_ = std::max(many, 2 * used_.size());
+        evict_at_ = std::max(eviction_threshold, 2 * used_.size());
     }
     auto& entry = used_.try_emplace(std::move(key), Entry{rights::Usage(windows_)}).first->second;
     entry.usage.add(amount, now);
@@ -44,7 +44,7 @@ int64_t ClientUsage::pause_left_ms(rights::Quota quota, const rights::Quotas::Li
     return std::max<int64_t>(found->second.paused_until - now, 0);
 }
 
-double ClientUsage::most_at_once(const rights::Quotas::Limit& limit) const {
+double ClientUsage::max_burst(const rights::Quotas::Limit& limit) const {
     return rights::Usage(windows_).max_burst(limit.limit);
 }
 

@@ -18,7 +18,7 @@ namespace broker {
 class ClientUsage {
   public:
     /// Clients choose their own ids, so idle entries are evicted above this count.
-    static constexpr size_t many = 10'000;
+    static constexpr size_t eviction_threshold = 10'000;
 
     explicit ClientUsage(rights::Windows windows) : windows_(windows) {}
 
@@ -34,7 +34,7 @@ class ClientUsage {
     int64_t pause_left_ms(rights::Quota, const rights::Quotas::Limit&, const Client&,
                           base::InstantMs now) const;
     /// The largest amount that can be used at one time without throttling.
-    double most_at_once(const rights::Quotas::Limit&) const;
+    double max_burst(const rights::Quotas::Limit&) const;
     size_t size() const;
 
   private:
@@ -49,7 +49,7 @@ class ClientUsage {
     const rights::Windows windows_;
     mutable std::mutex mutex_;
     std::map<Key, Entry> used_;
-    size_t forget_at_ = many;
+    size_t evict_at_ = eviction_threshold;
 };
 
 }  // namespace broker

@@ -22,23 +22,23 @@ std::shared_ptr<const rights::Acls> allowing(const std::string& topic) {
                                                                       rights::Permission::allow}}));
 }
 
-TEST(Decisions, KeepsDecisionsUntilCleared) {
+TEST(DecisionCache, KeepsDecisionsUntilCleared) {
     rights::Authorizer authorizer({}, allowing("orders"));
-    Decisions decisions;
+    DecisionCache decisions;
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
     EXPECT_FALSE(decisions.decide(authorizer, ann, to_write, "audit").allowed);
     EXPECT_EQ(decisions.size(), 2);
     const auto others = allowing("audit");
     authorizer.use(others);
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed) << "it is known";
-    decisions.forget();
+    decisions.clear();
     EXPECT_FALSE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "audit").allowed);
 }
 
-TEST(Decisions, IsKeyedByClientAndRight) {
+TEST(DecisionCache, IsKeyedByClientAndRight) {
     const rights::Authorizer authorizer({}, allowing("orders"));
-    Decisions decisions;
+    DecisionCache decisions;
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
     const auto refused = [&](const rights::Client& client, const kafka::Right& right) {
         return !decisions.decide(authorizer, client, right, "orders").allowed;
@@ -49,29 +49,29 @@ TEST(Decisions, IsKeyedByClientAndRight) {
         refused(ann, kafka::right(kafka::ApiKey::fetch, Operation::read, ResourceType::topic)));
 }
 
-TEST(Decisions, KeepsNothingWhileNoAclsAreLoaded) {
+TEST(DecisionCache, KeepsNothingWhileNoAclsAreLoaded) {
     rights::Authorizer authorizer({}, nullptr);
-    Decisions decisions;
+    DecisionCache decisions;
     EXPECT_FALSE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
     authorizer.use(allowing("orders"));
     EXPECT_TRUE(decisions.decide(authorizer, ann, to_write, "orders").allowed);
 }
 
-TEST(Decisions, IsBoundedInEntries) {
+TEST(DecisionCache, IsBoundedInEntries) {
     const rights::Authorizer authorizer({}, allowing("orders"));
-    Decisions decisions;
-    for (size_t i = 0; i < Decisions::most + 10; ++i)
+    DecisionCache decisions;
+    for (size_t i = 0; i < DecisionCache::max_entries + 10; ++i)
         decisions.decide(authorizer, ann, to_write, std::to_string(i));
-    EXPECT_LE(decisions.size(), Decisions::most);
+    EXPECT_LE(decisions.size(), DecisionCache::max_entries);
 }
 
-TEST(Decisions, IsBoundedInBytes) {
+TEST(DecisionCache, IsBoundedInBytes) {
     const rights::Authorizer authorizer({}, allowing("orders"));
     const std::string name(32'000, 'x');
-    Decisions decisions;
+    DecisionCache decisions;
     for (size_t i = 0; i < 300; ++i) {
         decisions.decide(authorizer, ann, to_write, name + std::to_string(i));
-        ASSERT_LE(decisions.size() * name.size(), Decisions::max_bytes);
+        ASSERT_LE(decisions.size() * name.size(), DecisionCache::max_bytes);
     }
 }
 

@@ -10,11 +10,11 @@ namespace broker {
 class Departures {
   public:
     /// Called when `after` replaces `before`.
-    void look(const metadata::Image& before, const metadata::Image& after, base::InstantMs now) {
-        for (const auto& [id, was] : before.brokers()) {
+    void update(const metadata::Image& before, const metadata::Image& after, base::InstantMs now) {
+        for (const auto& [id, broker_before] : before.brokers()) {
             if (!before.active(id)) continue;
             // A new epoch means that the broker restarted, even if it was never seen fenced.
-            if (!after.active(id) || after.broker(id)->epoch != was->epoch) last_ = now;
+            if (!after.active(id) || after.broker(id)->epoch != broker_before->epoch) last_ = now;
         }
     }
     bool any_since(base::InstantMs at) const { return last_ && *last_ >= at; }

@@ -22,7 +22,7 @@ metadata::ImagePtr cluster_of(int64_t epoch, bool fenced = false) {
 /// Whether the change, applied at time 50, counts as a departure.
 bool departs(const metadata::ImagePtr& before, const metadata::ImagePtr& after) {
     Departures departures;
-    departures.look(*before, *after, 50);
+    departures.update(*before, *after, 50);
     EXPECT_FALSE(departures.any_since(51));
     return departures.any_since(50);
 }
@@ -35,14 +35,12 @@ TEST(Departures, CountOnlyBrokersThatWereActive) {
     EXPECT_FALSE(departs(cluster_of(1), cluster_of(1)));
 }
 
-TEST(Departures, IncludeAnImmediateRestart) {
-    EXPECT_TRUE(departs(cluster_of(1), cluster_of(2)));
-}
+TEST(Departures, IncludeAnImmediateRestart) { EXPECT_TRUE(departs(cluster_of(1), cluster_of(2))); }
 
 TEST(Departures, AreRemembered) {
     Departures departures;
-    departures.look(*cluster_of(1), *cluster_of(1, true), 50);
-    departures.look(*cluster_of(1, true), *cluster_of(2), 90);
+    departures.update(*cluster_of(1), *cluster_of(1, true), 50);
+    departures.update(*cluster_of(1, true), *cluster_of(2), 90);
     EXPECT_TRUE(departures.any_since(50));
     EXPECT_FALSE(departures.any_since(51));
 }

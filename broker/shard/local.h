@@ -35,15 +35,15 @@ struct Local {
     metadata::ImagePtr image = metadata::Image::empty();
     /// Uses the ACLs of `image` once one is applied. If unset, all requests are allowed.
     std::optional<rights::Authorizer> authorizer;
-    Decisions decisions;
-    Repeated refusals;  // limits the logging of denials
+    DecisionCache decisions;
+    LogLimiter refusals;  // limits the logging of denials
     Departures departures;
     /// Makes the image this shard's current one.
-    void act_by(metadata::ImagePtr one) {
-        if (authorizer) authorizer->use(one->acls());
-        if (one->acls() != image->acls()) decisions.forget();
-        departures.look(*image, *one, shard.now());
-        image = std::move(one);
+    void apply_image(metadata::ImagePtr next) {
+        if (authorizer) authorizer->use(next->acls());
+        if (next->acls() != image->acls()) decisions.clear();
+        departures.update(*image, *next, shard.now());
+        image = std::move(next);
     }
     /// Nearly the newest image that this node has received. An image is stored here before any
     /// shard applies it, so this is at least as new as every shard's `image`. It serves requests
@@ -51,20 +51,20 @@ struct Local {
     /// leader as soon as another is elected, although applying the whole image takes longer.
     metadata::ImagePtr newest = metadata::Image::empty();
     /// Updates `newest`. Each image is passed when it arrives, and again before it is applied.
-    void know(const metadata::ImagePtr& one) {
-        if (one->position().index > newest->position().index) newest = one;
+    void update_newest(const metadata::ImagePtr& next) {
+        if (next->position().index > newest->position().index) newest = next;
     }
     /// The last reported state of the broker's session with the controller; see in_session().
     bool in_session = true;
     TopicRules topic_rules;
     TopicWaits topic_waits;
     std::set<std::string> auto_creating;  // topics being created in the background
-    SharedQuestion newest_metadata;       // queries the controller's log position
+    CoalescedRequest newest_metadata;     // queries the controller's log position
     FetchSessions fetch_sessions;
     absl::BitGen random;
     metrics::Counters counters;
     std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
-    uint64_t refused = 0;                 // connections dropped for bad input
+    uint64_t dropped_connections = 0;     // connections dropped for bad input
     base::InstantMs warned_at = -1000;    // when such a drop was last logged
     base::InstantMs login_warned_at = -1000;
 };

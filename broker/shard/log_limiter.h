@@ -11,30 +11,32 @@ namespace broker {
 
 /// Rate-limits log lines that clients can trigger at will. A line is logged the first time, and
 /// then at most once per interval. Pure; used by one shard.
-class Repeated {
+class LogLimiter {
   public:
-    static constexpr base::InstantMs every_ms = 60'000;
+    static constexpr base::InstantMs interval_ms = 60'000;
     /// The maximum number of distinct lines per interval. Further ones are not logged.
-    static constexpr size_t most = 500;
+    static constexpr size_t max_lines = 500;
 
     /// If the line should be logged now, returns its occurrences since it was last logged.
-    std::optional<uint64_t> tell(const std::string& line, base::InstantMs now) {
-        if (lines_.size() >= most && !lines_.contains(line))
-            absl::erase_if(lines_, [now](const auto& one) { return old(one.second, now); });
-        if (lines_.size() >= most && !lines_.contains(line)) return std::nullopt;
-        const auto [known, is_new] = lines_.try_emplace(line, Line{.told = now});
-        ++known->second.times;
-        if (!is_new && !old(known->second, now)) return std::nullopt;
-        known->second.told = now;
-        return std::exchange(known->second.times, 0);
+    std::optional<uint64_t> should_log(const std::string& line, base::InstantMs now) {
+        if (lines_.size() >= max_lines && !lines_.contains(line))
+            absl::erase_if(lines_, [now](const auto& one) { return is_expired(one.second, now); });
+        if (lines_.size() >= max_lines && !lines_.contains(line)) return std::nullopt;
+        const auto [entry, is_new] = lines_.try_emplace(line, Line{.logged_at = now});
+        ++entry->second.times;
+        if (!is_new && !is_expired(entry->second, now)) return std::nullopt;
+        entry->second.logged_at = now;
+        return std::exchange(entry->second.times, 0);
     }
 
   private:
     struct Line {
-        base::InstantMs told = 0;
+        base::InstantMs logged_at = 0;
         uint64_t times = 0;  // since it was logged
     };
-    static bool old(const Line& line, base::InstantMs now) { return now - line.told >= every_ms; }
+    static bool is_expired(const Line& line, base::InstantMs now) {
+        return now - line.logged_at >= interval_ms;
+    }
 
     absl::flat_hash_map<std::string, Line> lines_;
 };

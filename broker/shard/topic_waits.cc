@@ -9,20 +9,20 @@ namespace broker {
 namespace {
 
 /// The metadata of healthy nodes rarely lags by this much.
-constexpr base::InstantMs kLongest = 500;
+constexpr base::InstantMs kMaxTopicWaitMs = 500;
 
 }  // namespace
 
 bool TopicWaits::may_wait(Since since) const {
-    return !stopped_ && (!since || shard_.now() - *since < kLongest);
+    return !stopped_ && (!since || shard_.now() - *since < kMaxTopicWaitMs);
 }
 
-void TopicWaits::wait(Since since, base::Function<void(Since)> again) {
-    waiting_.push_back({since.value_or(shard_.now()), std::move(again)});
+void TopicWaits::wait(Since since, base::Function<void(Since)> retry) {
+    waiting_.push_back({since.value_or(shard_.now()), std::move(retry)});
     if (!timer_) arm();
 }
 
-void TopicWaits::image_shown() {
+void TopicWaits::on_new_image() {
     if (!waiting_.empty()) run_all();
 }
 
@@ -34,14 +34,14 @@ void TopicWaits::stop() {
 /// Requests that must keep waiting enqueue themselves again, in the same order.
 void TopicWaits::run_all() {
     timer_.reset();
-    for (auto& waiting : std::exchange(waiting_, {})) waiting.again(waiting.since);
+    for (auto& waiting : std::exchange(waiting_, {})) waiting.retry(waiting.since);
 }
 
 void TopicWaits::arm() {
-    const auto due = waiting_.front().since + kLongest;
+    const auto due = waiting_.front().since + kMaxTopicWaitMs;
     const std::chrono::milliseconds left(std::max<base::InstantMs>(due - shard_.now(), 0));
     timer_ = shard_.after(left, [this] {
-        const auto spent = std::move(timer_);
+        const auto fired = std::move(timer_);
         run_all();
     });
 }

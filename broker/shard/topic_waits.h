@@ -22,23 +22,23 @@ class TopicWaits {
     /// Whether the request may wait any longer.
     bool may_wait(Since) const;
     /// `retry` runs within on_new_image(), or when the wait expires.
-    void wait(Since, base::Function<void(Since)> again);
+    void wait(Since, base::Function<void(Since)> retry);
 
     /// Called when the shard has applied a newer image.
-    void image_shown();
+    void on_new_image();
     /// Releases all waiters. Later requests don't wait.
     void stop();
 
   private:
-    struct Waiting {
+    struct Waiter {
         base::InstantMs since = 0;
-        base::Function<void(Since)> again;
+        base::Function<void(Since)> retry;
     };
     void run_all();
     void arm();
 
     io::Shard& shard_;
-    std::deque<Waiting> waiting_;  // oldest first
+    std::deque<Waiter> waiting_;  // oldest first
     std::unique_ptr<io::Timer> timer_;
     bool stopped_ = false;
 };

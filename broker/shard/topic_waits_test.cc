@@ -17,10 +17,10 @@ using testing::IsEmpty;
 class TopicWaitsTest : public testing::Test {
   protected:
     /// Mimics an append.
-    void ask(const std::string& name, TopicWaits::Since since = {}) {
+    void append(const std::string& name, TopicWaits::Since since = {}) {
         if (known) done.push_back(name);
         else if (!waits.may_wait(since)) done.push_back(name + " refused");
-        else waits.wait(since, [this, name](auto waited) { ask(name, waited); });
+        else waits.wait(since, [this, name](auto waited) { append(name, waited); });
     }
     std::vector<std::string> take() { return std::exchange(done, {}); }
 
@@ -31,23 +31,23 @@ class TopicWaitsTest : public testing::Test {
 };
 
 TEST_F(TopicWaitsTest, WaitersResumeInOrderOnceTheTopicIsKnown) {
-    ask("a");
-    ask("b");
+    append("a");
+    append("b");
     shards.pass(milliseconds(100));
-    waits.image_shown();
+    waits.on_new_image();
     EXPECT_THAT(take(), IsEmpty()) << "that image does not know it either";
-    ask("c");
+    append("c");
     known = true;
-    waits.image_shown();
+    waits.on_new_image();
     EXPECT_THAT(take(), ElementsAre("a", "b", "c"));
     EXPECT_EQ(shards.timers(), 0u);
 }
 
 TEST_F(TopicWaitsTest, AWaitTimesOut) {
-    ask("a");
+    append("a");
     shards.pass(milliseconds(300));
-    ask("b");
-    waits.image_shown();
+    append("b");
+    waits.on_new_image();
     shards.pass(milliseconds(199));
     EXPECT_THAT(take(), IsEmpty());
     shards.pass(milliseconds(1));
@@ -58,9 +58,9 @@ TEST_F(TopicWaitsTest, AWaitTimesOut) {
 }
 
 TEST_F(TopicWaitsTest, StopReleasesAllWaiters) {
-    ask("a");
+    append("a");
     waits.stop();
-    ask("b");
+    append("b");
     EXPECT_THAT(take(), ElementsAre("a refused", "b refused"));
     EXPECT_EQ(shards.timers(), 0u);
 }
