@@ -13,16 +13,14 @@ import subprocess
 import sys
 from collections.abc import Iterable, Iterator
 
+import wording
+
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 
 # Neither in a name nor in a comment.
-NOWHERE = {
-    r"anew": "say again, new, or reset",
-    r"whoever|whom|some(?:body|one)|anybody|everybody": "name the subject",
-    r"mere": "say only",
-    r"mend(?:s|ed|ing)?": "say repair",
+NOWHERE = wording.INSTEAD | {
+    r"whom|some(?:body|one)|anybody|everybody": "name the subject",
     r"patien(?:ce|t)": "say timeout",
-    r"in vain|of no use": "say what failed",
     r"questions?": "say request",
     r"answer(?:s|ed|ing)?|unanswered": "say response, respond, or result",
     r"told": "say reported, notified, or sent",
@@ -48,7 +46,8 @@ NAME = r"(?P<name>\b[A-Za-z_]\w*)"
 CURLY = re.compile(r"(?P<comment>(?://[^\n]*\n[ \t]*)*//[^\n]*|/\*.*?\*/)|\#include[^\n]*"
                    rf"|\bTEST(?:_F|_P)?\(\s*\w+,\s*(?P<title>\w+)|`[^`]*`|{LITERAL}|{NAME}", re.DOTALL)
 PYTHON = re.compile(r'(?P<comment>(?:\#[^\n]*\n[ \t]*)*\#[^\n]*|(?:(?<=[:\n]\n)|(?<=python3\n)|\A)[ \t]*""".*?""")'
-                    rf"""|\"\"\".*?\"\"\"|'''.*?'''|\bdef (?P<title>test_\w+)|[frb]{{0,2}}{LITERAL}|{NAME}""", re.DOTALL)
+                    rf"""|\"\"\".*?\"\"\"|'''.*?'''|\bdef (?P<title>test_\w+)|[frb]{{0,2}}{LITERAL}|{NAME}""",
+                    re.DOTALL)
 TOKENS = {".cc": CURLY, ".h": CURLY, ".js": CURLY, ".proto": CURLY, ".py": PYTHON}
 
 
@@ -95,7 +94,8 @@ def token_findings(token: re.Match[str], inherited: set[str]) -> Iterator[tuple[
 
 
 def findings(root: pathlib.Path, files: Iterable[str], unlinted: set[str]) -> Iterator[str]:
-    inherited = {suffix: names_in(root / file for file in unlinted if file.endswith(suffix)) for suffix in (".h", ".py")}
+    inherited = {suffix: names_in(root / file for file in unlinted if file.endswith(suffix))
+                 for suffix in (".h", ".py")}
     inherited[".h"] |= names_in(root.glob("proto/*.proto"))
     inherited[".cc"] = inherited[".h"]
     for file in files:
@@ -109,11 +109,16 @@ def findings(root: pathlib.Path, files: Iterable[str], unlinted: set[str]) -> It
                 yield f"{file}:{text.count(chr(10), 0, token.start()) + 1}: '{word}': {advice}"
 
 
-def main() -> int:
-    listed = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", *sys.argv[1:]],
+def tree_findings(paths: Iterable[str]) -> list[str]:
+    """The findings in this repository's files under `paths`, or in all of them if there are no paths."""
+    listed = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", *paths],
                             cwd=ROOT, check=True, capture_output=True, text=True).stdout.splitlines()
     unlinted = set((ROOT / "tools/unlinted.txt").read_text(encoding="utf-8").split())
-    found = list(findings(ROOT, listed, unlinted))
+    return list(findings(ROOT, listed, unlinted))
+
+
+def main() -> int:
+    found = tree_findings(sys.argv[1:])
     print("\n".join(found) if found else "names and comments keep to the field's words")
     return 1 if found else 0
 

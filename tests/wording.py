@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Checks the words of messages and docs: readers know the field's, not this project's own.
+"""Checks that messages and docs use the field's words.
 
     wording.py [ROOT]     prints one line a word, file:line: what; exit code 1 if there is one
 
-Read are string literals of the product's sources, alerts, and the Markdown pages without their code.
+It reads the string literals of the product's sources, the alerts, and the Markdown pages without their code.
 """
 
 import os
@@ -12,8 +12,9 @@ import re
 import sys
 from collections.abc import Iterator
 
+# code_wording.py rejects these in identifiers and comments too.
 INSTEAD = {
-    r"anew": "say again, new, or restarted",
+    r"anew": "say again, new, reset, or restarted",
     r"whoever": "name the subject",
     r"mere": "say only",
     r"mend(?:s|ed|ing)?": "say repair",
@@ -22,12 +23,12 @@ INSTEAD = {
     r"parts\s+from": "say diverges from",
 }
 WORDS = re.compile("|".join(rf"\b({word})\b" for word in INSTEAD), re.IGNORECASE)
-# Folders whose messages no user of a cluster reads, or that are not ours.
-NOT_READ = ("bench", "build", "examples", "fuzz", "node_modules", "sim", "tests")
-# Have such words from before: only to get fewer.
-EARLIER = ("controller/quorum/sealed.cc",)
+# Folders with third-party code, or with messages that no user of a cluster reads.
+SKIPPED_FOLDERS = ("bench", "build", "examples", "fuzz", "node_modules", "sim", "tests")
+# Files that had such words before this check existed. Do not add any.
+EXEMPT_FILES = ("controller/quorum/sealed.cc",)
 
-# Comments and characters are matched too, so that a quote in one begins no string.
+# Comments and character literals are matched too, so that a quote inside one does not start a string.
 CPP = re.compile(
     r"""//[^\n]*|/\*.*?\*/|^[ \t]*\#[ \t]*include[^\n]*|(?<!\w)'(?:\\.[^']*|[^'\\])'"""
     r"""|(?P<text>"(?:\\.|[^"\\\n])*"(?:\s*"(?:\\.|[^"\\\n])*")*)""",
@@ -41,7 +42,7 @@ def blank(text: str) -> str:
 
 
 def cpp_messages(text: str) -> str:
-    """What stands between quotes, each where it was; a sentence may go over several literals."""
+    """Blanks out everything but string literals, keeping positions. A sentence may span several literals."""
     out, end = [], 0
     for match in CPP.finditer(text):
         out += [blank(text[end:match.start()]), (match["text"] or blank(match[0])).replace('"', " ")]
@@ -53,24 +54,24 @@ def markdown_prose(text: str) -> str:
     return MARKDOWN_CODE.sub(lambda match: blank(match[0]), text)
 
 
-def as_it_is(text: str) -> str:
+def unchanged(text: str) -> str:
     return text
 
 
-READ = {".cc": cpp_messages, ".h": cpp_messages, ".md": markdown_prose, ".yaml": as_it_is}
+EXTRACTORS = {".cc": cpp_messages, ".h": cpp_messages, ".md": markdown_prose, ".yaml": unchanged}
 
 
 def files(root: pathlib.Path) -> Iterator[pathlib.Path]:
     for folder, folders, names in os.walk(root):
-        folders[:] = sorted(name for name in folders if name not in NOT_READ and name[0] != ".")
+        folders[:] = sorted(name for name in folders if name not in SKIPPED_FOLDERS and name[0] != ".")
         for path in (pathlib.Path(folder, name) for name in sorted(names)):
-            if path.suffix in READ and not path.stem.endswith("_test") and not path.is_symlink():
+            if path.suffix in EXTRACTORS and not path.stem.endswith("_test") and not path.is_symlink():
                 yield path
 
 
 def findings(root: pathlib.Path) -> Iterator[str]:
     for path in files(root):
-        text = READ[path.suffix](path.read_text(encoding="utf-8"))
+        text = EXTRACTORS[path.suffix](path.read_text(encoding="utf-8"))
         for match in WORDS.finditer(text):
             line = text.count("\n", 0, match.start()) + 1
             instead = list(INSTEAD.values())[(match.lastindex or 1) - 1]
@@ -79,7 +80,7 @@ def findings(root: pathlib.Path) -> Iterator[str]:
 
 
 def new_findings(root: pathlib.Path) -> Iterator[str]:
-    return (found for found in findings(root) if not found.startswith(tuple(f"{file}:" for file in EARLIER)))
+    return (found for found in findings(root) if not found.startswith(tuple(f"{file}:" for file in EXEMPT_FILES)))
 
 
 def main() -> int:

@@ -1,4 +1,4 @@
-"""Messages and docs keep to the field's words, and the check would see it if they did not."""
+"""Messages and docs use the field's words, and the check detects those that don't."""
 
 import pathlib
 
@@ -37,5 +37,5 @@ def test_a_word_that_only_this_project_uses_is_found(tmp_path, file, text):
     ("tests/a.md", "whoever\n"),
     ("docs/a.md", "[Why](look-anew.md), `begins anew`\n\n```\nread anew\n```\n"),
 ])
-def test_what_no_reader_of_messages_and_docs_sees_may_have_them(tmp_path, file, text):
+def test_comments_code_and_tests_are_not_checked(tmp_path, file, text):
     assert check(tmp_path, file, text) == []

@@ -27,6 +27,7 @@ shellcheck --shell=bash --external-sources dev .ci/run "${scripts[@]}" || failed
 
 note "words that only this project uses"
 /usr/bin/python3 tests/wording.py || failed=1
+/usr/bin/python3 -B tests/code_wording.py || failed=1
 
 mapfile -t programs < <(present '*.py')
 note "python syntax of ${#programs[@]} files"
