@@ -1,5 +1,5 @@
-"""Links between the Markdown files lead somewhere: to a file that exists, and to a heading in it. So do the
-paths of source files that the pages name."""
+"""Checks that links between Markdown files point to existing files and headings, and that the source files that the
+pages mention exist."""
 
 import os
 import pathlib
@@ -7,23 +7,24 @@ import re
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-NOT_OURS = ("build", "node_modules")
+SKIPPED_FOLDERS = ("build", "node_modules")
 FENCED = re.compile(r"^(```+|~~~+).*?^\1[^\n]*$", re.MULTILINE | re.DOTALL)
 INLINE_CODE = re.compile(r"(`+)(?!`).+?(?<!`)\1(?!`)", re.DOTALL)
 LINK = re.compile(r"\]\(\s*<?([^)\s>]+)>?[^)]*\)")
 HEADING = re.compile(r"^#{1,6} +(.+?)(?: +#+)?$", re.MULTILINE)
-SOURCE = re.compile(r"`((\w+)/[a-z0-9_/.-]+\.(?:cc|h|py|proto|txt|yaml|md))`")  # with NAME it is any such file
-ELSEWHERE = re.compile(r"[a-z][a-z0-9+.-]*:", re.IGNORECASE)
+# the pattern skips placeholders such as NAME
+SOURCE = re.compile(r"`((\w+)/[a-z0-9_/.-]+\.(?:cc|h|py|proto|txt|yaml|md))`")
+URL_SCHEME = re.compile(r"[a-z][a-z0-9+.-]*:", re.IGNORECASE)
 
 
 def pages(root: pathlib.Path) -> Iterator[pathlib.Path]:
     for folder, folders, files in os.walk(root):
-        folders[:] = sorted(name for name in folders if name not in NOT_OURS and name[0] != ".")
+        folders[:] = sorted(name for name in folders if name not in SKIPPED_FOLDERS and name[0] != ".")
         yield from (pathlib.Path(folder, name) for name in sorted(files) if name.endswith(".md"))
 
 
 def anchors(page: pathlib.Path) -> set[str]:
-    """What GitHub and most other viewers call the headings."""
+    """The anchors that GitHub and most other viewers generate for the headings."""
     found: set[str] = set()
     for heading in HEADING.findall(FENCED.sub("", page.read_text(encoding="utf-8"))):
         text = re.sub(r"\[([^]]*)\]\([^)]*\)", r"\1", heading)
@@ -35,10 +36,10 @@ def anchors(page: pathlib.Path) -> set[str]:
 
 def links(page: pathlib.Path) -> list[str]:
     text = INLINE_CODE.sub("code", FENCED.sub("", page.read_text(encoding="utf-8")))
-    return [target for target in LINK.findall(text) if not ELSEWHERE.match(target)]
+    return [target for target in LINK.findall(text) if not URL_SCHEME.match(target)]
 
 
-def broken(root: pathlib.Path) -> Iterator[str]:
+def broken_links(root: pathlib.Path) -> Iterator[str]:
     for page in pages(root):
         for link in links(page):
             path, _, anchor = link.partition("#")
@@ -49,9 +50,9 @@ def broken(root: pathlib.Path) -> Iterator[str]:
                 yield f"{page.relative_to(root)}: {link}: there is no such heading"
 
 
-def test_every_link_leads_somewhere():
+def test_no_link_is_broken():
     assert len(list(pages(ROOT))) > 20
-    assert list(broken(ROOT)) == []
+    assert list(broken_links(ROOT)) == []
 
 
 def test_the_source_files_that_pages_name_exist():
@@ -78,7 +79,7 @@ def test_broken_links_are_found(tmp_path):
     (tmp_path / "README.md").write_text("[the docs](docs/) [wrong](docs/one.md#no-heading)\n", encoding="utf-8")
     (tmp_path / "build").mkdir()
     (tmp_path / "build/theirs.md").write_text("[wrong](gone.md)\n", encoding="utf-8")
-    assert list(broken(tmp_path)) == [
+    assert list(broken_links(tmp_path)) == [
         "README.md: docs/one.md#no-heading: there is no such heading",
         "docs/one.md: gone.md: there is no such file",
         "docs/one.md: #twice-2: there is no such heading",

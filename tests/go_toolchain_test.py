@@ -1,4 +1,4 @@
-"""The download of a Go toolchain, from module proxies that are folders."""
+"""Tests the download of a Go toolchain, with local folders as module proxies."""
 
 import pathlib
 import platform

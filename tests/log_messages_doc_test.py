@@ -14,15 +14,15 @@ LITERAL = r'"(?:[^"\\\n]|\\.)*"'
 TEXT = re.compile(rf"(?:spdlog::(\w+)\(\s*)?({LITERAL}(?:\s*{LITERAL})*)")
 
 
-def shape(text):
-    """What a text looks like with anything in the place of each {}."""
+def pattern_of(text):
+    """A regular expression that matches the format string with any text in place of each {}."""
     parts = [re.escape(part) for part in re.split(r"\{[^{}]*\}", text)]
     return re.compile("(.*?)".join(parts))
 
 
 @functools.cache
-def texts():
-    """(the level that it is logged at, if it is written right there; its shape), of all literals with words."""
+def message_patterns():
+    """(log level, pattern) of every literal that contains words. The level is None outside a logging call."""
     found = []
     for folder in FOLDERS:
         for path in (ROOT / folder).rglob("*.cc"):
@@ -31,26 +31,27 @@ def texts():
             for level, literals in TEXT.findall(path.read_text(encoding="utf-8")):
                 text = "".join(part[1:-1] for part in re.findall(LITERAL, literals)).removeprefix(": ")
                 if re.search(r"[a-z]{3}", re.sub(r"\{[^{}]*\}", "", text)):
-                    found.append((LEVELS.get(level), shape(text)))
+                    found.append((LEVELS.get(level), pattern_of(text)))
     return found
 
 
-def known(text, level=None):
-    """Whether some literal is like it, and what that has for its {} is a value or known as well."""
-    for at, pattern in texts():
-        match = (at is None or level in (None, at)) and pattern.fullmatch(text)
-        if match and all(filled(part) for part in match.groups()):
+def is_known(text, level=None):
+    """Whether a literal matches the text, and each argument is a plain value or matches another literal."""
+    for logged_level, pattern in message_patterns():
+        match = (logged_level is None or level in (None, logged_level)) and pattern.fullmatch(text)
+        if match and all(is_valid_argument(part) for part in match.groups()):
             return True
     return False
 
 
 @functools.cache
-def filled(text):
-    """Values have no blanks; several texts may stand side by side."""
+def is_valid_argument(text):
+    """Whether the text is a value without spaces, a known message, or a sequence of these."""
     text = text.strip()
-    if " " not in text or known(text):
+    if " " not in text or is_known(text):
         return True
-    return any(filled(text[:at.start()]) and filled(text[at.end():]) for at in re.finditer("[:,] ", text))
+    return any(is_valid_argument(text[:gap.start()]) and is_valid_argument(text[gap.end():])
+               for gap in re.finditer("[:,] ", text))
 
 
 def documented():
@@ -61,11 +62,11 @@ def documented():
 def test_the_page_shows_what_the_code_logs():
     messages = documented()
     assert len(messages) > 30
-    assert [message for level, message in messages if not known(message, level)] == []
+    assert [message for level, message in messages if not is_known(message, level)] == []
 
 
-def test_what_the_code_does_not_say_is_noticed():
-    assert not known("[orders-3 epoch 7] became ruler at offset 120, ISR 0,1: broker 2 fenced")
-    assert not known("[orders-3 epoch 7] became leader at offset 120, ISR 0,1: broker 2 is on holiday")
-    assert known("replication stream to leader 2 failed: …", "info")
-    assert not known("replication stream to leader 2 failed: …", "error")
+def test_a_message_that_the_code_does_not_log_is_detected():
+    assert not is_known("[orders-3 epoch 7] became ruler at offset 120, ISR 0,1: broker 2 fenced")
+    assert not is_known("[orders-3 epoch 7] became leader at offset 120, ISR 0,1: broker 2 is on holiday")
+    assert is_known("replication stream to leader 2 failed: …", "info")
+    assert not is_known("replication stream to leader 2 failed: …", "error")

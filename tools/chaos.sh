@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# chaos.sh [OPTION...]: `moldau lab run` with faults that are drawn from a seed, and a load with all that it can have.
+# chaos.sh [OPTION...]: `moldau lab run` with random faults from a seed, and every feature of the load turned on.
 #
-# Exit code 0: nothing is wrong; 1: something is, and it is named; 2: a fault had no effect, so the run says nothing.
-# As root it runs in a network of its own, and then also cuts brokers off in one direction and slows their network.
+# Exit code 0: passed; 1: problems were found and printed; 2: a fault had no effect, so the run is inconclusive.
+# As root it runs in its own network namespace, and can then also cut links in one direction and slow them down.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 program=${MOLDAU:-build/release/moldau}
@@ -30,11 +30,11 @@ TEXT
 }
 
 if ((EUID == 0)) && [[ -z ${CHAOS_ISOLATED:-} ]] && unshare --net ip link set lo up 2>/dev/null; then
-    # shellcheck disable=SC2016  # for the shell in there
+    # shellcheck disable=SC2016  # expanded by the inner shell
     exec env CHAOS_ISOLATED=1 unshare --net sh -c 'ip link set lo up && exec "$@"' sh tools/chaos.sh "$@"
 fi
 
-# As the table of docs/chaos.md has them.
+# The fault names in the table of docs/chaos.md, and their names in the lab.
 declare -A lab_name=(
     [Kill]=kill [KillController]=kill-controller [Terminate]=stop [RollingRestart]=restart-all [Pause]=pause
     [PauseController]=pause-controller [ShortPause]=short-pause [Cut]=cut [Reassign]=reassign [Deaf]=drop-requests
@@ -89,11 +89,11 @@ with+=("acks $acks")
 [[ -z $transactions || $acks != all ]] || with+=(transactions)
 
 names=()
-IFS=, read -ra asked <<<"$faults"
-for name in "${asked[@]}"; do names+=("${lab_name[$name]:-$name}"); done
+IFS=, read -ra requested <<<"$faults"
+for name in "${requested[@]}"; do names+=("${lab_name[$name]:-$name}"); done
 for line in "${with[@]}"; do more+=(--with "$line"); done
 code=0
 "$program" lab run --minutes "$minutes" --faults "$(IFS=, && echo "${names[*]}")" --report "$report" "${more[@]}" ||
     code=$?
-# What the cluster did not reach in time is as wrong as a broken promise.
+# A missed expectation (3) fails the run like a broken guarantee (1).
 exit $((code == 3 ? 1 : code))

@@ -1,4 +1,4 @@
-"""The groups of ./dev test that start whole processes. These mostly wait, so several groups are run side by side."""
+"""The groups of ./dev test that start whole processes. They mostly wait, so several groups run in parallel."""
 
 import concurrent.futures
 import functools
@@ -17,15 +17,15 @@ TESTS = ROOT / "tests"
 REPORTS = ROOT / "build/release/reports"
 GROUPS = ("clients", "deploy", "programs", "twin", "released", "cli")
 
-# One more than there are processors keeps them busy. Each has ports of its own, of which there are not more.
+# One worker more than processors keeps them all busy. Each needs its own port range, and there are five.
 WORKERS = min((os.cpu_count() or 1) + 1, 5)
 FIRST_PORT, PORTS = 21610, 80
-# Files of cli. They come first, so that nobody is left alone with one of them at the end.
+# The slowest files of the cli group. They run first, so that no worker is left with one at the end.
 LONGEST = ("chaos", "three_brokers", "bad_disk", "replication", "lost_leaders", "descriptors")
 
 
 class Result(NamedTuple):
-    """What a run of tests printed, how many passed, and the names of the others."""
+    """A test run's output, its number of passed tests, and the names of the others."""
 
     printed: str
     passed: int
@@ -34,7 +34,7 @@ class Result(NamedTuple):
 
 
 def run(command: Sequence[str | pathlib.Path], first_port: int) -> str:
-    """What that Python program prints."""
+    """Runs a Python program and returns its output."""
     environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "FIRST_TEST_PORT": str(first_port)}
     return subprocess.run(["/usr/bin/python3", *command], cwd=ROOT, env=environment, text=True, check=False,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
@@ -62,10 +62,11 @@ def pytest(report: pathlib.Path, *arguments: str | pathlib.Path, first_port: int
 
 
 def clients(first_port: int) -> Result:
-    """On an open broker, then on one with TLS, log-ins and ACLs."""
+    """Runs the client suites against an unsecured broker, then against one with TLS, authentication and ACLs."""
     results = [clients_of(broker, first_port) for broker in ("moldau", "secured")]
-    return Result("".join(one.printed for one in results), sum(one.passed for one in results),
-                  [name for one in results for name in one.failed], [name for one in results for name in one.skipped])
+    return Result("".join(result.printed for result in results), sum(result.passed for result in results),
+                  [name for result in results for name in result.failed],
+                  [name for result in results for name in result.skipped])
 
 
 def clients_of(broker: str, first_port: int) -> Result:
@@ -75,7 +76,7 @@ def clients_of(broker: str, first_port: int) -> Result:
     closing = re.search(r"^(\d+) passed, \d+ failed, \d+ skipped\n\Z", printed, re.MULTILINE)
     if not closing:
         return Result(printed, 0, [*failed, "tests/clients/run.py: ended without a count"], skipped)
-    # The one line of counts is for the end of everything.
+    # Drop the line of counts: only the overall total is printed.
     return Result(printed[:closing.start()], int(closing[1]), failed, skipped)
 
 
@@ -85,7 +86,7 @@ def cli_files() -> list[pathlib.Path]:
 
 
 def runs(group: str) -> Iterator[Callable[..., Result]]:
-    """What runs its tests: one program, or several that share them."""
+    """The runs that make up a group: one, or several that share its tests."""
     if group == "clients":
         yield clients
     elif group == "cli":
@@ -99,7 +100,7 @@ def runs(group: str) -> Iterator[Callable[..., Result]]:
 
 
 def side_by_side(groups: Sequence[str]) -> Iterator[tuple[str, Result]]:
-    """(group, result) as soon as a run has ended."""
+    """Yields (group, result) as each run finishes."""
     free: queue.SimpleQueue[int] = queue.SimpleQueue()
     for worker in range(WORKERS):
         free.put(FIRST_PORT + worker * PORTS)
@@ -113,9 +114,9 @@ def side_by_side(groups: Sequence[str]) -> Iterator[tuple[str, Result]]:
 
     pool = concurrent.futures.ThreadPoolExecutor(WORKERS)
     try:
-        # What can't be shared begins at once; who has done with it helps with the rest.
+        # Groups that can't be split start first; a worker that finishes one then helps with the rest.
         running = {pool.submit(work, tests): group for group in GROUPS if group in groups for tests in runs(group)}
-        for ended in concurrent.futures.as_completed(running):
-            yield running[ended], ended.result()
+        for future in concurrent.futures.as_completed(running):
+            yield running[future], future.result()
     finally:
         pool.shutdown(cancel_futures=True)

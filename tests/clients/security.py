@@ -1,5 +1,5 @@
-"""How each client logs in to a secured broker: from the client.properties that MOLDAU_TEST_SECURITY
-names. Without it the broker is an open one, and there is nothing to set."""
+"""Each client's settings for a secured broker, read from the client.properties that MOLDAU_TEST_SECURITY names. If that
+variable is unset, the broker is unsecured and the settings are empty."""
 
 import contextlib
 import os
@@ -46,7 +46,7 @@ def of_go() -> dict[str, str] | None:
 
 @contextlib.contextmanager
 def as_holder(token, hmac):
-    """The properties of Java's clients, for who has a delegation token."""
+    """Yields a properties file with which Java clients authenticate by a delegation token."""
     text = pathlib.Path(PROPERTIES).read_text(encoding="utf-8")
     for old, new in ((LOGIN.user, token), (LOGIN.password, hmac)):
         text = text.replace(f'"{old}"', f'"{new}"')

@@ -1,4 +1,4 @@
-"""What each Python client with transactions is put through, beside what is in scenarios.py.
+"""Test cases for the Python clients that support transactions, in addition to those in scenarios.py.
 
 api.producer(transactional_id=...) is ready to begin(), and has send_offsets(consumer, {(topic, partition):
 offset}), commit() and abort(); api.consumer(committed=True) reads committed records only.
@@ -6,7 +6,7 @@ offset}), commit() and abort(); api.consumer(committed=True) reads committed rec
 
 from scenarios import expect, make_topic, read, until
 
-QUIET_SECONDS = 1.0  # how long a reader waits for what must not come
+QUIET_SECONDS = 1.0  # how long a consumer polls to confirm that nothing arrives
 
 
 def values(records):
@@ -27,7 +27,7 @@ def send(producer, topic, *values, partition=0):
 
 
 def commit(api, run):
-    """Records of all partitions are seen once the transaction is committed, and not before."""
+    """Records in all partitions become visible when the transaction commits, and not before."""
     topic = run.name("transaction")
     make_topic(api, topic, 3)
     producer = api.producer(transactional_id=run.name("commit-id"))
@@ -39,11 +39,11 @@ def commit(api, run):
     expect(sorted(values(read(uncommitted, 6))), [b"one"] * 3 + [b"two"] * 3, "uncommitted records")
     expect(committed.poll(QUIET_SECONDS), [], "committed records before the commit")
     producer.commit()
-    got = read(committed, 6)
-    expect(sorted((r.partition, r.offset, r.value) for r in got),
+    records = read(committed, 6)
+    expect(sorted((r.partition, r.offset, r.value) for r in records),
            [(p, i, value) for p in range(3) for i, value in enumerate((b"one", b"two"))], "committed records")
-    for one in (uncommitted, committed, producer):
-        one.close()
+    for client in (uncommitted, committed, producer):
+        client.close()
 
 
 def abort(api, run):
@@ -60,14 +60,14 @@ def abort(api, run):
     committed = reader(api, topic, committed=True)
     expect(values(read(committed, 3)), [b"committed %d" % i for i in range(3)], "committed records")
     uncommitted = reader(api, topic)
-    everything = [b"%s %d" % (what, i) for i in range(3) for what in (b"aborted", b"committed")]
+    everything = [b"%s %d" % (outcome, i) for i in range(3) for outcome in (b"aborted", b"committed")]
     expect(values(read(uncommitted, 6)), everything, "uncommitted records")
-    for one in (uncommitted, committed, producer):
-        one.close()
+    for client in (uncommitted, committed, producer):
+        client.close()
 
 
 def fencing(api, run):
-    """A second producer with the same id aborts what the first has open, and ends its time."""
+    """A second producer with the same id fences the first and aborts its open transaction."""
     topic, name = run.name("fenced"), run.name("fenced-id")
     make_topic(api, topic, 1)
     first = api.producer(transactional_id=name)
@@ -85,12 +85,12 @@ def fencing(api, run):
     second.commit()
     committed = reader(api, topic, committed=True)
     expect(values(read(committed, 1)), [b"of the second"], "committed records")
-    for one in (committed, second):
-        one.close()
+    for client in (committed, second):
+        client.close()
 
 
 def offsets(api, run):
-    """Positions of a group move with the transaction, or not at all."""
+    """A group's offsets are committed with the transaction, or not at all."""
     topic, group = run.name("positions"), run.name("positions-group")
     make_topic(api, topic, 1)
     producer = api.producer(transactional_id=run.name("positions-id"))
@@ -109,11 +109,11 @@ def offsets(api, run):
         end()
     until("the position is that of the commit", lambda: consumer.committed(topic, 0) == 5)
     consumer.close()
-    again = api.consumer(group=group, committed=True)
-    again.subscribe([topic])
-    expect(values(read(again, 6)), [b"5", b"6", b"7", b"8", b"9", b"taken further"], "records after resuming")
-    for one in (again, producer):
-        one.close()
+    resumed = api.consumer(group=group, committed=True)
+    resumed.subscribe([topic])
+    expect(values(read(resumed, 6)), [b"5", b"6", b"7", b"8", b"9", b"taken further"], "records after resuming")
+    for client in (resumed, producer):
+        client.close()
 
 
 CASES = {"transaction_commit": commit, "transaction_abort": abort, "transaction_fencing": fencing,

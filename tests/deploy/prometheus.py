@@ -15,7 +15,7 @@ from manifests import DEPLOY
 
 
 class Prometheus:
-    """Debian's, on a port of its own, with a scrape each second."""
+    """Debian's Prometheus on a free port, scraping every second."""
 
     def __init__(self, folder: pathlib.Path, job: dict[str, Any]) -> None:
         """`job`: a scrape_config without its name."""
@@ -29,22 +29,22 @@ class Prometheus:
             ["prometheus", f"--config.file={folder}/prometheus.yml", f"--storage.tsdb.path={folder}/data",
              f"--web.listen-address=127.0.0.1:{self.port}"], stdout=self.log, stderr=self.log)
 
-    def ask(self, what: str, **parameters: str) -> Any:
-        url = f"http://127.0.0.1:{self.port}/api/v1/{what}?{urllib.parse.urlencode(parameters)}"
+    def get(self, endpoint: str, **parameters: str) -> Any:
+        url = f"http://127.0.0.1:{self.port}/api/v1/{endpoint}?{urllib.parse.urlencode(parameters)}"
         try:
-            with urllib.request.urlopen(url, timeout=30) as answer:
-                return json.load(answer)["data"]
+            with urllib.request.urlopen(url, timeout=30) as response:
+                return json.load(response)["data"]
         except urllib.error.HTTPError as error:
             if error.code == 503:
                 return None  # it is still starting
             raise AssertionError(f"{parameters}: {error.read().decode()}") from error
         except OSError:
-            return None  # nor does it listen yet
+            return None  # it is not listening yet
 
     def values(self, query: str) -> list[float]:
-        """Those that are numbers."""
-        found = [float(one["value"][1]) for one in self.ask("query", query=query)["result"]]
-        return [value for value in found if not math.isnan(value)]
+        """The query's values, without NaNs."""
+        samples = [float(sample["value"][1]) for sample in self.get("query", query=query)["result"]]
+        return [value for value in samples if not math.isnan(value)]
 
     def close(self) -> None:
         self.process.terminate()

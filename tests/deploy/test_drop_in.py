@@ -31,7 +31,7 @@ def podman(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Podman]:
 
 @pytest.fixture
 def secrets(tmp_path: pathlib.Path) -> pathlib.Path:
-    """An authority, and the certificate node.pem for localhost, which any user can read."""
+    """A folder with a certificate authority and node.pem, a certificate for localhost, readable by any user."""
     folder = tmp_path / "secrets"
     assert moldau("certificate", "make", "node", "--host", "localhost", "--dir", folder).code == 0
     return folder
@@ -63,7 +63,7 @@ def broker(podman: Podman, variables: dict[str, object], mounts: list[str], *mor
 
 
 def shell(podman: Podman, command: str, code: int = 0) -> str:
-    """As a health check of the form CMD-SHELL runs."""
+    """Runs the command the way that a CMD-SHELL health check does."""
     return podman("exec", "kafka", "/bin/sh", "-c", f"exec 2>&1; {command}", code=code)
 
 
@@ -121,7 +121,7 @@ def test_a_mounted_configuration_is_read(podman: Podman, tmp_path: pathlib.Path)
         shell(podman, "grep -x node.id=7 /tmp/logs/meta.properties")
 
 
-def test_what_cant_run_is_refused_with_the_line_to_write(podman: Podman, tmp_path: pathlib.Path) -> None:
+def test_a_bad_setup_is_refused_with_the_line_that_fixes_it(podman: Podman, tmp_path: pathlib.Path) -> None:
     def refusal(variables: dict[str, object], *mounts: str) -> str:
         return podman.inside("sh", "-c", 'exec "$@" 2>&1', "sh", "podman", "run", "--rm",
                              *options(variables, list(mounts)), "moldau", code=1)
@@ -136,9 +136,9 @@ def test_testcontainers_starts_the_image(podman: Podman, tmp_path: pathlib.Path)
     from_registry(java.install, HERE / "testcontainers", build)
     socket = tmp_path / "podman.sock"
     with podman.service(socket):
-        # Without a home of its own, ~/.testcontainers.properties could name another Docker.
+        # With the real home directory, ~/.testcontainers.properties could select another Docker host.
         program = java.command("RoundTrip", "localhost/moldau:latest", jvm=[*java.JVM, f"-Duser.home={tmp_path}"],
                                build=build)
-        printed = podman.inside(*program, DOCKER_HOST=f"unix://{socket}", TESTCONTAINERS_RYUK_DISABLED="true",
-                                TESTCONTAINERS_CHECKS_DISABLE="true", TESTCONTAINERS_HOST_OVERRIDE="127.0.0.1")
-    assert printed.split() == ["apache", "confluent"]
+        output = podman.inside(*program, DOCKER_HOST=f"unix://{socket}", TESTCONTAINERS_RYUK_DISABLED="true",
+                               TESTCONTAINERS_CHECKS_DISABLE="true", TESTCONTAINERS_HOST_OVERRIDE="127.0.0.1")
+    assert output.split() == ["apache", "confluent"]

@@ -71,7 +71,7 @@ def watched(tmp_path_factory):
     targets = [f"localhost:{cluster.port + 552 + broker}" for broker in range(3)]
     prometheus = Prometheus(folder, {"static_configs": [{"targets": targets}]})
     try:
-        wait_until(lambda: len([one for one in (prometheus.ask("targets") or {}).get("activeTargets", [])
+        wait_until(lambda: len([one for one in (prometheus.get("targets") or {}).get("activeTargets", [])
                                 if one["health"] == "up"]) == 3, "all three are scraped")
         yield live(cluster, prometheus)
     finally:

@@ -1,4 +1,4 @@
-"""Three containers as compose.secure.yaml has them, set up as docs/runbooks/containers.md tells."""
+"""The three containers of compose.secure.yaml, set up as described in docs/runbooks/containers.md."""
 
 import ssl
 import sys
@@ -46,12 +46,12 @@ def start(podman, users):
         wait_until(lambda name=node: "ready: node" in podman("logs", name), f"{node} serves")
 
 
-def get_by_tls(url, authority):
-    with urllib.request.urlopen(url, timeout=60, context=ssl.create_default_context(cafile=authority)) as answer:
-        return answer.read()
+def https_get(url, authority):
+    with urllib.request.urlopen(url, timeout=60, context=ssl.create_default_context(cafile=authority)) as response:
+        return response.read()
 
 
-def test_clients_do_what_they_are_allowed(podman, tmp_path):
+def test_clients_are_limited_by_their_acls(podman, tmp_path):
     start(podman, tmp_path / "users")
     node, topic = container("moldau-0"), "orders"
     podman("exec", node, "moldau", "wait", "isr")
@@ -59,7 +59,7 @@ def test_clients_do_what_they_are_allowed(podman, tmp_path):
     podman("exec", node, "moldau", "topic", "create", topic)
     created = podman("exec", node, "moldau", "user", "create", "billing", "--generate")
     podman("cp", f"{node}:/etc/moldau/tls/ca.pem", tmp_path / "ca.pem")
-    assert podman.call(get_by_tls, "https://localhost:9644/livez", tmp_path / "ca.pem") == b"ok\n"
+    assert podman.call(https_get, "https://localhost:9644/livez", tmp_path / "ca.pem") == b"ok\n"
     client = tmp_path / "client.properties"
     client.write_text(CLIENT.format(authority=tmp_path / "ca.pem", user="billing",
                                     password=created.split("password: ")[1].strip()), encoding="ascii")
@@ -76,4 +76,4 @@ def test_the_image_has_the_public_certificate_authorities(tmp_path):
     bundle = "/etc/ssl/certs/ca-certificates.crt"  # libcurl's
     assert str((tmp_path / "root/usr/lib/ssl/cert.pem").readlink()) == bundle  # OpenSSL's
     context = ssl.create_default_context(cafile=f"{tmp_path}/root{bundle}")
-    assert any("ISRG Root X1" in str(one["subject"]) for one in context.get_ca_certs())
+    assert any("ISRG Root X1" in str(certificate["subject"]) for certificate in context.get_ca_certs())

@@ -1,4 +1,4 @@
-"""A plugin of pytest: after a test that failed, it tells what there is in the cluster, before that is removed."""
+"""A pytest plugin that prints the state of the cluster after a failed test, before the cluster is removed."""
 
 import pytest
 from deployed import tell

@@ -1,4 +1,4 @@
-"""A Prometheus that finds and scrapes the pods as a ServiceMonitor says. It stands in for the operator."""
+"""A Prometheus that discovers and scrapes the pods according to a ServiceMonitor, in place of the operator."""
 
 import base64
 import contextlib
@@ -37,5 +37,5 @@ def scraping(monitor: dict[str, Any], folder: pathlib.Path) -> Iterator[Promethe
 
 
 def schemes_that_are_up(prometheus: Prometheus) -> list[str]:
-    targets = (prometheus.ask("targets") or {}).get("activeTargets", [])
+    targets = (prometheus.get("targets") or {}).get("activeTargets", [])
     return sorted(target["scrapeUrl"].partition(":")[0] for target in targets if target["health"] == "up")

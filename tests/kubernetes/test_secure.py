@@ -1,4 +1,4 @@
-"""The component tls, set up as docs/runbooks/kubernetes.md tells."""
+"""The tls component, set up as described in docs/runbooks/kubernetes.md."""
 
 import base64
 import http.client
@@ -46,30 +46,30 @@ WITHOUT_HTTPS = {"template": {
 
 
 def put_secret(folder, name, **files):
-    """Made, or replaced."""
-    made = kubectl("create", "secret", "generic", name, "--dry-run=client", "--output=yaml",
+    """Creates or replaces a secret."""
+    text = kubectl("create", "secret", "generic", name, "--dry-run=client", "--output=yaml",
                    *(f"--from-file={key.replace('_', '.')}={path}" for key, path in files.items()))
     manifest = folder / f"{name}.yaml"
-    manifest.write_text(made, encoding="utf-8")
+    manifest.write_text(text, encoding="utf-8")
     kubectl("apply", "-f", manifest)
 
 
-def certify(folder):
-    """New keys, by an authority that stays."""
+def issue_certificates(folder):
+    """Issues new keys from the same certificate authority."""
     keys = folder / "keys"
     output(BINARY, "certificate", "make", "moldau-node", "--dir", keys, *(f"--host={host}" for host in HOSTS))
-    own = keys / "moldau-node.pem"
-    put_secret(folder, "moldau-tls", ca_crt=keys / "ca.pem", tls_key=own, tls_crt=own)
+    node_pem = keys / "moldau-node.pem"
+    put_secret(folder, "moldau-tls", ca_crt=keys / "ca.pem", tls_key=node_pem, tls_crt=node_pem)
 
 
 def client_settings(folder, user, password):
-    """For a client out here."""
+    """Writes the properties for a client outside the cluster."""
     path = folder / f"{user}.properties"
     path.write_text(CLIENT.format(authority=folder / "keys/ca.pem", user=user, password=password), encoding="ascii")
     return path
 
 
-def trusting(folder):
+def tls_context(folder):
     return ssl.create_default_context(cafile=folder / "keys/ca.pem")
 
 
@@ -82,13 +82,13 @@ def secured(tmp_path_factory):
                       encoding="ascii")
     with removed_in_the_end():
         kubectl("apply", "-f", BASE / "namespace.yaml")
-        certify(folder)
+        issue_certificates(folder)
         put_secret(folder, "moldau-users", initial_users=users, client_properties=client)
         deploy(overlay(folder, resources=["base"], components=["components/tls"]))
         yield folder
 
 
-def test_clients_do_what_they_are_allowed(secured):
+def test_clients_are_limited_by_their_acls(secured):
     assert "3/3 brokers" in moldau("cluster", "status")
     moldau("topic", "create", "orders")
     billing = client_settings(secured, "billing", moldau("user", "create", "billing", "--generate").split()[-1])
@@ -100,15 +100,15 @@ def test_clients_do_what_they_are_allowed(secured):
 
 
 def test_the_service_leads_to_a_broker(secured):
-    """Its address is known to machines and pods alone."""
+    """The service's address is reachable only from Kubernetes nodes and pods."""
     assert "moldau-0.moldau-nodes.moldau.svc" in moldau("broker", "list", "-b", f"moldau.moldau:{PORT}")
 
 
 @pytest.mark.parametrize("name", PODS)
 def test_the_http_port_speaks_only_tls_and_the_probes_pass(secured, name):
     address = f"{name}.moldau-nodes:9644"
-    with urllib.request.urlopen(f"https://{address}/metrics", timeout=60, context=trusting(secured)) as answer:
-        assert b"moldau_broker_state" in answer.read()
+    with urllib.request.urlopen(f"https://{address}/metrics", timeout=60, context=tls_context(secured)) as response:
+        assert b"moldau_broker_state" in response.read()
     with pytest.raises((ConnectionError, http.client.BadStatusLine)):
         urllib.request.urlopen(f"http://{address}/metrics", timeout=60)
     status, = pod(name)["status"]["containerStatuses"]
@@ -119,27 +119,27 @@ def test_a_restart_of_all_keeps_each_partition_at_min_isr(secured, tmp_path):
     login = client_settings(secured, "admin", PASSWORD)
     header = base64.b64encode(f"admin:{PASSWORD}".encode()).decode()
     with (clients(tmp_path, "--command-config", login, port=PORT),
-          watcher(trusting(secured), Authorization=f"Basic {header}") as seen):
+          watcher(tls_context(secured), Authorization=f"Basic {header}") as seen):
         kubectl("rollout", "restart", "statefulset/moldau")
         roll_out()
     seen.check()
 
 
-def test_a_renewed_certificate_is_taken_over_without_a_restart(secured):
-    def shown():
+def test_a_renewed_certificate_is_loaded_without_a_restart(secured):
+    def served_certificate():
         return ssl.get_server_certificate(("moldau-0.moldau-nodes", PORT))
 
-    def running():
-        told = pod("moldau-0")
-        container, = told["status"]["containerStatuses"]
-        return told["metadata"]["uid"], container["restartCount"]
+    def pod_identity():
+        described = pod("moldau-0")
+        container, = described["status"]["containerStatuses"]
+        return described["metadata"]["uid"], container["restartCount"]
 
-    before = shown(), running()
-    certify(secured)
-    # Kubernetes puts new files into a pod within a minute or so; at once if there is something else to do for it.
+    before = served_certificate(), pod_identity()
+    issue_certificates(secured)
+    # Kubernetes updates a pod's mounted secrets within about a minute, or immediately if the pod itself changes.
     kubectl("annotate", "pod", "moldau-0", "renewed=yes")
-    wait_until(lambda: shown() != before[0], "it shows the new one")
-    assert running() == before[1]
+    wait_until(lambda: served_certificate() != before[0], "it shows the new one")
+    assert pod_identity() == before[1]
 
 
 def test_prometheus_scrapes_every_pod_while_the_http_port_changes_to_tls(secured, tmp_path):

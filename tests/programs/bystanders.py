@@ -1,4 +1,4 @@
-"""Applications of ./dev twin beside a program: their leader and coordinator is a broker to which nothing happens."""
+"""Runs applications of ./dev twin beside a program. Their leader and coordinator is a broker that no fault hits."""
 
 import contextlib
 import sys
@@ -21,13 +21,13 @@ PACE = Pace(fault_seconds=0, hung_seconds=60, waits_for_bystanders=False)
 
 @contextlib.contextmanager
 def beside(program: session.Session) -> Iterator[None]:
-    """Leaves the program one broker for its faults. Raises session.Wrong if an application has noticed them."""
+    """Confines the program's faults to one broker. Raises session.CheckFailed if they affect an application."""
     program.victims = (VICTIM,)
     cells = cells_of("beside", Event(lambda _: None, affected=(), healthy=(*PRODUCERS, *CONSUMERS)), CLIENTS)
     commands = {name: LIBRARIES[name].install() for name in CLIENTS}
     # Never started: it only sends requests to the ports of the program's brokers.
     cluster = Cluster(program.nodes.folder, program.nodes.first_port)
-    trial = Trial(cluster, cells, commands, PACE, program.folder, program.say)
+    trial = Trial(cluster, cells, commands, PACE, program.folder, program.report)
     try:
         trial.create_topics(HEALTHY)
         trial.start_applications(later=())
@@ -37,9 +37,10 @@ def beside(program: session.Session) -> Iterator[None]:
         trial.stop_applications()
     for client in CLIENTS:
         pause, role = max((seen.pause, cell.role) for cell, seen in results.items() if cell.client == client)
-        program.say(f"{client}: longest pause {pause} s ({role})")
-    noticed = [f"{cell.client} {cell.role}: {seen}" for cell, seen in results.items()
-               if seen.state != "running" or any(getattr(seen, count) for count in COUNTS)]
-    if noticed:
-        raise session.Wrong("\n".join(["applications of a healthy broker have noticed the faults:", *noticed]))
-    program.say(f"{len(results)} applications of a healthy broker saw no error, loss, duplicate or rebalance")
+        program.report(f"{client}: longest pause {pause} s ({role})")
+    affected_cells = [f"{cell.client} {cell.role}: {seen}" for cell, seen in results.items()
+                      if seen.state != "running" or any(getattr(seen, count) for count in COUNTS)]
+    if affected_cells:
+        raise session.CheckFailed(
+            "\n".join(["applications of a healthy broker have noticed the faults:", *affected_cells]))
+    program.report(f"{len(results)} applications of a healthy broker saw no error, loss, duplicate or rebalance")

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """./dev program flink: Flink copies orders, exactly once, while brokers are killed and frozen.
 
-    flink.py --minutes 10        exit code 0: each order has one result; 1: something is wrong, and named
+    flink.py --minutes 10        exit code 0: each order has one result; 1: problems were found and printed
 
 Two jobs (flink_job/) read orders with a KafkaSource and write them with an exactly-once KafkaSink. In the job with
-operator chaining, the producer that wrote a transaction commits it. In the other one a second producer does, with the
-writer's producer id and epoch and over a connection of its own; so do both after they have restored a checkpoint.
+operator chaining, the producer that wrote a transaction commits it. In the other job a second producer commits it, with
+the writer's producer id and epoch but over a separate connection. Both jobs do that after restoring a checkpoint.
 
-Every ten seconds one of three brokers, drawn from the seed, is killed (-9) or frozen (SIGSTOP), in turns. However
-short the run, each of the two happens once.
+Every ten seconds one of three brokers, chosen by the seed, is alternately killed (-9) or frozen (SIGSTOP). However
+short the run, each fault happens at least once.
 """
 
 import contextlib
@@ -27,11 +27,11 @@ from order_topics import LOOK_SECONDS, PARTITIONS, PATIENCE_SECONDS, Orders, Res
 BUILD = java.ROOT / "build" / "flink"
 JVM = [*java.JVM, "-Xmx512m", "--add-opens=java.base/java.lang=ALL-UNNAMED",
        "--add-opens=java.base/java.util=ALL-UNNAMED",
-       # Each checkpoint makes new producers, and each of them would log its configuration.
+       # Each checkpoint creates new producers, and each of them would log its configuration.
        "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.producer.ProducerConfig=warn"]
 JOBS = ("chained", "unchained")
 TOPICS = named(JOBS, "orders", "results")
-SHOWN = 5
+MAX_PROBLEMS_SHOWN = 5
 
 
 def install() -> None:
@@ -48,12 +48,13 @@ class Flink(session.Session):
         orders = Orders(self.nodes.addresses(), JOBS)
         self.results = Results(self.nodes.addresses(), JOBS)
         session.until(self.all_committed, "each job commits a transaction", session.END_SECONDS)
-        self.say("each job has committed a transaction")
+        self.report("each job has committed a transaction")
         with bystanders.beside(self) if self.options.bystanders else contextlib.nullcontext():
             self.inject_faults()
         count = orders.end()
-        self.say(f"each job was given {count} orders")
-        self.read_results(PATIENCE_SECONDS, lambda: not any(job.missing(count) for job in self.results.of.values()))
+        self.report(f"each job was given {count} orders")
+        self.read_results(PATIENCE_SECONDS,
+                          lambda: not any(job.missing(count) for job in self.results.by_client.values()))
         return self.judge(count)
 
     def start_flink(self) -> None:
@@ -62,16 +63,16 @@ class Flink(session.Session):
         self.flink = java.launch(self.folder / "flink.log", command, stdout=subprocess.DEVNULL)
         self.programs.append(self.flink)
 
-    def read_results(self, seconds: float, enough: Callable[[], bool] = lambda: False) -> None:
+    def read_results(self, seconds: float, is_done: Callable[[], bool] = lambda: False) -> None:
         deadline = time.monotonic() + seconds
-        while not enough() and time.monotonic() < deadline:
+        while not is_done() and time.monotonic() < deadline:
             self.results.read(LOOK_SECONDS)
             if self.flink.poll() is not None:
-                raise session.Wrong(f"Flink has ended by itself, with exit code {self.flink.returncode}")
+                raise session.CheckFailed(f"Flink has ended by itself, with exit code {self.flink.returncode}")
 
     def all_committed(self) -> bool:
         self.read_results(LOOK_SECONDS)
-        return all(job.of_order for job in self.results.of.values())
+        return all(job.by_order for job in self.results.by_client.values())
 
     def inject_faults(self) -> None:
         faults = (self.kill_broker, functools.partial(self.freeze_broker, self.options.frozen_for))
@@ -84,14 +85,14 @@ class Flink(session.Session):
                 fault()
 
     def judge(self, count: int) -> bool:
-        results, wrong = final_results(self.nodes.addresses(), JOBS)
-        for job, found in results.of.items():
-            kinds = found.wrong(count)
-            self.say(f"{job}: of {count} orders {len(kinds['lost'])} lost, {len(kinds['doubled'])} doubled")
-            wrong += [f"{job}: {one}" for those in kinds.values() for one in those[:SHOWN]]
-        for one in wrong:
-            self.say(f"WRONG: {one}")
-        return not wrong
+        results, problems = final_results(self.nodes.addresses(), JOBS)
+        for job, found in results.by_client.items():
+            kinds = found.problems(count)
+            self.report(f"{job}: of {count} orders {len(kinds['lost'])} lost, {len(kinds['doubled'])} doubled")
+            problems += [f"{job}: {problem}" for group in kinds.values() for problem in group[:MAX_PROBLEMS_SHOWN]]
+        for problem in problems:
+            self.report(f"WRONG: {problem}")
+        return not problems
 
 
 if __name__ == "__main__":

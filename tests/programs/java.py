@@ -1,4 +1,4 @@
-"""The Java programs of this folder: compiled once, each run as a process of its own."""
+"""Compiles the Java programs of this folder once, and runs each as a separate process."""
 
 import pathlib
 import shutil
@@ -13,7 +13,7 @@ sys.path.insert(1, str(HERE.parent / "clients"))
 from registries import install_step, mark, up_to_date  # noqa: E402
 
 BUILD = ROOT / "build" / "programs"
-# Small and soon there, as tests share two cores with the brokers.
+# A small heap and a fast start, because the tests share two cores with the brokers.
 JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-Xmx256m",
        "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"]
 
@@ -32,12 +32,13 @@ def command(main: str, *arguments: object, jvm: Sequence[str] = JVM, build: path
     return ["java", *jvm, "-cp", f"{build}/classes:{build}/lib/*", main, *arguments]
 
 
-def launch(log: pathlib.Path, program: Sequence[object], **how: int) -> subprocess.Popen[str]:
-    """Java or not: it ends with this process at the latest, and what it logs goes to the file."""
-    with log.open("ab") as told:
-        return subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *map(str, program)], stderr=told, text=True, **how)
+def launch(log: pathlib.Path, program: Sequence[object], **streams: int) -> subprocess.Popen[str]:
+    """Starts any program, with its standard error appended to `log`. It is killed when this process exits."""
+    with log.open("ab") as log_file:
+        return subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *map(str, program)], stderr=log_file, text=True,
+                                **streams)
 
 
 def start(log: pathlib.Path, main: str, *arguments: object, jvm: Sequence[str] = JVM,
-          **how: int) -> subprocess.Popen[str]:
-    return launch(log, command(main, *arguments, jvm=jvm), **how)
+          **streams: int) -> subprocess.Popen[str]:
+    return launch(log, command(main, *arguments, jvm=jvm), **streams)

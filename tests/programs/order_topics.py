@@ -9,9 +9,9 @@ import session
 import verdict
 
 PARTITIONS = 3
-BURST, BURST_SECONDS = 10, 0.1  # so many orders for each client, this often
+BURST, BURST_SECONDS = 10, 0.1  # orders per client in a burst, and the interval between bursts
 LOOK_SECONDS = 0.5
-PATIENCE_SECONDS = 120  # twice what a transaction may stay open
+PATIENCE_SECONDS = 120  # twice the transaction timeout
 
 
 def named(clients: Collection[str], *kinds: str) -> list[str]:
@@ -19,12 +19,12 @@ def named(clients: Collection[str], *kinds: str) -> list[str]:
 
 
 class Orders:
-    """Writes the numbers from 0 on to the orders of each client, each once, until end()."""
+    """Writes 0, 1, 2, ... exactly once to each client's orders topic, until end() is called."""
 
     def __init__(self, bootstrap: str, clients: Collection[str]) -> None:
         self.topics = named(clients, "orders")
         self.count = 0
-        self.refused: confluent_kafka.KafkaError | None = None
+        self.first_error: confluent_kafka.KafkaError | None = None
         self.producer = confluent_kafka.Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True,
                                                   "message.timeout.ms": 0, "log_level": 0})
         self.ended = threading.Event()
@@ -41,15 +41,16 @@ class Orders:
             self.producer.poll(0)
 
     def delivered(self, error: confluent_kafka.KafkaError | None, _message: confluent_kafka.Message) -> None:
-        self.refused = self.refused or error
+        self.first_error = self.first_error or error
 
     def end(self) -> int:
-        """How many there are."""
+        """Stops writing, and returns the number of orders per client."""
         self.ended.set()
         self.thread.join()
-        left = self.producer.flush(PATIENCE_SECONDS)
-        if left or self.refused:
-            raise session.Wrong(f"the orders can't be written: {left} are left, the first error was {self.refused}")
+        unsent = self.producer.flush(PATIENCE_SECONDS)
+        if unsent or self.first_error:
+            raise session.CheckFailed(
+                f"the orders can't be written: {unsent} are left, the first error was {self.first_error}")
         return self.count
 
 
@@ -58,30 +59,30 @@ def result_partitions(clients: Collection[str]) -> list[tuple[str, int]]:
 
 
 class Results:
-    """What all clients have committed, from its beginning."""
+    """The results that all clients have committed, read from the beginning."""
 
     def __init__(self, bootstrap: str, clients: Collection[str]) -> None:
-        self.of = {client: verdict.Results() for client in clients}
+        self.by_client = {client: verdict.Results() for client in clients}
         self.consumer = session.reader(bootstrap, result_partitions(clients), **{"enable.partition.eof": True})
         self.at_end: set[tuple[str, int]] = set()
-        self.heard = time.monotonic()
+        self.last_record_at = time.monotonic()
 
     def read(self, seconds: float) -> bool:
-        """For so long; whether the end of each partition was seen."""
+        """Reads for up to `seconds`; returns whether every partition has been read to its end."""
         for message in self.consumer.consume(10_000, seconds):
             topic, partition = message.topic(), message.partition()
             if not message.error():
-                self.heard = time.monotonic()
+                self.last_record_at = time.monotonic()
                 written = time.strftime("%H:%M:%S", time.localtime(message.timestamp()[1] / 1000))
-                self.of[topic.removesuffix("-results")].add(
+                self.by_client[topic.removesuffix("-results")].add(
                     message.value().decode(), f"{topic}-{partition} offset {message.offset()} at {written}")
             elif message.error().code() == confluent_kafka.KafkaError._PARTITION_EOF:
                 self.at_end.add((topic, partition))
-        return len(self.at_end) == len(result_partitions(self.of))
+        return len(self.at_end) == len(result_partitions(self.by_client))
 
 
 def open_transactions(bootstrap: str, clients: Collection[str]) -> list[str]:
-    """Results to whose end readers of committed records don't come."""
+    """Describes each results partition in which an open transaction blocks read_committed consumers."""
     stable, ends = (session.ends(bootstrap, result_partitions(clients), level)
                     for level in ("read_committed", "read_uncommitted"))
     return [f"{topic}-{partition} has an open transaction: last stable offset {stable[topic, partition]}, end {end}"
@@ -89,7 +90,7 @@ def open_transactions(bootstrap: str, clients: Collection[str]) -> list[str]:
 
 
 def final_results(bootstrap: str, clients: Collection[str]) -> tuple[Results, list[str]]:
-    """All results once more, as what was committed must have stayed, and the transactions that do not end."""
+    """Rereads all results, since committed ones must persist. Also returns the transactions that stay open."""
     deadline = time.monotonic() + PATIENCE_SECONDS
     while (still_open := open_transactions(bootstrap, clients)) and time.monotonic() < deadline:
         time.sleep(LOOK_SECONDS)

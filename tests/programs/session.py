@@ -1,4 +1,4 @@
-"""A program on three brokers that are killed, from its start to a verdict: what those of this folder share."""
+"""The common harness of this folder: runs a program on three brokers, injects faults, and reports a verdict."""
 
 import argparse
 import os
@@ -21,20 +21,20 @@ from brokers import ApacheKafka  # noqa: E402
 from kills import healthy, taken_over  # noqa: E402
 from nodes import ALL, Kafka, Moldau, Nodes  # noqa: E402
 
-AWAY_SECONDS = 1.0
-END_SECONDS = 300  # what nothing takes, even on a machine that is busy
+DOWNTIME_SECONDS = 1.0
+END_SECONDS = 300  # a timeout that is ample even on a busy machine
 SETTINGS = """default.replication.factor=3
 min.insync.replicas=2
 group.initial.rebalance.delay.ms=0
 """
 
 
-class Wrong(Exception):
-    """What must not happen."""
+class CheckFailed(Exception):
+    """A check has failed."""
 
 
-def parser(about: str) -> argparse.ArgumentParser:
-    out = argparse.ArgumentParser(description=about)
+def parser(description: str) -> argparse.ArgumentParser:
+    out = argparse.ArgumentParser(description=description)
     out.add_argument("--minutes", type=float, default=5, help="of load; then the end")
     out.add_argument("--seed", type=int, default=random.SystemRandom().getrandbits(31))
     out.add_argument("--kill-every", type=float, default=10, metavar="SECONDS",
@@ -66,43 +66,44 @@ def consumer(bootstrap: str, isolation: str, **settings: object) -> confluent_ka
 
 
 def reader(bootstrap: str, partitions: Partitions, **settings: object) -> confluent_kafka.Consumer:
-    """Reads what is committed in them, from their beginnings."""
+    """A read_committed consumer, assigned to the beginning of each partition."""
     out = consumer(bootstrap, "read_committed", **settings)
-    out.assign([confluent_kafka.TopicPartition(*one, confluent_kafka.OFFSET_BEGINNING) for one in partitions])
+    out.assign([confluent_kafka.TopicPartition(*pair, confluent_kafka.OFFSET_BEGINNING) for pair in partitions])
     return out
 
 
 def ends(bootstrap: str, partitions: Partitions, isolation: str) -> dict[tuple[str, int], int]:
-    """Of each: for readers of committed records the last stable offset, for others the high watermark."""
-    asking = consumer(bootstrap, isolation)
-    out = {one: asking.get_watermark_offsets(confluent_kafka.TopicPartition(*one), timeout=60)[1] for one in partitions}
-    asking.close()
+    """Each partition's last stable offset (read_committed) or high watermark (read_uncommitted)."""
+    client = consumer(bootstrap, isolation)
+    out = {pair: client.get_watermark_offsets(confluent_kafka.TopicPartition(*pair), timeout=60)[1]
+           for pair in partitions}
+    client.close()
     return out
 
 
 class Session:
-    topics: tuple[str, ...] = ()  # have all replicas in sync again before the next broker is killed
+    topics: tuple[str, ...] = ()  # must be fully in sync again before the next broker is killed
     victims: tuple[int, ...] = ALL  # the brokers that may be killed or frozen
     install = staticmethod(java.install)
 
     def __init__(self, options: argparse.Namespace, folder: pathlib.Path) -> None:
         self.options, self.folder = options, folder
         self.nodes = cluster(options, folder)
-        self.chance = random.Random(options.seed)
-        self.began = time.monotonic()
-        self.programs: list[subprocess.Popen[str]] = []  # all that were started
+        self.random = random.Random(options.seed)
+        self.started_at = time.monotonic()
+        self.programs: list[subprocess.Popen[str]] = []  # every process that was started
         self.kills = 0
         self.next_kill = 0.0
 
     def act(self) -> bool:
-        """Whether the program did as it must."""
+        """Runs the program; returns whether it behaved correctly."""
         raise NotImplementedError
 
-    def say(self, text: str) -> None:
-        print(f"[{time.monotonic() - self.began:6.1f}s] {text}", flush=True)
+    def report(self, text: str) -> None:
+        print(f"[{time.monotonic() - self.started_at:6.1f}s] {text}", flush=True)
 
-    def run_java(self, log: str, main: str, *arguments: object, **how: int) -> subprocess.Popen[str]:
-        program = java.start(self.folder / log, main, *arguments, **how)
+    def run_java(self, log: str, main: str, *arguments: object, **streams: int) -> subprocess.Popen[str]:
+        program = java.start(self.folder / log, main, *arguments, **streams)
         self.programs.append(program)
         return program
 
@@ -113,7 +114,7 @@ class Session:
                 properties.write(SETTINGS)
         self.nodes.start()
         healthy(self.nodes)
-        self.say(f"seed {self.options.seed}: three brokers of {self.nodes.name} {self.nodes.version()}")
+        self.report(f"seed {self.options.seed}: three brokers of {self.nodes.name} {self.nodes.version()}")
 
     def make_topics(self, names: Collection[str], partitions: int) -> None:
         client = self.nodes.client(0)
@@ -123,12 +124,12 @@ class Session:
         self.settle(names)
 
     def may_kill(self) -> bool:
-        """Whether one more is wanted; it is counted."""
+        """Counts a kill, and returns whether --kills allows it."""
         self.kills += 1
         return self.kills <= self.options.kills
 
     def time_to_kill(self) -> bool:
-        """Whether --kill-every has passed since it last was, or since this was first asked, and one more is wanted."""
+        """Whether --kill-every has elapsed since the last kill (or the first call), and --kills allows another."""
         now = time.monotonic()
         self.next_kill = self.next_kill or now + self.options.kill_every
         if now < self.next_kill or not self.may_kill():
@@ -137,27 +138,27 @@ class Session:
         return True
 
     def kill_broker(self) -> None:
-        """One is killed (-9), and soon started again."""
-        node = self.chance.choice(self.victims)
-        self.say(f"killing broker {node}")
+        """Kills a broker (-9), and restarts it shortly afterwards."""
+        node = self.random.choice(self.victims)
+        self.report(f"killing broker {node}")
         self.nodes.kill(node)
-        time.sleep(AWAY_SECONDS)
+        time.sleep(DOWNTIME_SECONDS)
         self.nodes.start(node)
         self.wait_for_return(node)
 
     def freeze_broker(self, seconds: float) -> None:
-        """One is stopped (SIGSTOP) until others lead its partitions, and for so many seconds more."""
-        node = self.chance.choice(self.victims)
-        self.say(f"freezing broker {node}")
+        """Stops a broker (SIGSTOP) until others lead its partitions, and for `seconds` more."""
+        node = self.random.choice(self.victims)
+        self.report(f"freezing broker {node}")
         taken_over(self.nodes, node, self.topics, self.nodes.pause)
         time.sleep(seconds)
         self.nodes.resume(node)
         self.wait_for_return(node)
 
     def wait_for_return(self, node: int) -> None:
-        began = time.monotonic()
+        started = time.monotonic()
         self.settle()
-        self.say(f"broker {node} is in sync {time.monotonic() - began:.1f} s after its return")
+        self.report(f"broker {node} is in sync {time.monotonic() - started:.1f} s after its return")
 
     def settle(self, topics: Collection[str] = ()) -> None:
         healthy(self.nodes)
@@ -182,21 +183,21 @@ class Session:
 
 
 def run(kind: type[Session], options: argparse.Namespace) -> int:
-    """The exit code: 0 if all is right; 1: something is wrong, and named."""
+    """Returns the exit code: 0 on success, 1 if problems were found and printed."""
     kind.install()
     folder = options.keep or pathlib.Path(tempfile.mkdtemp(prefix="moldau-program-"))
     folder.mkdir(parents=True, exist_ok=True)
     session = kind(options, folder)
-    right = False
+    passed = False
     try:
         session.start_brokers()
-        right = session.act()
-    except (Wrong, RuntimeError, subprocess.TimeoutExpired, confluent_kafka.KafkaException) as why:
-        session.say(f"WRONG: {why}")
+        passed = session.act()
+    except (CheckFailed, RuntimeError, subprocess.TimeoutExpired, confluent_kafka.KafkaException) as error:
+        session.report(f"WRONG: {error}")
     finally:
         session.close()
-    if right and not options.keep:
+    if passed and not options.keep:
         shutil.rmtree(folder, ignore_errors=True)
     else:
         print(f"everything is in {folder}; the seed was {options.seed}")
-    return 0 if right else 1
+    return 0 if passed else 1

@@ -1,4 +1,4 @@
-"""The clients of transactions.py: how each is installed, and kept running."""
+"""Installs the clients of transactions.py, and keeps them running."""
 
 import pathlib
 import signal
@@ -21,9 +21,9 @@ COMMANDS = {
 }
 
 RESTART_SECONDS = 0.5
-IDLE_SECONDS = 30  # many times what a failover takes
+IDLE_SECONDS = 30  # many times the duration of a failover
 DUMP_SECONDS = 1
-TOLD_SECONDS = 5  # a pause that is worth a line at once
+LONG_PAUSE_SECONDS = 5  # a longer pause is reported immediately
 TAIL_LINES = 30
 
 
@@ -36,14 +36,14 @@ def install() -> None:
 
 
 class Client:
-    """Counts what a client says, and starts it again whenever it ends, until end()."""
+    """Counts a client's transactions, and restarts it whenever it exits, until end() is called."""
 
-    def __init__(self, name: str, bootstrap: str, folder: pathlib.Path, say: Callable[[str], None]) -> None:
-        self.name, self.bootstrap, self.say = name, bootstrap, say
+    def __init__(self, name: str, bootstrap: str, folder: pathlib.Path, report: Callable[[str], None]) -> None:
+        self.name, self.bootstrap, self.report = name, bootstrap, report
         self.log = folder / f"{name}.log"
         self.started = self.committed = self.aborted = 0
         self.last_commit = 0.0
-        self.longest = (0.0, 0.0)  # pause between two commits, and when it was over
+        self.longest_pause = (0.0, 0.0)  # the longest pause between two commits, and when it ended
         self.ended = False
         self.process = self.start()
         self.thread = threading.Thread(target=self.run, daemon=True)
@@ -58,40 +58,40 @@ class Client:
     def run(self) -> None:
         while True:
             for line in self.process.stdout or ():
-                self.hear(line.rstrip("\n"))
+                self.handle_line(line.rstrip("\n"))
             code = self.process.wait()
             if self.ended:
                 return
-            self.say(f"{self.name} has ended with exit code {code}, and is started again")
+            self.report(f"{self.name} has ended with exit code {code}, and is started again")
             time.sleep(RESTART_SECONDS)
             self.process = self.start()
 
-    def hear(self, line: str) -> None:
+    def handle_line(self, line: str) -> None:
         if line == "committed":
             self.commit(time.monotonic())
         elif line.startswith(("aborted ", "failed ")):
             self.aborted += line.startswith("aborted ")
-            self.say(f"{self.name} {line}")
+            self.report(f"{self.name} {line}")
         else:
             with self.log.open("a", encoding="utf-8") as log:
                 log.write(f"{line}\n")
 
     def commit(self, now: float) -> None:
         pause = now - self.last_commit if self.committed else 0.0
-        if pause > TOLD_SECONDS:
-            self.say(f"{self.name} commits again, after {pause:.1f} s")
-        self.longest = max(self.longest, (pause, now))
+        if pause > LONG_PAUSE_SECONDS:
+            self.report(f"{self.name} commits again, after {pause:.1f} s")
+        self.longest_pause = max(self.longest_pause, (pause, now))
         self.committed += 1
         self.last_commit = self.idle_since = now
 
     def replace_if_idle(self) -> None:
-        """For when there is something to do: one that stands still is killed, after it was asked where it is."""
+        """Kills a stalled client after requesting a stack dump. Call it only while the client has work."""
         if time.monotonic() < self.idle_since + IDLE_SECONDS:
             return
-        self.say(f"{self.name} has committed nothing for {IDLE_SECONDS} s, and is killed: see {self.log}")
+        self.report(f"{self.name} has committed nothing for {IDLE_SECONDS} s, and is killed: see {self.log}")
         self.idle_since = time.monotonic()
         process = self.process
-        process.send_signal(signal.SIGQUIT)  # Java and Python print them
+        process.send_signal(signal.SIGQUIT)  # Java and Python print their stacks
         time.sleep(DUMP_SECONDS)
         process.kill()
 
@@ -100,7 +100,7 @@ class Client:
 
     def end(self) -> None:
         self.ended = True
-        # It may just be starting another one.
+        # The thread may be restarting the process right now.
         while self.thread.is_alive():
             self.process.kill()
             self.thread.join(0.1)

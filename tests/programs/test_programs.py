@@ -1,4 +1,4 @@
-"""Programs that keep their state in the cluster, exactly once, for some seconds in which somebody is killed."""
+"""Short runs of exactly-once programs that keep their state in the cluster, while a broker or worker is killed."""
 
 import os
 import pathlib
@@ -24,8 +24,8 @@ SEED = int(os.environ.get("MOLDAU_SEED", random.randrange(1 << 31)))
 def install_or_skip(install):
     try:
         install()
-    except Skip as why:
-        pytest.skip(str(why))
+    except Skip as reason:
+        pytest.skip(str(reason))
 
 
 @pytest.fixture(scope="module")
@@ -34,11 +34,11 @@ def programs():
 
 
 def run(tmp_path, program, *arguments):
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, HERE / program, "--seed", str(SEED), "--port", str(free_port(8)), "--keep",
          tmp_path / "program", *arguments], capture_output=True, text=True, check=False, timeout=900)
-    assert done.returncode == 0, f"MOLDAU_SEED={SEED}\n{done.stdout}\n{done.stderr}"
-    return done.stdout
+    assert process.returncode == 0, f"MOLDAU_SEED={SEED}\n{process.stdout}\n{process.stderr}"
+    return process.stdout
 
 
 def test_streams_counts_each_word_once(programs, tmp_path):
@@ -71,7 +71,7 @@ def test_lost_doubled_and_torn_results_are_found():
     for value in ("0 1.1 2", "1 1.1 2", "3 1.2 1", "3 2.1 1", "4 2.2 2"):
         results.add(value, "results-0")
     assert results.missing(5) == 1
-    assert results.wrong(5) == {
+    assert results.problems(5) == {
         "lost": ["order 2 has no result"],
         "doubled": ["order 3 has 2 results: results-0 by transaction 1.2, results-0 by transaction 2.1"],
         "torn": ["transaction 2.2 has 1 of its 2 results"]}

@@ -16,7 +16,7 @@ def password(user: str) -> str:
 
 
 def listed(cluster: Cluster) -> dict[str, Any]:
-    return {what: cluster(what, "list", "-o", "json").json for what in ("user", "acl", "quota")}
+    return {kind: cluster(kind, "list", "-o", "json").json for kind in ("user", "acl", "quota")}
 
 
 def write(cluster: Cluster) -> dict[str, Any]:
@@ -30,7 +30,7 @@ def write(cluster: Cluster) -> dict[str, Any]:
 
 
 def check_logins(cluster: Cluster, options: tuple[str, ...]) -> None:
-    """Restarts a single broker with a listener for SASL: the passwords are accepted, and the ACLs apply."""
+    """Restarts a single broker with a SASL listener, and checks that the passwords work and the ACLs apply."""
     clients = f"PLAINTEXT://127.0.0.1:{cluster.port},SASL_PLAINTEXT://127.0.0.1:{cluster.port + 1}"
     cluster.local("stop")
     protocols = "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT"

@@ -15,7 +15,7 @@ def records(cluster: Cluster) -> list[dict[str, Any]]:
 
 
 def compacted(cluster: Cluster) -> list[dict[str, Any]]:
-    """The records, once the leader has only one of each key."""
+    """Waits until the leader has only one record per key, and returns the records."""
     def is_compacted() -> bool:
         cluster.produce(TOPIC, [f"filler:{600 * 'x'}"], "-K", ":")  # only closed segments are compacted
         return len(records(cluster)) <= KEYS
@@ -25,7 +25,7 @@ def compacted(cluster: Cluster) -> list[dict[str, Any]]:
 
 def write(cluster: Cluster) -> list[dict[str, Any]]:
     options = ("cleanup.policy=compact", "segment.bytes=1024", "min.cleanable.dirty.ratio=0.01")
-    cluster("topic", "create", TOPIC, "-p", 1, "-r", cluster.brokers, *(f"--set={one}" for one in options))
+    cluster("topic", "create", TOPIC, "-p", 1, "-r", cluster.brokers, *(f"--set={option}" for option in options))
     lines = [f"{key}:round {number} {50 * 'x'}" for number in range(ROUNDS) for key in range(KEYS)]
     cluster.produce(TOPIC, lines, "-K", ":", "--batch", 3)
     return compacted(cluster)

@@ -7,7 +7,7 @@ from harness import Cluster, wait_until
 
 TOPIC, BUSY_TOPIC = "ticks", "busy"
 VALUES = [f"tick {number}" for number in range(10)]
-SYNCED = 2  # of them are in the segment, too
+SYNCED = 2  # how many of the values are also in the segment
 
 
 def start_journals(cluster: Cluster) -> None:
@@ -23,7 +23,7 @@ def start_journals(cluster: Cluster) -> None:
 
 
 def write(cluster: Cluster) -> dict[pathlib.Path, int]:
-    """Returns the sizes that the topic's segments had before the journal took their records."""
+    """Returns the sizes of the topic's segments before the journal received their records."""
     cluster("topic", "create", TOPIC, "-p", 1, "-r", cluster.brokers, "--set=retention.ms=-1",
             f"--set=min.insync.replicas={cluster.brokers}")
     cluster.produce(TOPIC, VALUES[:SYNCED])
@@ -36,7 +36,7 @@ def write(cluster: Cluster) -> dict[pathlib.Path, int]:
 
 
 def lose_page_cache(sizes: dict[pathlib.Path, int]) -> None:
-    """After kill -9, when the kernel still has what nobody synced."""
+    """Discards the unsynced data, which the kernel still holds after kill -9."""
     for path, size in sizes.items():
         assert path.stat().st_size > size
         with path.open("r+b") as segment:

@@ -5,14 +5,14 @@ own, for each line of its input:
 
     NAME KIND TOPIC ID SENDERS RECORD_BYTES
 
-KIND is one of cells.PRODUCERS or cells.CONSUMERS. ID is the client id, and the group's or transactional id. A consumer
-reads the topic from its beginning. Each sender of a producer sends a record "NAME NUMBER ", padded with blanks, waits
+KIND is one of cells.PRODUCERS or cells.CONSUMERS. ID is the client id, and the group or transactional id. A consumer
+reads the topic from its beginning. Each sender of a producer sends a record "NAME NUMBER ", padded with spaces, waits
 for the result and sleeps for half a second. After an error an idempotent or transactional producer is replaced; no
 program sends a number twice. The program prints:
 
     NAME ok NUMBER      the record is acknowledged, its transaction is committed, or it was consumed
     NAME error TEXT     the library has returned an error to the application
-    NAME assigned       the member has got its partitions
+    NAME assigned       the member has received its assignment
 """
 
 import contextlib
@@ -35,13 +35,13 @@ BULK_RECORD_BYTES = 15_000  # one to a batch
 STORED_SECONDS = 3  # enough for a record with acks=0 to become readable
 FEEDER = "feeder"  # the writer of the records that consumers read
 
-Logs = Mapping[tuple[str, str], list[int]]  # the numbers of each topic and writer, in the order of the log
+Logs = Mapping[tuple[str, str], list[int]]  # the record numbers by topic and writer, in log order
 
 
 @dataclasses.dataclass
 class Times:
     began: float = 0.0
-    recreated: float = 0.0  # what was acknowledged before may have been deleted with its topic
+    recreated: float = 0.0  # records acknowledged earlier may have been deleted with their topic
     recovered: float = 0.0
     ended: float = 0.0  # later, if a role was slow to make progress
 
@@ -79,11 +79,11 @@ class History:
         return [number for moment, number in self.records if begin <= moment <= end]
 
     def lost_and_doubled(self, stored: Sequence[int], begin: float, end: float) -> tuple[set[int], int]:
-        """Which numbers are lost, and how many copies are too many."""
+        """The lost numbers, and the count of duplicates."""
         if self.consumes:
             received = [number for _, number in self.records]
             found = set(received)
-            # What follows the last record that it received is only late.
+            # Records after the last one received are late, not lost.
             reached = max((index for index, number in enumerate(stored) if number in found), default=0)
             return set(stored[:reached]) - found, len(received) - len(found)
         return set(self.numbers(begin, end)) - set(stored), len(stored) - len(set(stored))
@@ -136,13 +136,13 @@ class Client:
         with self.transcript.open("w", encoding="utf-8") as transcript:
             for line in self.process.stdout:
                 transcript.write(f"{datetime.datetime.now():%H:%M:%S.%f} {line}")
-                name, what, detail = [*line.rstrip("\n").split(" ", 2), "", ""][:3]
+                name, kind, detail = [*line.rstrip("\n").split(" ", 2), "", ""][:3]
                 history = self.histories.get(name)
-                if history and what == "ok":
+                if history and kind == "ok":
                     history.records.append((time.monotonic(), int(detail)))
-                elif history and what == "error":
+                elif history and kind == "error":
                     history.errors.append((time.monotonic(), detail))
-                elif history and what == "assigned":
+                elif history and kind == "assigned":
                     history.assignments.append(time.monotonic())
 
     def stop(self) -> None:

@@ -1,4 +1,4 @@
-"""What one application saw in one event, and when that is worse on Moldau than on Kafka."""
+"""The measurements of one application in one event, and the rules for when Moldau's are worse than Kafka's."""
 
 import dataclasses
 import re
@@ -17,7 +17,7 @@ STATES = ("running", "hung", "crashed")  # from good to bad
 UNKNOWN = "unknown"
 
 NOISE_SHARE = 0.25
-NOISE = 2  # seconds of a pause; errors and records for each record that the role has in flight
+NOISE = 2  # in seconds for a pause; for errors and records, per record that the role has in flight
 
 
 class Cell(NamedTuple):
@@ -49,7 +49,7 @@ def senders(role: str) -> int:
 
 
 def depends_on_timing(cell: Cell, count: str) -> bool:
-    """Whether it matters to the count what was in flight at the moment of the event."""
+    """Whether the count depends on the requests that were in flight when the event happened."""
     if cell.traffic == HEALTHY or count == "rebalances":
         return False
     if count == "lost":
@@ -77,7 +77,7 @@ def worse_in(cell: Cell, moldau: Seen, kafka: Seen) -> list[str]:
 class Exemption(NamedTuple):
     """A row of the table in docs/compatibility.md."""
 
-    cells: tuple[frozenset[str], ...]  # for each field of Cell the values; empty: any
+    cells: tuple[frozenset[str], ...]  # the allowed values for each field of Cell; empty means any
     measures: frozenset[str]
     cause: str
 

@@ -46,12 +46,12 @@ log.cleaner.backoff.ms=1000
 
 class Network(links.Network):
     def isolate(self, node: int) -> None:
-        """From the other nodes; clients still reach it."""
+        """Cuts the node off from the other nodes. Clients still reach it."""
         for other in set(NODES) - {node}:
             self.cut(node, other)
 
     def throttle(self, node: int, rate: str) -> None:
-        """Limits what it sends to the other brokers together."""
+        """Limits the node's total bandwidth to the other brokers."""
         self.tc(node, "qdisc add dev eth0 root handle 1: htb")
         self.tc(node, f"class add dev eth0 parent 1: classid 1:1 htb quantum 65536 rate {rate}")
         self.tc(node, "qdisc add dev eth0 parent 1:1 bfifo limit 200000")
@@ -67,7 +67,7 @@ class Network(links.Network):
 
 
 class Cluster(nodes.Nodes):
-    """The controller is a node of its own, so that it can leave without a broker, and a broker without it."""
+    """The controller is a separate node, so that it and the brokers can fail independently."""
 
     network: Network | None
 
@@ -97,14 +97,14 @@ class Cluster(nodes.Nodes):
             else:
                 text += f"process.roles=broker\nadvertised.listeners={self.listener(node)}\n"
                 text += self.broker_properties(node)
-            # Kafka ignores this one; Moldau's default port may be another test's.
+            # Kafka ignores http.listener; Moldau's default port may be in use by another test.
             self.properties(node).write_text(text + "http.listener=\n", encoding="utf-8")
 
     def connect(self, node: int = BOOTSTRAP) -> contextlib.closing[Node]:
         return contextlib.closing(self.client(node))
 
-    def wait_until(self, condition: Callable[[], T | None], what: str) -> T:
-        return until(lambda: self.check() or condition(), f"{self.name}: {what}", SETUP_SECONDS, RETRY_SECONDS)
+    def wait_until(self, condition: Callable[[], T | None], description: str) -> T:
+        return until(lambda: self.check() or condition(), f"{self.name}: {description}", SETUP_SECONDS, RETRY_SECONDS)
 
     def wait_for_broker(self, node: int) -> None:
         with self.connect(node) as broker:
@@ -133,7 +133,7 @@ class Cluster(nodes.Nodes):
             raise RuntimeError(f"{self.name}: AlterClientQuotas returned {error}")
 
     def id_coordinated_by(self, node: int, prefix: str, transactional: bool) -> str:
-        """A group's or transactional id whose coordinator is that broker."""
+        """Finds a group or transactional id that the broker coordinates."""
         candidates = (f"{prefix}-{number}" for number in itertools.count())
 
         def try_next(broker: Node) -> str | None:
@@ -146,7 +146,7 @@ class Cluster(nodes.Nodes):
                                    f"broker {node} is a coordinator")
 
     def append(self, topic: str, key: bytes, value: bytes) -> bool:
-        """One attempt with acks=all, at the leader that the bootstrap broker has named last."""
+        """Produces one record with acks=all and no retry, to the leader that the bootstrap broker last reported."""
         try:
             with self.connect() as broker:
                 partitions, _ = broker.partitions(topic)
@@ -167,7 +167,7 @@ class Moldau(Cluster, nodes.Moldau):
 
 
 class Kafka(Cluster, nodes.Kafka):
-    # Four of them share the processors with all clients, and none lives long enough to gain from the C2 compiler.
+    # Four JVMs share the processors with all clients, and none lives long enough to benefit from the C2 compiler.
     JVM = ("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+UnlockDiagnosticVMOptions",
            "-XX:-BytecodeVerificationRemote")
 
@@ -182,7 +182,7 @@ class Kafka(Cluster, nodes.Kafka):
         return f"listeners={self.listener(node)}\nlog.cleaner.dedupe.buffer.size={8 << 20}\n"
 
     def make(self) -> None:
-        """Only the controller needs StorageTool, which takes seconds: a broker's directory has this one file."""
+        """Only the controller needs StorageTool, which takes seconds. A broker needs only meta.properties."""
         super().make()
         cluster_id = "bW9sZGF1LXR3aW4tdGVzdA"
         install_step(self.java(*self.JVM, "kafka.tools.StorageTool", "format", "-t", cluster_id, "-c",

@@ -10,18 +10,18 @@ from clusters import CONTROLLER, VICTIM
 from libraries import LIBRARIES
 from trial import Trial
 
-USUAL = (*PRODUCERS, *CONSUMERS)
-LATE = (*NEW_CONSUMERS, BULK)
+DEFAULT_ROLES = (*PRODUCERS, *CONSUMERS)
+LATE_ROLES = (*NEW_CONSUMERS, BULK)
 QUOTA_BYTES_PER_SECOND = 20_000
-SLOW_LINK = "2mbps"  # megabytes a second, to tc
+SLOW_LINK = "2mbps"  # tc's notation for megabytes per second
 COMPACTED = {"cleanup.policy": "compact", "segment.ms": "1000", "min.cleanable.dirty.ratio": "0.01"}
 
 
-def begin(trial: Trial, what: str) -> None:
+def begin(trial: Trial, description: str) -> None:
     trial.create_topics(AFFECTED)
     trial.create_topics(HEALTHY)
-    trial.start_applications(LATE)
-    trial.say(what)
+    trial.start_applications(LATE_ROLES)
+    trial.report(description)
 
 
 def start_victim(trial: Trial) -> None:
@@ -64,7 +64,7 @@ def restarted(trial: Trial) -> None:
 def no_controller(trial: Trial) -> None:
     begin(trial, "killing the controller")
     trial.cluster.kill(CONTROLLER)
-    trial.hold(2 / 3)  # the brokers' sessions end
+    trial.hold(2 / 3)  # the brokers' sessions expire
     trial.start_roles(NEW_CONSUMERS)
     trial.expect_progress()
     trial.cluster.start(CONTROLLER)
@@ -78,10 +78,10 @@ def compacted(trial: Trial) -> None:
     trial.cluster.stop_one(VICTIM)
     start_victim(trial)
     overwritten += trial.write(topic, ["hot", "hot", "second"])[:2]
-    trial.start_applications(LATE)
+    trial.start_applications(LATE_ROLES)
     trial.cluster.wait_until(lambda: set(overwritten).isdisjoint(trial.read_logs()[topic, FEEDER]),
                              f"{topic} is compacted")
-    trial.say("reading the compacted topic")
+    trial.report("reading the compacted topic")
     trial.start_roles(NEW_CONSUMERS)
 
 
@@ -114,13 +114,13 @@ def slow_followers(trial: Trial) -> None:
 
 
 class Event(NamedTuple):
-    happen: Callable[[Trial], None]
-    affected: tuple[str, ...] = USUAL
-    healthy: tuple[str, ...] = USUAL
+    run: Callable[[Trial], None]
+    affected: tuple[str, ...] = DEFAULT_ROLES
+    healthy: tuple[str, ...] = DEFAULT_ROLES
     needs_network: bool = False
 
     def rows(self) -> list[tuple[str, str]]:
-        """Traffic and role."""
+        """The (traffic, role) pairs."""
         return [*((AFFECTED, role) for role in self.affected), *((HEALTHY, role) for role in self.healthy)]
 
 
@@ -129,17 +129,17 @@ EVENTS = {
     "frozen": Event(frozen),
     "cut-off": Event(cut_off, needs_network=True),
     "restarted": Event(restarted),
-    "no-controller": Event(no_controller, affected=(), healthy=(*USUAL, *NEW_CONSUMERS)),
+    "no-controller": Event(no_controller, affected=(), healthy=(*DEFAULT_ROLES, *NEW_CONSUMERS)),
     "compacted": Event(compacted, affected=(*CONSUMERS, *NEW_CONSUMERS), healthy=()),
     "recreated": Event(recreated),
     "quota": Event(quota, affected=(BULK,)),
-    "slow-followers": Event(slow_followers, affected=(*USUAL, BULK), needs_network=True),
+    "slow-followers": Event(slow_followers, affected=(*DEFAULT_ROLES, BULK), needs_network=True),
 }
 
-# What ./dev test runs: traffic for which no count depends on the moment of the event or on the machine's speed. Roles
-# with a coordinator do not qualify while one of its followers is frozen, nor do new groups: kafka-python sometimes
-# joins twice, when a metadata response arrives during its first join.
-WITHOUT_COORDINATOR = tuple(role for role in USUAL if role not in ("transactional", "group"))
+# The events of ./dev test: traffic for which no count depends on the timing of the event or on the machine's speed.
+# Roles with a coordinator do not qualify while one of its followers is frozen, nor do new groups: kafka-python
+# sometimes joins twice, when a metadata response arrives during its first join.
+WITHOUT_COORDINATOR = tuple(role for role in DEFAULT_ROLES if role not in ("transactional", "group"))
 SHORT_EVENTS = {
     "frozen": Event(frozen, affected=(), healthy=WITHOUT_COORDINATOR),
     "no-controller": Event(no_controller, affected=(), healthy=("acks=all", "new-consumer")),

@@ -17,7 +17,7 @@ INSTALLED = registries.BUILD / "clients"
 
 class Library(NamedTuple):
     install: Callable[[], list[object]]  # returns the command, without the bootstrap address
-    lacks: tuple[str, ...] = ()  # roles that its API does not have
+    lacks: tuple[str, ...] = ()  # roles that its API does not support
 
 
 def java_program() -> list[object]:

@@ -63,8 +63,9 @@ def summary(comparisons: Mapping[Cell, Comparison]) -> str:
 
 
 def as_json(comparisons: Mapping[Cell, Comparison]) -> str:
-    def figures(seen: Seen) -> dict[str, object]:
+    def measurements(seen: Seen) -> dict[str, object]:
         return {"state": UNKNOWN, "note": seen.note} if seen.state == UNKNOWN else dataclasses.asdict(seen)
 
-    return json.dumps([{**cell._asdict(), **verdict._asdict(), "moldau": figures(moldau), "kafka": figures(kafka)}
+    return json.dumps([{**cell._asdict(), **verdict._asdict(), "moldau": measurements(moldau),
+                        "kafka": measurements(kafka)}
                        for cell, (moldau, kafka, verdict) in comparisons.items()], indent=1)

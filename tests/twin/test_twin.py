@@ -33,20 +33,20 @@ def clients():
     try:
         for library in LIBRARIES.values():
             library.install()
-    except Skip as why:
-        pytest.skip(str(why))
+    except Skip as reason:
+        pytest.skip(str(reason))
 
 
 @pytest.mark.parametrize("event", SHORT_EVENTS)
 def test_no_application_fares_worse_than_on_kafka(clients, tmp_path, event):
-    done = subprocess.run([sys.executable, paths.HERE / "twin.py", "--short", "--event", event, "--output", "json",
-                           "--port", str(free_port(4)), "--keep", tmp_path / "twin"],
-                          capture_output=True, text=True, check=False, timeout=900)
-    assert done.stdout, done.stderr
-    cells = json.loads(done.stdout)
-    assert [cell for cell in cells if cell["outcome"] not in ("ok", "named")] == [], done.stderr
+    process = subprocess.run([sys.executable, paths.HERE / "twin.py", "--short", "--event", event, "--output", "json",
+                              "--port", str(free_port(4)), "--keep", tmp_path / "twin"],
+                             capture_output=True, text=True, check=False, timeout=900)
+    assert process.stdout, process.stderr
+    cells = json.loads(process.stdout)
+    assert [cell for cell in cells if cell["outcome"] not in ("ok", "named")] == [], process.stderr
     assert len(cells) == len(all_cells({event: SHORT_EVENTS[event]}))
-    assert done.returncode == 0
+    assert process.returncode == 0
 
 
 def test_kafka_is_recorded_for_every_cell():
@@ -76,7 +76,7 @@ def test_a_recording_reads_back():
     (AFFECTED, "group", Seen("hung", errors=90, lost=9, pause=60), Seen("hung", errors=45, pause=30), ["lost"]),
     (AFFECTED, "group", QUIET, Seen("crashed", 9, 9, 9, 9, 9.0), []),
 ])
-def test_what_is_worse(traffic, role, moldau, kafka, worse_in):
+def test_the_measures_in_which_moldau_is_worse(traffic, role, moldau, kafka, worse_in):
     verdict = judge(Cell("killed", "java", traffic, role), moldau, kafka, [])
     assert (verdict.worse_in, verdict.fails) == (worse_in, bool(worse_in))
 
@@ -112,7 +112,7 @@ def test_documented_exemptions_name_cells_and_measures_that_exist():
 
 
 def seen(role, numbers, stored, **times):
-    """Of a role that reports one of the numbers each second, from 1 s on."""
+    """The measurements of a role that reports one of the numbers each second, starting at 1 s."""
     history = History(Cell("killed", "java", AFFECTED, role), "topic", 0.0, list(enumerate(numbers, start=1)))
     return history.seen(stored, Times(**{"recovered": len(numbers), "ended": len(numbers), **times}))
 
@@ -125,7 +125,7 @@ def test_records_that_were_deleted_with_their_topic_are_not_lost():
     assert seen("acks=all", [10, 11, 12], [12], recreated=2.5) == Seen("running", pause=1)
 
 
-def test_a_consumer_has_lost_what_it_skipped_but_not_what_is_still_to_come():
+def test_only_skipped_records_count_as_lost_for_a_consumer():
     assert seen("group", [10, 12, 12, 13], [10, 11, 12, 13, 14]) == Seen("running", lost=1, doubled=1, pause=1)
 
 

@@ -28,18 +28,18 @@ POLL_SECONDS = 0.1
 
 class Pace(NamedTuple):
     fault_seconds: float
-    hung_seconds: float  # without a record, although nothing is in the way
-    waits_for_bystanders: bool  # finds those that are blocked without comparing pauses, but prolongs the fault
+    hung_seconds: float  # how long an unobstructed role may go without a record
+    waits_for_bystanders: bool  # detects blocked roles without comparing pauses, but prolongs the fault
 
 
 class Trial:
-    # Over all trials: an attempt that hangs may reach the next cluster.
+    # Shared by all trials, because a stalled attempt may reach the next cluster.
     feed_numbers = itertools.count()
 
     def __init__(self, cluster: Cluster, cells: Collection[Cell], commands: Mapping[str, Sequence[object]], pace: Pace,
-                 folder: pathlib.Path, say: Callable[[str], None]) -> None:
+                 folder: pathlib.Path, report: Callable[[str], None]) -> None:
         self.cluster, self.cells, self.commands, self.pace = cluster, cells, commands, pace
-        self.folder, self.say = folder, say
+        self.folder, self.report = folder, report
         self.clients: dict[str, Client] = {}
         self.histories: list[History] = []
         self.identifiers: dict[Cell, str] = {}
@@ -66,7 +66,7 @@ class Trial:
             self.cluster.create_topic(topic, REPLICAS[traffic], configs or {})
 
     def start_applications(self, later: Collection[str]) -> None:
-        """All but the roles in `later`; returns when the event can begin."""
+        """Starts all roles except those in `later`, and returns when the event can begin."""
         for name, command in self.commands.items():
             self.clients[name] = Client(command, self.cluster.bootstrap(), self.folder / f"{name}.log")
         for cell in self.cells:
@@ -86,11 +86,11 @@ class Trial:
                            for cell in self.cells if cell.role in roles]
 
     def feed(self) -> None:
-        """Never waits for a response, so that a consumer's pause is not a producer's. Every other key is the same."""
+        """Never waits for a response, so that a producer's pause does not stall consumers. Half the keys are "hot"."""
         feeds = {self.topic(cell) for cell in self.cells if self.topic(cell).endswith("-feed")}
-        for turn in itertools.count():
+        for number in itertools.count():
             for topic in feeds:
-                key = "hot" if turn % 2 else str(turn)
+                key = "hot" if number % 2 else str(number)
                 threading.Thread(target=self.feed_one, args=(topic, key), daemon=True).start()
             if self.stopped.wait(FEED_INTERVAL_SECONDS):
                 return
@@ -101,7 +101,7 @@ class Trial:
         return number if self.cluster.append(topic, key.encode(), f"{FEEDER} {number} ".encode()) else None
 
     def write(self, topic: str, keys: Iterable[str]) -> list[int]:
-        """A record for the consumers with each key; returns their numbers."""
+        """Writes one record per key for the consumers; returns their numbers."""
         return [self.cluster.wait_until(functools.partial(self.feed_one, topic, key), "a record is written")
                 for key in keys]
 
@@ -121,7 +121,7 @@ class Trial:
             history.state = "hung"
 
     def hold(self, share: float = 1.0) -> None:
-        """Lets the fault last."""
+        """Waits for a share of the fault's duration."""
         time.sleep(self.pace.fault_seconds * share)
 
     def finish(self) -> Results:
@@ -140,7 +140,7 @@ class Trial:
         return not numbers or history.may_miss_its_leader or max(history.stored(logs), default=-1) >= numbers[-1]
 
     def read_logs(self, is_enough: Callable[[Logs], bool] = lambda _: True) -> Logs:
-        """Reads the committed records of all topics to the end, and then until that is enough or it is too late."""
+        """Reads the committed records of all topics to the end, then continues until `is_enough` or a timeout."""
         unread = {self.topic(cell) for cell in self.cells}
         logs = collections.defaultdict(list)
         reader = session.reader(self.cluster.bootstrap(), [(topic, 0) for topic in unread],

@@ -29,13 +29,13 @@ from trial import Pace, Trial
 
 # Kafka fences a broker after 9 s. Fault, recovery and hung_seconds together exceed the usual request timeout of 30 s.
 FULL = Pace(fault_seconds=15, hung_seconds=12, waits_for_bystanders=False)
-# Longer than Moldau's 3 s, and hung_seconds is enough for a busy machine.
+# The fault outlasts Moldau's 3 s, and hung_seconds is enough for a busy machine.
 SHORT = Pace(fault_seconds=6, hung_seconds=60, waits_for_bystanders=True)
 ISOLATED = "TWIN_ISOLATED"
 STARTED = time.monotonic()
 
 
-def say(text: str) -> None:
+def report(text: str) -> None:
     print(f"[{time.monotonic() - STARTED:4.0f}s] {text}", file=sys.stderr, flush=True)
 
 
@@ -68,7 +68,7 @@ def parse_options() -> argparse.Namespace:
 
 
 def enter_own_network() -> None:
-    """Runs this program again in namespaces of its own, if it may: its links and rules then touch nothing else."""
+    """Re-executes this program in new namespaces, if permitted, so that its links and rules affect nothing else."""
     prepare = "ip link set lo up && mkdir -p /run/netns && mount -t tmpfs none /run/netns"
     unshare = ["unshare", "--net", "--mount", "sh", "-c"]
     if links.possible() and subprocess.run([*unshare, prepare], capture_output=True, check=False).returncode == 0:
@@ -88,21 +88,21 @@ class Run:
         return nodes
 
     def trial(self, name: str, event: Event, system: str) -> Results:
-        """On a new cluster. If the event can't be carried out, all its cells are unknown."""
+        """Runs the event on a new cluster. If that fails, all its cells are unknown."""
         folder = self.folder / f"{name}-{system}"
         cells = cells_of(name, event, self.options.clients)
         nodes = self.new_cluster(system, folder)
         trial = Trial(nodes, cells, self.commands, SHORT if self.options.short else FULL, folder,
-                      lambda text: say(f"{name}, {nodes.name}: {text}"))
+                      lambda text: report(f"{name}, {nodes.name}: {text}"))
         try:
             if event.needs_network and not self.network:
                 raise RuntimeError("this event needs root, for network namespaces")
-            trial.say(f"starting {len(cells)} applications")
+            trial.report(f"starting {len(cells)} applications")
             trial.start_cluster()
-            event.happen(trial)
+            event.run(trial)
             results = trial.finish()
         except (RuntimeError, OSError, subprocess.SubprocessError) as error:
-            trial.say(f"failed: {error}")
+            trial.report(f"failed: {error}")
             return dict.fromkeys(cells, Seen(note=str(error).splitlines()[0]))
         finally:
             trial.stop_applications()
@@ -127,7 +127,7 @@ class Run:
         for name, event in self.options.events.items():
             found = self.compare(name, event)
             comparisons |= found
-            say(f"{name}: {tables.summary(found)}")
+            report(f"{name}: {tables.summary(found)}")
             if self.options.output == "table":
                 print("", *tables.table(name, event.rows(), self.options.clients, found), *tables.details(found), "",
                       sep="\n", flush=True)
@@ -140,18 +140,18 @@ class Run:
         for name, event in self.options.events.items():
             results |= self.trial(name, event, "kafka")
         unknown = [cell for cell, seen in results.items() if seen.state == UNKNOWN]
-        say(f"{len(results) - len(unknown)} cells are recorded in {recording.PATH}, {len(unknown)} are unknown")
+        report(f"{len(results) - len(unknown)} cells are recorded in {recording.PATH}, {len(unknown)} are unknown")
         return not unknown
 
 
 def main() -> int:
     options = parse_options()
     if ISOLATED not in os.environ:
-        say("installing the clients")
+        report("installing the clients")
     try:
         commands = {name: LIBRARIES[name].install() for name in options.clients}
-    except Skip as why:
-        sys.exit(f"a client can't be installed: {why}")
+    except Skip as reason:
+        sys.exit(f"a client can't be installed: {reason}")
     if "kafka" in options.systems:
         clusters.Kafka.install()
     if ISOLATED not in os.environ and not options.short:
@@ -163,7 +163,7 @@ def main() -> int:
     if passed and not options.keep:
         shutil.rmtree(folder)
     else:
-        say(f"the logs of brokers and clients are in {folder}")
+        report(f"the logs of brokers and clients are in {folder}")
     return 0 if passed else 1
 
 

@@ -22,7 +22,7 @@ GRANTS = [
 
 
 class Access:
-    """Made before the cluster's first start."""
+    """Must be constructed before the cluster's first start."""
 
     def __init__(self, lab: Lab) -> None:
         self.lab = lab
@@ -33,7 +33,7 @@ class Access:
         users.write_text(f"admin={PASSWORD}\n{DELETED}={PASSWORD}\n", encoding="ascii")
 
     def grant(self) -> None:
-        """From now on the load runs as a user whose rights come from ACLs."""
+        """Creates the users, ACLs and quotas. The load then runs as a user whose rights come from ACLs."""
         if not self._accepts(DELETED, ALL[0]):
             raise Broken(f"{DELETED} of initial.users can't log in")
         for user in ("load", "reader"):
@@ -48,7 +48,7 @@ class Access:
         self.check()
 
     def check(self) -> None:
-        """Every broker has the same as before, and enforces it."""
+        """Checks that every broker still has the same users, ACLs and quotas, and enforces them."""
         for broker in ALL:
             stored = self._stored(broker)
             if stored != self.expected:
@@ -63,10 +63,10 @@ class Access:
         return [self.lab.cluster(kind, "list", "-o", "json", to=broker).json for kind in ("user", "acl", "quota")]
 
     def _accepts(self, user: str, broker: int) -> bool:
-        answer = self._list_topics(user, broker)
-        if answer.code != OK and "refuses the log-in" not in answer.err:
-            raise Broken(f"broker {broker} neither accepts nor refuses {user}: {answer}")
-        return bool(answer.code == OK)
+        result = self._list_topics(user, broker)
+        if result.code != OK and "refuses the log-in" not in result.err:
+            raise Broken(f"broker {broker} neither accepts nor refuses {user}: {result}")
+        return bool(result.code == OK)
 
     def _list_topics(self, user: str, broker: int) -> Answer:
         return moldau("topic", "list", "-b", self.lab.cluster.address(broker), "--command-config", self._settings(user))

@@ -1,4 +1,4 @@
-"""franz-go, sarama or kafka-go through the cases of the Python clients: each client is a process of driver/.
+"""Runs the Python clients' test cases with franz-go, sarama or kafka-go. Each client is a process of driver/.
 
 MOLDAU_TEST_DRIVER names that program, and MOLDAU_TEST_LIBRARY the library.
 """
@@ -124,7 +124,7 @@ class Consumer(Driver):
             self.assign(self.topic, self.partitions)
 
     def seek_to_end(self) -> None:
-        # The libraries look the end up when fetching begins; the cases need the end of now.
+        # The libraries resolve the end offset when fetching begins, but the cases need the current one.
         (partition,) = self.partitions
         self.seek(self.topic, partition, self.bounds(self.topic, partition)[1])
 
@@ -132,7 +132,7 @@ class Consumer(Driver):
         return self.start_offset
 
     def bounds(self, topic: str, partition: int) -> tuple[int, ...]:
-        return tuple(self.admin.call("ListOffset", topic, partition, which) for which in (EARLIEST, LATEST))
+        return tuple(self.admin.call("ListOffset", topic, partition, timestamp) for timestamp in (EARLIEST, LATEST))
 
     def offset_for_time(self, topic: str, partition: int, timestamp_ms: int) -> int | None:
         offset = self.admin.call("ListOffset", topic, partition, timestamp_ms)
@@ -164,7 +164,7 @@ class Api:
         return Producer(self.bootstrap, **options)
 
     def consumer(self, group: str = "", reset: str = "earliest", committed: bool = False) -> Consumer:
-        """A case that names another reset seeks as well."""
+        """Ignores `reset`: the cases that set it also seek."""
         return Consumer(self.bootstrap, self.admin, group, committed)
 
     def create_topic(self, topic: str, partitions: int, config: dict[str, str] | None = None) -> None:
@@ -210,7 +210,7 @@ class Api:
 
 
 def offsets_of_a_transact_session(api: Api, run: Run) -> None:
-    """As transactions.offsets, for franz-go, whose transactions take the offsets of their own client only."""
+    """Like transactions.offsets, for franz-go, whose transactions can commit only their own client's offsets."""
     source, copies, group = run.name("positions"), run.name("positions-copies"), run.name("positions-group")
     for topic in (source, copies):
         make_topic(api, topic, 1)
@@ -222,18 +222,18 @@ def offsets_of_a_transact_session(api: Api, run: Run) -> None:
     consumer = transactions.reader(api, copies, group=group, committed=True)
     expect(transactions.values(read(consumer, 5)), [scenarios.payload(i) for i in range(5)], "committed copies")
     until("the position is that of the last commit", lambda: consumer.committed(source, 0) == 5)
-    for one in (consumer, producer):
-        one.close()
+    for client in (consumer, producer):
+        client.close()
 
 
 def compacted_topic_with_gaps(api: Api, run: Run) -> None:
-    """Whole batches are removed, of which an idempotent producer's last one stays as an empty batch.
+    """Compaction removes whole batches, but keeps an idempotent producer's last one as an empty batch.
 
     kafka-go's Reader panics if it is sent two empty batches in a row."""
     topic = run.name("compacted")
     make_topic(api, topic, 1, {"cleanup.policy": "compact", "segment.ms": "1000", "min.cleanable.dirty.ratio": "0"})
     keys = [b"first", *[b"hot"] * 6, b"next", b"last"]
-    # Timestamps make a new segment begin at every other record.
+    # These timestamps roll a new segment at every other record.
     timestamps = [int(time.time() * 1000) - 100_000 + 600 * offset for offset in range(len(keys))]
     idempotent, plain = api.producer(library="franz-go", idempotent=True), api.producer()
     for offset, key in enumerate(keys):
@@ -246,8 +246,8 @@ def compacted_topic_with_gaps(api: Api, run: Run) -> None:
         consumer.seek(topic, 0, start)
         expect([(record.offset, record.key) for record in read(consumer, len(offsets))],
                [(offset, keys[offset]) for offset in offsets], f"records from offset {start}")
-    for one in (consumer, idempotent, plain):
-        one.close()
+    for client in (consumer, idempotent, plain):
+        client.close()
 
 
 CASES = {**scenarios.CASES, **transactions.CASES, "compacted_topic_with_gaps": compacted_topic_with_gaps}

@@ -1,7 +1,7 @@
-"""confluent-kafka's loop of ../transactions.py, which says what it does: confluent.py BOOTSTRAP NAME START.
+"""The loop that ../transactions.py describes, on confluent-kafka: confluent.py BOOTSTRAP NAME START.
 
-After the group's coordinator was killed, librdkafka 2.16 may wait for that one until another connection opens or
-breaks. Whoever runs this has to notice that it stands still.
+After the group's coordinator is killed, librdkafka 2.16 may keep waiting for it until another connection opens or
+breaks. The supervisor must detect that stall.
 """
 
 import faulthandler
@@ -11,11 +11,11 @@ import sys
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
 
-MOST = 100  # orders a transaction
+MAX_ORDERS = 100  # per transaction
 
 
-def again(call, *arguments):
-    """Once more for as long as librdkafka says that the same call may succeed yet."""
+def retry(call, *arguments):
+    """Repeats the call while librdkafka reports a retriable error."""
     while True:
         try:
             return call(*arguments)
@@ -25,7 +25,7 @@ def again(call, *arguments):
 
 
 def read(consumer, orders):
-    while len(orders) < MOST:
+    while len(orders) < MAX_ORDERS:
         message = consumer.poll(0 if orders else 0.1)
         if message is None:
             return
@@ -40,12 +40,12 @@ def transact(producer, consumer, orders, results, transaction):
         producer.produce(results, result, partition=order.partition())
     positions = {order.partition(): TopicPartition(order.topic(), order.partition(), order.offset() + 1)
                  for order in orders}
-    again(producer.send_offsets_to_transaction, list(positions.values()), consumer.consumer_group_metadata())
-    again(producer.commit_transaction)
+    retry(producer.send_offsets_to_transaction, list(positions.values()), consumer.consumer_group_metadata())
+    retry(producer.commit_transaction)
 
 
 def rewind(consumer):
-    """To the positions of the group, as an abort leaves the consumer where it is."""
+    """Seeks to the group's committed offsets, because an abort does not move the consumer."""
     for position in consumer.committed(consumer.assignment()):
         if position.offset < 0:
             position.offset = OFFSET_BEGINNING
@@ -54,13 +54,13 @@ def rewind(consumer):
 
 def main(bootstrap, name, start):
     producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": name})
-    # Before anything is read: it waits for the end of what the last one left open, positions among it.
-    again(producer.init_transactions)
+    # Must precede any read: it completes the previous instance's open transaction, including its offsets.
+    retry(producer.init_transactions)
     consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": name, "isolation.level": "read_committed",
                          "enable.auto.commit": False, "auto.offset.reset": "earliest", "session.timeout.ms": 6000,
                          "heartbeat.interval.ms": 1000})
     orders = []
-    # What was read before a rebalance, and is not yet committed, comes again after it.
+    # Records that were read but not committed before a rebalance are delivered again after it.
     consumer.subscribe([f"{name}-orders"], on_assign=lambda *_: orders.clear())
     try:
         for number in itertools.count():
@@ -74,11 +74,11 @@ def main(bootstrap, name, start):
             except KafkaException as error:
                 if not error.args[0].txn_requires_abort():
                     raise
-                again(producer.abort_transaction)
+                retry(producer.abort_transaction)
                 rewind(consumer)
                 print("aborted", error, flush=True)
     finally:
-        consumer.close()  # so that its group need not wait for the end of its session
+        consumer.close()  # so that the group need not wait for the session timeout
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-// kafkajs' loop of ../transactions.py, which says what it does: kafkajs.js BOOTSTRAP NAME START.
+// The loop that ../transactions.py describes, on kafkajs: kafkajs.js BOOTSTRAP NAME START.
 'use strict';
 
 const { Kafka, logLevel } = require('kafkajs');
@@ -9,16 +9,16 @@ const producer = kafka.producer({ transactionalId: name, idempotent: true, maxIn
 const consumer = kafka.consumer({
   groupId: name, sessionTimeout: 6000, heartbeatInterval: 1000, maxWaitTimeInMs: 100,
 });
-const positions = {}; // of the partitions: what comes before is committed
+const positions = {}; // the committed offset of each partition
 let number = 0;
 
-// Whether it is committed; if not, it is aborted. An error: only a new client can go on, as after a
-// commit without an answer, which kafkajs can neither repeat nor abort.
+// Returns true if the transaction was committed, false if it was aborted. Throws if the client must be replaced, as
+// after a commit without a response, which kafkajs can neither retry nor abort.
 async function transact(partition, orders) {
   number += 1;
   const transaction = await producer.transaction();
   try {
-    // To one partition at a time: of several, 2.2.4 may leave one out when its leader changes.
+    // Send to one partition at a time: given several, 2.2.4 may skip one when its leader changes.
     const messages = orders.map(({ value }) => (
       { value: `${value} ${start}.${number} ${orders.length}`, partition }));
     await transaction.send({ topic: `${name}-results`, messages });
@@ -42,21 +42,21 @@ async function transact(partition, orders) {
 function fail(error) {
   console.log(`failed ${error}`);
   console.error(error);
-  // So that its group need not wait for the end of its session.
+  // Leave the group, so that it need not wait for the session timeout.
   consumer.disconnect().finally(() => process.exit(1));
   return true;
 }
 
 async function eachBatch({ batch: { partition, messages }, heartbeat }) {
-  // After a rebalance it begins at the last settled positions, though a commit may be on its way (KIP-447).
+  // After a rebalance kafkajs resumes at the last stable offsets, even if a commit is in flight (KIP-447).
   const orders = messages.filter(({ offset }) => Number(offset) >= (positions[partition] || 0));
   while (orders.length > 0 && !await transact(partition, orders).catch(fail)) await heartbeat();
 }
 
 async function main() {
   await producer.connect();
-  // The first transaction waits for the end of what the last client left open. Positions are among it,
-  // so this comes before anything is read.
+  // The first transaction completes the previous instance's open one, including its offsets, so it must precede any
+  // read.
   await (await producer.transaction()).abort();
   consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || fail(payload.error));
   await consumer.connect();

@@ -52,7 +52,7 @@ public final class Roles implements ConsumerRebalanceListener {
         System.out.println(name + " " + text);
     }
 
-    /** Whether the step succeeded; its error is reported. */
+    /** Runs the step and reports its error, if any. Returns whether it succeeded. */
     private boolean attempt(Step step) {
         try {
             step.run();

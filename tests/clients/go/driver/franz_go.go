@@ -127,7 +127,7 @@ func (c *franzConsumer) Subscribe(topic string) (err error) {
 	removed := func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
 		c.mutex.Lock()
 		defer c.mutex.Unlock()
-		c.assigned = slices.DeleteFunc(c.assigned, func(one int32) bool { return slices.Contains(partitions[topic], one) })
+		c.assigned = slices.DeleteFunc(c.assigned, func(p int32) bool { return slices.Contains(partitions[topic], p) })
 	}
 	c.client, err = kgo.NewClient(franzOptions(c.options, kgo.ConsumerGroup(c.options.Group), kgo.ConsumeTopics(topic),
 		kgo.DisableAutoCommit(), kgo.OnPartitionsAssigned(added), kgo.OnPartitionsRevoked(removed),

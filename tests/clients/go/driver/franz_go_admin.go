@@ -74,7 +74,7 @@ func (a franzAdmin) ListOffset(topic string, partition int32, timestamp int64) (
 	offsets, err := a.client.ListOffsetsAfterMilli(ctx, timestamp, topic)
 	found := offsets[topic][partition]
 	if timestamp >= 0 && found.Timestamp < 0 {
-		found.Offset = -1 // kadm has put the end offset in its place
+		found.Offset = -1 // kadm substitutes the end offset
 	}
 	return found.Offset, errors.Join(err, offsets.Error())
 }

@@ -19,7 +19,7 @@ func (kafkaGo) ErrorCode(err error) int {
 	return int(code)
 }
 
-// A Writer and a Client connect by a Transport, and a Reader by a Dialer.
+// A Writer and a Client connect through a Transport, a Reader through a Dialer.
 func kafkaGoTransport(options Options) *kafka.Transport {
 	transport := &kafka.Transport{DialTimeout: timeout}
 	if login := options.Login; login != nil {
@@ -65,7 +65,7 @@ func (p *kafkaGoProducer) Send(topic string, records []Record) ([]Record, error)
 	})
 	p.acknowledged = nil
 	err := p.WriteMessages(ctx, messages...)
-	// A Writer does not wait for a topic that is being created for it.
+	// A Writer does not wait for the automatic creation of its topic.
 	for errors.Is(err, kafka.UnknownTopicOrPartition) || errors.Is(err, kafka.LeaderNotAvailable) {
 		time.Sleep(retryBackoff)
 		err = p.WriteMessages(ctx, messages...)
@@ -83,7 +83,7 @@ type kafkaGoConsumer struct {
 func (kafkaGo) NewConsumer(options Options) (Consumer, error) {
 	transport := kafkaGoTransport(options)
 	dialer := &kafka.Dialer{ClientID: fmt.Sprint("consumer-", os.Getpid()), TLS: transport.TLS, SASLMechanism: transport.SASL}
-	// MaxWait is also the time after which a Reader gives up a fetch and its connection.
+	// MaxWait is also the timeout after which a Reader abandons a fetch and its connection.
 	config := kafka.ReaderConfig{Brokers: []string{options.Bootstrap}, Dialer: dialer, MaxWait: 5 * fetchMaxWait,
 		HeartbeatInterval: heartbeatInterval, JoinGroupBackoff: retryBackoff, MaxAttempts: retries}
 	return &kafkaGoConsumer{group: options.Group, config: config, admin: newKafkaGoAdmin(options)}, nil
@@ -121,7 +121,7 @@ func (c *kafkaGoConsumer) Commit(topic string, partition int32, offset int64) er
 	return c.reader.CommitMessages(ctx, kafka.Message{Topic: topic, Partition: int(partition), Offset: offset - 1})
 }
 
-// A Reader does not expose its assignment, so this is the coordinator's.
+// A Reader does not expose its assignment, so this queries the coordinator.
 func (c *kafkaGoConsumer) Assignment() ([]int32, error) {
 	group, err := c.admin.describeGroup(c.group)
 	for _, member := range group.Members {

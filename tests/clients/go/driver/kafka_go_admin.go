@@ -17,11 +17,11 @@ func (kafkaGo) NewAdmin(options Options) (Admin, error) {
 }
 
 func (a kafkaGoAdmin) CreateTopic(topic string, partitions int32, config map[string]string) error {
-	wanted := kafka.TopicConfig{Topic: topic, NumPartitions: int(partitions), ReplicationFactor: 1}
+	spec := kafka.TopicConfig{Topic: topic, NumPartitions: int(partitions), ReplicationFactor: 1}
 	for name, value := range config {
-		wanted.ConfigEntries = append(wanted.ConfigEntries, kafka.ConfigEntry{ConfigName: name, ConfigValue: value})
+		spec.ConfigEntries = append(spec.ConfigEntries, kafka.ConfigEntry{ConfigName: name, ConfigValue: value})
 	}
-	response, err := a.client.CreateTopics(ctx, &kafka.CreateTopicsRequest{Topics: []kafka.TopicConfig{wanted}})
+	response, err := a.client.CreateTopics(ctx, &kafka.CreateTopicsRequest{Topics: []kafka.TopicConfig{spec}})
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (a kafkaGoAdmin) DeleteTopic(topic string) error {
 }
 
 func (a kafkaGoAdmin) metadata(topics ...string) (*kafka.MetadataResponse, error) {
-	a.client.Transport.(*kafka.Transport).CloseIdleConnections() // or it would answer from its cache
+	a.client.Transport.(*kafka.Transport).CloseIdleConnections() // otherwise the response comes from its cache
 	return a.client.Metadata(ctx, &kafka.MetadataRequest{Topics: topics})
 }
 

@@ -10,16 +10,16 @@ import (
 const (
 	heartbeatInterval = 300 * time.Millisecond
 	fetchMaxWait      = 100 * time.Millisecond
-	// In place of the libraries' shorter timeouts and few retries, which a busy machine would use up.
+	// These replace the libraries' default timeouts and retries, which are too tight for a busy machine.
 	timeout      = 60 * time.Second
 	retryBackoff = 100 * time.Millisecond
 	retries      = int(timeout / retryBackoff)
 )
 
-// No call has a deadline of its own: ../../scenarios.py fails a case that is overdue.
+// Calls have no deadline: ../../scenarios.py fails a case that runs too long.
 var ctx = context.Background()
 
-// Library is what the cases need of a client library. One with transactions has further methods on its Producer.
+// Library is the test cases' interface to a client library. If it supports transactions, its Producer has more methods.
 type Library interface {
 	NewProducer(Options) (Producer, error)
 	NewConsumer(Options) (Consumer, error)
@@ -35,7 +35,7 @@ type Producer interface {
 
 type Consumer interface {
 	Subscribe(topic string) error
-	// Assign replaces what was assigned before. The offset may be -2 for the earliest.
+	// Assign replaces the previous assignment. The offset may be -2 for the earliest.
 	Assign(topic string, partitions []int32, offset int64) error
 	Poll(timeoutMs int) ([]Record, error)
 	Commit(topic string, partition int32, offset int64) error
@@ -62,7 +62,7 @@ type Admin interface {
 
 type Options struct {
 	Bootstrap       string
-	Login           *Login // nil for an open broker
+	Login           *Login // nil for an unsecured broker
 	Acks            int    // -1 for all
 	Codec           string
 	Idempotent      bool
@@ -71,7 +71,7 @@ type Options struct {
 	ReadCommitted   bool
 }
 
-// Login is by SCRAM-SHA-256 over TLS.
+// Login holds the credentials for SCRAM-SHA-256 over TLS.
 type Login struct {
 	Authority string // PEM
 	User      string
@@ -90,7 +90,7 @@ type Record struct {
 	Key         []byte
 	Value       []byte
 	Headers     []Header
-	TimestampMs int64 // when sending, 0 leaves it to the library
+	TimestampMs int64 // when sending, 0 lets the library choose
 }
 
 func (r Record) time() time.Time {
@@ -114,10 +114,10 @@ func milliseconds(count int) time.Duration {
 	return time.Duration(count) * time.Millisecond
 }
 
-func convert[From, To any](values []From, one func(From) To) []To {
+func convert[From, To any](values []From, transform func(From) To) []To {
 	out := make([]To, len(values))
 	for i, value := range values {
-		out[i] = one(value)
+		out[i] = transform(value)
 	}
 	return out
 }

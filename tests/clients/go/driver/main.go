@@ -2,8 +2,8 @@
 //
 //	driver LIBRARY producer|consumer|admin OPTIONS
 //
-// OPTIONS is an Options in JSON. Each line of standard input is a call, ["Method", argument...], and is answered by
-// one line of standard output. The first line of output, before any call, says whether the client could be created.
+// OPTIONS is an Options in JSON. Each line of standard input is a call, ["Method", argument...], and its response is
+// one line of standard output. The first line of output, before any call, reports whether the client was created.
 package main
 
 import (

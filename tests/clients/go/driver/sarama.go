@@ -92,7 +92,7 @@ type saramaConsumer struct {
 	session atomic.Pointer[sarama.ConsumerGroupSession]
 	records chan *sarama.ConsumerMessage
 	errors  chan error
-	stop    func() error // of what Subscribe or Assign has started
+	stop    func() error // stops the consumption that Subscribe or Assign started
 }
 
 func (saramaLibrary) NewConsumer(options Options) (Consumer, error) {

@@ -11,7 +11,7 @@ import org.testcontainers.kafka.ConfluentKafkaContainer;
 import org.testcontainers.kafka.KafkaContainer;
 import org.testcontainers.utility.DockerImageName;
 
-/** Starts the image args[0] by both of Testcontainers' classes, and prints the record that each returns. */
+/** Starts the image args[0] with both of Testcontainers' Kafka classes, and prints a record sent through each. */
 public class RoundTrip {
     public static void main(String[] args) throws Exception {
         DockerImageName image = DockerImageName.parse(args[0]);

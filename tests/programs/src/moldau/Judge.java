@@ -20,24 +20,24 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Writes a known text for WordCount, and looks whether its words are counted right.
+ * Writes a known text for WordCount, and checks its counts.
  *
- * <p>judge BOOTSTRAP SEED LINES SECONDS: the text is spread over the seconds. Prints "ready" once the
- * topics are there, and "counted" once every word was counted as often as it is there. Then somebody
- * ends the word count and writes a line to standard input; everything is read once more. Exit code 0:
- * all is right; 1: what is wrong was printed.
+ * <p>judge BOOTSTRAP SEED LINES SECONDS: the text is written over SECONDS. Prints "ready" once the topics exist, and
+ * "counted" once every word has reached its expected count. The caller then stops the word count and writes a line to
+ * standard input, and all counts are read again. Exit code 0: all counts are correct; 1: problems were found and
+ * printed.
  */
 public final class Judge {
     private static final int PARTITIONS = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(300);
-    private static final Duration STEP = Duration.ofMillis(100);
-    private static final int SHOWN = 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int MAX_PROBLEMS_SHOWN = 20;
 
     private final String bootstrap;
     private final long seed;
     private final int lines;
     private final double seconds;
-    private final Map<String, Long> wanted;
+    private final Map<String, Long> expected;
     private final long begin = System.nanoTime();
 
     private Judge(String[] arguments) {
@@ -45,7 +45,7 @@ public final class Judge {
         seed = Long.parseLong(arguments[1]);
         lines = Integer.parseInt(arguments[2]);
         seconds = Double.parseDouble(arguments[3]);
-        wanted = Text.counts(seed, lines);
+        expected = Text.counts(seed, lines);
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -53,32 +53,32 @@ public final class Judge {
     }
 
     private boolean run() throws Exception {
-        makeTopics();
-        say("ready");
+        createTopics();
+        report("ready");
         Thread writer = new Thread(this::write, "writer");
         writer.setDaemon(true);
         writer.start();
-        Set<String> wrong;
+        Set<String> problems;
         try (Reader live = new Reader(bootstrap)) {
             boolean all = watch(live);
-            wrong = live.wrong(wanted);
+            problems = live.problems(expected);
             if (!all) {
-                say("nothing was counted for " + PATIENCE.toSeconds() + " s");
-                return tell(wrong);
+                report("nothing was counted for " + TIMEOUT.toSeconds() + " s");
+                return reportProblems(problems);
             }
         }
-        say("counted");
+        report("counted");
         awaitEndOfWordCount();
-        wrong.addAll(openTransactions());
-        try (Reader again = new Reader(bootstrap)) {
-            again.readToEnd();
-            wrong.addAll(again.wrong(wanted));
-            say(again.updates() + " updates of " + wanted.size() + " words");
+        problems.addAll(openTransactions());
+        try (Reader replay = new Reader(bootstrap)) {
+            replay.readToEnd();
+            problems.addAll(replay.problems(expected));
+            report(replay.updates() + " updates of " + expected.size() + " words");
         }
-        return tell(wrong);
+        return reportProblems(problems);
     }
 
-    private void makeTopics() throws InterruptedException, ExecutionException {
+    private void createTopics() throws InterruptedException, ExecutionException {
         try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", bootstrap))) {
             List<NewTopic> topics = new ArrayList<>();
             for (String name : List.of(WordCount.LINES, WordCount.COUNTS)) {
@@ -86,12 +86,12 @@ public final class Judge {
             }
             admin.createTopics(topics).all().get();
             while (!admin.listTopics().names().get().containsAll(List.of(WordCount.LINES, WordCount.COUNTS))) {
-                Thread.sleep(STEP.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
             }
         }
     }
 
-    /** Idempotent, and never giving up: each line is there once. */
+    /** Writes each line exactly once: the producer is idempotent and retries forever. */
     private void write() {
         Properties settings = new Properties();
         settings.put("bootstrap.servers", bootstrap);
@@ -108,7 +108,7 @@ public final class Judge {
                 producer.send(new ProducerRecord<>(WordCount.LINES, i % PARTITIONS, null, text.line()),
                               (metadata, error) -> {
                                   if (error != null) {
-                                      say("the text can't be written: " + error);
+                                      report("the text can't be written: " + error);
                                       Runtime.getRuntime().halt(2);
                                   }
                               });
@@ -118,32 +118,32 @@ public final class Judge {
         }
     }
 
-    /** Until as many updates came as there are words; false: none came for long. */
+    /** Waits for one update per word of the text. Returns false if no update arrives within TIMEOUT. */
     private boolean watch(Reader live) {
-        long all = wanted.values().stream().mapToLong(Long::longValue).sum();
+        long all = expected.values().stream().mapToLong(Long::longValue).sum();
         long last = System.nanoTime();
         long first = 0;
-        long told = last;
+        long lastReport = last;
         long longest = 0;
         while (live.updates() < all) {
-            int more = live.poll(STEP);
+            int more = live.poll(POLL_INTERVAL);
             long now = System.nanoTime();
             if (more > 0) {
-                // The first one takes as long as the program's start.
+                // The wait for the first update is the program's startup time.
                 longest = live.updates() > more ? Math.max(longest, now - last) : 0;
                 first = live.updates() > more ? first : now;
                 last = now;
-            } else if (now - last > PATIENCE.toNanos()) {
+            } else if (now - last > TIMEOUT.toNanos()) {
                 return false;
             }
-            if (now - told > 5e9 || live.updates() >= all) {
-                say(String.format("%d of %d words counted, longest wait %.2f s", live.updates(), all,
-                                  longest / 1e9));
-                told = now;
+            if (now - lastReport > 5e9 || live.updates() >= all) {
+                report(String.format("%d of %d words counted, longest wait %.2f s", live.updates(), all,
+                                     longest / 1e9));
+                lastReport = now;
                 longest = 0;
             }
         }
-        say(String.format("%.0f words a second", all / ((System.nanoTime() - first) / 1e9)));
+        report(String.format("%.0f words a second", all / ((System.nanoTime() - first) / 1e9)));
         return true;
     }
 
@@ -153,7 +153,7 @@ public final class Judge {
         }
     }
 
-    /** The program has ended in order, so every committed reader must come to the end of everything. */
+    /** After a clean shutdown of the program, no partition may have an open transaction. */
     private Set<String> openTransactions() {
         Set<String> open = new TreeSet<>();
         try (KafkaConsumer<?, ?> committed = Reader.consumer(bootstrap, "read_committed");
@@ -173,13 +173,13 @@ public final class Judge {
         return open;
     }
 
-    private boolean tell(Set<String> wrong) {
-        wrong.stream().limit(SHOWN).forEach(one -> say("WRONG: " + one));
-        say(wrong.isEmpty() ? "all counts are right" : wrong.size() + " things are wrong");
-        return wrong.isEmpty();
+    private boolean reportProblems(Set<String> problems) {
+        problems.stream().limit(MAX_PROBLEMS_SHOWN).forEach(problem -> report("WRONG: " + problem));
+        report(problems.isEmpty() ? "all counts are right" : problems.size() + " things are wrong");
+        return problems.isEmpty();
     }
 
-    private static void say(String text) {
+    private static void report(String text) {
         System.out.println(text);
     }
 }

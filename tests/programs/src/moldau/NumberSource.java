@@ -11,7 +11,7 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** A source for Kafka Connect: the numbers from 0 below "count", "rate" of them a second. */
+/** A source connector that emits the numbers from 0 to "count" - 1, "rate" per second. */
 public final class NumberSource extends SourceConnector {
     private Map<String, String> settings;
 
@@ -26,7 +26,7 @@ public final class NumberSource extends SourceConnector {
     }
 
     @Override
-    public List<Map<String, String>> taskConfigs(int most) {
+    public List<Map<String, String>> taskConfigs(int maxTasks) {
         return List.of(settings);
     }
 
@@ -51,10 +51,10 @@ public final class NumberSource extends SourceConnector {
         return "1";
     }
 
-    /** Goes on behind the last number that was committed, which Connect keeps. */
+    /** Resumes after the last committed number, which Connect stores. */
     public static final class Numbers extends SourceTask {
         private static final Map<String, String> PARTITION = Map.of("numbers", "all");
-        private static final int POLLS_A_SECOND = 20;
+        private static final int POLLS_PER_SECOND = 20;
         private String topic;
         private int count;
         private int rate;
@@ -71,9 +71,9 @@ public final class NumberSource extends SourceConnector {
 
         @Override
         public List<SourceRecord> poll() throws InterruptedException {
-            Thread.sleep(1000 / POLLS_A_SECOND);
+            Thread.sleep(1000 / POLLS_PER_SECOND);
             List<SourceRecord> records = new ArrayList<>();
-            for (int i = 0; i < rate / POLLS_A_SECOND && next < count; i++, next++) {
+            for (int i = 0; i < rate / POLLS_PER_SECOND && next < count; i++, next++) {
                 records.add(new SourceRecord(PARTITION, Map.of("number", next), topic, 0, Schema.STRING_SCHEMA,
                                              Long.toString(next)));
             }

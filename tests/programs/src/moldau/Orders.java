@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The Java client's loop of transactions.py, which says what it does: orders BOOTSTRAP NAME START. */
+/** The loop that transactions.py describes, on the Java client: orders BOOTSTRAP NAME START. */
 public final class Orders {
     private static void transact(KafkaProducer<String, String> producer, KafkaConsumer<String, String> consumer,
                                  ConsumerRecords<String, String> orders, String results, String transaction) {
@@ -32,8 +32,8 @@ public final class Orders {
             producer.commitTransaction();
             System.out.println("committed");
         } catch (KafkaException error) {
-            producer.abortTransaction();  // throws where only a new producer can go on
-            // To the positions of the group, as an abort leaves the consumer where it is.
+            producer.abortTransaction();  // throws if the error is fatal to the producer
+            // Seek to the group's committed offsets, because an abort does not move the consumer.
             consumer.committed(consumer.assignment()).forEach((partition, position) ->
                 consumer.seek(partition, position == null ? 0 : position.offset()));
             System.out.println("aborted " + error);
@@ -50,7 +50,7 @@ public final class Orders {
                  new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
              KafkaConsumer<String, String> consumer =
                  new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            // Before anything is read: it waits for the end of what the last one left open, positions among it.
+            // Must precede any read: it completes the previous instance's open transaction, including its offsets.
             producer.initTransactions();
             consumer.subscribe(List.of(name + "-orders"));
             for (int number = 0;; number++) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 final class Reader implements AutoCloseable {
     private final KafkaConsumer<String, Long> consumer;
     private final Map<String, Long> counts = new HashMap<>();
-    private final Set<String> wrong = new TreeSet<>();
+    private final Set<String> problems = new TreeSet<>();
     private long updates;
 
     Reader(String bootstrap) {
@@ -38,22 +38,22 @@ final class Reader implements AutoCloseable {
 
     static List<TopicPartition> partitions(KafkaConsumer<?, ?> consumer, String topic) {
         return consumer.partitionsFor(topic).stream()
-            .map(one -> new TopicPartition(one.topic(), one.partition())).collect(Collectors.toList());
+            .map(info -> new TopicPartition(info.topic(), info.partition())).collect(Collectors.toList());
     }
 
-    /** How many updates there were. */
-    int poll(Duration patience) {
+    /** Returns the number of updates read. */
+    int poll(Duration timeout) {
         int before = (int) updates;
-        consumer.poll(patience).forEach(this::take);
+        consumer.poll(timeout).forEach(this::apply);
         return (int) updates - before;
     }
 
-    private void take(ConsumerRecord<String, Long> record) {
+    private void apply(ConsumerRecord<String, Long> record) {
         long before = counts.getOrDefault(record.key(), 0L);
         if (record.value() != before + 1) {
-            wrong.add(String.format("%s is %d after %d, at offset %d of %s-%d", record.key(),
-                                    record.value(), before, record.offset(), record.topic(),
-                                    record.partition()));
+            problems.add(String.format("%s is %d after %d, at offset %d of %s-%d", record.key(),
+                                       record.value(), before, record.offset(), record.topic(),
+                                       record.partition()));
         }
         counts.put(record.key(), record.value());
         updates++;
@@ -61,7 +61,7 @@ final class Reader implements AutoCloseable {
 
     void readToEnd() {
         Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
-        // Positions pass over markers and aborted records at the end too.
+        // The position also advances past trailing markers and aborted records.
         while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
             poll(Duration.ofMillis(100));
         }
@@ -71,16 +71,16 @@ final class Reader implements AutoCloseable {
         return updates;
     }
 
-    /** What contradicts the text; nothing if all is right. */
-    Set<String> wrong(Map<String, Long> wanted) {
-        Set<String> out = new TreeSet<>(wrong);
-        Set<String> words = new TreeSet<>(wanted.keySet());
+    /** The differences from the expected counts; empty if there are none. */
+    Set<String> problems(Map<String, Long> expected) {
+        Set<String> out = new TreeSet<>(problems);
+        Set<String> words = new TreeSet<>(expected.keySet());
         words.addAll(counts.keySet());
         for (String word : words) {
             long counted = counts.getOrDefault(word, 0L);
-            long there = wanted.getOrDefault(word, 0L);
-            if (counted != there) {
-                out.add(String.format("%s was counted %d times, and is there %d times", word, counted, there));
+            long occurrences = expected.getOrDefault(word, 0L);
+            if (counted != occurrences) {
+                out.add(String.format("%s was counted %d times, and is there %d times", word, counted, occurrences));
             }
         }
         return out;

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 
-/** So many lines of five words, always the same for a seed; some words are common, most are rare. */
+/** Generates lines of five words, deterministically from a seed. Some words are common, most are rare. */
 final class Text {
-    private static final int WORDS_A_LINE = 5;
+    private static final int WORDS_PER_LINE = 5;
     private static final int VOCABULARY = 500;
     private final Random random;
 
@@ -16,14 +16,14 @@ final class Text {
 
     String line() {
         StringBuilder line = new StringBuilder();
-        for (int i = 0; i < WORDS_A_LINE; i++) {
+        for (int i = 0; i < WORDS_PER_LINE; i++) {
             line.append(i == 0 ? "" : " ").append("w").append(
                 (int) (VOCABULARY * Math.pow(random.nextDouble(), 3)));
         }
         return line.toString();
     }
 
-    /** How often each word is in it. */
+    /** How often each word occurs in the first lines of the text. */
     static Map<String, Long> counts(long seed, int lines) {
         Text text = new Text(seed);
         Map<String, Long> counts = new HashMap<>();

@@ -15,13 +15,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A load of transactions, for bench/transactions.py.
+ * A transactional load for bench/transactions.py.
  *
- * <p>transactions BOOTSTRAP TOPIC PRODUCERS RATE COMMIT_MS: each producer has a thread of its own. RATE:
- * transactions a second of all together; 0: one after the other. COMMIT_MS: 0: one record a transaction;
- * more: as many as can be sent meanwhile; -1: no transactions. For each line of standard input it prints
- * what was done since the line before, as JSON; the first answer comes once every producer is ready. It
- * ends with its input.
+ * <p>transactions BOOTSTRAP TOPIC PRODUCERS RATE COMMIT_MS: each producer runs on its own thread. RATE is the total of
+ * transactions per second, or 0 for no limit. COMMIT_MS is how long a transaction sends records; 0 means one record per
+ * transaction, and -1 no transactions. For each line of standard input the program prints, as JSON, the statistics
+ * since the previous line; the first is printed once every producer is ready. It exits at the end of its input.
  */
 public final class Transactions {
     private static final int RECORD_BYTES = 1024;
@@ -34,16 +33,16 @@ public final class Transactions {
     private volatile boolean ended;
     private Window window;
 
-    /** What was done between two lines of the input. */
+    /** The statistics between two lines of input. */
     private static final class Window {
         final long begin = System.nanoTime();
         final List<Long> commits = new ArrayList<>();
-        final long[] ofEach;
+        final long[] commitsByProducer;
         long records;
         long errors;
 
         Window(int producers) {
-            ofEach = new long[producers];
+            commitsByProducer = new long[producers];
         }
 
         String json() {
@@ -53,11 +52,11 @@ public final class Transactions {
                 Locale.ROOT,
                 "{\"transactions_s\": %.1f, \"records_s\": %.1f, \"errors\": %d, \"p50_ms\": %.3f, "
                     + "\"p99_ms\": %.3f, \"max_ms\": %.3f, \"fewest\": %d}",
-                sorted.length / seconds, records / seconds, errors, at(sorted, 0.5), at(sorted, 0.99),
-                at(sorted, 1), Arrays.stream(ofEach).min().orElse(0));
+                sorted.length / seconds, records / seconds, errors, percentile(sorted, 0.5), percentile(sorted, 0.99),
+                percentile(sorted, 1), Arrays.stream(commitsByProducer).min().orElse(0));
         }
 
-        private static double at(long[] sorted, double share) {
+        private static double percentile(long[] sorted, double share) {
             return sorted.length == 0 ? 0 : sorted[(int) Math.min(sorted.length - 1, sorted.length * share)] / 1e6;
         }
     }
@@ -122,7 +121,7 @@ public final class Transactions {
             } catch (KafkaException error) {
                 error.printStackTrace();
                 failed();
-                // As applications do it: one of the same id ends what the last one left open.
+                // As in an application, a new producer with the same id completes the open transaction.
                 producer.close();
                 producer = open(number);
             }
@@ -133,7 +132,7 @@ public final class Transactions {
     private KafkaProducer<byte[], byte[]> open(int number) {
         Properties settings = new Properties();
         settings.put("bootstrap.servers", bootstrap);
-        settings.put("max.block.ms", "120000");  // on a busy machine 50 producers take their time to start
+        settings.put("max.block.ms", "120000");  // 50 producers are slow to start on a busy machine
         if (commitMs >= 0) {
             settings.put("transactional.id", topic + "-" + number);
         }
@@ -152,9 +151,9 @@ public final class Transactions {
         do {
             send(producer);
         } while (System.nanoTime() < began + commitMs * 1_000_000L);
-        long asked = System.nanoTime();
+        long commitStart = System.nanoTime();
         producer.commitTransaction();
-        committed(number, System.nanoTime() - asked);
+        committed(number, System.nanoTime() - commitStart);
     }
 
     private void send(KafkaProducer<byte[], byte[]> producer) {
@@ -169,7 +168,7 @@ public final class Transactions {
 
     private synchronized void committed(int number, long nanoseconds) {
         window.commits.add(nanoseconds);
-        window.ofEach[number]++;
+        window.commitsByProducer[number]++;
     }
 
     private synchronized void acknowledged() {

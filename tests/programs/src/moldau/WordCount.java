@@ -18,7 +18,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 /**
  * Kafka Streams' word count, exactly once: word-count BOOTSTRAP STATE_DIRECTORY, until SIGTERM.
  *
- * <p>Brokers that die are none of its business: where Streams gives up, this ends with exit code 1.
+ * <p>Broker failures must not affect it. If Streams fails, the program exits with code 1.
  */
 public final class WordCount {
     static final String APPLICATION = "word-count";
@@ -47,7 +47,7 @@ public final class WordCount {
         settings.put("num.stream.threads", "2");
         // Every single update is written, so that the judge misses none.
         settings.put("statestore.cache.max.bytes", "0");
-        // One that was killed is missed this soon.
+        // The group detects a killed instance after this time.
         settings.put("session.timeout.ms", "6000");
         settings.put("heartbeat.interval.ms", "1000");
         return settings;

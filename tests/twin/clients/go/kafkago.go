@@ -27,7 +27,7 @@ func consumeKafkaGo(r *role) error {
 	config := kafka.ReaderConfig{Brokers: []string{r.bootstrap}, Topic: r.topic, Dialer: &dialer}
 	if r.inGroup() {
 		config.GroupID = r.id
-		// There is no callback for rebalances, and the reader's statistics count changes of leader among them.
+		// There is no rebalance callback, and the reader's statistics count leader changes as rebalances.
 		config.Logger = kafka.LoggerFunc(func(format string, _ ...any) {
 			if strings.HasPrefix(format, "subscribed to topics") {
 				r.report("assigned")

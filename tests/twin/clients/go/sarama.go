@@ -62,7 +62,8 @@ func consumeSarama(r *role) error {
 		return err
 	}
 	defer client.Close()
-	// It ends only when its offset is out of range; the next one starts from the beginning, as other clients do.
+	// A partition consumer ends only when its offset is out of range. The next starts from the beginning, like the other
+	// clients.
 	partition, err := client.ConsumePartition(r.topic, 0, sarama.OffsetOldest)
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 
-/** Transactions as KIP-890 has them, and what the admin client can see and end of them. */
+/** Transactions as specified by KIP-890, and how the admin client inspects and aborts them. */
 final class TransactionCases {
     private static final Duration QUIET = Duration.ofSeconds(1);
     private static final String[] COMMITTED = {"isolation.level", "read_committed"};
@@ -75,19 +75,19 @@ final class TransactionCases {
         try (KafkaProducer<byte[], byte[]> producer = producer(broker, broker.name("commit-id"));
              KafkaConsumer<byte[], byte[]> committed = reader(broker, topic, 3, COMMITTED);
              KafkaConsumer<byte[], byte[]> uncommitted = reader(broker, topic, 3)) {
-            for (int turn = 0; turn < 5; turn++) {
+            for (int round = 0; round < 5; round++) {
                 producer.beginTransaction();
                 for (int partition = 0; partition < 3; partition++) {
                     send(producer, topic, partition, "one", "two");
                 }
                 expect(read(uncommitted, 6).size(), 6, "uncommitted records");
-                if (turn == 0) {
+                if (round == 0) {
                     expect(committed.poll(QUIET).count(), 0, "committed records before the commit");
                 }
                 producer.commitTransaction();
                 expect(read(committed, 6).size(), 6, "committed records");
             }
-            // The markers are the last of each partition: 5 × (2 records and 1 marker).
+            // Each partition ends with a marker: 5 × (2 records and 1 marker).
             Set<TopicPartition> all = committed.assignment();
             until("the last stable offset is the end", 20, () ->
                 committed.endOffsets(all).values().stream().allMatch(end -> end == 15));
@@ -98,18 +98,18 @@ final class TransactionCases {
         String topic = broker.topic("aborted", 1);
         try (KafkaProducer<byte[], byte[]> producer = producer(broker, broker.name("abort-id"));
              KafkaConsumer<byte[], byte[]> committed = reader(broker, topic, 1, COMMITTED)) {
-            for (int turn = 0; turn < 5; turn++) {
+            for (int round = 0; round < 5; round++) {
                 producer.beginTransaction();
                 send(producer, topic, 0, "aborted");
                 producer.abortTransaction();
                 producer.beginTransaction();
-                send(producer, topic, 0, "committed " + turn);
+                send(producer, topic, 0, "committed " + round);
                 producer.commitTransaction();
             }
             expect(values(read(committed, 5)),
                    List.of("committed 0", "committed 1", "committed 2", "committed 3", "committed 4"),
                    "committed records");
-            // A transaction without anything in it.
+            // Empty transactions.
             producer.beginTransaction();
             producer.commitTransaction();
             producer.beginTransaction();
@@ -177,14 +177,14 @@ final class TransactionCases {
             producer.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(5, "note")),
                                               consumer.groupMetadata());
             producer.commitTransaction();
-            // A reader of committed records waits until the position is settled.
+            // A read_committed consumer waits until the committed offset is stable.
             OffsetAndMetadata committed = consumer.committed(Set.of(partition)).get(partition);
             expect(committed.offset(), 5L, "position after the commit");
             expect(committed.metadata(), "note", "metadata after the commit");
         }
     }
 
-    /** A transaction that nobody ends holds up readers only so long. */
+    /** An abandoned transaction blocks consumers only until it times out. */
     private static void timeout(Broker broker) throws Exception {
         String topic = broker.topic("timeout", 1);
         try (KafkaProducer<byte[], byte[]> producer =
@@ -196,7 +196,7 @@ final class TransactionCases {
                 other.send(new ProducerRecord<>(topic, 0, null, "behind it".getBytes())).get();
             }
             expect(values(read(committed, 1)), List.of("behind it"), "committed records");
-            // Kafka says in one version that it is fenced, in another that the state is wrong.
+            // The exception depends on Kafka's version: either fenced or invalid state.
             try {
                 producer.commitTransaction();
             } catch (KafkaException error) {
@@ -216,7 +216,7 @@ final class TransactionCases {
             producer.beginTransaction();
             send(producer, topic, 0, "open");
             TransactionListing listed = admin.listTransactions().all().get().stream()
-                .filter(one -> one.transactionalId().equals(id)).findFirst().orElseThrow();
+                .filter(listing -> listing.transactionalId().equals(id)).findFirst().orElseThrow();
             expect(listed.state(), TransactionState.ONGOING, "state as listed");
             TransactionDescription described =
                 admin.describeTransactions(List.of(id)).all().get().get(id);

@@ -103,8 +103,8 @@ public final class CopyOrders {
     }
 
     /**
-     * Passes records on, and fails its job at the first complete checkpoint after a record, and every so many after
-     * that. The sink is committing the checkpoint's transactions just then, and must commit them again when restored.
+     * Forwards records. Fails its job at the first complete checkpoint after a record, and periodically after that. The
+     * sink is committing the checkpoint's transactions at that moment, and must commit them again when restored.
      */
     private static final class FailAfterCheckpoints implements MapFunction<String, String>, CheckpointListener {
         private static final long serialVersionUID = 1;
