@@ -1,6 +1,6 @@
 # Code that starts or inspects threads, and its dependencies. The thread sanitizer builds only this part of the CLI.
 moldau_library(cli_survey
-    SOURCES
+    COLD
         client/access.cc client/kafka_client.cc client/log_in.cc client/secret.cc client/socket.cc
         cluster/describe.cc cluster/quorum.cc cluster/survey.cc
         local/process.cc
@@ -16,7 +16,9 @@ moldau_test(cli_survey_test
 # Help, suggestions and completion; profiles.
 moldau_embed(help_texts cli::help help/examples.txt help/moldau.bash help/moldau.fish help/moldau.zsh)
 moldau_library(cli_shell
-    SOURCES client/profile.cc help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
+    COLD
+        client/profile.cc
+        help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
     APART ${help_texts}
     DEPS cli_survey absl::strings)
 
@@ -24,6 +26,10 @@ moldau_library(cli_shell
 moldau_library(cli
     SOURCES
         client/rdkafka.cc
+        records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
+        records/printer.cc records/record_sender.cc records/scan.cc
+        terminal/record_text.cc terminal/time_text.cc
+    COLD
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
         cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
         cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
@@ -33,10 +39,8 @@ moldau_library(cli
         node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
         partitions/set_aside_records.cc
-        records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
-        records/printer.cc records/record_sender.cc records/scan.cc
-        terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/record_text.cc
-        terminal/secret_arguments.cc terminal/signals.cc terminal/time_text.cc
+        terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/secret_arguments.cc
+        terminal/signals.cc
     DEPS cli_shell cli_survey config metadata replication absl::status absl::strings absl::time
         PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog)
 
@@ -65,7 +69,7 @@ if(NOT MOLDAU_SANITIZE STREQUAL "thread")
 endif()
 
 moldau_library(cli_commands
-    SOURCES
+    COLD
         commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
         commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc commands/cluster.cc
         commands/cluster_features.cc commands/completion.cc commands/config.cc commands/config_explain.cc

@@ -22,7 +22,7 @@ add_library(moldau_client_parts OBJECT
     wire/fields.cc wire/messages.cc)
 moldau_together(moldau_client_parts)
 add_library(moldau_client_common OBJECT ${common})
-moldau_together(moldau_client_common ${CMAKE_SOURCE_DIR}/kafka/records/codec_lz4.cc)
+moldau_together(moldau_client_common)
 set(libraries
     moldau_options gRPC::grpc++ absl::any_invocable absl::flat_hash_set absl::status absl::statusor absl::strings
     OpenSSL::Crypto ZLIB::ZLIB PkgConfig::pc_lz4 PkgConfig::pc_zstd ${SNAPPY_LIBRARY} ${ISAL_LIBRARY})

@@ -9,7 +9,9 @@ target_compile_options(moldau_options INTERFACE -Wall -Wextra -Werror
                        $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict;-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>
                        -Wno-missing-field-initializers
                        -fno-omit-frame-pointer -pthread)
-# As whoever links fmt has it: g++ wants the same for all that share precompiled headers.
+# g++ otherwise collects its garbage whenever the heap has doubled from 128 MiB, which large units do many times.
+target_compile_options(moldau_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
+# Linking fmt defines this, and g++ requires the same definitions in all files that share a precompiled header.
 target_compile_definitions(moldau_options INTERFACE FMT_SHARED)
 target_link_options(moldau_options INTERFACE -fuse-ld=mold)
 
@@ -46,10 +48,11 @@ function(moldau_headers name)
         add_library(${name} OBJECT ${CMAKE_BINARY_DIR}/${name}.cc)
         target_compile_options(${name} PRIVATE ${arg_OPTIONS})
         target_link_libraries(${name} PRIVATE moldau_options absl::any_invocable absl::statusor ${arg_DEPS})
-        target_precompile_headers(${name} PRIVATE
-            <algorithm> <chrono> <functional> <map> <memory> <optional> <set> <string> <vector>
-            <absl/functional/any_invocable.h> <absl/status/statusor.h> <base/compiled_elsewhere.h>
-            ${arg_HEADERS})
+        set(headers
+            <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set> <span> <string> <variant> <vector>
+            <absl/container/flat_hash_map.h> <absl/functional/any_invocable.h> <absl/status/statusor.h>
+            <base/compiled_elsewhere.h> ${arg_HEADERS})
+        target_precompile_headers(${name} PRIVATE ${headers})
         # No two compilations give the same bytes. ccache goes by this file instead, so that one checkout can use
         # what another one has compiled.
         set(made cmake_pch.hxx.gch)
@@ -65,7 +68,7 @@ function(moldau_headers name)
             set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
                          ${CMAKE_SOURCE_DIR}/base/compiled_elsewhere.h)
             file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/CMakeFiles/${name}.dir/${made}.sum
-                 CONTENT "${name} ${arg_OPTIONS} ${arg_HEADERS} ${CMAKE_CXX_FLAGS} ${MOLDAU_SANITIZE}\n${versions}${own}" @ONLY)
+                 CONTENT "${name} ${arg_OPTIONS} ${headers} ${CMAKE_CXX_FLAGS} ${MOLDAU_SANITIZE}\n${versions}${own}" @ONLY)
         endif()
     endif()
 endfunction()
@@ -75,92 +78,117 @@ function(moldau_use_headers target name)
     endif()
 endfunction()
 
-# What a unit test itself does need not be fast, and compiles in half the time. The same is true with a sanitizer
-# of libraries that no simulation runs.
-moldau_headers(moldau_headers)
+# Unit tests need not be fast, and compile in half the time without optimization.
 moldau_headers(moldau_unit_headers OPTIONS -O0 DEPS GTest::gmock HEADERS <gmock/gmock.h> <gtest/gtest.h>)
-set(MOLDAU_UNOPTIMIZED "")
-if(MOLDAU_SANITIZE)
-    moldau_headers(moldau_unoptimized_headers OPTIONS -O0)
-    set(MOLDAU_UNOPTIMIZED broker cli cli_survey coordination controller_rpc controller_wire http identity kafka
-        lab_load lab_run proto proto_services quorum replication_streams rights transport)
-endif()
+moldau_headers(moldau_headers)
 
-# Several files of a target are compiled as one, which takes less than half the time: most of it goes
-# into what they include. The debug preset compiles each by itself, for work on a few of them, and finds
-# those that do not include what they use.
-option(MOLDAU_TOGETHER "Compile several files at once" ON)
-# With a sanitizer more of them: nobody waits for one changed file there, but for all.
-set(batch 20)
+# Cold code runs per command or administrative request, never per record, and gets less optimization (decision 34).
+# Under a sanitizer, so does every library that no simulation runs.
+set(MOLDAU_COLD_OPTIONS "")
+set(MOLDAU_ALL_COLD "")
 if(MOLDAU_SANITIZE)
-    set(batch 40)
+    set(MOLDAU_COLD_OPTIONS -O0)
+    set(MOLDAU_ALL_COLD broker broker_core cli controller_wire coordination kafka lab_load proto quorum
+        replication_streams rights transport)
+elseif(CMAKE_BUILD_TYPE STREQUAL "Release")
+    set(MOLDAU_COLD_OPTIONS -Og)
 endif()
-set(MOLDAU_BATCH ${batch} CACHE STRING "Max files that are compiled as one")
+moldau_headers(moldau_cold_headers OPTIONS ${MOLDAU_COLD_OPTIONS})
 
-# moldau_together(TARGET [FILE...] [THEN FILE...]): but for these files, which have private names that others
-# have, too, or properties of their own. Those after THEN can be compiled with each other.
+# The files of a target are compiled as one unit, so that headers are parsed and templates instantiated once. The debug
+# preset compiles each file separately: it rebuilds faster, and finds files that do not include what they use.
+option(MOLDAU_TOGETHER "Compile the files of a target as one unit" ON)
+
+# moldau_together(TARGET [FILE...]): compiles the sources of TARGET as one unit, except for these files.
 function(moldau_together target)
-    if(MOLDAU_TOGETHER)
-        cmake_parse_arguments(arg "" "" "THEN" ${ARGN})
-        set(alone ${arg_UNPARSED_ARGUMENTS})
-        # CMake's own UNITY_BUILD names files by their absolute paths, so that no checkout could use what
-        # another one has compiled.
-        get_target_property(sources ${target} SOURCES)
-        list(REMOVE_ITEM sources ${alone} ${arg_THEN})
-        set(together ${alone})
-        set(batch 0)
-        while(sources OR arg_THEN)
-            if(NOT sources)
-                set(sources ${arg_THEN})
-                set(arg_THEN "")
-            endif()
-            list(SUBLIST sources 0 ${MOLDAU_BATCH} files)
-            list(REMOVE_ITEM sources ${files})
-            set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_${batch}.cc)
-            set(includes "")
-            set(paths "")
-            foreach(source ${files})
-                get_filename_component(source ${source} ABSOLUTE)
-                file(RELATIVE_PATH name ${CMAKE_SOURCE_DIR} ${source})
-                string(APPEND includes "#include \"${name}\"\n")
-                list(APPEND paths ${source})
-            endforeach()
-            file(CONFIGURE OUTPUT ${file} CONTENT "${includes}" @ONLY)
-            # Some of them are generated first.
-            set_source_files_properties(${file} PROPERTIES OBJECT_DEPENDS "${paths}")
-            list(APPEND together ${file})
-            math(EXPR batch "${batch} + 1")
-        endwhile()
-        set_target_properties(${target} PROPERTIES SOURCES "${together}")
-        # It takes types of one file for those of a header.
-        target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+    get_target_property(sources ${target} SOURCES)
+    list(REMOVE_ITEM sources ${ARGN})
+    if(NOT MOLDAU_TOGETHER OR NOT sources)
+        return()
     endif()
+    # CMake's UNITY_BUILD includes files by absolute paths, so checkouts could not share a ccache.
+    set(includes "")
+    set(paths "")
+    foreach(source ${sources})
+        get_filename_component(source ${source} ABSOLUTE)
+        file(RELATIVE_PATH name ${CMAKE_SOURCE_DIR} ${source})
+        string(APPEND includes "#include \"${name}\"\n")
+        list(APPEND paths ${source})
+    endforeach()
+    set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}_unit.cc)
+    file(CONFIGURE OUTPUT ${unit} CONTENT "${includes}" @ONLY)
+    # Some of the sources are generated first.
+    set_source_files_properties(${unit} PROPERTIES OBJECT_DEPENDS "${paths}")
+    set_target_properties(${target} PROPERTIES SOURCES "${unit};${ARGN}")
+    # g++ treats an included source file as a header.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()
 
-# moldau_library(storage SOURCES log.cc ... [THEN dump.cc ...] [APART index.cc ...] DEPS base io ...)
-# THEN and APART: as moldau_together has them.
-function(moldau_library name)
-    cmake_parse_arguments(arg "" "" "SOURCES;THEN;APART;DEPS" ${ARGN})
-    add_library(moldau_${name} STATIC ${arg_SOURCES} ${arg_THEN} ${arg_APART})
-    moldau_together(moldau_${name} ${arg_APART} THEN ${arg_THEN})
-    if(name IN_LIST MOLDAU_UNOPTIMIZED)
-        target_compile_options(moldau_${name} PRIVATE -O0)
-        moldau_use_headers(moldau_${name} moldau_unoptimized_headers)
-    else()
-        moldau_use_headers(moldau_${name} moldau_headers)
-    endif()
-    target_link_libraries(moldau_${name} PUBLIC moldau_options)
-    foreach(dep ${arg_DEPS})
+# moldau_link(TARGET PUBLIC|PRIVATE DEP...): `storage` is short for moldau_storage.
+function(moldau_link target scope)
+    foreach(dep ${ARGN})
         if(TARGET moldau_${dep})
-            target_link_libraries(moldau_${name} PUBLIC moldau_${dep})
-        else()
-            target_link_libraries(moldau_${name} PUBLIC ${dep})
+            set(dep moldau_${dep})
         endif()
+        target_link_libraries(${target} ${scope} ${dep})
     endforeach()
 endfunction()
 
+function(moldau_archive target)
+    cmake_parse_arguments(arg "" "COLD" "SOURCES;APART;DEPS" ${ARGN})
+    add_library(${target} STATIC ${arg_SOURCES} ${arg_APART})
+    moldau_together(${target} ${arg_APART})
+    moldau_link(${target} PUBLIC options ${arg_DEPS})
+    if(arg_COLD)
+        target_compile_options(${target} PRIVATE ${MOLDAU_COLD_OPTIONS})
+        moldau_use_headers(${target} moldau_cold_headers)
+    else()
+        set_target_properties(${target} PROPERTIES MOLDAU_OPTIMIZED TRUE)
+        moldau_use_headers(${target} moldau_headers)
+    endif()
+endfunction()
+
+# moldau_library(storage [SOURCES log.cc ...] [COLD dump.cc ...] [APART FILE...] DEPS base io ...)
+# APART is for files that must be objects of their own.
+function(moldau_library name)
+    cmake_parse_arguments(arg "" "" "SOURCES;COLD;APART;DEPS" ${ARGN})
+    set(rest APART ${arg_APART} DEPS ${arg_DEPS})
+    if(NOT arg_SOURCES OR name IN_LIST MOLDAU_ALL_COLD)
+        moldau_archive(moldau_${name} COLD TRUE SOURCES ${arg_SOURCES} ${arg_COLD} ${rest})
+        return()
+    endif()
+    moldau_archive(moldau_${name} SOURCES ${arg_SOURCES} ${rest})
+    if(arg_COLD)
+        moldau_archive(moldau_${name}_cold COLD TRUE SOURCES ${arg_COLD} DEPS ${name})
+        target_link_libraries(moldau_${name} PUBLIC moldau_${name}_cold)
+    endif()
+endfunction()
+
+# moldau_link_optimized_first(PROGRAM): of the copies of an inline function or a template, the linker keeps the first.
+# That must not be the copy of a cold library, which the data path would then call.
+function(moldau_link_optimized_first program)
+    get_target_property(direct ${program} LINK_LIBRARIES)
+    set(pending ${direct})
+    set(seen "")
+    set(optimized "")
+    while(pending)
+        list(POP_FRONT pending library)
+        if(NOT TARGET ${library} OR library IN_LIST seen)
+            continue()
+        endif()
+        list(APPEND seen ${library})
+        get_property(is_optimized TARGET ${library} PROPERTY MOLDAU_OPTIMIZED)
+        if(is_optimized)
+            list(APPEND optimized ${library})
+        endif()
+        get_property(deps TARGET ${library} PROPERTY INTERFACE_LINK_LIBRARIES)
+        list(APPEND pending ${deps})
+    endwhile()
+    set_target_properties(${program} PROPERTIES LINK_LIBRARIES "${optimized};${direct}")
+endfunction()
+
 # moldau_embed(OUT NAMESPACE FILE...): a .cc, for SOURCES, that has the text of each file as a std::string_view:
-# look.css is NAMESPACE::look_css. Whoever uses it declares it: extern const std::string_view look_css;
+# theme.css is NAMESPACE::theme_css. Its user declares it: extern const std::string_view theme_css;
 function(moldau_embed out namespace)
     set(texts "")
     foreach(file ${ARGN})
@@ -217,22 +245,16 @@ if(MOLDAU_SANITIZE STREQUAL "address")
     set(MOLDAU_SEEDS --seeds 1..60 --fresh 40)
 endif()
 
-# moldau_test(storage_test SOURCES log_test.cc ... [THEN ...] [APART ...] DEPS storage [LABELS unit|sim] [THREADS])
+# moldau_test(storage_test SOURCES log_test.cc ... [APART ...] DEPS storage [LABELS unit|sim] [THREADS])
 # A GoogleTest program, run as one ctest test.
 function(moldau_test name)
-    cmake_parse_arguments(arg "THREADS" "LABELS" "SOURCES;THEN;APART;DEPS" ${ARGN})
+    cmake_parse_arguments(arg "THREADS" "LABELS" "SOURCES;APART;DEPS" ${ARGN})
     if(NOT arg_LABELS)
         set(arg_LABELS unit)
     endif()
-    add_executable(${name} ${arg_SOURCES} ${arg_THEN} ${arg_APART})
-    moldau_together(${name} ${arg_APART} THEN ${arg_THEN})
-    foreach(dep ${arg_DEPS})
-        if(TARGET moldau_${dep})
-            target_link_libraries(${name} PRIVATE moldau_${dep})
-        else()
-            target_link_libraries(${name} PRIVATE ${dep})
-        endif()
-    endforeach()
+    add_executable(${name} ${arg_SOURCES} ${arg_APART})
+    moldau_together(${name} ${arg_APART})
+    moldau_link(${name} PRIVATE ${arg_DEPS})
     target_link_libraries(${name} PRIVATE moldau_options moldau_source_tree GTest::gmock GTest::gtest_main)
     if(arg_LABELS STREQUAL unit)
         target_compile_options(${name} PRIVATE -O0)

@@ -1,9 +1,11 @@
 moldau_library(config
     SOURCES
+        group_options.cc property_text.cc topic_options.cc view.cc
+    COLD
         broker_options.cc coordinator_options.cc described_config.cc difference_rows.cc differences.cc environment.cc
-        foreign_options.cc group_options.cc idle_options.cc listener_key.cc listener_options.cc listener_security.cc
-        listener_view.cc listeners.cc migration.cc option_rules.cc options_doc.cc properties.cc property_text.cc
-        security_options.cc server_properties.cc templates.cc topic_options.cc value_mistakes.cc view.cc voters.cc
+        foreign_options.cc idle_options.cc listener_key.cc listener_options.cc listener_security.cc listener_view.cc
+        listeners.cc migration.cc option_rules.cc options_doc.cc properties.cc security_options.cc server_properties.cc
+        templates.cc value_mistakes.cc voters.cc
     DEPS base identity rights)
 
 moldau_test(config_test

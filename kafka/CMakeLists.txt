@@ -1,10 +1,10 @@
 moldau_library(kafka
     SOURCES
-        codec.cc consumer_protocol.cc errors.cc header.cc negotiation.cc printable.cc utf8.cc
-        messages/brokers.cc messages/cluster.cc messages/configs.cc messages/data.cc
-        messages/groups.cc messages/offsets.cc messages/placement.cc messages/quorum.cc
-        messages/security.cc messages/topics.cc messages/transactions.cc
-        rights.cc
+        codec.cc consumer_protocol.cc errors.cc header.cc negotiation.cc printable.cc rights.cc utf8.cc
+        messages/cluster.cc messages/data.cc messages/groups.cc messages/offsets.cc messages/transactions.cc
+    COLD
+        messages/brokers.cc messages/configs.cc messages/placement.cc messages/quorum.cc messages/security.cc
+        messages/topics.cc
     DEPS base rights absl::strings)
 
 # Instantiates the templates of every message, which is slow, so the test programs share it.

@@ -495,5 +495,4 @@ std::string json(const T& message, Version version) {
 #define MOLDAU_WIRE(T)                                                      \
     template base::Result<T> decode<T>(base::View, Version, Budget);        \
     template base::Result<T> decode_front<T>(base::View&, Version, Budget); \
-    template Encoded encode<T>(const T&, Version, size_t);                  \
-    template std::string json<T>(const T&, Version)
+    template Encoded encode<T>(const T&, Version, size_t)

@@ -16,31 +16,35 @@ moldau_library(lab_load
 
 # Scenarios and reports, which need no cluster.
 moldau_embed(lab_texts lab
-    ../base/look/look.css report/page.html report/report.css report/report.js
+    ../base/theme/theme.css report/page.html report/report.css report/report.js
     scenario/ready/controller-killed.lab scenario/ready/disk-full.lab scenario/ready/leader-killed.lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
     scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab)
 moldau_library(lab_report
-    SOURCES
+    COLD
+        ${lab_texts}
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
-        report/write.cc scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc
-        scenario/random_scenario.cc scenario/ready.cc scenario/words.cc ${lab_texts}
+        report/write.cc
+        scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
+        scenario/ready.cc scenario/words.cc
     DEPS base identity io kafka metadata nlohmann_json::nlohmann_json)
 
 moldau_library(lab_run
-    SOURCES
+    COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
-        cluster/watch.cc faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc
-        faults/large_requests.cc faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc
-        faults/manual_step.cc faults/packets.cc faults/platform.cc faults/silence.cc faults/target.cc
-        faults/wall_clock.cc live/live_view.cc live/picture.cc run/conductor.cc run/healing.cc run/judge.cc
-        run/machine_monitor.cc run/recorder.cc run/replicas.cc run/results.cc run/runner.cc run/setup.cc
-        run/target_selection.cc run/temporary_folder.cc shims/power_loss.cc
+        cluster/watch.cc
+        faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
+        faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
+        faults/platform.cc faults/silence.cc faults/target.cc faults/wall_clock.cc
+        live/live_view.cc live/picture.cc
+        run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
+        run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
+        shims/power_loss.cc
     DEPS lab_load lab_report)
 
 moldau_library(lab_commands
-    SOURCES
+    COLD
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
     DEPS lab_run cli_commands)
 

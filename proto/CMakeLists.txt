@@ -16,11 +16,13 @@ function(generate out)
 endfunction()
 
 set(sources)
-foreach(name broker controller metadata raft reflection_v1 reflection_v1alpha replication)
+foreach(name controller metadata raft reflection_v1 reflection_v1alpha replication)
     generate(${name}.pb --cpp_out=${generated})
     list(APPEND sources ${generated}/proto/${name}.pb.cc)
 endforeach()
-moldau_library(proto APART ${sources} DEPS protobuf::libprotobuf)
+# protoc gives the private tables of broker.proto and metadata.proto the same names.
+generate(broker.pb --cpp_out=${generated})
+moldau_library(proto SOURCES ${sources} APART ${generated}/proto/broker.pb.cc DEPS protobuf::libprotobuf)
 target_include_directories(moldau_proto SYSTEM PUBLIC ${generated})
 
 # The services, apart from the messages: most who read messages need no gRPC.
@@ -30,4 +32,4 @@ foreach(name broker controller raft reflection_v1 reflection_v1alpha replication
              --plugin=protoc-gen-grpc=$<TARGET_FILE:gRPC::grpc_cpp_plugin>)
     list(APPEND sources ${generated}/proto/${name}.grpc.pb.cc)
 endforeach()
-moldau_library(proto_services SOURCES ${sources} DEPS proto gRPC::grpc++)
+moldau_library(proto_services COLD ${sources} DEPS proto gRPC::grpc++)

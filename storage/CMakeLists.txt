@@ -10,11 +10,15 @@ moldau_library(storage
         partition_log_clean.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
         partition_log_reconcile.cc partition_log_rows.cc partition_log_scrub.cc producer_states.cc producers.cc
         recovery.cc retention.cc scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
-    # A separate object, so that cleaner_mutants_test can link its mutated copies instead.
-    THEN
+    DEPS base io store records absl::flat_hash_map spdlog::spdlog)
+
+# A separate library, so that cleaner_mutants_test can link its mutated copies instead.
+moldau_library(cleaner_core
+    SOURCES
         cleaner/filter.cc cleaner/gap.cc cleaner/key_map.cc cleaner/pass.cc cleaner/plan.cc
         cleaner/reconcile.cc cleaner/settled.cc
-    DEPS base io store records absl::flat_hash_map spdlog::spdlog)
+    DEPS storage)
+target_link_libraries(moldau_storage PUBLIC moldau_cleaner_core)
 
 moldau_test(storage_test
     SOURCES

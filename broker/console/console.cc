@@ -20,10 +20,10 @@
 
 namespace broker::console {
 
-// The files of page/ and base/look/, embedded by CMake.
+// The files of page/ and base/theme/, embedded by CMake.
 extern const std::string_view api_js, charts_js, cluster_js, configs_js, console_css, console_html,
-    console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, look_css, message_js, messages_js,
-    produce_js, reader_js, reset_js, security_js, status_js, topic_stats_js, topics_js;
+    console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css, message_js,
+    messages_js, produce_js, reader_js, reset_js, security_js, status_js, topic_stats_js, topics_js;
 
 namespace {
 
@@ -52,7 +52,7 @@ constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
                            {"/console/forms.js", forms_js, kScript},
                            {"/console/groups.js", groups_js, kScript},
                            {"/console/icon.svg", icon_svg, "image/svg+xml"},
-                           {"/console/look.css", look_css, kStyle},
+                           {"/console/look.css", theme_css, kStyle},
                            {"/console/message.js", message_js, kScript},
                            {"/console/messages.js", messages_js, kScript},
                            {"/console/produce.js", produce_js, kScript},

@@ -1,5 +1,6 @@
 moldau_library(controller_rpc
-    SOURCES client.cc endpoint.cc wire.cc
+    COLD
+        client.cc endpoint.cc wire.cc
     DEPS base io metadata proto proto_services controller_wire transport)
 
 moldau_test(controller_rpc_test

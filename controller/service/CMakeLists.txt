@@ -1,5 +1,5 @@
 moldau_library(controller
-    SOURCES
+    COLD
         access_events.cc any_request.cc authorization.cc core.cc decide.cc denial.cc events.cc quorum.cc service.cc
         voters.cc
     DEPS base proto io kafka metadata store decisions quorum absl::random_random spdlog::spdlog)

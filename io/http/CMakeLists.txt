@@ -1,5 +1,6 @@
 moldau_library(http
-    SOURCES server.cc target.cc
+    COLD
+        server.cc target.cc
     DEPS base identity io tls Boost::headers)
 
 moldau_test(http_test

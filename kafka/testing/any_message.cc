@@ -4,6 +4,7 @@
 #include <iterator>
 #include <random>
 
+#include "kafka/codec.h"
 #include "kafka/messages/all.h"
 
 namespace kafka {

@@ -8,7 +8,7 @@
 
 namespace lab {
 
-extern const std::string_view look_css, page_html, report_css, report_js;
+extern const std::string_view theme_css, page_html, report_css, report_js;
 
 namespace {
 
@@ -20,7 +20,7 @@ std::string source_of(std::string_view text) {
 }  // namespace
 
 std::string page(std::string_view title, const Html& body) {
-    const std::string style = std::string(look_css) + std::string(report_css);
+    const std::string style = std::string(theme_css) + std::string(report_css);
     return html(page_html, source_of(style), source_of(report_js), title, Html{style}, body,
                 Html{std::string(report_js)})
         .markup;
