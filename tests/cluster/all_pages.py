@@ -1,4 +1,4 @@
-"""./dev docs: the commands of the user pages and of the runbooks that one machine can follow, in their order."""
+"""./dev docs: runs, in order, the commands of the user pages and of the runbooks that need only one machine."""
 
 import pytest
 from conftest import ROOT
@@ -6,7 +6,7 @@ from pages import ORDERS, cluster, given, run, steps_of, waiting_for
 
 WITH_ACLS = cluster("--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                     "--set super.users=User:ANONYMOUS")
-# Each with what it assumes.
+# Each page, with the set-up that it assumes.
 PAGES = {
     "local-cluster": [],
     "command-line": [*WITH_ACLS, *ORDERS],
@@ -25,7 +25,7 @@ PAGES = {
     "runbooks/restart": [*cluster("--brokers 4"), *ORDERS],
     "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],
 }
-# What each example has done once its commands have worked.
+# For each example, a command that succeeds once the example has worked.
 RESULTS = {
     "analytics": "sqlite3 views.db 'SELECT page FROM counts' | grep /home",
     "compensation": "printed booked",
@@ -61,8 +61,8 @@ def test_all_examples_after_the_readme(tmp_path):
              *given("cp -r examples/kafka copy && cd copy", "head -c 3M /dev/urandom >film.mp4", WEB_SERVER,
                     "eventually 'curl localhost:8000'")]
     for name, result in RESULTS.items():
-        own = steps_of(f"examples/kafka/{name}.py")
-        # A reader looks into a database once the program has had time to fill it.
-        queries = [step for step in own if step.text.startswith("sqlite3")]
-        steps += [*(step for step in own if step not in queries), *waiting_for(result), *queries]
+        example_steps = steps_of(f"examples/kafka/{name}.py")
+        # A reader queries a database only after the program has had time to fill it.
+        queries = [step for step in example_steps if step.text.startswith("sqlite3")]
+        steps += [*(step for step in example_steps if step not in queries), *waiting_for(result), *queries]
     run(steps, tmp_path)

@@ -1,4 +1,4 @@
-"""Pages as Debian's Chromium shows them, without a screen."""
+"""Renders pages in Debian's Chromium, headless."""
 
 import json
 import os
@@ -11,32 +11,33 @@ from conftest import PATIENCE_SECONDS
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 
-# So that it looks for no host but ours.
-QUIET = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-         "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--hide-scrollbars")
-# In colours of the day or the night, on a screen or a phone.
+# Headless, and without background connections to other hosts.
+CHROMIUM_FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run",
+                  "--disable-background-networking", "--disable-component-update", "--disable-sync",
+                  "--disable-dev-shm-usage", "--hide-scrollbars")
+# The color scheme and window size of each theme.
 LOOKS = {"light": ("light", 1280, 900), "dark": ("dark", 1280, 900), "narrow": ("light", 390, 844)}
 
 
 class Browser:
-    """Close it, or use it in a `with`."""
+    """A context manager that quits the browser on exit."""
 
-    def __init__(self, look="light"):
+    def __init__(self, theme="light"):
         program, driver = shutil.which("chromium"), shutil.which("chromedriver")
         if not program or not driver:
             pytest.skip("Debian's packages chromium and chromium-driver are missing")
-        scheme, self.width, self.height = LOOKS[look]
+        scheme, self.width, self.height = LOOKS[theme]
         options = webdriver.ChromeOptions()
         options.binary_location = program
         root = ("--no-sandbox",) if os.geteuid() == 0 else ()
-        for argument in (*QUIET, *root, f"--window-size={self.width},{self.height}"):
+        for argument in (*CHROMIUM_FLAGS, *root, f"--window-size={self.width},{self.height}"):
             options.add_argument(argument)
         options.set_capability("goog:loggingPrefs", {"browser": "ALL", "performance": "ALL"})
         self.driver = webdriver.Chrome(service=Service(driver), options=options)
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
                                     {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-            "width": self.width, "height": self.height, "deviceScaleFactor": 1, "mobile": look == "narrow"})
+            "width": self.width, "height": self.height, "deviceScaleFactor": 1, "mobile": theme == "narrow"})
 
     def __enter__(self):
         return self
@@ -48,14 +49,14 @@ class Browser:
         self.driver.get(address)
 
     def run(self, script, *arguments):
-        """What the script returns, in the page."""
+        """Runs the script in the page and returns its result."""
         return self.driver.execute_script(script, *arguments)
 
     def text(self):
         return self.run("return document.body.innerText")
 
     def await_text(self, *parts):
-        """The text of the page once it has all of these."""
+        """Waits until the page's text contains all `parts`, and returns the text."""
         deadline = time.monotonic() + PATIENCE_SECONDS
         while True:
             text = self.text()
@@ -69,7 +70,7 @@ class Browser:
         return self.driver.find_element("css selector", selector)
 
     def picture(self, path):
-        """Of the whole page."""
+        """Saves a screenshot of the whole page."""
         path.parent.mkdir(parents=True, exist_ok=True)
         height = self.run("return document.documentElement.scrollHeight")
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
@@ -77,15 +78,15 @@ class Browser:
         self.driver.save_screenshot(str(path))
 
     def complaints(self, host):
-        """What the console says, requests to any other than `host`, and a page wider than the window."""
+        """Lists the browser's console messages, requests to hosts other than `host`, and horizontal overflow."""
         out = [entry["message"] for entry in self.driver.get_log("browser")]
         for entry in self.driver.get_log("performance"):
             event = json.loads(entry["message"])["message"]
             if event["method"] != "Network.requestWillBeSent":
                 continue
-            asked = urlsplit(event["params"]["request"]["url"])
-            if asked.scheme not in ("data", "blob") and asked.netloc != host:
-                out.append(f"asked {asked.geturl()}")
+            url = urlsplit(event["params"]["request"]["url"])
+            if url.scheme not in ("data", "blob") and url.netloc != host:
+                out.append(f"asked {url.geturl()}")
         width = self.run("return document.documentElement.scrollWidth")
         if width > self.width:
             out.append(f"the page is {width} pixels wide")

@@ -10,7 +10,7 @@ import time
 
 
 def encoded(data):
-    """As JSON Web Tokens have it."""
+    """Unpadded base64url, as in JSON Web Tokens."""
     return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
 

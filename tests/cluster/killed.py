@@ -12,20 +12,20 @@ from typing import Any
 import confluent_kafka
 
 
-class SoonMissed(confluent_kafka.Consumer):
-    """Its group does not wait for it as long as usual."""
+class ShortSessionConsumer(confluent_kafka.Consumer):
+    """A consumer whose group notices its death quickly."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
         super().__init__({**settings, "session.timeout.ms": 1500, "heartbeat.interval.ms": 100})
 
 
-def mortal(client: type, when: str, method: str, calls: int) -> type:
-    """That client, which ends its process."""
-    def call(self: Any, *arguments: Any, **named: Any) -> Any:
+def killed_at_call(client: type, when: str, method: str, calls: int) -> type:
+    """A subclass of `client` that kills its process before or after the given call of `method`."""
+    def call(self: Any, *arguments: Any, **keywords: Any) -> Any:
         nonlocal calls
         calls -= 1
         if calls or when == "after":
-            result = getattr(client, method)(self, *arguments, **named)
+            result = getattr(client, method)(self, *arguments, **keywords)
         if not calls:
             os.kill(os.getpid(), signal.SIGKILL)
         return result
@@ -33,7 +33,7 @@ def mortal(client: type, when: str, method: str, calls: int) -> type:
     return type(client.__name__, (client,), {method: call})
 
 
-confluent_kafka.Consumer = SoonMissed
+confluent_kafka.Consumer = ShortSessionConsumer
 when, client, method, calls, *sys.argv = sys.argv[1:]
-setattr(confluent_kafka, client, mortal(getattr(confluent_kafka, client), when, method, int(calls)))
+setattr(confluent_kafka, client, killed_at_call(getattr(confluent_kafka, client), when, method, int(calls)))
 runpy.run_path(sys.argv[0], run_name="__main__")

@@ -1,4 +1,4 @@
-"""How tests get into a secured cluster."""
+"""Authenticates test connections to a secured cluster."""
 
 import base64
 import hashlib
@@ -21,7 +21,7 @@ def _secure(connection, authority):
 
 
 class Login:
-    """By TLS and SCRAM, with the client.properties that `moldau local start --secure` writes."""
+    """TLS and SCRAM, with the client.properties that `moldau local start --secure` writes."""
 
     def __init__(self, properties):
         lines = pathlib.Path(properties).read_text(encoding="utf-8").splitlines()
@@ -32,31 +32,31 @@ class Login:
         self.authority = self.settings["ssl.truststore.location"]
 
     def enter(self, connection):
-        """With a connection on which nothing was sent yet."""
+        """Secures and authenticates a connection on which nothing has been sent yet."""
         _secure(connection, self.authority)
         assert connection.call(Body("SaslHandshake", 1).string(self.mechanism)).i16() == 0
         function = self.mechanism.removeprefix("SCRAM-").replace("-", "").lower()
         bare = f"n={self.user},r={secrets.token_hex(16)}"
-        first = _say(connection, f"n,,{bare}")
+        first = _sasl_exchange(connection, f"n,,{bare}")
         nonce, salt, iterations = (part[2:] for part in first.split(",", 2))
         salted = hashlib.pbkdf2_hmac(function, self.password.encode(), base64.b64decode(salt), int(iterations))
         key = hmac.digest(salted, b"Client Key", function)
         final = f"c=biws,r={nonce}"
         signature = hmac.digest(hashlib.new(function, key).digest(), f"{bare},{first},{final}".encode(), function)
         proof = bytes(a ^ b for a, b in zip(key, signature, strict=True))
-        _say(connection, f"{final},p={base64.b64encode(proof).decode()}")
+        _sasl_exchange(connection, f"{final},p={base64.b64encode(proof).decode()}")
 
 
 class _OneMessage:
-    """By TLS and a mechanism whose client sends one message."""
+    """TLS and a SASL mechanism in which the client sends a single message."""
 
     def secure(self, connection):
         _secure(connection, self.authority)
 
     def authenticate(self, connection):
         assert connection.call(Body("SaslHandshake", 1).string(self.mechanism)).i16() == 0
-        if _say(connection, self.message()):
-            _say(connection, "\x01")  # OAUTHBEARER gives its reason after this
+        if _sasl_exchange(connection, self.message()):
+            _sasl_exchange(connection, "\x01")  # OAUTHBEARER reports the reason for a failure after this
 
     def enter(self, connection):
         self.secure(connection)
@@ -83,9 +83,9 @@ class TokenLogin(_OneMessage):
         return f"n,,\x01auth=Bearer {self.token}\x01\x01"
 
 
-def _say(connection, text):
-    answer = connection.call(Body("SaslAuthenticate", 1).blob(text.encode()))
-    error, why = answer.i16(), answer.string()
+def _sasl_exchange(connection, text):
+    response = connection.call(Body("SaslAuthenticate", 1).blob(text.encode()))
+    error, message = response.i16(), response.string()
     if error != 0:
-        raise RefusedError(why)
-    return answer.blob().decode()
+        raise RefusedError(message)
+    return response.blob().decode()

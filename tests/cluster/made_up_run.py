@@ -1,4 +1,4 @@
-"""A run of the lab that nobody ran: three brokers, of which the one that leads most is killed after ten seconds."""
+"""A synthetic lab run: three brokers, of which the one with the most leaderships is killed after ten seconds."""
 
 import math
 
@@ -26,7 +26,7 @@ def partition(number, name=None):
 
 
 def latencies(begin, until):
-    """Slow while leaders are elected, and a little uneven at any time."""
+    """High during leader elections, and with a little jitter throughout."""
     slow = DOWN <= begin < DOWN + 0.5
     wave = 1 + 0.25 * math.sin(begin * 5) + 0.2 * math.sin(begin * 17)
     return {"from": begin, "until": until, "acknowledged": int((150 if not slow else 70) * (0.9 + 0.1 * wave)),

@@ -1,6 +1,6 @@
-"""Reads the commands and programs of the docs, and runs them as a reader would: in one shell, in their order.
+"""Extracts the commands and programs from the docs, and runs them as a reader would: in one shell, in order.
 
-docs/testing.md says how to write a block so that it runs.
+docs/testing.md explains how to write a block so that it runs.
 """
 
 import ast
@@ -17,11 +17,11 @@ from conftest import BINARY, PATIENCE_SECONDS, ROOT, environment
 PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
                    r"|^```(?P<language>\w*)\n(?P<fenced>(?s:.*?))^```$"
                    r"|(?<=\n\n)(?P<indented> {4}.*\n(?:\n* {4}.*\n)*)", re.MULTILINE)
-# A line that tells a block of commands from one of settings or output.
+# Distinguishes a block of commands from a block of settings or output.
 COMMAND = re.compile(r"^\s*(\$ |(\S*/)?moldau [a-z]|(echo|printf|cat|curl|mkdir|protoc|export|pip|source|g\+\+) "
                      r"|\./|build/release/)", re.MULTILINE)
 ENDLESS = "until Ctrl-C"
-PAGE_SECONDS = 600  # a page of the lab has several runs
+PAGE_SECONDS = 600  # the lab's page has several runs
 
 
 class Step(NamedTuple):
@@ -37,7 +37,7 @@ def is_complete(command):
 
 
 def shell_commands(block):
-    """With prompts, the other lines are output. A command may take several lines."""
+    """Yields (line number, command). If the block has prompts, other lines are output. A command may span lines."""
     lines = textwrap.dedent(block).splitlines()
     has_prompts = any(line.startswith("$ ") for line in lines)
     command = ""
@@ -52,7 +52,7 @@ def shell_commands(block):
 
 
 def steps_of(page):
-    """Of a Markdown page, or of the docstring of a Python program."""
+    """The steps of a Markdown page, or of a Python program's docstring."""
     text = (ROOT / page).read_text(encoding="utf-8")
     if page.endswith(".py"):
         text = f"\n{ast.get_docstring(ast.parse(text), clean=False)}\n"
@@ -60,7 +60,7 @@ def steps_of(page):
 
 
 def parse(text, name):
-    mark = None  # of the next block
+    mark = None  # the directive for the next block
     for part in PARTS.finditer(text):
         line = text.count("\n", 0, part.start()) + 1
         if part["directive"] in ("not run", ENDLESS):
@@ -79,13 +79,13 @@ def parse(text, name):
 
 
 def moldau_arguments(command):
-    """Those of each `moldau` in a command line."""
+    """The arguments of each `moldau` invocation in a command line."""
     words = shlex.shlex(command.replace("\\\n", " ").partition("\n")[0], posix=True, punctuation_chars=True)
     words.whitespace_split = True
     found, current, is_first = [], None, True
     for word in words:
         if word and not word.strip("();<>|&"):
-            current, is_first = None, word[-1] not in "<>"  # or else a file follows
+            current, is_first = None, word[-1] not in "<>"  # a file name follows a redirection
         elif current is not None:
             current.append(word)
         elif is_first and not re.match(r"\w+=", word):
@@ -111,7 +111,7 @@ eventually() {{
         sleep 0.2
     done
 }}
-# 141: the reader of a pipe, such as head, had enough.
+# 141 is SIGPIPE: the reader of a pipe, such as head, has exited.
 expect() {{ (($1 == $2 || ($1 == 141 && $2 == 0))) || fail "$3: exit code $1"; }}
 """
 
@@ -126,11 +126,11 @@ def script_of(steps):
         else:
             code = re.search(r"#.*exit code (\d+)", step.text)
             lines.append(f"{{ {step.text}\n}}; expect $? {code[1] if code else 0} {place}")
-    return "\n".join([*lines, "((${#endless[@]} == 0)) || sleep 2  # for a crash at their start", "check_endless", ""])
+    return "\n".join([*lines, "((${#endless[@]} == 0)) || sleep 2  # to catch a crash at startup", "check_endless", ""])
 
 
 def prepare(folder):
-    """As the root of a checkout after the build, with `moldau` on the path."""
+    """Lays out the folder like a built checkout. Returns an environment with `moldau` on the path."""
     for name in ("deploy", "examples", "proto", "python"):
         (folder / name).symlink_to(ROOT / name)
     programs = folder / "build/release"
@@ -144,19 +144,19 @@ def prepare(folder):
 
 
 def run(steps, folder):
-    """In namespaces of their own: the default ports are free, no other host is reached, no process is left."""
+    """Runs the steps in new namespaces: the default ports are free, no other host is reachable, no process survives."""
     variables = prepare(folder)
     (folder / "steps.sh").write_text(script_of(steps), encoding="utf-8")
     isolated = ["unshare", "--map-root-user", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"]
     shell = f"ip link set lo up && timeout --verbose {PAGE_SECONDS} bash -c 'exec bash steps.sh 3>&1 >output 2>&1'"
-    done = subprocess.run([*isolated, "sh", "-c", f"{shell}; exit $?"], cwd=folder, env=variables, text=True,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    process = subprocess.run([*isolated, "sh", "-c", f"{shell}; exit $?"], cwd=folder, env=variables, text=True,
+                             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     output = (folder / "output").read_text(encoding="utf-8", errors="replace")
-    assert done.returncode == 0, f"{done.stdout}\nThe end of the output:\n{output[-3000:]}"
+    assert process.returncode == 0, f"{process.stdout}\nThe end of the output:\n{output[-3000:]}"
 
 
 def given(*commands):
-    """What a page assumes of its reader's machine."""
+    """Set-up steps for the state that a page assumes on its reader's machine."""
     return [Step("the set-up", command) for command in commands]
 
 

@@ -1,4 +1,4 @@
-"""The ready scenarios of the failover lab."""
+"""The built-in scenarios of the failover lab."""
 
 import os
 import pathlib
@@ -6,7 +6,7 @@ import re
 
 READY = sorted((pathlib.Path(__file__).resolve().parents[2] / "lab/scenario/ready").glob("*.lab"))
 WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
-# What the lab says of those that it can't carry out in containers or pods, before it begins.
+# The lab's error for each scenario that it can't run in containers or pods.
 REFUSED = {"disk-full": "fill-disk is not possible here, because",
            "power-loss": "lose-power is not possible here, because",
            "power-loss-one-stays-dark": "lose-power is not possible here, because",
@@ -15,8 +15,8 @@ REFUSED = {"disk-full": "fill-disk is not possible here, because",
 
 
 def short(path):
-    """The same scenario, in a fraction of the time unless all of it was asked for. What takes long on a busy machine
-    is not expected then."""
+    """Shortens the scenario's load, unless MOLDAU_WHOLE_SCENARIOS is set. The short form drops the expectations on
+    gaps, which a busy machine can miss."""
     text = path.read_text(encoding="utf-8")
     if WHOLE:
         return text

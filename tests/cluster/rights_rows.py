@@ -1,4 +1,4 @@
-"""What each Kafka API, gRPC call and console route needs, as test_rights.py walks them."""
+"""The rights that each Kafka API, gRPC call and console route requires. test_rights.py checks every row."""
 
 import dataclasses
 import json
@@ -11,7 +11,7 @@ from wire import Answer, Body
 
 OPERATIONS = {"all": 2, "read": 3, "write": 4, "create": 5, "remove": 6, "alter": 7, "describe": 8,
               "cluster_action": 9, "describe_configs": 10, "alter_configs": 11, "create_tokens": 13}
-# The code of each type of resource, and the error for a client that lacks a right to one.
+# For each resource type, its code and the error for a client that lacks a right to it.
 RESOURCES = {"topic": (2, 29), "group": (3, 30), "cluster": (4, 31), "id": (5, 53), "user": (7, 65)}
 GROUP, TRANSACTIONAL_ID = "walking-group", "walking-id"
 TIMEOUT_MS = 60_000
@@ -24,7 +24,7 @@ class Topic(NamedTuple):
 
 
 class Raw(NamedTuple):
-    """A field that is encoded already."""
+    """A field that is already encoded."""
     data: bytes
 
 
@@ -57,7 +57,7 @@ def encode(body: Body, value: Any) -> Body:
 
 SKIP: dict[str, Callable[[Answer], object]] = {
     "h": Answer.i16, "i": Answer.i32, "q": Answer.i64, "s": Answer.string, "u": lambda a: a.take(16),
-    "[": Answer.length,  # what follows is the array's first element
+    "[": Answer.length,  # the following fields are those of the array's first element
     "0": Answer.length,  # an empty array
     "B": lambda a: a.array(lambda b: (b.i32(), b.string(), b.i32(), b.string(), b.tags())),  # brokers
 }
@@ -71,20 +71,20 @@ class KafkaRow:
     fields: tuple[Any, ...]
     before_error: str  # the response's fields up to the error code, as keys of SKIP
     by_id: bool = False
-    error: int | None = None  # if it is not the resource's
+    error: int | None = None  # overrides the resource's error
 
     def body(self) -> Body:
         return encode(Body(self.api, self.version), self.fields)
 
-    def error_in(self, answer: Answer) -> int:
-        """0 if the response has no row where the error code would be."""
+    def error_in(self, response: Answer) -> int:
+        """The error code, or 0 if the response has no row that would contain it."""
         for field in self.before_error:
-            if SKIP[field](answer) == 0 and field == "[":
+            if SKIP[field](response) == 0 and field == "[":
                 return 0
-        return int(answer.i16())
+        return int(response.i16())
 
     def refusals(self) -> list[tuple[str, int]]:
-        """Each right, with the error for lacking it."""
+        """Each required right, with the error for lacking it."""
         return [(need, self.error or refusal_for(need)) for need in self.needs.split(", ")]
 
 
@@ -96,15 +96,15 @@ def data_rows(topic: Topic) -> list[KafkaRow]:
     name, uuid, row = topic.name, Raw(topic.id), KafkaRow
     records = [(0, batch(b"walked"))]
     in_transaction = [(0, TRANSACTIONAL_BATCH)]
-    wanted = [(name, [(0, i64(0), 1000)])]
+    fetch_topics = [(name, [(0, i64(0), 1000)])]
     return [
         row("Produce", 7, "write topic", (None, i16(1), TIMEOUT_MS, [(name, records)]), "[s[i"),
         row("Produce", 13, "write topic", (None, i16(1), TIMEOUT_MS, [(uuid, records)]), "[u[i", by_id=True),
         row("Produce", 7, "write id", (TRANSACTIONAL_ID, i16(-1), 100, [(name, in_transaction)]), "[s[i"),
-        row("Fetch", 4, "read topic", (-1, 0, 0, 1000, i8(0), wanted), "i[s[i"),
+        row("Fetch", 4, "read topic", (-1, 0, 0, 1000, i8(0), fetch_topics), "i[s[i"),
         row("Fetch", 13, "read topic", (-1, 0, 0, 1000, i8(0), 0, -1, [(uuid, [(0, -1, i64(0), -1, i64(-1), 1000)])],
                                         [], ""), "ihi[u[i", by_id=True),
-        row("Fetch", 4, "cluster_action cluster", (7, 0, 0, 1000, i8(0), wanted), "i[s[i", error=29),
+        row("Fetch", 4, "cluster_action cluster", (7, 0, 0, 1000, i8(0), fetch_topics), "i[s[i", error=29),
         row("ListOffsets", 1, "describe topic", (-1, [(name, [(0, i64(-1))])]), "[s[i"),
         row("OffsetForLeaderEpoch", 2, "describe topic", ([(name, [(0, -1, 0)])],), "i[s["),
         row("DescribeProducers", 0, "read topic", ([(name, [0])],), "i[s[i"),
@@ -209,12 +209,12 @@ def topic_rows(topic: Topic) -> list[KafkaRow]:
 
 
 def kafka_rows(topic: Topic) -> list[KafkaRow]:
-    """The last ones delete the topic, if they are allowed to."""
+    """The last rows delete the topic, if they are authorized."""
     families = (data_rows, group_rows, transaction_rows, config_rows, cluster_rows, topic_rows)
     return [row for family in families for row in family(topic)]
 
 
-# APIs that need no right. The delegation token itself says who may renew or expire it.
+# APIs that require no right. A delegation token itself determines which users may renew or expire it.
 OPEN_APIS = {"ApiVersions", "SaslHandshake", "SaslAuthenticate", "RenewDelegationToken", "ExpireDelegationToken"}
 
 
@@ -222,22 +222,22 @@ class GrpcRow(NamedTuple):
     method: str
     needs: str
     fields: dict[str, Any]
-    error: int | None = None  # if it is not the resource's
+    error: int | None = None  # overrides the resource's error
 
 
 def grpc_rows(topic: Topic) -> list[GrpcRow]:
-    """The last one deletes the topic, if it is allowed to."""
+    """The last row deletes the topic, if it is authorized."""
     row, records = GrpcRow, {"partition": 0, "records": [{"value": b"walked"}]}
     offsets = [{"topic": topic.name}]
     transaction = {"transactional_id": TRANSACTIONAL_ID, "producer_id": 1}
     rows = []
-    for named in ({"topic": topic.name}, {"topic_id": topic.id}):
-        rows += [row("Produce", "write topic", {**named, **records}),
-                 row("ProduceStream", "write topic", {**named, **records}),
-                 row("Fetch", "read topic", named),
-                 row("FetchStream", "read topic", named),
-                 row("Produce", "cluster_action cluster", {**named, **records, "forwarded": True}),
-                 row("Fetch", "cluster_action cluster", {**named, "forwarded": True})]
+    for topic_field in ({"topic": topic.name}, {"topic_id": topic.id}):
+        rows += [row("Produce", "write topic", {**topic_field, **records}),
+                 row("ProduceStream", "write topic", {**topic_field, **records}),
+                 row("Fetch", "read topic", topic_field),
+                 row("FetchStream", "read topic", topic_field),
+                 row("Produce", "cluster_action cluster", {**topic_field, **records, "forwarded": True}),
+                 row("Fetch", "cluster_action cluster", {**topic_field, "forwarded": True})]
     return [
         *rows,
         row("Produce", "write id", {"topic": topic.name, "partition": 0, "transactional_id": TRANSACTIONAL_ID,
@@ -265,7 +265,7 @@ class ConsoleRow(NamedTuple):
     path: str
     needs: str
     posted: str | None = None
-    omits: str | None = None  # a list is served without this name, instead of being refused
+    omits: str | None = None  # the route is not refused, but omits this name from its list
 
 
 def console_rows(topic: Topic) -> list[ConsoleRow]:

@@ -1,4 +1,4 @@
-"""The audit trail: what it records through each way in, and that clients can neither change nor flood it."""
+"""The audit trail: it records events from every interface, and clients can neither change nor flood it."""
 
 import base64
 import json
@@ -22,7 +22,7 @@ from wire import Body, Connection, request
 
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
 AUDIT = "__moldau_audit"
-INVALID_TOPIC, NO_TOPIC = 17, 29
+INVALID_TOPIC, TOPIC_AUTHORIZATION_FAILED = 17, 29
 Record = dict[str, Any]
 
 
@@ -38,10 +38,10 @@ def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 
 def recorded(cluster: Cluster, count: int, *filters: object, to: int = 0) -> list[Record]:
     """The matching records, once there are at least `count`."""
-    def enough() -> list[Record]:
+    def matching() -> list[Record]:
         found = cluster.run("audit", "-o", "json", *filters, to=to).json_lines
         return found if len(found) >= count else []
-    return wait_until(enough, f"{count} records match {filters}")
+    return wait_until(matching, f"{count} records match {filters}")
 
 
 def fields(records: list[Record], *names: str) -> list[tuple[Any, ...]]:
@@ -89,15 +89,15 @@ def test_users_tokens_quotas_and_offsets_without_their_secrets(secured: Cluster)
     assert recorded(secured, 1, "--resource", "quota:user=carl")[0]["details"] == {"set.producer_byte_rate": "1000"}
     seek, delete = recorded(secured, 2, "--resource", "group:billing", "--outcome", "succeeded")
     assert (seek["details"]["offset.first-0"], delete["operation"]) == ("0", "DeleteGroups")
-    whole = secured("audit", "-o", "json").out
-    assert "secret-of-carl" not in whole and token["secret"] not in whole
+    trail = secured("audit", "-o", "json").out
+    assert "secret-of-carl" not in trail and token["secret"] not in trail
 
 
 def test_denials_and_log_ins_at_the_kafka_port(secured: Cluster, tmp_path: pathlib.Path) -> None:
     login = login_of(secured, tmp_path, "bob")
     with Connection(secured.port, login=login) as bob:
-        assert calls.produce(bob, "first", batch(b"x"))[0] == NO_TOPIC
-        assert calls.create_topics(bob, "mine") == [NO_TOPIC]
+        assert calls.produce(bob, "first", batch(b"x"))[0] == TOPIC_AUTHORIZATION_FAILED
+        assert calls.create_topics(bob, "mine") == [TOPIC_AUTHORIZATION_FAILED]
     for login.user, login.password in (("bob", "guess"), ("typed-as-a-name", "guess")):
         with pytest.raises(AssertionError), Connection(secured.port) as stranger:
             login.enter(stranger)
@@ -155,16 +155,16 @@ def test_grpc_clients_are_recorded_and_cannot_write_the_trail(secured: Cluster, 
     from proto import broker_pb2_grpc
     assert moldau("certificate", "make", "eve", "--dir", secured.folder).code == 0
     secured("acl", "allow", "CN=eve", "--operation", "all", "--topic", AUDIT, "--cluster")
-    own, trusted = ((secured.folder / name).read_bytes() for name in ("eve.pem", "ca.pem"))
+    keys, trusted = ((secured.folder / name).read_bytes() for name in ("eve.pem", "ca.pem"))
     with grpc.secure_channel(f"localhost:{controller_port(secured.port)}",
-                             grpc.ssl_channel_credentials(trusted, own, own)) as channel:
+                             grpc.ssl_channel_credentials(trusted, keys, keys)) as channel:
         eve = broker_pb2_grpc.BrokerStub(channel)
 
-        def produce(topic: str, **how: bool) -> int:
-            return eve.Produce(test_grpc.record(moldau_pb, topic, b"x", **how), timeout=PATIENCE_SECONDS).error_code
+        def produce(topic: str, **options: bool) -> int:
+            return eve.Produce(test_grpc.record(moldau_pb, topic, b"x", **options), timeout=PATIENCE_SECONDS).error_code
 
         assert (produce(AUDIT), produce(AUDIT, forwarded=True)) == (INVALID_TOPIC, INVALID_TOPIC)
-        assert produce("first") == NO_TOPIC
+        assert produce("first") == TOPIC_AUTHORIZATION_FAILED
         assert eve.CreateTopic(moldau_pb.CreateTopicRequest(name="hers"), timeout=PATIENCE_SECONDS).error_code == 0
     records = recorded(secured, 3, "--user", "CN=eve")
     assert set(fields(records, "listener", "operation", "outcome", "resource")) == {
@@ -214,15 +214,15 @@ def test_follow_prints_new_events(secured: Cluster) -> None:
 def test_a_flood_is_counted_and_hides_nothing_else(secured: Cluster, tmp_path: pathlib.Path) -> None:
     names = [f"topic-{i}" for i in range(3000)]
     with Connection(secured.port, login=login_of(secured, tmp_path, "mallory")) as mallory:
-        assert set(calls.metadata(mallory, *names, create=False)) == {NO_TOPIC}
+        assert set(calls.metadata(mallory, *names, create=False)) == {TOPIC_AUTHORIZATION_FAILED}
     with Connection(secured.port, login=login_of(secured, tmp_path, "fred")) as fred:
         for _ in range(10):
-            assert calls.metadata(fred, "first") == [NO_TOPIC]
+            assert calls.metadata(fred, "first") == [TOPIC_AUTHORIZATION_FAILED]
     secured("topic", "create", "during")
     dropped = web.Metrics(secured)("moldau_audit_events_total", category="refusals", result="dropped")
     assert dropped > 2000
 
-    secured.local("stop")  # which writes the counts of the current minute
+    secured.local("stop")  # writes the counts of the current minute
     secured.start("--set=audit.retention.ms=86400000")
     assert recorded(secured, 1, "--resource", "during")
     assert sum(r["count"] for r in recorded(secured, 2, "--user", "fred", "--outcome", "denied")) == 10
@@ -238,7 +238,7 @@ def test_an_open_cluster_has_no_trail(running: Cluster) -> None:
     assert "audit.enable=true" in running("audit", code=ERROR).err
 
 
-def test_records_reach_another_broker_and_outlast_its_absence(three: Cluster, connect: Any, moldau_pb: Any) -> None:
+def test_records_are_queued_while_the_trail_has_no_leader(three: Cluster, connect: Any, moldau_pb: Any) -> None:
     three.start("--set=audit.enable=true", "--set=offsets.topic.replication.factor=1",
                 "--set=offsets.topic.num.partitions=3")
     three("topic", "create", "orders", "-p", 1, "-r", 3)
@@ -247,7 +247,7 @@ def test_records_reach_another_broker_and_outlast_its_absence(three: Cluster, co
         leader = calls.leaders(connection, AUDIT)[0]
     other = (leader + 1) % 3
 
-    # These calls are relayed to other brokers as those behind one address are. Each counts once.
+    # These calls are relayed between brokers, as with a single endpoint. Each must be recorded once.
     for broker in range(3):
         stub = connect(three, broker)
         forged = test_grpc.record(moldau_pb, AUDIT, b"forged", partition=0)
@@ -274,7 +274,7 @@ def test_it_begins_with_the_upgrade_and_counts_once_behind_one_address(three: Cl
     three("topic", "create", "early")
     three("audit", code=ERROR)
     three("cluster", "features", "upgrade")
-    groups = ["a", "b", "c"]  # one at each coordinator
+    groups = ["a", "b", "c"]  # one per coordinator
     for group in groups:
         three("group", "seek", group, "early", "--to", "end")
     three("group", "delete", *groups)

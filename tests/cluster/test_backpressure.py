@@ -1,6 +1,6 @@
-"""By every way in, a producer with a large backlog has to wait before more is appended.
+"""On every interface, a producer with a large backlog must wait before more is appended.
 
-Syncs are slow and the broker sets the timestamps, so these tell when each batch was appended."""
+Syncs are slow and the broker sets the timestamps, so the timestamps show when each batch was appended."""
 
 import pathlib
 
@@ -16,7 +16,7 @@ stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.conn
 SHIM = pathlib.Path(BINARY).resolve().parent / "libmoldau_disk_shim.so"
 TOPIC = "bulk"
 SYNC_MS = 200
-LARGE = bytes(300_000)  # fills the window that a producer starts with
+LARGE = bytes(300_000)  # fills a producer's initial window
 
 
 @pytest.fixture(scope="module")
@@ -39,7 +39,7 @@ def slow(tmp_path_factory):
 
 def assert_one_waited_for_the_other(errors, append_times):
     assert errors == [0, 0]
-    assert max(append_times) - min(append_times) >= SYNC_MS - 1  # whole milliseconds
+    assert max(append_times) - min(append_times) >= SYNC_MS - 1  # timestamps are whole milliseconds
 
 
 def assert_replies_waited(replies):
@@ -51,11 +51,12 @@ def test_kafka_requests(slow):
     with Connection(slow.port) as connection:
         connection.send(2 * request(produce_body(TOPIC, batch(LARGE))))
         for _ in range(2):
-            answer = Answer(connection.receive())
-            assert (answer.i32(), answer.i32(), answer.string(), answer.i32(), answer.i32()) == (1, 1, TOPIC, 1, 0)
-            errors.append(answer.i16())
-            answer.i64()  # the offset
-            append_times.append(answer.i64())
+            response = Answer(connection.receive())
+            assert (response.i32(), response.i32(), response.string(), response.i32(), response.i32()) == (
+                1, 1, TOPIC, 1, 0)
+            errors.append(response.i16())
+            response.i64()  # the offset
+            append_times.append(response.i64())
     assert_one_waited_for_the_other(errors, append_times)
 
 

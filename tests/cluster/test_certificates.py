@@ -1,4 +1,4 @@
-"""Certificates of nodes and clients: who is a node, renewal, expiry, revocation, a change of the authority."""
+"""Certificates of nodes and clients: node identity, renewal, expiry, revocation, and a change of authority."""
 
 import http.client
 import re
@@ -22,45 +22,46 @@ LOOPBACK = "DNS:localhost,IP:127.0.0.1,IP:::1"
 BY_CERTIFICATE = {"listeners": "SSL://:9092,CONTROLLER://:19092", "ssl.client.auth": "required",
                   "listener.security.protocol.map": "SSL:SSL,CONTROLLER:SSL"}
 CREATE_TOPIC = "/moldau.broker.v1.Broker/CreateTopic"
-OF_NODES = "/moldau.controller.v1.Controller/Join"
+NODE_ONLY_METHOD = "/moldau.controller.v1.Controller/Join"
 
 
 def issue(authority: Path, name: str, subject: str, *extensions: str) -> Path:
-    """As a company's authority might: NAME.pem with key and certificate."""
+    """Issues NAME.pem, with key and certificate, the way that a company's authority might."""
     path = authority / f"{name}.pem"
-    made = subprocess.run(
+    process = subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
          "-subj", subject, "-config", "/dev/null", "-CA", authority / "ca.pem", "-CAkey", authority / "authority.pem",
-         "-keyout", "-", *(part for one in extensions for part in ("-addext", one))], capture_output=True, check=True)
-    path.write_bytes(made.stdout)
+         "-keyout", "-", *(part for extension in extensions for part in ("-addext", extension))],
+        capture_output=True, check=True)
+    path.write_bytes(process.stdout)
     return path
 
 
-def channel(port: int, own: Path) -> grpc.Channel:
-    keys = own.read_bytes()
-    credentials = grpc.ssl_channel_credentials((own.parent / "ca.pem").read_bytes(), keys, keys)
+def channel(port: int, key_file: Path) -> grpc.Channel:
+    keys = key_file.read_bytes()
+    credentials = grpc.ssl_channel_credentials((key_file.parent / "ca.pem").read_bytes(), keys, keys)
     return grpc.secure_channel(f"localhost:{controller_port(port)}", credentials, [("grpc.enable_http_proxy", 0)])
 
 
-def refusal(through: grpc.Channel, method: str, request: bytes = b"") -> grpc.RpcError:
+def refusal(client: grpc.Channel, method: str, request: bytes = b"") -> grpc.RpcError:
     with pytest.raises(grpc.RpcError) as refused:
-        through.unary_unary(method)(request, timeout=PATIENCE_SECONDS)
+        client.unary_unary(method)(request, timeout=PATIENCE_SECONDS)
     return refused.value
 
 
 def test_a_client_with_the_nodes_empty_subject_is_its_spiffe_id(tmp_path: Path) -> None:
     certify(tmp_path, "unused")
     certs = tmp_path / "certs"
-    own = issue(certs, "own", "/", f"subjectAltName=critical,{LOOPBACK}")
+    key_file = issue(certs, "own", "/", f"subjectAltName=critical,{LOOPBACK}")
     cart, admin = (issue(certs, name, "/", f"subjectAltName=critical,URI:spiffe://example.org/{name}")
                    for name in ("cart", "admin"))
-    with node(tmp_path, BY_CERTIFICATE | {"ssl.keystore.location": own, "ssl.principal.source": "spiffe,subject",
+    with node(tmp_path, BY_CERTIFICATE | {"ssl.keystore.location": key_file, "ssl.principal.source": "spiffe,subject",
                                           "super.users": "User:spiffe://example.org/admin"}) as port:
         with channel(port, cart) as client:
             assert b"authoriz" in client.unary_unary(CREATE_TOPIC)(b"\n\5taken", timeout=PATIENCE_SECONDS).lower()
-            assert "User:spiffe://example.org/cart is no node" in refusal(client, OF_NODES).details()
+            assert "User:spiffe://example.org/cart is no node" in refusal(client, NODE_ONLY_METHOD).details()
         with channel(port, admin) as client:
-            assert "is no node" in refusal(client, OF_NODES).details()
+            assert "is no node" in refusal(client, NODE_ONLY_METHOD).details()
             client.unary_unary(CREATE_TOPIC)(b"\n\6orders", timeout=PATIENCE_SECONDS)
         with Connection(port, login=Certificate(certs / "ca.pem", cart)) as connection:
             assert metadata(connection, "orders") == [NO_TOPIC]
@@ -75,14 +76,14 @@ def test_a_client_with_the_nodes_empty_subject_is_its_spiffe_id(tmp_path: Path) 
 def test_a_certificate_for_servers_alone_is_named_by_check_and_at_start(tmp_path: Path) -> None:
     certify(tmp_path, "unused")
     certs = tmp_path / "certs"
-    own = issue(certs, "own", "/CN=node", f"subjectAltName={LOOPBACK}", "extendedKeyUsage=serverAuth")
-    checked = moldau("certificate", "check", own)
+    key_file = issue(certs, "own", "/CN=node", f"subjectAltName={LOOPBACK}", "extendedKeyUsage=serverAuth")
+    checked = moldau("certificate", "check", key_file)
     assert checked.code == UNMET and "lacks clientAuth" in checked.err, checked
-    assert moldau("certificate", "check", own, "--use", "server").code == OK
+    assert moldau("certificate", "check", key_file, "--use", "server").code == OK
     options = {"node.id": 0, "log.dirs": tmp_path / "data", "listeners": "PLAINTEXT://:9092,CONTROLLER://:19092",
                "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL",
                "controller.quorum.voters": "0@localhost:19092,1@localhost:19093",
-               "ssl.keystore.location": own, "ssl.truststore.location": certs / "ca.pem"}
+               "ssl.keystore.location": key_file, "ssl.truststore.location": certs / "ca.pem"}
     served = moldau("serve", *(f"--set={key}={value}" for key, value in options.items()))
     assert served.code != OK and "lacks clientAuth" in served.err, served
 
@@ -116,10 +117,10 @@ def test_a_revocation_ends_connections_at_every_port(tmp_path: Path) -> None:
         assert ended.value.code() == grpc.StatusCode.UNAVAILABLE
         assert metadata(other, "orders") == [NO_TOPIC]
 
-        with pytest.raises(OSError), Connection(port, login=ann) as again:
-            metadata(again, "orders")
-        named = rb"TLS: the certificate with serial number \S+ is revoked"
-        wait_until(lambda: re.search(named, (tmp_path / "log").read_bytes()),
+        with pytest.raises(OSError), Connection(port, login=ann) as reconnected:
+            metadata(reconnected, "orders")
+        pattern = rb"TLS: the certificate with serial number \S+ is revoked"
+        wait_until(lambda: re.search(pattern, (tmp_path / "log").read_bytes()),
                    "the refusal names the certificate")
         with pytest.raises(OSError):
             web()
@@ -166,13 +167,14 @@ class Nodes:
 
 
 def run_step(step: int, folder: Path) -> None:
-    """The commands of that step of the runbook."""
+    """Runs the commands of one step of the runbook."""
     page = (ROOT / "docs/runbooks/authority.md").read_text(encoding="utf-8")
     commands = re.findall(r"^    (.+)$", page.split(f"\n## {step}. ")[1].split("\n## ")[0], re.MULTILINE)
     assert commands
     for command in commands:
-        for shown, here in zip(("moldau-0", "moldau-1", "moldau-2"), ("localhost", "127.0.0.1", "::1"), strict=True):
-            command = command.replace(shown, here)
+        for documented, actual in zip(("moldau-0", "moldau-1", "moldau-2"), ("localhost", "127.0.0.1", "::1"),
+                                      strict=True):
+            command = command.replace(documented, actual)
         subprocess.run(re.sub("^moldau", str(BINARY), command), shell=True, check=True, cwd=folder, env=environment())
 
 
@@ -203,7 +205,7 @@ def check_expiry_is_reported(nodes: Nodes) -> None:
         assert set(re.findall(r"moldau_certificate_\w+", (ROOT / page).read_text(encoding="utf-8"))) <= metrics.names()
 
 
-def test_the_authority_is_changed_by_the_runbook_while_clients_go_on(tmp_path: Path) -> None:
+def test_the_runbook_changes_the_authority_without_interrupting_clients(tmp_path: Path) -> None:
     nodes = Nodes(tmp_path)
     cluster = nodes.cluster
     cluster.start()
@@ -213,7 +215,7 @@ def test_the_authority_is_changed_by_the_runbook_while_clients_go_on(tmp_path: P
         run_step(1, tmp_path)
         reject_bad_renewals(nodes, tmp_path)
         wait_until(lambda: not nodes.warnings(), "the old certificates are back")
-        trust_store = cluster.folder / "ca.pem"  # of nodes and clients
+        trust_store = cluster.folder / "ca.pem"  # shared by nodes and clients
         both = (tmp_path / "both.pem").read_bytes() + expired_authority(tmp_path / "retired.pem").read_bytes()
         (tmp_path / "both.pem").write_bytes(both)
         nodes.renew(lambda: install(tmp_path / "both.pem", trust_store))
@@ -222,7 +224,7 @@ def test_the_authority_is_changed_by_the_runbook_while_clients_go_on(tmp_path: P
         load = started(tmp_path / "load", ",".join(map(cluster.address, ALL)), ["orders"], *cluster.login)
         try:
             run_step(2, tmp_path)
-            nodes.renew(lambda: [nodes.install_certificate(tmp_path / "new/moldau-node.pem", one) for one in ALL])
+            nodes.renew(lambda: [nodes.install_certificate(tmp_path / "new/moldau-node.pem", broker) for broker in ALL])
             nodes.renew(lambda: install(tmp_path / "new/ca.pem", trust_store))
             wait_until(lambda: "gRPC connection with" in cluster.log(), "old connections are closed")
             acknowledged = load.counts()["acknowledged"]

@@ -13,14 +13,14 @@ from ports import controller_port
 
 @pytest.fixture(scope="module")
 def built(tmp_path_factory):
-    """The folder of examples/client, built as its users would."""
+    """Builds examples/client as a user would, and returns the build folder."""
     folder = tmp_path_factory.mktemp("outside")
     shutil.copytree(ROOT / "examples/client", folder / "example")
     for step in (["--install", ROOT / "build/release", "--prefix", folder / "usr"],
                  ["-S", folder / "example", "-B", folder / "build", f"-DCMAKE_PREFIX_PATH={folder}/usr"],
                  ["--build", folder / "build", "--parallel"]):
-        done = subprocess.run(["cmake", *step], capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stdout + done.stderr
+        process = subprocess.run(["cmake", *step], capture_output=True, text=True, check=False)
+        assert process.returncode == 0, process.stdout + process.stderr
     return folder / "build"
 
 
@@ -32,29 +32,29 @@ def test_a_million_records_arrive_once_and_in_order_though_their_leader_dies(thr
     three.start()
     three("topic", "create", "million", "-r", 3)
     topic = three("topic", "describe", "million", "-o", "json").json[0]
-    leads = topic["partitions"][0]["leader"]
-    log = three.folder / f"broker-{leads}" / "data" / f"{topic['id']}.0"
+    partition_leader = topic["partitions"][0]["leader"]
+    log = three.folder / f"broker-{partition_leader}" / "data" / f"{topic['id']}.0"
     controller, _ = wait_until(lambda: leader(three), "there is an active controller")
-    follower = next(broker for broker in ALL if broker not in (leads, controller))
+    follower = next(broker for broker in ALL if broker not in (partition_leader, controller))
     pid = three.broker(follower)["pid"]
 
-    # While that follower is silent nothing is acknowledged, so that only the first records leave.
+    # While that follower is stopped nothing is acknowledged, so the client sends only the first records.
     os.kill(pid, signal.SIGSTOP)
     try:
         with subprocess.Popen([built / "million", grpc_addresses(three, others(follower))],
                               stdout=subprocess.PIPE, text=True) as program:
             wait_until(lambda: any(segment.stat().st_size for segment in log.glob("*.log")),
                        "the first records have arrived")
-            three.local("kill", leads)
+            three.local("kill", partition_leader)
             os.kill(pid, signal.SIGCONT)
-            told, _ = program.communicate(timeout=PATIENCE_SECONDS)
+            output, _ = program.communicate(timeout=PATIENCE_SECONDS)
     finally:
         os.kill(pid, signal.SIGCONT)
-    assert (program.returncode, told) == (0, "a million records, once each and in order\n")
+    assert (program.returncode, output) == (0, "a million records, once each and in order\n")
 
 
 def test_each_order_has_one_invoice_though_brokers_and_programs_die(three, built, tmp_path):
-    """Two programs share the orders. Each broker is killed once, and each program, which begins again."""
+    """Two programs share the orders. Each broker and each program is killed and restarted once."""
     three.start()
     three("topic", "create", "orders", "--partitions", 3, "-r", 3)
     programs = {}
@@ -97,7 +97,7 @@ def test_each_order_has_one_invoice_though_brokers_and_programs_die(three, built
 
 @pytest.mark.parametrize("fault", ["cut", "pause"])
 def test_a_program_leaves_its_bootstrap_broker_when_that_is_isolated(three, built, fault):
-    """The broker leads a partition of each topic and serves the group's member. It does not return."""
+    """The broker leads a partition of each topic and serves the group's member. It never recovers."""
     three.start()
     three("topic", "create", "orders", "--partitions", 3, "-r", 3)
     orders = [f"order {i}" for i in range(60)]
@@ -108,7 +108,7 @@ def test_a_program_leaves_its_bootstrap_broker_when_that_is_isolated(three, buil
     def order(part):
         for partition in range(3):
             three("produce", "orders", "--partition", partition, to=1,
-                  stdin="".join(f"{one}\n" for one in part[partition::3]))
+                  stdin="".join(f"{line}\n" for line in part[partition::3]))
 
     with subprocess.Popen([built / "invoices", f"localhost:{controller_port(three.port)}", "billing-1"]) as program:
         try:
@@ -126,27 +126,27 @@ def test_a_program_leaves_its_bootstrap_broker_when_that_is_isolated(three, buil
             wait_until(lambda: len(invoices()) >= 60, "all orders have an invoice")
         finally:
             program.kill()
-    assert sorted(invoices()) == sorted(f"invoice for {one}" for one in orders)
+    assert sorted(invoices()) == sorted(f"invoice for {line}" for line in orders)
 
 
 def test_pkg_config_has_the_flags_to_build_a_program(built, tmp_path):
     libraries = built.parent / "usr/lib"
     environment = {**os.environ, "PKG_CONFIG_PATH": f"{libraries}/pkgconfig", "LD_LIBRARY_PATH": str(libraries)}
     script = f"c++ -std=c++20 '{ROOT}/examples/client/million.cc' $(pkg-config --cflags --libs moldau) && ./a.out ,"
-    done = subprocess.run(["sh", "-c", script], capture_output=True, text=True, cwd=tmp_path, env=environment,
-                          check=False)
-    assert "give HOST:PORT of a broker" in done.stderr, done
+    process = subprocess.run(["sh", "-c", script], capture_output=True, text=True, cwd=tmp_path, env=environment,
+                             check=False)
+    assert "give HOST:PORT of a broker" in process.stderr, process
 
 
 def test_one_address_is_enough(cluster, built):
     cluster.start()
-    done = subprocess.run([built / "million", grpc_addresses(cluster, [0])], capture_output=True, text=True,
-                          timeout=PATIENCE_SECONDS, check=False)
-    assert done.returncode == 0, done
+    process = subprocess.run([built / "million", grpc_addresses(cluster, [0])], capture_output=True, text=True,
+                             timeout=PATIENCE_SECONDS, check=False)
+    assert process.returncode == 0, process
     assert cluster.consume("million", "--from", 999_998) == ["999998", "999999"], "Kafka's clients read the same"
 
 
 def test_an_empty_address_is_refused_with_what_to_do(built, tmp_path):
-    done = subprocess.run([built / "million", ","], capture_output=True, text=True, cwd=tmp_path,
-                          timeout=PATIENCE_SECONDS, check=False)
-    assert "give HOST:PORT of a broker" in done.stderr, done
+    process = subprocess.run([built / "million", ","], capture_output=True, text=True, cwd=tmp_path,
+                             timeout=PATIENCE_SECONDS, check=False)
+    assert "give HOST:PORT of a broker" in process.stderr, process

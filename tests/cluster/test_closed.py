@@ -1,4 +1,4 @@
-"""A closed cluster leaves nothing open by the way, and `moldau config check` names what is."""
+"""A secured cluster leaks no secret, and `moldau config check` lists whatever is still open."""
 
 import contextlib
 import pathlib
@@ -79,8 +79,8 @@ def still_open(options: dict[str, str]) -> list[str]:
     assert text.code == checked.code == OK, text
     found = checked.json["open"]
     assert text.out.partition("Still open:\n")[2].splitlines() == [
-        f"  {one['subject']}: {one['risk']}; {one['remedy']}" for one in found]
-    return [f"{one['kind']} {one['subject']}" for one in found]
+        f"  {finding['subject']}: {finding['risk']}; {finding['remedy']}" for finding in found]
+    return [f"{finding['kind']} {finding['subject']}" for finding in found]
 
 
 def protocols(clients: str, controller: str = "SSL") -> dict[str, str]:

@@ -26,7 +26,7 @@ def compacted(three):
 
 
 def write(cluster, records, to=0):
-    """Each in a batch of its own, so that segments fill up."""
+    """Writes each record in a separate batch, so that segments fill up."""
     producer = kafka.KafkaProducer(bootstrap_servers=cluster.address(to), acks="all", linger_ms=0, retries=100)
     for key, value in records:
         producer.send(TOPIC, key=key.encode(), value=None if value is None else value.encode())
@@ -35,15 +35,15 @@ def write(cluster, records, to=0):
 
 
 def fill(cluster, to=0):
-    """Closes the segment that was written to, with keys of its own."""
+    """Rolls the active segment by writing filler records."""
     write(cluster, [("filler", "x" * 100) for _ in range(20)], to)
 
 
 def records(cluster, to=0):
-    """(key, value) of all that a consumer reads from the beginning, in their order."""
-    answer = cluster.run("consume", TOPIC, "-e", "-o", "json", to=to)
-    assert answer.code == OK, answer
-    return [(r["key"], r["value"]) for r in answer.json_lines if r["key"] != "filler"]
+    """The (key, value) of every record from the beginning of the log, in order."""
+    result = cluster.run("consume", TOPIC, "-e", "-o", "json", to=to)
+    assert result.code == OK, result
+    return [(r["key"], r["value"]) for r in result.json_lines if r["key"] != "filler"]
 
 
 def table(cluster, to=0):
@@ -52,7 +52,7 @@ def table(cluster, to=0):
 
 
 def check_each_leader(cluster, expected):
-    """Whoever leads, a consumer has the same."""
+    """Checks that a consumer reads the same table whichever replica leads."""
     for broker in ALL:
         for other in others(broker):
             cluster("broker", "drain", other)
@@ -66,17 +66,17 @@ def test_the_last_value_of_each_key_stays_and_deletes_stay_deleted(compacted):
     expected = {f"key-{i}": f"round-2 {i}" for i in range(DELETED, KEYS)}
     for round_ in range(3):
         write(compacted, [(f"key-{i}", f"round-{round_} {i}") for i in range(KEYS)])
-    # One replica has the values, and is away when they are deleted and for longer than tombstones are kept.
-    away = others(leader(compacted, topic=TOPIC))[0]
-    asked = others(away)[0]
-    compacted.local("kill", away)
-    write(compacted, [(f"key-{i}", None) for i in range(DELETED)], asked)
+    # One replica has the values, and is down from their deletion until after the tombstones' retention.
+    stopped = others(leader(compacted, topic=TOPIC))[0]
+    survivor = others(stopped)[0]
+    compacted.local("kill", stopped)
+    write(compacted, [(f"key-{i}", None) for i in range(DELETED)], survivor)
     end = time.monotonic() + 3 * RETENTION_MS / 1000
     while time.monotonic() < end:
-        fill(compacted, asked)
-    assert table(compacted, asked) == expected
-    compacted.local("start", away)
-    wait_until_in_sync(compacted, ALL, to=asked, topic=TOPIC)
+        fill(compacted, survivor)
+    assert table(compacted, survivor) == expected
+    compacted.local("start", stopped)
+    wait_until_in_sync(compacted, ALL, to=survivor, topic=TOPIC)
     check_each_leader(compacted, expected)
 
     def nothing_else_is_left():

@@ -1,4 +1,4 @@
-"""Completion, by the Tab key in real shells."""
+"""Tab completion in real shells."""
 
 import contextlib
 import os
@@ -13,7 +13,7 @@ from conftest import BINARY, OK, PATIENCE_SECONDS, environment, moldau, wait_unt
 
 SETTINGS = ["group.initial.rebalance.delay.ms=0"]
 ODD_GROUP = "odd $(touch ran) a:b"
-# How each is started, and how it loads the script.
+# For each shell, the command that starts it and the one that loads the completion script.
 SHELLS = {
     "bash": ("bash --norc --noprofile", "source <(moldau completion bash)"),
     "zsh": ("zsh -f", "autoload -U compinit; compinit -u -D; source <(moldau completion zsh)"),
@@ -32,30 +32,30 @@ def filled(broker):
 
 @contextlib.contextmanager
 def terminal(shell, folder):
-    """Yields a function that types a line, and returns the arguments that `moldau` then gets."""
+    """Yields a function that types a line and returns the arguments that `moldau` receives."""
     recorder = folder / "bin/moldau"
     recorder.parent.mkdir()
     program = pathlib.Path(BINARY).resolve()
     recorder.write_text(f'#!/bin/sh\ncase $1 in __complete | completion) exec "{program}" "$@";; esac\n'
                         'printf "%s\\n" "$@" >typed.new && mv typed.new typed\n', encoding="utf-8")
     recorder.chmod(0o755)
-    (folder / "fish/generated_completions").mkdir(parents=True)  # or fish would read all manual pages
+    (folder / "fish/generated_completions").mkdir(parents=True)  # otherwise fish reads all manual pages
     variables = {**environment(), "PATH": f"{recorder.parent}:{os.environ['PATH']}", "HOME": str(folder),
                  "XDG_CONFIG_HOME": str(folder), "XDG_DATA_HOME": str(folder), "TERM": "xterm"}
-    ours, theirs = pty.openpty()
+    primary, secondary = pty.openpty()
     start, load = SHELLS[shell]
     screen = bytearray()
 
     def is_shown(text):
-        while select.select([ours], [], [], 0)[0]:
-            screen.extend(os.read(ours, 65536))
+        while select.select([primary], [], [], 0)[0]:
+            screen.extend(os.read(primary, 65536))
         return text in screen
 
     def enter(keys):
-        # Keys that arrive before the line editor has the terminal would not be completed.
+        # Keys that arrive before the line editor controls the terminal would not be completed.
         wait_until(lambda: is_shown(b"\x1b[?2004h"), "the prompt")
         screen.clear()
-        os.write(ours, f"{keys}\r".encode())
+        os.write(primary, f"{keys}\r".encode())
         wait_until(lambda: is_shown(b"\x1b[?2004l"), "the line is accepted")
         del screen[:screen.index(b"\x1b[?2004l")]
 
@@ -66,15 +66,15 @@ def terminal(shell, folder):
         wait_until(lambda: is_shown(b"") and typed.exists(), f"{keys!r} is run")
         return typed.read_text(encoding="utf-8").splitlines()
 
-    with subprocess.Popen(["setsid", "--ctty", *start.split()], stdin=theirs, stdout=theirs, stderr=theirs,
+    with subprocess.Popen(["setsid", "--ctty", *start.split()], stdin=secondary, stdout=secondary, stderr=secondary,
                           cwd=folder, env=variables) as process:
         try:
             enter(load)
             yield arguments_of
         finally:
             process.kill()
-            os.close(ours)
-            os.close(theirs)
+            os.close(primary)
+            os.close(secondary)
 
 
 @pytest.mark.parametrize("shell", SHELLS)
@@ -99,5 +99,5 @@ def test_tab_completes(shell, filled, tmp_path):
 
 def test_a_silent_cluster_offers_nothing():
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        answer = moldau("__complete", "consume", "-b", f"127.0.0.1:{silent.getsockname()[1]}", "")
-    assert answer.code == OK and answer.out in ("words\n", "") and not answer.err
+        result = moldau("__complete", "consume", "-b", f"127.0.0.1:{silent.getsockname()[1]}", "")
+    assert result.code == OK and result.out in ("words\n", "") and not result.err

@@ -22,7 +22,8 @@ def test_check_fails_where_serve_does(cause: str, tmp_path: pathlib.Path) -> Non
     assert moldau("certificate", "make", "node", "--host", "localhost", "--dir", tmp_path).code == OK
     (tmp_path / "other").mkdir()
     (tmp_path / "other/meta.properties").write_text("cluster.id=a\nnode.id=5\n", encoding="ascii")
-    settings = [f"--set={one.format(dir=tmp_path)}" for one in ["log.dirs={dir}/new", "http.listener=", *BROKEN[cause]]]
+    settings = [f"--set={line.format(dir=tmp_path)}"
+                for line in ["log.dirs={dir}/new", "http.listener=", *BROKEN[cause]]]
     checked = moldau("config", "check", *settings, "-o", "json")
     problem, = checked.json["problems"]
     assert checked.code == ERROR and cause in problem["problem"]

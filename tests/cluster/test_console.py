@@ -1,4 +1,4 @@
-"""The console in a browser, and who may use it."""
+"""The console in a browser, and its access control."""
 
 import base64
 import http.client
@@ -20,7 +20,7 @@ MARKUP = "<img src=x onerror=alert(1)> \"'&amp; مرحبا 你好"
 
 @pytest.fixture(scope="module")
 def console(tmp_path_factory):
-    """Three brokers with a topic, a group and messages whose names and texts are markup."""
+    """Three brokers with a topic, a group and messages whose names and contents are markup."""
     cluster = Cluster(tmp_path_factory.mktemp("console") / "cluster", brokers=3)
     cluster.start("--set", "console.write=true")
     cluster("topic", "create", "orders", "-p", 2, "-r", 3)
@@ -57,16 +57,16 @@ PAGES = {
 }
 
 
-@pytest.mark.parametrize("look", LOOKS)
-def test_each_page_shows_what_it_should_and_nothing_else(console, look):
-    with Browser(look) as browser:
+@pytest.mark.parametrize("theme", LOOKS)
+def test_each_page_shows_what_it_should_and_nothing_else(console, theme):
+    with Browser(theme) as browser:
         for page, expected in PAGES.items():
             browser.open(url(console, page))
             browser.await_text(*expected)
             assert browser.run("return document.activeElement.tagName") == "H1"
             assert not browser.run("return document.querySelectorAll('img[src=x]').length")
             assert browser.complaints(console.at) == [], page
-            browser.picture(ROOT / f"build/release/reports/console/{look}-{page.replace('/', '-') or 'overview'}.png")
+            browser.picture(ROOT / f"build/release/reports/console/{theme}-{page.replace('/', '-') or 'overview'}.png")
 
 
 def test_a_message_is_written_and_found(console):
@@ -99,7 +99,7 @@ def test_the_keyboard_is_enough(console):
 
 
 def submit(browser, opener, **values):
-    """Opens the dialog of that title, types the values and presses its first button."""
+    """Opens the dialog with that title, types the values and presses its main button."""
     wait_until(lambda: browser.run("""
         const button = [...document.querySelectorAll('main:not([aria-busy]) button')]
             .find((b) => b.ariaLabel === arguments[0]);
@@ -174,7 +174,7 @@ def test_topics_have_a_size_a_rate_and_readers(console):
 
 
 def test_every_broker_has_the_history_of_a_group(console):
-    """Only one of them coordinates it."""
+    """Only one of the brokers coordinates the group."""
     path = f"group-chart?{urlencode({'group': MARKUP})}"
     lag = get(console, f"group?{urlencode({'group': MARKUP})}")["lag"]
     for broker in range(3):
@@ -197,7 +197,7 @@ def test_a_chart_has_gaps_where_it_has_no_values(console):
     assert "with a replica on broker 7" in text
 
 
-def test_a_lost_broker_is_told_of(console):
+def test_a_lost_broker_is_reported(console):
     with Browser() as browser:
         browser.open(url(console))
         browser.await_text("All is well.")
@@ -212,7 +212,7 @@ def test_a_lost_broker_is_told_of(console):
 
 
 def green(browser):
-    """How many elements have the colour of what is good."""
+    """Counts the elements in the color that means healthy."""
     return browser.run("""
         const probe = document.body.appendChild(Object.assign(document.createElement('i'), {className: 'badge good'}));
         const good = getComputedStyle(probe).color;
@@ -221,7 +221,7 @@ def green(browser):
             .filter((style) => [style.color, style.borderLeftColor].includes(good)).length""")
 
 
-def test_nothing_is_good_without_a_majority_or_without_the_broker(console):
+def test_nothing_is_green_without_a_majority_or_without_the_broker(console):
     banner = "Pages show the last known state."
     with Browser() as browser:
         browser.open(url(console, "topics"))
@@ -250,27 +250,27 @@ def test_nothing_is_good_without_a_majority_or_without_the_broker(console):
 
 
 def request(cluster, method, path, body=None, **headers):
-    """Status and answer."""
+    """Returns the response's status and body."""
     connection = http.client.HTTPConnection(cluster.at, timeout=60)
     try:
         connection.request(method, f"/console/{path}", body, {name.replace("_", "-"): v for name, v in headers.items()})
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode()
+        response = connection.getresponse()
+        return response.status, response.read().decode()
     finally:
         connection.close()
 
 
 def test_other_sites_neither_read_nor_write(console):
     message = json.dumps({"topic": "orders", "value": base64.b64encode(b"forged").decode()})
-    ours = {"X_Requested_With": "moldau-console"}
+    required_header = {"X_Requested_With": "moldau-console"}
     assert request(console, "POST", "api/produce", message)[0] == 403
-    assert request(console, "POST", "api/produce", message, Origin="http://evil.example", **ours)[0] == 403
-    assert request(console, "POST", "api/topics", message, **ours)[0] == 405
+    assert request(console, "POST", "api/produce", message, Origin="http://evil.example", **required_header)[0] == 403
+    assert request(console, "POST", "api/topics", message, **required_header)[0] == 405
     assert request(console, "GET", "api/topics", Host="evil.example")[0] == 403
     assert request(console, "GET", "api/topics")[0] == 200
     assert "forged" not in console.consume("orders")
-    assert request(console, "POST", "api/produce", "{", **ours)[0] == 400
-    assert request(console, "POST", "api/produce", "x" * (1 << 20 | 1), **ours)[0] == 413
+    assert request(console, "POST", "api/produce", "{", **required_header)[0] == 400
+    assert request(console, "POST", "api/produce", "x" * (1 << 20 | 1), **required_header)[0] == 413
 
 
 WRITES = ("produce", "copy", "reset", "create-topic", "configure-topic", "add-partitions", "set-password",
@@ -279,27 +279,29 @@ WRITES = ("produce", "copy", "reset", "create-topic", "configure-topic", "add-pa
 
 @pytest.mark.parametrize("route", WRITES)
 def test_every_change_is_guarded(console, route):
-    ours = {"X_Requested_With": "moldau-console"}
+    required_header = {"X_Requested_With": "moldau-console"}
     rebound = {"Host": "evil.example:9644", "Origin": "http://evil.example:9644"}
-    for headers, why in (({}, "X-Requested-With"), ({**ours, "Origin": "http://evil.example"}, "may not write"),
-                         ({**ours, "Origin": "null"}, "may not write"), ({**ours, **rebound}, "console.hosts")):
+    for headers, reason in (({}, "X-Requested-With"),
+                            ({**required_header, "Origin": "http://evil.example"}, "may not write"),
+                            ({**required_header, "Origin": "null"}, "may not write"),
+                            ({**required_header, **rebound}, "console.hosts")):
         status, body = request(console, "POST", f"api/{route}", "{}", **headers)
-        assert status == 403 and why in body, headers
+        assert status == 403 and reason in body, headers
     for method in ("GET", "OPTIONS"):
-        assert request(console, method, f"api/{route}?topic=forged", **ours)[0] == 405
-    status, body = request(console, "POST", f"api/{route}", "{}", **ours)
+        assert request(console, method, f"api/{route}?topic=forged", **required_header)[0] == 405
+    status, body = request(console, "POST", f"api/{route}", "{}", **required_header)
     needs_login = "password" in route or "acl" in route
     assert (status, "authorizer.class.name" in body) == ((403, True) if needs_login else (400, False))
 
 
-@pytest.mark.parametrize(("fields", "why"), [
+@pytest.mark.parametrize(("fields", "reason"), [
     ({"topic": "a b"}, "a b"), ({"topic": "x" * 100_000}, ""), ({"partitions": 0}, "partitions must be"),
     ({"replicas": 65_537}, "replicas must be"), ({"replicas": 4}, "eplication factor"),
     ({"configs": {"retention.ms": 5}}, "must be a string"), ({"configs": {"retention.sm": "5"}}, "retention.sm")])
-def test_a_bad_topic_is_refused_with_the_reason(console, fields, why):
+def test_a_bad_topic_is_refused_with_the_reason(console, fields, reason):
     body = json.dumps({"topic": "bad", **fields})
-    status, answer = request(console, "POST", "api/create-topic", body, X_Requested_With="moldau-console")
-    assert status == 400 and why in answer
+    status, response = request(console, "POST", "api/create-topic", body, X_Requested_With="moldau-console")
+    assert status == 400 and reason in response
 
 
 def test_without_console_write_it_only_reads(running):
@@ -323,13 +325,13 @@ def basic(user, password):
 
 
 def logged_in(cluster, user, password):
-    def ask(path, method="GET", body=None):
+    def call(path, method="GET", body=None):
         return request(cluster, method, f"api/{path}", body, Authorization=basic(user, password),
                        X_Requested_With="moldau-console")
-    return ask
+    return call
 
 
-def test_users_see_what_they_may(secured):
+def test_users_see_only_what_their_acls_allow(secured):
     cluster = secured
     for topic in ("orders", "secrets"):
         cluster("topic", "create", topic)
@@ -337,25 +339,25 @@ def test_users_see_what_they_may(secured):
     cluster("user", "create", "ann", stdin="ann's secret\n")
     cluster("acl", "allow", "ann", "--operation", "read", "--topic", "orders")
     assert request(cluster, "GET", "")[0] == 401
-    ask = logged_in(cluster, "ann", "ann's secret")
-    wait_until(lambda: ask("visitor")[0] == 200, "the broker knows her")
-    assert [t["topic"] for t in json.loads(ask("topics")[1])["topics"]] == ["orders"]
-    for figures in ("topic-ends", "topic-readers"):
-        assert list(json.loads(ask(figures)[1])["topics"]) == ["orders"]
-    assert len(json.loads(ask("messages?topic=orders&partition=0")[1])["messages"]) == 1
+    call = logged_in(cluster, "ann", "ann's secret")
+    wait_until(lambda: call("visitor")[0] == 200, "the broker knows her")
+    assert [t["topic"] for t in json.loads(call("topics")[1])["topics"]] == ["orders"]
+    for route in ("topic-ends", "topic-readers"):
+        assert list(json.loads(call(route)[1])["topics"]) == ["orders"]
+    assert len(json.loads(call("messages?topic=orders&partition=0")[1])["messages"]) == 1
     for refused in ("overview", "timeline", "controllers", "configs?topic=orders", "charts", "group-chart?group=g",
                     "topic-sizes", "users", "acls", "messages?topic=secrets&partition=0"):
-        assert ask(refused)[0] == 403, refused
-    status, why = ask("produce", "POST", json.dumps({"topic": "orders", "value": ""}))
-    assert status == 409 and "authorization" in why.lower()
-    # Without the right to write, a topic or partition that exists looks like one that does not.
+        assert call(refused)[0] == 403, refused
+    status, reason = call("produce", "POST", json.dumps({"topic": "orders", "value": ""}))
+    assert status == 409 and "authorization" in reason.lower()
+    # Without the right to write, an existing topic or partition is indistinguishable from a missing one.
     for target in ({"topic": "secrets"}, {"topic": "secrets", "partition": 7}, {"topic": "secreta"}):
-        answer = ask("produce", "POST", json.dumps({**target, "value": ""}))
-        assert answer == (status, why.replace("orders", target["topic"])), target
+        response = call("produce", "POST", json.dumps({**target, "value": ""}))
+        assert response == (status, reason.replace("orders", target["topic"])), target
     cluster("acl", "allow", "ann", "--operation", "write", "--topic", "*")
-    wait_until(lambda: ask("produce", "POST", '{"topic": "secrets"}')[0] == 200, "she may write")
-    assert ask("produce", "POST", '{"topic": "secreta"}')[0] == 404
-    assert ask("produce", "POST", '{"topic": "secrets", "partition": 7}')[0] == 404
+    wait_until(lambda: call("produce", "POST", '{"topic": "secrets"}')[0] == 200, "she may write")
+    assert call("produce", "POST", '{"topic": "secreta"}')[0] == 404
+    assert call("produce", "POST", '{"topic": "secrets", "partition": 7}')[0] == 404
 
 
 def test_users_and_acls_are_changed_with_the_rights_of_the_user(secured):

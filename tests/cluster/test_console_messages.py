@@ -1,4 +1,4 @@
-"""Messages and groups in the console: in a browser, checked by librdkafka."""
+"""Messages and groups in the console, driven in a browser and verified with librdkafka."""
 
 import base64
 import http.client
@@ -32,7 +32,7 @@ def browser():
 
 
 def produce(cluster, topic, messages, **config):
-    """Each message is the arguments of Producer.produce."""
+    """Each message is a dict of arguments for Producer.produce."""
     failures = []
     producer = Producer({"bootstrap.servers": cluster.address(), "enable.idempotence": True, **config})
     for message in messages:
@@ -45,9 +45,9 @@ def consumer_of(cluster, group):
                      "auto.offset.reset": "earliest"})
 
 
-def first_message(cluster, group, place):
+def first_message(cluster, group, position):
     consumer = consumer_of(cluster, group)
-    consumer.assign([place])
+    consumer.assign([position])
     message = consumer.poll(PATIENCE_SECONDS)
     consumer.close()
     assert message.error() is None
@@ -62,13 +62,13 @@ def commit(cluster, group, topic, offsets):
 
 def committed(cluster, group, topic, partitions):
     consumer = consumer_of(cluster, group)
-    places = consumer.committed([TopicPartition(topic, index) for index in range(partitions)], PATIENCE_SECONDS)
+    positions = consumer.committed([TopicPartition(topic, index) for index in range(partitions)], PATIENCE_SECONDS)
     consumer.close()
-    return [place.offset for place in places]
+    return [position.offset for position in positions]
 
 
 def api(cluster, path, body=None, **headers):
-    """Status and JSON; with a body it is a POST."""
+    """Returns the status and the JSON. With a body, the request is a POST."""
     connection = http.client.HTTPConnection("127.0.0.1", http_port(cluster.port), timeout=60)
     try:
         connection.request("POST" if body else "GET", f"/console/api/{path}", body and json.dumps(body),
@@ -101,15 +101,15 @@ def values(browser):
                        ".map((cell) => cell.textContent)")
 
 
-def all_pages(browser, onward):
-    """The values of this page and all that follow."""
+def all_pages(browser, button):
+    """The values on this page and on all following pages."""
     found = []
     while True:
         wait_until(lambda: not browser.run("return document.querySelector('[aria-busy]')"), "the page is complete")
         found += values(browser)
-        if not browser.driver.find_elements("xpath", f"//button[.='{onward}' and not(@disabled)]"):
+        if not browser.driver.find_elements("xpath", f"//button[.='{button}' and not(@disabled)]"):
             return found
-        press(browser, onward)
+        press(browser, button)
 
 
 def download(browser, folder, button):
@@ -121,7 +121,7 @@ def download(browser, folder, button):
 
 @pytest.fixture(scope="module")
 def orders(console):
-    """50 partitions. One order of the last hour is bad, at offset 25 of partition 37, and so is an older one."""
+    """50 partitions with two bad orders: an old one, and one from the last hour at offset 25 of partition 37."""
     create(console, "orders", 50)
     now = int(time.time() * 1000)
     messages = [{"partition": i % 50, "key": f"order-{i}", "value": f'{{"customer": "Miller", "total": {i}}}',
@@ -165,8 +165,8 @@ def test_the_bad_order_is_found_copied_and_skipped(console, browser, orders, tmp
     by_command = console("consume", "orders", "-p", 37, "-e", "-o", "json").json_lines
     assert download(browser, tmp_path, "Download") == [by_command[25]]
     console("produce", "rejected", "--input", "json", stdin=next(tmp_path.glob("*.jsonl")).read_text(encoding="utf-8"))
-    again = first_message(console, "check", TopicPartition("rejected", 0, 1))
-    assert {"key": again.key(), "value": again.value(), "headers": again.headers()} == BAD_ORDER
+    second_copy = first_message(console, "check", TopicPartition("rejected", 0, 1))
+    assert {"key": second_copy.key(), "value": second_copy.value(), "headers": second_copy.headers()} == BAD_ORDER
     browser.driver.execute_cdp_cmd("Browser.grantPermissions",
                                    {"permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"]})
     press(browser, "Copy value")
@@ -176,29 +176,29 @@ def test_the_bad_order_is_found_copied_and_skipped(console, browser, orders, tmp
 
 
 def test_an_open_message_and_a_preview_fit_a_phone(console, orders):
-    with Browser("narrow") as sized:
-        visit(sized, console, "topic/orders?search=again&in=headers", "Matches 1 to 2 of 2")
-        sized.find(".messages summary").click()
-        sized.await_text("Header trace", "Copy as JSON")
-        assert sized.complaints(f"127.0.0.1:{http_port(console.port)}") == []
-        visit(sized, console, "group/billing", "Lag: ")
-        press(sized, "Reset offsets…")
-        press(sized, "Preview")
-        sized.await_text("reads 25 again", "Reset 50 partitions")
-        assert sized.run("const box = document.querySelector('dialog'); return box.scrollWidth <= box.clientWidth")
-        sized.picture(ROOT / "build/release/reports/console/narrow-reset.png")
+    with Browser("narrow") as phone:
+        visit(phone, console, "topic/orders?search=again&in=headers", "Matches 1 to 2 of 2")
+        phone.find(".messages summary").click()
+        phone.await_text("Header trace", "Copy as JSON")
+        assert phone.complaints(f"127.0.0.1:{http_port(console.port)}") == []
+        visit(phone, console, "group/billing", "Lag: ")
+        press(phone, "Reset offsets…")
+        press(phone, "Preview")
+        phone.await_text("reads 25 again", "Reset 50 partitions")
+        assert phone.run("const box = document.querySelector('dialog'); return box.scrollWidth <= box.clientWidth")
+        phone.picture(ROOT / "build/release/reports/console/narrow-reset.png")
 
 
 def test_pages_have_each_message_once(console, browser, tmp_path):
     create(console, "skewed", 12, "-c", "retention.ms=-1")
-    # Most are in one partition, some have the same timestamp, and the large ones need several fetches.
+    # Most messages are in one partition, some share a timestamp, and the large ones need several fetches.
     messages = [{"partition": 3 if i % 5 else i % 12, "key": "ann" if i % 2 else "bob", "timestamp": 10**12 + i // 3,
                  "value": f"n-{i}", "headers": [("pad", b"x" * (100_000 if i % 4 == 0 else 1))]} for i in range(170)]
     produce(console, "skewed", messages)
     everything = sorted(message["value"] for message in messages)
-    for query, onward, step in (("", "Older", -1), ("?from=start", "Newer", 1)):
+    for query, button, step in (("", "Older", -1), ("?from=start", "Newer", 1)):
         visit(browser, console, f"topic/skewed{query}", "Messages 1 to 50")
-        found = all_pages(browser, onward)
+        found = all_pages(browser, button)
         assert sorted(found) == everything
         times = [int(value[2:]) // 3 for value in found[::step]]
         assert times == sorted(times)
@@ -302,7 +302,7 @@ def test_a_reset_commits_what_was_previewed_or_nothing(console):
     assert committed(console, "workers", "jobs", 1) == [7]
 
 
-def test_partitions_that_a_group_has_not_begun_make_its_lag_a_lower_bound(console, browser):
+def test_partitions_without_a_committed_offset_make_the_lag_a_lower_bound(console, browser):
     create(console, "begun", 2)
     produce(console, "begun", [{"value": "x", "partition": i} for i in range(2)])
     commit(console, "starters", "begun", [0])

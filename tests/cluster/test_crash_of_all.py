@@ -1,4 +1,4 @@
-"""All nodes go down, and one of them stays dark or returns damaged: nothing acknowledged is lost."""
+"""All nodes go down, and one of them stays down or returns damaged. No acknowledged record is lost."""
 
 import os
 import signal
@@ -36,7 +36,7 @@ def logs(cluster):
 
 @pytest.fixture
 def dark(loaded):
-    """All have crashed, and 0 and 1 have returned. Broker 2 is frozen, so it refuses no connection."""
+    """All nodes are down: 0 and 1 are killed, and 2 is frozen, so that connections to it are not refused."""
     pids = [row["pid"] for row in loaded.status()]
     for pid in pids:
         os.kill(pid, signal.SIGSTOP)
@@ -50,7 +50,7 @@ def dark(loaded):
 
 
 def start_both(cluster):
-    cluster.local("start", 0, "--timeout", 0.001, code=TIMEOUT)  # it can't serve before the second runs
+    cluster.local("start", 0, "--timeout", 0.001, code=TIMEOUT)  # it can't serve until the second node runs
     cluster.local("start", 1, "--timeout", PATIENCE_SECONDS)
 
 

@@ -1,4 +1,4 @@
-"""The first pages that a user follows work as typed. `./dev docs` runs the others (all_pages.py)."""
+"""The first pages that a user follows work as written. `./dev docs` runs the others (all_pages.py)."""
 
 import pytest
 from conftest import OK, ROOT, moldau
@@ -6,7 +6,7 @@ from pages import cluster, given, moldau_arguments, parse, run, steps_of, waitin
 
 
 def test_the_readme_and_then_an_example(tmp_path):
-    # Whatever the reader has sent to its topic before must not stop the example.
+    # Records that the reader has already sent to its topic must not stop the example.
     run([*cluster(), *steps_of("README.md"),
          *given("echo hello | moldau produce orders", "cd examples/kafka"),
          *steps_of("examples/kafka/services.py"),
@@ -18,15 +18,15 @@ def test_grpc(tmp_path):
 
 
 def test_the_commands_of_all_pages_parse():
-    """Also those that need other machines. Where a word stands for a value, or brackets for a choice, they can't."""
+    """Includes the commands that need other machines, but not those with placeholders or bracketed choices."""
     pages = [path.relative_to(ROOT) for pattern in ("*.md", "docs/*.md", "docs/runbooks/*.md", "examples/kafka/*.py")
              for path in sorted(ROOT.glob(pattern))]
     commands = {tuple(arguments): step.place for page in pages for step in steps_of(str(page))
                 for arguments in moldau_arguments(step.text)
                 if not any(word in ("ID", "N") or word.startswith(("$", "[")) for word in arguments)}
     assert len(commands) > 100
-    answers = {place: moldau("__parse", *arguments) for arguments, place in commands.items()}
-    assert not {place: answer.err for place, answer in answers.items() if answer.code != OK}
+    results = {place: moldau("__parse", *arguments) for arguments, place in commands.items()}
+    assert not {place: result.err for place, result in results.items() if result.code != OK}
 
 
 PAGE = """
@@ -54,7 +54,7 @@ done
 """
 
 
-def test_what_is_read_from_a_page():
+def test_steps_are_extracted_from_a_page():
     assert list(parse(PAGE, "page")) == [
         ("page:4", "echo one \\\n    two", True), ("page:10", "moldau a", False), ("page:12", "moldau b", False),
         ("page:19", "for id in 0 1; do\n    echo $id\ndone", True)]

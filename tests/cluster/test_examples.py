@@ -1,4 +1,4 @@
-"""The programs of examples/kafka, each killed midway and started again. What they make must be exact all the same."""
+"""The programs of examples/kafka, each killed midway and restarted. Their results must still be exact."""
 
 import contextlib
 import http.server
@@ -30,25 +30,25 @@ def kafka(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     cluster.close()
 
 
-def send(kafka: Cluster, topic: str, *values: object, **how: object) -> None:
-    """Each value as JSON; of a pair, the first is the key."""
+def send(kafka: Cluster, topic: str, *values: object, **options: object) -> None:
+    """Sends each value as JSON. A pair is (key, value)."""
     producer = confluent_kafka.Producer({"bootstrap.servers": kafka.address()})
     for value in values:
         key, value = value if isinstance(value, tuple) else (None, value)
-        producer.produce(topic, value if isinstance(value, str) else json.dumps(value), key, **how)
+        producer.produce(topic, value if isinstance(value, str) else json.dumps(value), key, **options)
     assert producer.flush(PATIENCE_SECONDS) == 0
 
 
 def read(kafka: Cluster, topic: str) -> list[confluent_kafka.Message]:
-    """All that is committed."""
+    """Reads all committed records."""
     consumer = confluent_kafka.Consumer({"bootstrap.servers": kafka.address(), "group.id": "none",
                                          "enable.auto.commit": False, "enable.partition.eof": True,
                                          "fetch.wait.max.ms": 10})
-    left = consumer.list_topics(topic).topics[topic].partitions
-    consumer.assign([confluent_kafka.TopicPartition(topic, partition, 0) for partition in left])
+    partitions = consumer.list_topics(topic).topics[topic].partitions
+    consumer.assign([confluent_kafka.TopicPartition(topic, partition, 0) for partition in partitions])
     records = []
     ends = 0
-    while ends < len(left):
+    while ends < len(partitions):
         record = consumer.poll(PATIENCE_SECONDS)
         if record.error():
             assert record.error().code() == confluent_kafka.KafkaError._PARTITION_EOF, record.error()
@@ -60,25 +60,26 @@ def read(kafka: Cluster, topic: str) -> list[confluent_kafka.Message]:
 
 
 def wait_for_group(kafka: Cluster, group: str, topic: str) -> None:
-    """Until it has committed that it is at the end of the topic."""
+    """Waits until the group has committed the end offsets of the topic."""
     consumer = confluent_kafka.Consumer({"bootstrap.servers": kafka.address(), "group.id": group})
     partitions = [confluent_kafka.TopicPartition(topic, partition)
                   for partition in consumer.list_topics(topic).topics[topic].partitions]
     ends = [consumer.get_watermark_offsets(partition)[1] for partition in partitions]
-    wait_until(lambda: [max(0, one.offset) for one in consumer.committed(partitions)] == ends, f"{group} is at the end")
+    wait_until(lambda: [max(0, position.offset) for position in consumer.committed(partitions)] == ends,
+               f"{group} is at the end")
     consumer.close()
 
 
 def kill(kafka: Cluster, when: str, program: str, *arguments: object) -> None:
-    """Runs it until it is killed there."""
-    done = subprocess.run([PYTHON, KILLED, *when.split(), EXAMPLES / program, *map(str, arguments),
-                           "--brokers", kafka.address()], timeout=PATIENCE_SECONDS, check=False)
-    assert done.returncode == -signal.SIGKILL
+    """Runs the program until it is killed at the call that `when` names."""
+    process = subprocess.run([PYTHON, KILLED, *when.split(), EXAMPLES / program, *map(str, arguments),
+                              "--brokers", kafka.address()], timeout=PATIENCE_SECONDS, check=False)
+    assert process.returncode == -signal.SIGKILL
 
 
 @contextlib.contextmanager
 def running(kafka: Cluster, program: str, *arguments: object) -> Iterator[subprocess.Popen]:
-    """Runs it until Ctrl-C, which it would not notice if this ran in the background of a script."""
+    """Runs the program until Ctrl-C. Restores SIGINT first, which is ignored in the background of a script."""
     signal.signal(signal.SIGINT, signal.default_int_handler)
     with subprocess.Popen([PYTHON, EXAMPLES / program, *map(str, arguments), "--brokers", kafka.address()],
                           stdout=subprocess.PIPE, text=True) as process:
@@ -91,12 +92,12 @@ def running(kafka: Cluster, program: str, *arguments: object) -> Iterator[subpro
 
 
 @contextlib.contextmanager
-def serving(answer: Callable[[str, str, str], int]) -> Iterator[str]:
-    """The address of a web server, which gives the code that answer(path, body, idempotency key) returns."""
+def serving(handle: Callable[[str, str, str], int]) -> Iterator[str]:
+    """Yields the URL of a web server that responds with the status handle(path, body, idempotency key)."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-            self.send_response(answer(f"{self.command} {self.path}", body, self.headers.get("Idempotency-Key", "")))
+            self.send_response(handle(f"{self.command} {self.path}", body, self.headers.get("Idempotency-Key", "")))
             self.end_headers()
 
         do_PUT = do_DELETE = do_POST
@@ -116,7 +117,7 @@ def rows(path: pathlib.Path, query: str) -> list[tuple]:
 
 
 def test_analytics_count_each_view_once(kafka: Cluster, tmp_path: pathlib.Path) -> None:
-    kafka("topic", "create", "views", "--partitions", 3, "-c", "retention.ms=-1")  # for views of 1970
+    kafka("topic", "create", "views", "--partitions", 3, "-c", "retention.ms=-1")  # the views have timestamps in 1970
     database = tmp_path / "views.db"
     home, cart = {"page": "/home"}, {"page": "/cart"}
     send(kafka, "views", *[home] * 20, *[cart] * 5, timestamp=MINUTE_MS)
@@ -147,7 +148,7 @@ def test_logs_are_stored_line_by_line(kafka: Cluster, tmp_path: pathlib.Path) ->
             wait_until(lambda: rows(database, query)[-1:] == [(lines[-1],)], "the last line is there")
             wait_for_group(kafka, "log-store", "logs")
     assert [line for line, in rows(database, query)] == lines
-    assert len(read(kafka, "logs")) == 40  # the first ten twice
+    assert len(read(kafka, "logs")) == 40  # the first ten are duplicated
 
 
 def test_media_arrive_whole(kafka: Cluster, tmp_path: pathlib.Path) -> None:
@@ -178,7 +179,7 @@ def test_recommendations_follow_views(kafka: Cluster) -> None:
     assert newest == {name: {"because": "tea", "items": ["teapot", "honey"]} for name in (b"ann", b"bob")}
 
 
-def test_services_answer_each_event_once(kafka: Cluster) -> None:
+def test_services_handle_each_event_once(kafka: Cluster) -> None:
     kafka("topic", "create", "orders", "invoices", "parcels", "--partitions", 2)
     orders = [(name, {"item": f"{name} {number}", "cents": 100}) for number in range(10) for name in ("ann", "bob")]
     send(kafka, "orders", *orders[:10])
@@ -206,26 +207,26 @@ def test_payments_are_booked_once(kafka: Cluster, tmp_path: pathlib.Path) -> Non
     assert rows(database, "SELECT * FROM accounts ORDER BY name") == [("ann", 45), ("bob", 7)]
 
 
-def test_what_fails_is_tried_again_and_put_aside(kafka: Cluster) -> None:
+def test_a_failed_event_is_retried_and_then_dead_lettered(kafka: Cluster) -> None:
     kafka("topic", "create", "events", "events-retry", "events-dead")
     failures = {"late": 2, "never": 1000}
-    done: dict[str, set[str]] = {}
+    delivered: dict[str, set[str]] = {}
 
-    def answer(_: str, body: str, key: str) -> int:
+    def handle(_: str, body: str, key: str) -> int:
         failures[body] = failures.get(body, 0) - 1
         if failures[body] >= 0:
             return 503
-        done.setdefault(body, set()).add(key)
+        delivered.setdefault(body, set()).add(key)
         return 200
 
     send(kafka, "events", "one", "never", "late", "two", headers={"sender": "ann"})
-    with serving(answer) as url:
+    with serving(handle) as url:
         kill(kafka, "before Producer commit_transaction 1", "retries.py", "events", url)
         with running(kafka, "retries.py", "events", url, "--delay", 0.1), \
                 running(kafka, "retries.py", "events-retry", url, "--delay", 0.1):
             wait_for_group(kafka, "events-hook", "events")
-            wait_until(lambda: read(kafka, "events-dead") and "late" in done, "all are done or dead")
-    assert done == {"one": {"events-0-0"}, "late": {"events-0-2"}, "two": {"events-0-3"}}
+            wait_until(lambda: read(kafka, "events-dead") and "late" in delivered, "all are done or dead")
+    assert delivered == {"one": {"events-0-0"}, "late": {"events-0-2"}, "two": {"events-0-3"}}
     dead, = read(kafka, "events-dead")
     headers = dict(dead.headers())
     assert (dead.value(), headers["sender"], headers["retry-attempts"]) == (b"never", b"ann", b"3")
@@ -237,7 +238,7 @@ def test_trips_are_booked_whole_or_not_at_all(kafka: Cluster) -> None:
     booked: set[str] = set()
     out_of_order = ["PUT /car/t3"]
 
-    def answer(request: str, _: str, __: str) -> int:
+    def handle(request: str, _: str, __: str) -> int:
         method, path = request.split()
         if request in out_of_order:
             out_of_order.remove(request)
@@ -250,7 +251,7 @@ def test_trips_are_booked_whole_or_not_at_all(kafka: Cluster) -> None:
         return 200
 
     send(kafka, "trips", *({"id": trip} for trip in ("t1", "t2", "t3")))
-    with serving(answer) as address:
+    with serving(handle) as address:
         kill(kafka, "before Producer commit_transaction 2", "compensation.py", address)
         stopped = subprocess.run([PYTHON, EXAMPLES / "compensation.py", address, "--brokers", kafka.address()],
                                  timeout=PATIENCE_SECONDS, stderr=subprocess.PIPE, text=True, check=False)

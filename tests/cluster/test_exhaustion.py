@@ -1,9 +1,9 @@
-"""A node that gets no threads exits with a message that names the limit."""
+"""A node that can't start threads exits with a message that names the limit."""
 
 from conftest import ERROR, free_port, moldau
 
 
-def test_a_start_without_room_for_a_thread(tmp_path):
+def test_a_start_without_address_space_for_a_thread(tmp_path):
     port = free_port(3)
     properties = tmp_path / "server.properties"
     properties.write_text(
@@ -12,6 +12,6 @@ def test_a_start_without_room_for_a_thread(tmp_path):
         f"controller.quorum.voters=0@127.0.0.1:{port + 1}\n", encoding="utf-8")
     # Each thread reserves a stack, which is larger than the address space.
     limits = ["--as=2000000000", "--stack=4000000000"]
-    answer = moldau("serve", "--config", properties, under=["prlimit", *limits])
-    assert answer.code == ERROR, answer
-    assert "error: can't start a thread" in answer.err and "ulimit -v" in answer.err, answer
+    result = moldau("serve", "--config", properties, under=["prlimit", *limits])
+    assert result.code == ERROR, result
+    assert "error: can't start a thread" in result.err and "ulimit -v" in result.err, result

@@ -11,7 +11,7 @@ import kafka
 
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
 UNKNOWN_MEMBER_ID = 25
-AT_ONCE = "--set=group.initial.rebalance.delay.ms=0"
+NO_REBALANCE_DELAY = "--set=group.initial.rebalance.delay.ms=0"
 
 
 def join(stub, moldau_pb, topic, member_id=""):
@@ -20,21 +20,21 @@ def join(stub, moldau_pb, topic, member_id=""):
 
 
 def test_a_new_cluster_needs_no_kafka_client(cluster, connect, moldau_pb):
-    """Nobody has looked for a coordinator yet, by which the groups' topic is made."""
-    cluster.start(AT_ONCE)
+    """No client has sent FindCoordinator yet, which is what usually creates the offsets topic."""
+    cluster.start(NO_REBALANCE_DELAY)
     cluster("topic", "create", "read")
     stub = connect(cluster)
-    kept = stub.OffsetCommit(moldau_pb.OffsetCommitRequest(
+    response = stub.OffsetCommit(moldau_pb.OffsetCommitRequest(
         group_id="readers", offsets=[moldau_pb.GroupOffset(topic="read", offset=7)]), timeout=PATIENCE_SECONDS)
-    assert [row.error_code for row in kept.offsets] == [0]
+    assert [row.error_code for row in response.offsets] == [0]
     call = join(stub, moldau_pb, "read")
     member = next(call)
     assert (member.error_code, [p.partition for p in member.partitions]) == (0, [0])
     call.cancel()
 
 
-def test_a_member_finds_its_place_when_its_broker_stops(three, connect, moldau_pb):
-    three.start(AT_ONCE)
+def test_a_member_rejoins_through_another_broker_when_its_broker_stops(three, connect, moldau_pb):
+    three.start(NO_REBALANCE_DELAY)
     three("topic", "create", "shared", "-r", 3)
     call = join(connect(three, 0), moldau_pb, "shared")
     first = next(call)
@@ -46,8 +46,8 @@ def test_a_member_finds_its_place_when_its_broker_stops(three, connect, moldau_p
             pass
     assert ended.value.code() == grpc.StatusCode.UNAVAILABLE
     call = join(connect(three, 1), moldau_pb, "shared", first.member_id)
-    again = next(call)
-    assert (again.error_code, again.member_id) == (0, first.member_id)
+    rejoined = next(call)
+    assert (rejoined.error_code, rejoined.member_id) == (0, first.member_id)
     call.cancel()
     restarted.join()
 
@@ -59,9 +59,9 @@ def test_positions_of_a_group_are_those_that_kafkas_clients_see(running, connect
     reply = stub.OffsetCommit(moldau_pb.OffsetCommitRequest(group_id="readers", offsets=[position]),
                               timeout=PATIENCE_SECONDS)
     assert reply.offsets[0].error_code == 0
-    kept = stub.OffsetFetch(moldau_pb.OffsetFetchRequest(group_id="readers", partitions=[position]),
-                            timeout=PATIENCE_SECONDS)
-    assert (kept.error_code, kept.offsets[0].offset) == (0, 7)
+    response = stub.OffsetFetch(moldau_pb.OffsetFetchRequest(group_id="readers", partitions=[position]),
+                                timeout=PATIENCE_SECONDS)
+    assert (response.error_code, response.offsets[0].offset) == (0, 7)
     consumer = kafka.KafkaConsumer(bootstrap_servers=running.address(), group_id="readers")
     assert consumer.committed(kafka.TopicPartition("read", 0)) == 7
     consumer.close()
@@ -88,16 +88,16 @@ def test_members_of_a_group_share_partitions_with_kafkas_clients(running, connec
     call = join(revoked.member_id)
     shared = next(call)
     polls.join()
-    theirs = {p.partition for p in consumer.assignment()}
-    ours = {p.partition for p in shared.partitions}
-    assert (len(ours), len(theirs), ours | theirs) == (2, 2, {0, 1, 2, 3})
+    kafka_partitions = {p.partition for p in consumer.assignment()}
+    grpc_partitions = {p.partition for p in shared.partitions}
+    assert (len(grpc_partitions), len(kafka_partitions), grpc_partitions | kafka_partitions) == (2, 2, {0, 1, 2, 3})
     call.cancel()
     wait_until(lambda: consumer.poll(100) is not None and len(consumer.assignment()) == 4,
                "who has left is no member any more")
     consumer.close()
 
 
-def test_who_leaves_while_partitions_are_divided_again_is_not_waited_for(running, connect, moldau_pb):
+def test_a_rebalance_does_not_wait_for_a_member_that_has_left(running, connect, moldau_pb):
     running("topic", "create", "left", "--partitions", 2)
     stub = connect(running)
 

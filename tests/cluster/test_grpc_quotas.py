@@ -1,4 +1,4 @@
-"""One gRPC client can't take what all need: its quotas hold, and it gets only a share of the calls."""
+"""One gRPC client can't starve the others: its quotas apply, and it gets only a share of the concurrent calls."""
 
 import contextlib
 
@@ -24,13 +24,13 @@ def quota(cluster, name, value):
 
 
 def times_out(call, request):
-    with pytest.raises(grpc.RpcError) as late:
+    with pytest.raises(grpc.RpcError) as raised:
         call(request, timeout=0.3)
-    return late.value.code() == grpc.StatusCode.DEADLINE_EXCEEDED
+    return raised.value.code() == grpc.StatusCode.DEADLINE_EXCEEDED
 
 
 def test_nothing_is_appended_over_the_quota(running, connect, moldau_pb):
-    """The first record is worth hours of the quota."""
+    """The first record uses up hours of the quota."""
     stub, large = connect(running), test_grpc.record(moldau_pb, "bulk", b"x" * 100_000)
     with Connection(running.port) as observer:
         assert metadata(observer, "bulk") == [0]
@@ -76,8 +76,8 @@ def test_leaked_streams_leave_room_for_other_clients(tmp_path, moldau_pb):
         cluster("acl", "allow", "User:CN=app", "--operation", "read", "--topic", "quiet")
 
         def channel(user):
-            own = (cluster.folder / f"{user}.pem").read_bytes()
-            credentials = grpc.ssl_channel_credentials((cluster.folder / "ca.pem").read_bytes(), own, own)
+            keys = (cluster.folder / f"{user}.pem").read_bytes()
+            credentials = grpc.ssl_channel_credentials((cluster.folder / "ca.pem").read_bytes(), keys, keys)
             return stack.enter_context(grpc.secure_channel(f"localhost:{controller_port(cluster.port)}", credentials,
                                                            [("grpc.use_local_subchannel_pool", 1)]))
 

@@ -1,4 +1,4 @@
-"""Topics made and deleted over gRPC, and what clients without rights are told."""
+"""Creating and deleting topics over gRPC, and the errors for unauthorized clients."""
 
 import grpc
 import pytest
@@ -7,11 +7,11 @@ from conftest import PATIENCE_SECONDS, Cluster, moldau, wait_until
 from ports import controller_port
 
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
-(NONE, UNKNOWN_TOPIC, INVALID_NAME, NO_TOPIC, NO_GROUP, NO_CLUSTER, EXISTS, INVALID_REPLICATION, INVALID_CONFIG,
- NO_ID) = 0, 3, 17, 29, 30, 31, 36, 38, 40, 53
+(NONE, UNKNOWN_TOPIC, INVALID_NAME, TOPIC_DENIED, GROUP_DENIED, CLUSTER_DENIED, EXISTS, INVALID_REPLICATION,
+ INVALID_CONFIG, ID_DENIED) = 0, 3, 17, 29, 30, 31, 36, 38, 40, 53
 
 
-def test_a_topic_is_made_and_deleted(running, connect, moldau_pb):
+def test_a_topic_is_created_and_deleted(running, connect, moldau_pb):
     stub = connect(running)
 
     def create(name="made", **fields):
@@ -28,8 +28,8 @@ def test_a_topic_is_made_and_deleted(running, connect, moldau_pb):
     assert create(partitions=3, configs={"retention.ms": "12345"}).error_code == NONE
     assert partitions() == (NONE, 3)
     assert "12345" in running("topic", "describe", "made").out
-    again = create()
-    assert (again.error_code, "made" in again.error_message) == (EXISTS, True)
+    duplicate = create()
+    assert (duplicate.error_code, "made" in duplicate.error_message) == (EXISTS, True)
     assert delete("made") == NONE
     assert partitions() == (UNKNOWN_TOPIC, 0)
 
@@ -38,7 +38,7 @@ def test_a_topic_is_made_and_deleted(running, connect, moldau_pb):
     assert create("many-replicas", replication_factor=2).error_code == INVALID_REPLICATION
 
 
-def test_what_makes_no_sense_is_an_invalid_argument(running, moldau_pb):
+def test_a_malformed_request_is_an_invalid_argument(running, moldau_pb):
     requests = {
         "Metadata": moldau_pb.MetadataRequest(topics=map(str, range(1001))),
         "InitProducerId": moldau_pb.InitProducerIdRequest(transactional_id="x" * 40_000),
@@ -70,20 +70,20 @@ def secured(tmp_path):
 
 @pytest.fixture
 def ann(secured, moldau_pb):
-    """The calls of a user who has no rights yet."""
+    """The gRPC stub of a user who has no rights yet."""
     from proto import broker_pb2_grpc
-    made = moldau("certificate", "make", "ann", "--dir", secured.folder)
-    assert made.code == 0, made
-    own, trusted = ((secured.folder / name).read_bytes() for name in ("ann.pem", "ca.pem"))
+    result = moldau("certificate", "make", "ann", "--dir", secured.folder)
+    assert result.code == 0, result
+    keys, trusted = ((secured.folder / name).read_bytes() for name in ("ann.pem", "ca.pem"))
     address = f"localhost:{controller_port(secured.port)}"
-    with grpc.secure_channel(address, grpc.ssl_channel_credentials(trusted, own, own)) as channel:
+    with grpc.secure_channel(address, grpc.ssl_channel_credentials(trusted, keys, keys)) as channel:
         yield broker_pb2_grpc.BrokerStub(channel)
 
 
 def test_rights_are_those_of_the_kafka_port(secured, ann, moldau_pb):
     secured("topic", "create", "orders")
 
-    def told(call, **fields):
+    def error_of(call, **fields):
         request = getattr(moldau_pb, f"{call}Request")(**fields)
         return getattr(ann, call)(request, timeout=PATIENCE_SECONDS).error_code
 
@@ -94,18 +94,18 @@ def test_rights_are_those_of_the_kafka_port(secured, ann, moldau_pb):
         call.cancel()
         return error
 
-    def allow(*what):
-        secured("acl", "allow", "User:CN=ann", "--operation", *what)
+    def allow(*arguments):
+        secured("acl", "allow", "User:CN=ann", "--operation", *arguments)
 
-    assert told("CreateTopic", name="returns") == NO_TOPIC
-    assert told("DeleteTopic", name="orders") == NO_TOPIC
-    assert told("DeleteTopic", name="missing") == NO_TOPIC, "nobody learns whether it exists"
-    assert told("InitProducerId") == NO_CLUSTER
-    assert told("InitProducerId", transactional_id="shop") == NO_ID
-    assert told("EndTransaction", transactional_id="shop", producer_id=1) == NO_ID
-    assert joined() == NO_TOPIC
-    assert told("LeaveGroup", group_id="readers", member_id="x") == NO_GROUP
+    assert error_of("CreateTopic", name="returns") == TOPIC_DENIED
+    assert error_of("DeleteTopic", name="orders") == TOPIC_DENIED
+    assert error_of("DeleteTopic", name="missing") == TOPIC_DENIED, "nobody learns whether it exists"
+    assert error_of("InitProducerId") == CLUSTER_DENIED
+    assert error_of("InitProducerId", transactional_id="shop") == ID_DENIED
+    assert error_of("EndTransaction", transactional_id="shop", producer_id=1) == ID_DENIED
+    assert joined() == TOPIC_DENIED
+    assert error_of("LeaveGroup", group_id="readers", member_id="x") == GROUP_DENIED
     allow("describe", "--topic", "orders")
-    wait_until(lambda: joined() == NO_GROUP, "the right to the topic is not enough")
+    wait_until(lambda: joined() == GROUP_DENIED, "the right to the topic is not enough")
     allow("read", "--group", "readers")
     wait_until(lambda: joined() == NONE, "she may join")

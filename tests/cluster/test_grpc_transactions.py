@@ -1,4 +1,4 @@
-"""Transactions from their beginning to their end over gRPC."""
+"""Whole transactions over gRPC."""
 
 import itertools
 
@@ -8,37 +8,37 @@ from conftest import PATIENCE_SECONDS, wait_until
 
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
 INVALID_STATE, FENCED, UNSTABLE = 48, 90, 88
-TRANSACTIONAL = 0x10  # an attribute of batches
+TRANSACTIONAL = 0x10  # a batch attribute
 
 
 class Producer:
-    """Each call goes through the next of the brokers."""
+    """Sends each call to the next broker in rotation."""
 
     def __init__(self, moldau_pb, name, *brokers):
         self.pb, self.name, self.brokers = moldau_pb, name, itertools.cycle(brokers)
-        self.go_on(self.ask("InitProducerId", moldau_pb.InitProducerIdRequest(transactional_id=name)))
+        self.adopt_epoch(self.invoke("InitProducerId", moldau_pb.InitProducerIdRequest(transactional_id=name)))
 
-    def ask(self, call, request):
+    def invoke(self, call, request):
         return getattr(next(self.brokers), call)(request, timeout=PATIENCE_SECONDS)
 
-    def go_on(self, reply):
+    def adopt_epoch(self, reply):
         assert reply.error_code == 0, reply
         self.id, self.epoch = reply.producer_id, reply.producer_epoch
 
     def send(self, topic, value):
-        """The first record of a transaction in that topic."""
-        return self.ask("Produce", self.pb.ProduceRequest(
+        """Sends a transaction's first record for that topic."""
+        return self.invoke("Produce", self.pb.ProduceRequest(
             topic=topic, partition=0, transactional_id=self.name,
             batch=batch(value, attributes=TRANSACTIONAL, producer=(self.id, self.epoch, 0)))).error_code
 
     def commit_position(self, group, topic, offset):
-        reply = self.ask("OffsetCommit", self.pb.OffsetCommitRequest(
+        reply = self.invoke("OffsetCommit", self.pb.OffsetCommitRequest(
             group_id=group, offsets=[self.pb.GroupOffset(topic=topic, offset=offset)],
             transactional_id=self.name, producer_id=self.id, producer_epoch=self.epoch))
         return [row.error_code for row in reply.offsets]
 
     def end(self, commit):
-        return self.ask("EndTransaction", self.pb.EndTransactionRequest(
+        return self.invoke("EndTransaction", self.pb.EndTransactionRequest(
             transactional_id=self.name, producer_id=self.id, producer_epoch=self.epoch, commit=commit))
 
 
@@ -64,7 +64,7 @@ def create(stub, moldau_pb, *topics):
 
 
 def test_records_and_positions_take_effect_together(three, connect, moldau_pb):
-    """On a cluster whose brokers no Kafka client has asked for anything, and through all of them."""
+    """Runs through all brokers of a cluster that no Kafka client has contacted."""
     three.start()
     brokers = [connect(three, broker) for broker in range(3)]
     create(brokers[0], moldau_pb, "lines", "words", "counts")
@@ -82,35 +82,35 @@ def test_records_and_positions_take_effect_together(three, connect, moldau_pb):
     write(b"one", 5)
     assert committed(stub, moldau_pb, "words") == []
     assert position(stub, moldau_pb, "splitters", "lines") == (UNSTABLE, -1)
-    writer.go_on(writer.end(commit=True))
+    writer.adopt_epoch(writer.end(commit=True))
     wait_until(lambda: position(stub, moldau_pb, "splitters", "lines") == (0, 5), "the position is committed")
     for topic, value in (("words", b"one"), ("counts", b"1")):
         wait_until(lambda t=topic, v=value: committed(stub, moldau_pb, t) == [v], f"{topic} is committed")
 
     write(b"two", 6)
-    writer.go_on(writer.end(commit=False))
+    writer.adopt_epoch(writer.end(commit=False))
     wait_until(lambda: position(stub, moldau_pb, "splitters", "lines") == (0, 5), "the transaction is aborted")
     write(b"three", 7)
-    writer.go_on(writer.end(commit=True))
+    writer.adopt_epoch(writer.end(commit=True))
     wait_until(lambda: committed(stub, moldau_pb, "words") == [b"one", b"three"], "only what was committed is read")
     wait_until(lambda: position(stub, moldau_pb, "splitters", "lines") == (0, 7), "the position is committed")
 
 
-def test_an_end_whose_answer_was_lost_is_repeated(running, connect, moldau_pb):
+def test_ending_a_transaction_can_be_retried(running, connect, moldau_pb):
     stub = connect(running)
     create(stub, moldau_pb, "repeated")
     writer = Producer(moldau_pb, "repeats", stub)
     assert writer.send("repeated", b"once") == 0
-    first, again = writer.end(commit=True), writer.end(commit=True)
-    assert first.error_code == 0 and again == first
+    first, repeated = writer.end(commit=True), writer.end(commit=True)
+    assert first.error_code == 0 and repeated == first
     assert writer.end(commit=False).error_code == INVALID_STATE, "it was committed"
-    writer.go_on(again)
+    writer.adopt_epoch(repeated)
     assert writer.send("repeated", b"next") == 0
-    writer.go_on(writer.end(commit=True))
+    writer.adopt_epoch(writer.end(commit=True))
     wait_until(lambda: committed(stub, moldau_pb, "repeated") == [b"once", b"next"], "both are committed")
 
 
-def test_a_new_producer_fences_the_one_before(running, connect, moldau_pb):
+def test_a_new_producer_fences_the_old_one(running, connect, moldau_pb):
     stub = connect(running)
     create(stub, moldau_pb, "fenced")
     old = Producer(moldau_pb, "one-at-a-time", stub)
@@ -119,7 +119,7 @@ def test_a_new_producer_fences_the_one_before(running, connect, moldau_pb):
     assert old.end(commit=True).error_code == FENCED
     assert old.send("fenced", b"late") != 0
     assert new.send("fenced", b"new") == 0
-    new.go_on(new.end(commit=True))
+    new.adopt_epoch(new.end(commit=True))
     wait_until(lambda: committed(stub, moldau_pb, "fenced") == [b"new"], "the old transaction is aborted")
 
 

@@ -1,4 +1,4 @@
-"""--help, and what a mistyped command is answered with."""
+"""--help, and the error messages for mistyped commands."""
 
 import re
 
@@ -9,14 +9,14 @@ from pages import moldau_arguments
 
 @pytest.fixture(scope="module")
 def pages():
-    """The help of every command, by its words."""
+    """The help text of every command, keyed by the command's words."""
     found = {}
     paths = [()]
     for path in paths:
-        answer = moldau(*path, "--help")
-        assert answer.code == OK, answer
-        found[path] = answer.out
-        below = answer.out.partition("\nCommands:\n")[2].partition("\n\n")[0]
+        result = moldau(*path, "--help")
+        assert result.code == OK, result
+        found[path] = result.out
+        below = result.out.partition("\nCommands:\n")[2].partition("\n\n")[0]
         paths += [(*path, name) for name in re.findall(r"^  (\S+)", below, re.MULTILINE)]
     assert ("partition", "set-aside", "show") in found
     return found
@@ -35,8 +35,8 @@ def test_every_example_parses(pages):
         calls = moldau_arguments(example)
         assert calls, example
         for arguments in calls:
-            answer = moldau("__parse", *arguments)
-            assert (answer.code, answer.out) == (OK, ""), (example, answer)
+            result = moldau("__parse", *arguments)
+            assert (result.code, result.out) == (OK, ""), (example, result)
     assert moldau("__parse", "topic", "create").code == USAGE
 
 
@@ -68,5 +68,5 @@ def test_no_help_has_the_parsers_notation_or_overflows(pages):
     ("transaction list --open-for 0", "is too small, or not a number\n"),
 ])
 def test_a_mistake_is_named(typed, message):
-    answer = moldau(*typed.split())
-    assert answer.code == USAGE and message in answer.err and not answer.out, answer
+    result = moldau(*typed.split())
+    assert result.code == USAGE and message in result.err and not result.out, result

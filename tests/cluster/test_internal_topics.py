@@ -1,32 +1,32 @@
-"""Where groups and transactions are kept, in clusters that are not of one piece."""
+"""The internal topics of groups and transactions, in clusters whose brokers differ in settings or age."""
 
 from cluster_state import ALL
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from conftest import wait_until
 
 INTERNAL = ("__consumer_offsets", "__transaction_state")
-PATIENCE = 60
+TIMEOUT_SECONDS = 60
 
 
 def at_coordinator(request):
-    """Its result. A new coordinator may not know yet that it is one, which librdkafka leaves to the application."""
-    def answered():
+    """Retries the request on NOT_COORDINATOR, which librdkafka leaves to the application, and returns its result."""
+    def attempt():
         try:
             return request()
         except KafkaException as error:
             if error.args[0].code() != KafkaError.NOT_COORDINATOR:
                 raise
             return None
-    return wait_until(answered, "the group has its coordinator")
+    return wait_until(attempt, "the group has its coordinator")
 
 
 def committed(cluster, broker, group, offset=None):
-    """The group's position, as a client of that broker learns it; with an offset, it commits that first."""
+    """The group's committed offset, read through that broker. Commits `offset` first, if given."""
     consumer = Consumer({"bootstrap.servers": cluster.address(broker), "group.id": group})
     try:
         if offset is not None:
             at_coordinator(lambda: consumer.commit(offsets=[TopicPartition("orders", 0, offset)], asynchronous=False))
-        position, = at_coordinator(lambda: consumer.committed([TopicPartition("orders", 0)], timeout=PATIENCE))
+        position, = at_coordinator(lambda: consumer.committed([TopicPartition("orders", 0)], timeout=TIMEOUT_SECONDS))
         return position.offset
     finally:
         consumer.close()
@@ -34,10 +34,10 @@ def committed(cluster, broker, group, offset=None):
 
 def transact(cluster, broker, transactional_id):
     producer = Producer({"bootstrap.servers": cluster.address(broker), "transactional.id": transactional_id})
-    producer.init_transactions(PATIENCE)
+    producer.init_transactions(TIMEOUT_SECONDS)
     producer.begin_transaction()
     producer.produce("orders", transactional_id.encode())
-    producer.commit_transaction(PATIENCE)
+    producer.commit_transaction(TIMEOUT_SECONDS)
 
 
 def rows(cluster, topic, to=0):
@@ -45,7 +45,7 @@ def rows(cluster, topic, to=0):
 
 
 def test_brokers_with_other_numbers_of_internal_partitions(three):
-    """Those that the topics were made with count, for all."""
+    """The partition counts with which the topics were created apply to all brokers."""
     three.start()
     three.local("stop")
     for broker, count in (0, 5), (1, 7):
@@ -67,18 +67,18 @@ def test_brokers_with_other_numbers_of_internal_partitions(three):
 
 
 def test_positions_on_one_broker_are_copied_to_others(three):
-    """As a cluster has them that was used before all of its brokers had joined."""
+    """This is the state of a cluster that was used before all of its brokers had joined."""
     three.start(*(f"--set={name}.replication.factor=1" for name in ("offsets.topic", "transaction.state.log")))
     three("topic", "create", "orders")
     assert committed(three, 0, "readers", 42) == 42
     transact(three, 0, "writer")
     assert {len(row["replicas"]) for topic in INTERNAL for row in rows(three, topic)} == {1}
-    where, = {row["leader"] for row in rows(three, "__consumer_offsets") if row["high_watermark"]}
+    coordinator, = {row["leader"] for row in rows(three, "__consumer_offsets") if row["high_watermark"]}
     three.local("stop")
     three.start()
     wait_until(lambda: all(len(row["isr"]) == 3 for topic in INTERNAL for row in rows(three, topic)),
                "all brokers have the internal topics")
-    three.local("kill", where)
-    another = (where + 1) % 3
-    assert committed(three, another, "readers") == 42
-    transact(three, another, "writer")
+    three.local("kill", coordinator)
+    survivor = (coordinator + 1) % 3
+    assert committed(three, survivor, "readers") == 42
+    transact(three, survivor, "writer")

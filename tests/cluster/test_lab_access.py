@@ -1,4 +1,4 @@
-"""How clients of the lab get into a cluster: renewed tokens, settings of a pipe, and brokers that are silent."""
+"""How the lab's clients connect to a cluster: renewed tokens, settings from a pipe, and silent brokers."""
 
 import json
 import signal
@@ -11,7 +11,7 @@ from issuer import Issuer
 
 
 class Load:
-    """`moldau lab load` with settings that can be read once only."""
+    """`moldau lab load` with settings from a pipe, which can be read only once."""
 
     def __init__(self, folder, cluster, settings):
         self.log = folder / "load.log"
@@ -22,14 +22,14 @@ class Load:
                                             env=environment())
 
     def acknowledged(self):
-        """How many records, as it told last."""
-        told = self.log.read_text(encoding="ascii").split("\n")[:-1]
-        return json.loads(told[-1])["acknowledged"] if told else 0
+        """The number of acknowledged records in the load's last progress line."""
+        lines = self.log.read_text(encoding="ascii").split("\n")[:-1]
+        return json.loads(lines[-1])["acknowledged"] if lines else 0
 
 
 @pytest.fixture
 def issued(tmp_path):
-    """Gives clients a token, and brokers the only key by which it is taken."""
+    """A function that issues a new token for the clients, and gives the brokers only the key that verifies it."""
     def issue(name):
         issuer = Issuer(tmp_path, name)
         (tmp_path / "keys").write_text(json.dumps({"keys": [issuer.public]}), encoding="ascii")
@@ -38,7 +38,7 @@ def issued(tmp_path):
     return issue
 
 
-def test_clients_take_a_token_that_is_renewed(issued, tmp_path):
+def test_clients_use_a_renewed_token(issued, tmp_path):
     cluster = Cluster(tmp_path / "cluster", secure=True)
     load = None
     try:
@@ -56,9 +56,9 @@ def test_clients_take_a_token_that_is_renewed(issued, tmp_path):
         issued("second")
         cluster.local("kill", 0)
         cluster.local("start", 0)
-        # More than the half second of records that it may have had before, and not told of yet.
-        enough = load.acknowledged() + 200
-        wait_until(lambda: load.acknowledged() > enough, "clients get in again")
+        # More than the half second of records that the load may have had acknowledged but not yet reported.
+        threshold = load.acknowledged() + 200
+        wait_until(lambda: load.acknowledged() > threshold, "clients get in again")
         load.process.terminate()
         assert load.process.wait(timeout=PATIENCE_SECONDS) == OK
     finally:
@@ -72,13 +72,13 @@ def test_clients_take_a_token_that_is_renewed(issued, tmp_path):
     (["run", "--report", "report", "--against"], signal.SIGINT, USAGE),
     (["load", "--topics", "t", "--history", "seen", "--patience-seconds", "5", "-b"], signal.SIGTERM,
      128 + signal.SIGTERM)], ids=["run", "load"])
-def test_a_signal_is_heard_while_a_broker_is_silent(tmp_path, command, end, code):
+def test_a_signal_is_handled_while_a_broker_is_silent(tmp_path, command, end, code):
     with socket.create_server(("127.0.0.1", 0)) as server, subprocess.Popen(
             [BINARY, "lab", *command, f"127.0.0.1:{server.getsockname()[1]}"], cwd=tmp_path,
             env={**environment(), "TMPDIR": str(tmp_path)}, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as lab:
         peer, _ = server.accept()
         with peer:
             lab.send_signal(end)
-            told = lab.communicate(timeout=PATIENCE_SECONDS)[1].decode()
-    assert lab.returncode == code, told
-    assert code != USAGE or ("interrupted" in told and not list(tmp_path.iterdir()))
+            stderr = lab.communicate(timeout=PATIENCE_SECONDS)[1].decode()
+    assert lab.returncode == code, stderr
+    assert code != USAGE or ("interrupted" in stderr and not list(tmp_path.iterdir()))

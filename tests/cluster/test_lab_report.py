@@ -1,4 +1,4 @@
-"""The report of a run of the lab, in a browser and for programs."""
+"""The report of a lab run, in a browser and in machine-readable formats."""
 
 import json
 import pathlib
@@ -15,9 +15,9 @@ MARKUP = "</style></script><script>document.title='caught'</script><img src=x on
 WHOLE = "0.00 s to 28.10 s"
 
 
-def report(folder, told):
-    """The folder with the report of that run."""
-    subprocess.run([pathlib.Path(BINARY).with_name("lab_report_of"), folder], input=json.dumps(told).encode(),
+def report(folder, data):
+    """Writes the report of that run into the folder, and returns the folder."""
+    subprocess.run([pathlib.Path(BINARY).with_name("lab_report_of"), folder], input=json.dumps(data).encode(),
                    check=True)
     return folder
 
@@ -26,40 +26,40 @@ def page(folder):
     return (folder / "report.html").as_uri()
 
 
-def shown(browser):
+def visible_range(browser):
     """The part of the run that the time line shows."""
     return browser.find(".zoom output").text
 
 
-@pytest.mark.parametrize("look", LOOKS)
-def test_a_report_begins_with_the_verdict(tmp_path, look):
-    with Browser(look) as browser:
+@pytest.mark.parametrize("theme", LOOKS)
+def test_a_report_begins_with_the_verdict(tmp_path, theme):
+    with Browser(theme) as browser:
         browser.open(page(report(tmp_path, run())))
         browser.await_text("Nothing was lost: all 16,836 acknowledged records are there", "lab-5", "kill the leader",
                            "moldau lab run --scenario leader-killed --seed 7")
         assert browser.find("h1").location["y"] < 200
         assert browser.complaints("") == []
-        browser.picture(ROOT / f"build/release/reports/lab/{look}.png")
+        browser.picture(ROOT / f"build/release/reports/lab/{theme}.png")
 
 
 def hostile():
-    """Everything in it that is text could be a user's."""
-    told = run(partitions=[partition(1, MARKUP)], verdict="broken", lost=1, anomaly_count=1, anomalies=[
+    """A run with markup in every text field that a user could control."""
+    data = run(partitions=[partition(1, MARKUP)], verdict="broken", lost=1, anomaly_count=1, anomalies=[
         {"anomaly": "lost", "meaning": MARKUP, "partition": MARKUP, "offset": 17, "record": MARKUP, "at": 10.1,
          "detail": MARKUP}])
     for name in ("scenario", "text", "command", "cluster", "began", "why"):
-        told[name] = MARKUP
-    for step in told["steps"]:
+        data[name] = MARKUP
+    for step in data["steps"]:
         step["text"] = step["detail"] = MARKUP
-    for expected in told["expectations"]:
+    for expected in data["expectations"]:
         expected["text"] = expected["measured"] = MARKUP
-    for broker in told["brokers"]:
+    for broker in data["brokers"]:
         broker["address"] = broker["rack"] = MARKUP
-    told["faults"][0]["fault"] = MARKUP
-    return told
+    data["faults"][0]["fault"] = MARKUP
+    return data
 
 
-def test_what_users_wrote_stays_text(tmp_path):
+def test_user_input_is_escaped(tmp_path):
     with Browser() as browser:
         browser.open(page(report(tmp_path, hostile())))
         browser.await_text("1 of 2,806 acknowledged records was lost.", MARKUP)
@@ -77,20 +77,20 @@ def test_the_time_line_zooms_by_mouse_and_keyboard(tmp_path):
         browser.open(page(report(tmp_path, run())))
         view = browser.find(".view")
         browser.run("arguments[0].scrollIntoView({block: 'center'})", view)
-        assert shown(browser) == WHOLE
+        assert visible_range(browser) == WHOLE
         view.send_keys("+")
-        assert shown(browser) != WHOLE
+        assert visible_range(browser) != WHOLE
         view.send_keys("0")
-        assert shown(browser) == WHOLE
+        assert visible_range(browser) == WHOLE
 
         browser.find(".gaps button").click()
-        begin, end = (float(part.split()[0]) for part in shown(browser).split(" to "))
+        begin, end = (float(part.split()[0]) for part in visible_range(browser).split(" to "))
         assert 8 < begin < 10.02 and 10.37 < end < 12, "the outage with some time around it"
         browser.find("[data-zoom='0']").click()
 
         mouse = ActionChains(browser.driver)
         mouse.move_to_element_with_offset(view, -200, 0).click_and_hold().move_by_offset(100, 0).release().perform()
-        begin, end = (float(part.split()[0]) for part in shown(browser).split(" to "))
+        begin, end = (float(part.split()[0]) for part in visible_range(browser).split(" to "))
         assert 5 < begin < end < 14
         browser.find("[data-zoom='0']").click()
 
@@ -101,9 +101,9 @@ def test_the_time_line_zooms_by_mouse_and_keyboard(tmp_path):
 
 def test_programs_get_counts_as_whole_numbers(tmp_path):
     path = report(tmp_path, run()) / "report.json"
-    answer = moldau("lab", "compare", path, path, "-o", "json")
-    assert answer.code == OK, answer
-    figures = {one["what"]: one["a"] for one in answer.json["figures"]}
+    result = moldau("lab", "compare", path, path, "-o", "json")
+    assert result.code == OK, result
+    figures = {row["what"]: row["a"] for row in result.json["figures"]}
     assert figures["lost"] == 0 and figures["acknowledged"] == 16836
     assert isinstance(figures["lost"], int) and isinstance(figures["acknowledged"], int)
     assert figures["longest outage"] == pytest.approx(0.47)

@@ -1,4 +1,4 @@
-"""OAUTHBEARER: how a broker gets the issuer's keys, and the groups that tokens give."""
+"""OAUTHBEARER: how a broker fetches the issuer's keys, and the groups that tokens grant."""
 
 import contextlib
 import time
@@ -11,9 +11,9 @@ from issuer import Issuer, KeyServer
 from login import RefusedError, TokenLogin
 from wire import Connection
 
-OF_MECHANISM = "listener.name.sasl_ssl.oauthbearer."
+MECHANISM_PREFIX = "listener.name.sasl_ssl.oauthbearer."
 URL = "sasl.oauthbearer.jwks.endpoint.url"
-NO_TOPIC = 29
+TOPIC_AUTHORIZATION_FAILED = 29
 
 
 @pytest.fixture(scope="module")
@@ -57,7 +57,7 @@ def test_an_issuer_that_is_down_at_the_start(issuer, tmp_path):
 
 def jaas(**stores):
     options = " ".join(f'ssl.{store}.location="{path}"' for store, path in stores.items())
-    return {OF_MECHANISM + "sasl.jaas.config":
+    return {MECHANISM_PREFIX + "sasl.jaas.config":
             f"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required {options};"}
 
 
@@ -70,7 +70,7 @@ def test_a_private_authority_and_redirects(issuer, tmp_path):
           KeyServer(issuer) as without_tls):
         server.redirects["/keys"] = without_tls.url
         stores = jaas(truststore=trusted, keystore=company / "broker.pem")
-        with started(tmp_path, {OF_MECHANISM + URL: f"{server.url}/keys", **stores}) as cluster:
+        with started(tmp_path, {MECHANISM_PREFIX + URL: f"{server.url}/keys", **stores}) as cluster:
             wait_until(lambda: "a private authority is named by" in cluster.log(), "the issuer is not trusted")
             renewed = tmp_path / "renewed.pem"
             renewed.write_bytes((company / "ca.pem").read_bytes())
@@ -102,8 +102,8 @@ def member_of(issuer, *roles):
     return issuer.token(sub="ann", realm_access={"roles": roles})
 
 
-@pytest.mark.parametrize("roles, error", [(["writers", "staff"], None), (["staff"], NO_TOPIC),
-                                          (["writers", "suspended"], NO_TOPIC)])
+@pytest.mark.parametrize("roles, error", [(["writers", "staff"], None), (["staff"], TOPIC_AUTHORIZATION_FAILED),
+                                          (["writers", "suspended"], TOPIC_AUTHORIZATION_FAILED)])
 def test_groups_decide_what_librdkafka_may_do(with_groups, issuer, roles, error):
     token, errors = member_of(issuer, *roles), []
     producer = confluent_kafka.Producer({
@@ -121,7 +121,7 @@ def test_a_re_authentication_replaces_the_groups(with_groups, issuer):
         time.sleep(1.1)  # the shortest session
         login.token = member_of(issuer, "staff")
         login.authenticate(connection)
-        assert metadata(connection, "orders") == [NO_TOPIC]
+        assert metadata(connection, "orders") == [TOPIC_AUTHORIZATION_FAILED]
 
 
 def test_the_audit_trail_has_the_groups_of_a_log_in(with_groups, issuer):
@@ -136,7 +136,7 @@ def test_groups_reach_other_brokers_and_the_controller(issuer, tmp_path):
     others = [f"{number:059}" for number in range(198)]  # nearly the largest claim that is accepted
     with KeyServer(issuer) as server, started(tmp_path, {
             URL: server.url, "sasl.oauthbearer.groups.claim.name": "realm_access.roles",
-            "single.endpoint": f"localhost:{free_port(2)}"}, brokers=2) as cluster:  # that of broker 0
+            "single.endpoint": f"localhost:{free_port(2)}"}, brokers=2) as cluster:  # broker 0's address
         def connect(broker, *roles):
             login = TokenLogin(cluster.folder / "ca.pem", member_of(issuer, *others, *roles))
             return Connection(cluster.port + broker, login=login)

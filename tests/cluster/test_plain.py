@@ -15,7 +15,7 @@ OPTIONS = ["--set=sasl.enabled.mechanisms=SCRAM-SHA-256,PLAIN",
            "--set=listener.name.sasl_ssl.plain.sasl.jaas.config="
            'org.apache.kafka.common.security.plain.PlainLoginModule required user_legacy="in the text";']
 PASSWORD = "a secret"
-NO_TOPIC = 29
+TOPIC_AUTHORIZATION_FAILED = 29
 
 
 @contextlib.contextmanager
@@ -68,7 +68,7 @@ def test_real_clients_log_in(secured):
     assert secured.consume("orders") == ["one", "two"]
 
 
-def test_a_refusal_does_not_tell_whether_the_user_exists(secured):
+def test_a_refusal_does_not_reveal_whether_the_user_exists(secured):
     assert len({refusal(secured, user, password) for user, password in (
         ("ann", "guess"), ("legacy", "guess"), ("nobody", "guess"), ("nobody", PASSWORD))}) == 1
 
@@ -76,15 +76,15 @@ def test_a_refusal_does_not_tell_whether_the_user_exists(secured):
 def test_deleting_a_user_closes_only_its_connections(secured):
     secured("user", "create", "bob", stdin=f"{PASSWORD}\n")
     with connect(secured, "legacy", "in the text") as legacy, connect(secured, "bob") as bob:
-        assert metadata(bob, "hidden") == [NO_TOPIC]
+        assert metadata(bob, "hidden") == [TOPIC_AUTHORIZATION_FAILED]
         secured("user", "delete", "bob")
         assert bob.closed()
-        assert metadata(legacy, "hidden") == [NO_TOPIC]
+        assert metadata(legacy, "hidden") == [TOPIC_AUTHORIZATION_FAILED]
     assert "wrong" in refusal(secured, "bob", PASSWORD)
 
 
 @pytest.mark.parametrize("password, served", [(PASSWORD, True), ("guess", False)])
-def test_a_request_behind_the_password_waits_for_its_check(secured, password, served):
+def test_a_request_after_the_password_waits_for_its_check(secured, password, served):
     login = PlainLogin(secured.folder / "ca.pem", "ann", password)
     with Connection(secured.port) as connection:
         login.secure(connection)
@@ -107,5 +107,5 @@ def test_guesses_from_one_address_do_not_hold_up_another(secured):
             assert guesser.call(Body("SaslHandshake", 1).string("PLAIN")).i16() == 0
             guesser.send(request(Body("SaslAuthenticate", 1).blob(guess.message().encode())))
         with connect(secured, "ann") as ann:
-            assert metadata(ann, "hidden") == [NO_TOPIC]
+            assert metadata(ann, "hidden") == [TOPIC_AUTHORIZATION_FAILED]
     wait_until(lambda: "log-in by PLAIN from 127.0.0.2 failed" in secured.log(), "the guesses are logged")

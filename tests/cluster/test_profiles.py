@@ -1,4 +1,4 @@
-"""Profiles: which cluster a command goes to, and that their secrets stay where they are."""
+"""Profiles: they select a command's cluster, and don't leak their secrets."""
 
 import pathlib
 import re
@@ -20,11 +20,11 @@ def secured(tmp_path_factory):
 
 @pytest.fixture
 def user(tmp_path, secured):
-    """Runs commands as somebody whose current profile, prod, is the secured cluster."""
-    def run(*arguments, code=OK, env=None, **how):
-        answer = moldau(*arguments, env={"XDG_CONFIG_HOME": str(tmp_path), **(env or {})}, **how)
-        assert answer.code == code, answer
-        return answer
+    """Runs commands as a user whose current profile, prod, is the secured cluster."""
+    def run(*arguments, code=OK, env=None, **options):
+        result = moldau(*arguments, env={"XDG_CONFIG_HOME": str(tmp_path), **(env or {})}, **options)
+        assert result.code == code, result
+        return result
 
     run("profile", "create", "prod", "-b", secured.address(), *secured.login, "--use")
     return run
@@ -39,7 +39,7 @@ def test_create_use_and_delete(user, running, secured):
     user("produce", "only-in-secured", stdin="one\n")
     assert user("consume", "only-in-secured", "-n", 1).out == "one\n"
     user("profile", "create", "dev", "-b", running.address())
-    assert [(one["profile"], one["current"], one["protocol"]) for one in user("profile", "list", "-o", "json").json] \
+    assert [(row["profile"], row["current"], row["protocol"]) for row in user("profile", "list", "-o", "json").json] \
         == [("dev", False, "PLAINTEXT"), ("prod", True, "SASL_SSL")]
     assert "--replace" in user("profile", "create", "dev", "-b", NOWHERE, code=ERROR).err
     user("profile", "use", "dev")
@@ -70,9 +70,9 @@ def test_flags_win_over_variables_and_those_over_the_current_profile(user, runni
 
 def test_lab_and_local_ignore_the_current_profile(user, cluster, tmp_path):
     def is_read(*command, **variables):
-        offline = ["unshare", "--map-root-user", "--net"]  # so that nothing is at the default address
-        answer = moldau(*command, "--timeout", 0.1, under=offline, env={"XDG_CONFIG_HOME": str(tmp_path), **variables})
-        return "has no bootstrap.servers" in answer.err
+        offline = ["unshare", "--map-root-user", "--net"]  # so that nothing listens at the default address
+        result = moldau(*command, "--timeout", 0.1, under=offline, env={"XDG_CONFIG_HOME": str(tmp_path), **variables})
+        return "has no bootstrap.servers" in result.err
 
     pathlib.Path(user("profile", "show", "-o", "json").json["file"]).write_text("", encoding="ascii")
     steady = ["lab", "steady", "probe", "--seconds", 1]

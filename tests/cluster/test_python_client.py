@@ -54,26 +54,26 @@ def test_records_arrive_once_and_in_order_though_their_leader_dies(three):
     three.start()
     three("topic", "create", "safe", "-r", 3)
     topic = three("topic", "describe", "safe", "-o", "json").json[0]
-    leads = topic["partitions"][0]["leader"]
-    log = three.folder / f"broker-{leads}" / "data" / f"{topic['id']}.0"
-    follower, other = (broker for broker in range(3) if broker != leads)
+    leader = topic["partitions"][0]["leader"]
+    log = three.folder / f"broker-{leader}" / "data" / f"{topic['id']}.0"
+    follower, other = (broker for broker in range(3) if broker != leader)
     tls = moldau.Tls(three.folder / "ca.pem", *[three.folder / "admin.pem"] * 2) if three.secure else None
-    brokers = f"{address(three, leads)},{address(three, other)}"
+    brokers = f"{address(three, leader)},{address(three, other)}"
     values = [b"%d" % number for number in range(50_000)]
 
-    def die():
-        """With records that only the leader has, or the other follower too: nothing is acknowledged."""
+    def kill_leader():
+        """Kills the leader while it has records that the paused follower lacks, so that none is acknowledged."""
         wait_until(lambda: any(segment.stat().st_size for segment in log.glob("*.log")), "the first have arrived")
-        three.local("kill", leads)
+        three.local("kill", leader)
         three.local("resume", follower)
 
     three.local("pause", follower)
-    death = threading.Thread(target=die)
-    death.start()
+    killer = threading.Thread(target=kill_leader)
+    killer.start()
     with moldau.Producer(brokers, tls=tls) as producer:
         for value in values:
             producer.send("safe", value)
-    death.join()
+    killer.join()
     with moldau.Consumer(brokers, "safe", tls=tls) as consumer:
         assert [record.value for record in itertools.islice(consumer, len(values))] == values
         assert consumer.poll(0) == []
@@ -97,8 +97,8 @@ def frozen(cluster, broker):
 
 
 def test_clients_leave_a_broker_that_is_cut_off_or_frozen(three):
-    """It is their only bootstrap address, a leader, and the coordinator of the group. The fault lasts until they have
-    all moved."""
+    """The broker is their only bootstrap address, a leader, and the group's coordinator. The fault lasts until all
+    clients have moved."""
     three.start("--set=group.initial.rebalance.delay.ms=0", "--set=offsets.topic.num.partitions=1")
     with moldau.Consumer(address(three), group="any") as first:
         first.committed("any", 0)  # creates the offsets topic
@@ -121,7 +121,7 @@ def test_clients_leave_a_broker_that_is_cut_off_or_frozen(three):
 
 
 def exchange(producer, topic, consumers, offset):
-    """One record in each partition is stored at that offset, and is all that each consumer reads."""
+    """Writes one record to each partition at `offset`, and checks that each consumer reads exactly those."""
     reports = [producer.deliver(topic, str(offset), partition=partition) for partition in range(3)]
     expected = [(partition, offset, b"%d" % offset) for partition in range(3)]
     read = [[] for _ in consumers]
@@ -153,7 +153,7 @@ def test_consumers_wait_for_their_topic_and_a_new_group_may_start_at_the_end(bro
         assert alone.poll(0.1) == member.poll(0.1) == []
         producer.deliver("later", "first").result(PATIENCE_SECONDS)
         for consumer in (alone, member):
-            assert wait_until(lambda who=consumer: who.poll(0.1), "it is read")[0].value == b"first"
+            assert wait_until(lambda reader=consumer: reader.poll(0.1), "it is read")[0].value == b"first"
         with moldau.Consumer(address(broker), "later", group="late", auto_offset_reset="latest") as late:
             wait_until(lambda: not late.poll(0.1) and late.assignment() and late.position("later", 0) == 1, "it joins")
             producer.send("later", "second")
@@ -166,14 +166,15 @@ def test_kafka_python_reads_what_it_compresses_and_vice_versa(broker, codec):
     assert moldau.create_topic(address(broker), codec, partitions=1, configs={"max.message.bytes": 50_000})
     with moldau.Producer(address(broker), compression_type=codec, value_serializer=json.dumps) as producer:
         producer.send(codec, order, key="ours", headers={"codec": codec})
-    with contextlib.closing(kafka.KafkaProducer(bootstrap_servers=broker.address(), compression_type=codec)) as theirs:
-        theirs.send(codec, json.dumps(order).encode(), b"theirs", [("codec", codec.encode())]).get(PATIENCE_SECONDS)
+    with contextlib.closing(kafka.KafkaProducer(bootstrap_servers=broker.address(), compression_type=codec)) as other:
+        other.send(codec, json.dumps(order).encode(), b"theirs", [("codec", codec.encode())]).get(PATIENCE_SECONDS)
     expected = [(key, order, {"codec": codec.encode()}) for key in ("ours", "theirs")]
     options = {"key_deserializer": bytes.decode, "value_deserializer": json.loads, "auto_offset_reset": "earliest"}
     for consumer in (moldau.Consumer(address(broker), codec, **options),
                      kafka.KafkaConsumer(codec, bootstrap_servers=broker.address(), **options)):
         with contextlib.closing(consumer):
-            assert [(one.key, one.value, dict(one.headers)) for one in itertools.islice(consumer, 2)] == expected
+            assert [(record.key, record.value, dict(record.headers))
+                    for record in itertools.islice(consumer, 2)] == expected
 
 
 def test_a_topic_is_created_once(broker):
@@ -186,14 +187,14 @@ def test_a_topic_is_created_once(broker):
         moldau.create_topic(address(broker), "other", partitions=0)
 
 
-def test_a_group_shares_partitions_and_goes_on_where_it_has_committed(broker):
+def test_a_group_shares_partitions_and_resumes_at_its_committed_offsets(broker):
     broker("topic", "create", "shared", "--partitions", 4)
     sent, read = set(), set()
     with moldau.Producer(address(broker)) as producer, \
             moldau.Consumer(address(broker), "shared", group="sharers") as first, \
             moldau.Consumer(address(broker), "shared", group="sharers") as second:
         def partitions_of(*consumers):
-            """Who reads which, as one record in each shows."""
+            """Sends one record to each partition, and returns the partitions that each consumer read."""
             value = b"%d" % len(sent)
             sent.add(value)
             for partition in range(4):
@@ -201,7 +202,7 @@ def test_a_group_shares_partitions_and_goes_on_where_it_has_committed(broker):
             producer.flush()
             found = []
             for consumer in consumers:
-                records = [record for some in iter(lambda who=consumer: who.poll(0.2), []) for record in some]
+                records = [record for polled in iter(lambda reader=consumer: reader.poll(0.2), []) for record in polled]
                 read.update((record.partition, record.value) for record in records)
                 found.append({record.partition for record in records if record.value == value})
                 consumer.commit()
@@ -213,11 +214,11 @@ def test_a_group_shares_partitions_and_goes_on_where_it_has_committed(broker):
     assert read == {(partition, value) for partition in range(4) for value in sent}, "none is passed over"
     with moldau.Producer(address(broker)) as producer:
         producer.send("shared", b"last", partition=3)
-    with moldau.Consumer(address(broker), "shared", group="sharers") as next_one:
-        assert next(next_one).value == b"last"
+    with moldau.Consumer(address(broker), "shared", group="sharers") as successor:
+        assert next(successor).value == b"last"
 
 
-def test_it_goes_to_an_offset_and_to_a_time(broker):
+def test_a_consumer_seeks_to_an_offset_and_to_a_time(broker):
     with moldau.Producer(address(broker)) as producer:
         for second in range(1, 4):
             producer.send("dated", b"%d" % second, timestamp_ms=second * 1000)
@@ -255,7 +256,7 @@ def test_partitions_and_positions_are_chosen(broker):
         assert [consumer.committed("chosen", partition) for partition in (0, 1)] == [0, 3]
 
 
-def test_a_topic_that_is_made_again_is_another_one(broker):
+def test_a_recreated_topic_is_a_different_topic(broker):
     broker("topic", "create", "again", "--partitions", 2)
     with moldau.Producer(address(broker)) as producer, moldau.Consumer(address(broker), "again") as consumer:
         for partition in (0, 1):
@@ -287,7 +288,7 @@ def test_errors_say_what_to_do(broker):
                 producer.send("any", b"")
 
 
-def test_a_program_waits_at_its_end_for_what_it_has_sent(broker):
+def test_a_program_flushes_its_records_at_exit(broker):
     program = f"import moldau; p = moldau.Producer('{address(broker)}'); [p.send('left', b'%d' % i) for i in range(9)]"
     subprocess.run([sys.executable, "-c", program], env={**os.environ, "PYTHONPATH": str(ROOT / "python")},
                    timeout=PATIENCE_SECONDS, check=True)
@@ -300,8 +301,8 @@ def test_pip_installs_it_from_the_repository_and_the_first_example_runs(broker, 
         python_environment(environment, REQUIREMENTS)
         install_step([environment / "bin/pip", "install", "--quiet", "--no-deps", "--force-reinstall",
                       f"git+file://{ROOT}#subdirectory=python"], environment={"PIP_CONSTRAINT": str(REQUIREMENTS)})
-    except Skip as why:
-        pytest.skip(str(why))
+    except Skip as reason:
+        pytest.skip(str(reason))
     subprocess.run([environment / "bin/pip", "check"], check=True)
     page = (ROOT / "docs/python.md").read_text(encoding="utf-8")
     example = re.search(r"```python\n(.*?)```", page, re.DOTALL)[1]

@@ -1,4 +1,4 @@
-"""Quotas as clients feel them that are connected while they are set, changed and removed."""
+"""Quotas that are set, changed and removed while clients are connected."""
 
 import time
 
@@ -21,15 +21,15 @@ def throttled(cluster, quota):
 
 
 def create_topic(connection, name, partitions, version):
-    """(how long to pause in ms, error)"""
+    """(throttle time in ms, error)"""
     body = Body("CreateTopics", version).array(
         [name], lambda b, n: b.string(n).i32(partitions).i16(1).array([]).array([]).tags())
-    answer = connection.call(body.i32(30_000).i8(0).tags())
-    pause = answer.i32()
-    assert answer.length() == 1 and answer.string() == name
+    response = connection.call(body.i32(30_000).i8(0).tags())
+    pause = response.i32()
+    assert response.length() == 1 and response.string() == name
     if version >= 7:
-        answer.take(16)
-    return pause, answer.i16()
+        response.take(16)
+    return pause, response.i16()
 
 
 def test_the_time_of_requests(running, client):
@@ -41,7 +41,7 @@ def test_the_time_of_requests(running, client):
         return throttled(running, "request_percentage") > 0
     wait_until(is_throttled, "requests are throttled")
     running("quota", "set", "--default", "user", "--delete", "request_percentage")
-    metadata(client, "orders")  # what it was told to wait for before
+    metadata(client, "orders")  # absorbs the throttle time that is still pending
     before = throttled(running, "request_percentage")
     for _ in range(10):
         metadata(client, "orders")
@@ -49,7 +49,7 @@ def test_the_time_of_requests(running, client):
 
 
 def test_pipelined_produces_stop_at_the_quota(running, client):
-    """The first is worth minutes of the quota, so none behind it may be appended."""
+    """The first request uses up minutes of the quota, so no later one may be appended."""
     assert metadata(client, "backlog") == [0]
     running("quota", "set", "producer_byte_rate=100", "--client-id", "bulk")
     with Connection(running.port) as producer:
@@ -59,18 +59,18 @@ def test_pipelined_produces_stop_at_the_quota(running, client):
 
 
 def test_the_creation_of_topics(running, client):
-    too_much = 89
+    throttling_quota_exceeded = 89
     running("quota", "set", "--user", "ANONYMOUS", "controller_mutation_rate=1")
     assert create_topic(client, "all-at-once", 13, version=7) == (0, 0)
     pause, error = create_topic(client, "one-more", 1, version=7)
-    assert error == too_much and 0 < pause <= 2_100
-    # Who was refused may go on; who knows no refusal is held back.
-    begun = time.monotonic()
+    assert error == throttling_quota_exceeded and 0 < pause <= 2_100
+    # A refused client is not delayed. A client whose version predates the refusal is throttled instead.
+    start = time.monotonic()
     metadata(client, "all-at-once")
     pause, error = create_topic(client, "one-more", 1, version=5)
     assert error == 0 and pause > 0
     metadata(client, "all-at-once")
-    assert time.monotonic() - begun >= pause / 1000
+    assert time.monotonic() - start >= pause / 1000
     running("quota", "set", "--user", "ANONYMOUS", "--delete", "controller_mutation_rate")
     assert create_topic(client, "another", 13, version=7) == (0, 0)
     assert create_topic(client, "and-another", 13, version=7) == (0, 0)

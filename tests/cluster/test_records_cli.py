@@ -23,9 +23,9 @@ def producer_for(cluster, **config):
     return Producer({"bootstrap.servers": cluster.address(), "partitioner": "murmur2_random", **config})
 
 
-def produce_json(cluster, topic, records, *arguments, **how):
+def produce_json(cluster, topic, records, *arguments, **options):
     lines = "".join(json.dumps(record) + "\n" for record in records)
-    return cluster("produce", topic, "--input", "json", *arguments, stdin=lines, **how)
+    return cluster("produce", topic, "--input", "json", *arguments, stdin=lines, **options)
 
 
 def records_of(cluster, *arguments):
@@ -47,14 +47,14 @@ def start(cluster, *arguments, **streams):
 
 
 def on_terminal(cluster, *arguments, typed=""):
-    """The exit code, and what the terminal has shown."""
-    ours, theirs = pty.openpty()
-    process = start(cluster, *arguments, stdin=theirs, stdout=theirs, stderr=theirs)
-    os.close(theirs)
-    os.write(ours, typed.encode())
+    """Runs the command on a terminal; returns its exit code and the terminal's output."""
+    primary, secondary = pty.openpty()
+    process = start(cluster, *arguments, stdin=secondary, stdout=secondary, stderr=secondary)
+    os.close(secondary)
+    os.write(primary, typed.encode())
     code = process.wait(timeout=PATIENCE_SECONDS)
     shown = b""
-    with open(ours, "rb", buffering=0) as terminal, pytest.raises(OSError, match="Input/output"):
+    with open(primary, "rb", buffering=0) as terminal, pytest.raises(OSError, match="Input/output"):
         while chunk := terminal.read(4096):
             shown += chunk
     return code, shown.decode()
@@ -65,7 +65,7 @@ def test_an_operator_finds_copies_and_skips_a_bad_order(running):
     running("topic", "create", "orders-bad")
     producer, now = producer_for(running), now_ms()
     for number in range(2000):
-        total = -5 if number in (300, 1500) else number  # only the second is of the last hour
+        total = -5 if number in (300, 1500) else number  # only the second is from the last hour
         producer.produce("orders", json.dumps({"id": number, "total": total}), f"customer-{number % 400}",
                          headers=[("trace", f"t{number}")], timestamp=now - (3 * HOUR_MS if number < 1000 else 60_000))
     assert producer.flush(PATIENCE_SECONDS) == 0
@@ -308,9 +308,9 @@ def test_a_user_who_may_only_read_a_topic(tmp_path):
         login_of(secured, tmp_path, "ann")
         secured("acl", "allow", "ann", "--operation", "read", "--topic", "orders")
 
-        def as_ann(*arguments, **how):
+        def as_ann(*arguments, **options):
             login = ("--command-config", tmp_path / "client.properties")
-            return moldau(*arguments, "-b", secured.address(), *login, **how)
+            return moldau(*arguments, "-b", secured.address(), *login, **options)
 
         read = as_ann("consume", "orders", "-e")
         assert (read.code, read.out) == (OK, "one\n"), read
@@ -341,7 +341,7 @@ def test_a_frozen_coordinator_is_left_for_its_successor(three):
     three.produce("frozen", ["a"])
     three("group", "seek", "a", "frozen", "--to", "beginning")
     partitions = three("topic", "describe", "__consumer_offsets", "-o", "json").json[0]["partitions"]
-    coordinator = partitions[ord("a") % len(partitions)]["leader"]  # by Java's hash code of the name
+    coordinator = partitions[ord("a") % len(partitions)]["leader"]  # Java's hash code of the group id
     three.local("pause", coordinator)
     try:
         [group] = three("group", "describe", "a", "-o", "json", to=(coordinator + 1) % 3).json

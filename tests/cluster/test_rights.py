@@ -1,5 +1,5 @@
-"""Every API, gRPC call and console route refuses a user who has all rights but the one that it needs: by name and by
-id, at every broker, behind one address for all brokers, and at a broker whose metadata is stale."""
+"""Every API, gRPC call and console route refuses a user who has all rights except the required one: by topic name and
+by id, at every broker, behind a single endpoint, and at a broker with stale metadata."""
 
 import base64
 import hashlib
@@ -47,14 +47,14 @@ ANY_TOPIC = Topic("any", bytes(16))
 NEEDS = sorted({need for row in kafka_rows(ANY_TOPIC) for need, _ in row.refusals()})
 GRANTED_TO_ALL = ["all topic", "all group", "all id", "all user", "describe cluster", "alter cluster",
                   "describe_configs cluster", "alter_configs cluster", "cluster_action cluster"]
-# Rights to the cluster that some APIs accept instead.
+# Cluster rights that some APIs accept instead.
 SUBSTITUTES = {"describe topic": ["cluster_action cluster"], "alter cluster": ["cluster_action cluster"],
                "describe group": ["describe cluster"]}
 UNRESTRICTED = "unrestricted"
 
 
 def lacking(need: str, prefix: str = "no") -> str:
-    """The name of the user who lacks it."""
+    """The name of the user who lacks that right."""
     return f"{prefix}-{need.replace(' ', '-')}"
 
 
@@ -70,29 +70,29 @@ def denials(prefix: str) -> list[tuple[Any, ...]]:
 
 
 def create_acls(admin: Connection, acls: list[tuple[Any, ...]]) -> None:
-    answer = admin.call(encode(Body("CreateAcls", 1), (acls,)))
-    answer.i32()
-    assert answer.array(lambda a: (a.i16(), a.string())) == [(0, None)] * len(acls)
+    response = admin.call(encode(Body("CreateAcls", 1), (acls,)))
+    response.i32()
+    assert response.array(lambda a: (a.i16(), a.string())) == [(0, None)] * len(acls)
 
 
 def create_users(admin: Connection, names: list[str]) -> None:
     salted = hashlib.pbkdf2_hmac("sha256", PASSWORD.encode(), b"salt", 4096)
     upsertions = [(name, i8(1), 4096, b"salt", salted) for name in names]
-    answer = admin.call(encode(Body("AlterUserScramCredentials", 0), ([], upsertions)))
-    answer.i32()
-    assert {error for _, error, _, _ in answer.array(lambda a: (a.string(), a.i16(), a.string(), a.tags()))} == {0}
+    response = admin.call(encode(Body("AlterUserScramCredentials", 0), ([], upsertions)))
+    response.i32()
+    assert {error for _, error, _, _ in response.array(lambda a: (a.string(), a.i16(), a.string(), a.tags()))} == {0}
 
 
 def create_topic(admin: Connection, name: str, leader: int) -> Topic:
     calls.create_on(admin, name, [leader])
-    answer = admin.call(encode(Body("DescribeTopicPartitions", 0), ([(name,)], 1, i8(-1))))
-    answer.i32(), answer.length()
-    assert (answer.i16(), answer.string()) == (0, name)
-    return Topic(name, answer.take(16))
+    response = admin.call(encode(Body("DescribeTopicPartitions", 0), ([(name,)], 1, i8(-1))))
+    response.i32(), response.length()
+    assert (response.i16(), response.string()) == (0, name)
+    return Topic(name, response.take(16))
 
 
 class Walk:
-    """A secured cluster, and its users' ways in."""
+    """A secured cluster, and its users' Kafka, gRPC and console connections."""
 
     def __init__(self, cluster: Cluster, messages: Any) -> None:
         self.cluster, self.messages = cluster, messages
@@ -122,10 +122,10 @@ class Walk:
         if not (folder / f"{user}.pem").exists():
             assert moldau("certificate", "make", user, "--dir", folder).code == 0
         if (user, broker) not in self.channels:
-            own = (folder / f"{user}.pem").read_bytes()
+            keys = (folder / f"{user}.pem").read_bytes()
             self.channels[user, broker] = grpc.secure_channel(
                 f"localhost:{controller_port(self.cluster.port + broker)}",
-                grpc.ssl_channel_credentials((folder / "ca.pem").read_bytes(), own, own))
+                grpc.ssl_channel_credentials((folder / "ca.pem").read_bytes(), keys, keys))
         return self.channels[user, broker]
 
     def grpc(self, user: str, broker: int, row: GrpcRow) -> int:
@@ -152,7 +152,7 @@ class Walk:
             connection.close()
 
     def topic(self, name: str) -> Topic:
-        """A new one with a record and a committed offset, which every broker knows."""
+        """Creates a topic with a record and a committed offset, and waits until every broker knows it."""
         with self.cluster.connect() as admin:
             topic = create_topic(admin, name, leader=0)
         self.cluster.produce(name, ["first"])
@@ -196,7 +196,7 @@ def source(path: str) -> str:
 
 
 def test_every_right_of_every_api_has_a_row() -> None:
-    # Rights that only decide on parts of a response: see test_lists_omit_what_is_denied, and broker/handlers/.
+    # These rights affect only parts of a response: see test_lists_omit_what_is_denied, and broker/handlers/.
     declared = set(re.findall(r"\{ApiKey::(\w+), on_(?:any_)?(\w+)\((\w+)", source("kafka/rights.h")))
     declared -= {("create_topics", "topic", "describe_configs"), ("init_producer_id", "id", "two_phase_commit")}
     rows = kafka_rows(ANY_TOPIC)
@@ -288,13 +288,13 @@ def test_console_routes(direct: Walk) -> None:
 
 def received_error(connection: Connection, row: Any) -> int:
     with connection:
-        answer = Answer(connection.receive(), row.body().flexible)
-    answer.i32(), answer.tags()
-    return int(row.error_in(answer))
+        response = Answer(connection.receive(), row.body().flexible)
+    response.i32(), response.tags()
+    return int(row.error_in(response))
 
 
 def test_a_broker_with_stale_metadata(direct: Walk) -> None:
-    """While it is cut off, a topic is created and rights are revoked. It forwards its requests afterwards."""
+    """While the broker is cut off, a topic is created and rights are revoked. It forwards its requests afterwards."""
     cluster = direct.cluster
     members = cluster("controller", "status", "-o", "json").json["members"]
     (active,) = (member["node"] for member in members if member["role"] == "leader")
@@ -322,7 +322,7 @@ def test_a_broker_with_stale_metadata(direct: Walk) -> None:
             users = [lacking(need)]
             if row.api in forwarded:
                 users.append(lacking(need, "revoked"))
-                acceptable = {refusal, TIMED_OUT}  # if the broker takes long to rejoin
+                acceptable = {refusal, TIMED_OUT}  # if the broker is slow to rejoin
             waiting += [(direct.connect(user, stale), row, user, acceptable) for user in users]
     for connection, row, _, _ in waiting:
         connection.send(request(row.body()))

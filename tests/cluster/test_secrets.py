@@ -1,4 +1,4 @@
-"""Whatever is asked of a node, and whatever it says of itself, has no secret in it."""
+"""No response, command output or log of a node contains a secret."""
 
 import base64
 import re
@@ -24,44 +24,44 @@ SETTINGS = [f"{key}={value}" for key, value in SECRETS.items()]
 
 def describe_configs(cluster, **login):
     admin = KafkaAdminClient(bootstrap_servers=cluster.address(), **login)
-    answer, = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, "0")])
+    response, = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, "0")])
     admin.close()
-    return str(answer)
+    return str(response)
 
 
-def test_a_broker_tells_none(broker):
-    answer = describe_configs(broker)
-    assert "ssl.keystore.password" in answer and MARKER not in answer
+def test_a_broker_reveals_no_secret(broker):
+    response = describe_configs(broker)
+    assert "ssl.keystore.password" in response and MARKER not in response
     assert "ready" in broker.log() and MARKER not in broker.log()
 
 
 @pytest.mark.parametrize("key", SECRETS)
-def test_commands_tell_none(key, tmp_path):
+def test_commands_reveal_no_secret(key, tmp_path):
     setting = f"--set={key}={SECRETS[key]}"
-    kafkas = tmp_path / "kafka.properties"
-    kafkas.write_text(f"{key}={SECRETS[key]}\n", encoding="utf-8")
-    for command in (["explain", key, setting], ["check", setting], ["migrate", kafkas]):
+    kafka_properties = tmp_path / "kafka.properties"
+    kafka_properties.write_text(f"{key}={SECRETS[key]}\n", encoding="utf-8")
+    for command in (["explain", key, setting], ["check", setting], ["migrate", kafka_properties]):
         for more in ([], ["-o", "json"]):
-            told = moldau("config", *command, *more)
-            assert told.code == OK and MARKER not in told.out + told.err, told
+            result = moldau("config", *command, *more)
+            assert result.code == OK and MARKER not in result.out + result.err, result
 
 
-def test_a_key_that_lost_its_first_line_is_not_told(tmp_path):
-    """As of one that was pasted without backslashes."""
+def test_a_key_that_lost_its_first_line_is_not_revealed(tmp_path):
+    """This happens when a key is pasted without backslashes."""
     file = tmp_path / "server.properties"
     file.write_text(f"ssl.keystore.key=-----BEGIN PRIVATE KEY-----\nMIIEvQ{MARKER}/AgE==\n", encoding="utf-8")
     for command in (["check", "--config", file], ["migrate", file]):
-        told = moldau("config", *command, "-o", "json")
-        assert told.code == ERROR and MARKER not in told.out + told.err, told
+        result = moldau("config", *command, "-o", "json")
+        assert result.code == ERROR and MARKER not in result.out + result.err, result
 
 
 OLD, NEW, GUESSED = "first-of-ann", "second-of-ann", "guessed-of-ann"
-QUESTIONS = [["user", "list"], ["acl", "list"], ["quota", "list"], ["broker", "list"], ["broker", "describe", 0],
-             ["cluster", "status"], ["controller", "status"], ["topic", "list"], ["group", "list"], ["token", "list"]]
+QUERIES = [["user", "list"], ["acl", "list"], ["quota", "list"], ["broker", "list"], ["broker", "describe", 0],
+           ["cluster", "status"], ["controller", "status"], ["topic", "list"], ["group", "list"], ["token", "list"]]
 
 
-class Talkative:
-    """A secure node that logs all it can."""
+class TracingNode:
+    """A secured node that logs at trace level."""
 
     def __init__(self, folder):
         self.cluster = Cluster(folder / "cluster", secure=True)
@@ -86,8 +86,8 @@ class Talkative:
 
 
 @pytest.fixture(scope="module")
-def talkative(tmp_path_factory):
-    node = Talkative(tmp_path_factory.mktemp("talkative"))
+def tracing_node(tmp_path_factory):
+    node = TracingNode(tmp_path_factory.mktemp("talkative"))
     yield node
     node.close()
 
@@ -97,7 +97,7 @@ def basic(user, password):
 
 
 def log_in_as_ann(cluster):
-    """By Kafka's protocol and HTTP, with passwords that are right, old and wrong; all that she sent."""
+    """Logs in over Kafka and HTTP with the current, an old and a wrong password. Returns all secrets sent."""
     for verb, password in (("create", OLD), ("password", NEW)):
         cluster("user", verb, "ann", stdin=f"{password}\n")
     for password, code in ((NEW, OK), (OLD, ERROR), (GUESSED, ERROR)):
@@ -114,25 +114,25 @@ def keys_in(folder):
             yield from key.splitlines()
 
 
-def test_a_secure_node_tells_none_of_those_that_it_deals_with(talkative):
-    cluster = talkative.cluster
+def test_a_secured_node_reveals_none_of_the_secrets_that_it_handles(tracing_node):
+    cluster = tracing_node.cluster
     admin = Login(cluster.folder / "client.properties")
     header = basic(admin.user, admin.password)
     token = cluster("token", "create", "-o", "json").json["secret"]
-    secrets = {admin.password, header, token, talkative.token_key.read_text(encoding="ascii").strip(),
+    secrets = {admin.password, header, token, tracing_node.token_key.read_text(encoding="ascii").strip(),
                *log_in_as_ann(cluster), *keys_in(cluster.folder)}
-    told = {" ".join(map(str, question)): cluster(*question, "-o", "json").out for question in QUESTIONS}
-    told["DescribeConfigs"] = describe_configs(
+    outputs = {" ".join(map(str, query)): cluster(*query, "-o", "json").out for query in QUERIES}
+    outputs["DescribeConfigs"] = describe_configs(
         cluster, security_protocol="SASL_SSL", ssl_cafile=admin.authority, sasl_mechanism=admin.mechanism,
         sasl_plain_username=admin.user, sasl_plain_password=admin.password)
     for path in ("/metrics", "/v1/cluster", "/v1/partitions"):
-        status, told[path] = get(cluster, path, Authorization=f"Basic {header}")
-        assert status == 200, told[path]
+        status, outputs[path] = get(cluster, path, Authorization=f"Basic {header}")
+        assert status == 200, outputs[path]
     for key in ("initial.users.file", "ssl.keystore.location"):
-        told[f"config explain {key}"] = moldau("config", "explain", key, *talkative.command[2:], "-o", "json").out
-    told["its command"] = " ".join(talkative.command)
-    told["its log"] = cluster.log() + talkative.log()
-    assert "ann" in told["user list"] and "wrong user name or password" in told["its log"]
-    assert len(secrets) > 10 and all(told.values())
-    for what, text in told.items():
-        assert not [secret for secret in secrets if secret in text], what
+        outputs[f"config explain {key}"] = moldau("config", "explain", key, *tracing_node.command[2:], "-o", "json").out
+    outputs["its command"] = " ".join(tracing_node.command)
+    outputs["its log"] = cluster.log() + tracing_node.log()
+    assert "ann" in outputs["user list"] and "wrong user name or password" in outputs["its log"]
+    assert len(secrets) > 10 and all(outputs.values())
+    for source, text in outputs.items():
+        assert not [secret for secret in secrets if secret in text], source

@@ -1,4 +1,4 @@
-"""`moldau local start --secure`: who has its settings gets in, and nobody else."""
+"""`moldau local start --secure`: only clients with the generated settings can connect."""
 
 import re
 import stat
@@ -14,19 +14,19 @@ PASTED = "kafka-python:\n"
 @pytest.fixture(scope="module")
 def secured(tmp_path_factory):
     cluster = Cluster(tmp_path_factory.mktemp("secured") / "cluster", brokers=3)
-    cluster.told = cluster.start("--secure").out
+    cluster.start_output = cluster.start("--secure").out
     yield cluster
     cluster.close()
 
 
-def inside(cluster, *arguments, **how):
-    """A command as the first user."""
-    return cluster(*arguments, "--command-config", cluster.folder / "client.properties", **how)
+def as_admin(cluster, *arguments, **options):
+    """Runs a command as the initial user."""
+    return cluster(*arguments, "--command-config", cluster.folder / "client.properties", **options)
 
 
 def pasted(cluster):
-    """The options that kafka-python is to be called with."""
-    call = cluster.told.split(PASTED, 1)[1].split(")", 1)[0].split("(", 1)[1]
+    """The options for kafka-python that the start command printed."""
+    call = cluster.start_output.split(PASTED, 1)[1].split(")", 1)[0].split("(", 1)[1]
     return dict(re.findall(r"(\w+)='([^']*)'", call))
 
 
@@ -40,33 +40,33 @@ def test_the_settings_to_paste_work(secured):
     consumer.close()
 
 
-def test_commands_get_in_by_the_same_file_as_kafkas_tools(secured):
-    inside(secured, "produce", "lines", stdin="one\ntwo\n")
-    assert inside(secured, "consume", "lines", "-e").out.splitlines() == ["one", "two"]
-    assert len(inside(secured, "broker", "list", "-o", "json").json) == 3
-    assert "HEALTHY" in inside(secured, "cluster", "status").out
+def test_commands_log_in_with_the_same_file_as_kafkas_tools(secured):
+    as_admin(secured, "produce", "lines", stdin="one\ntwo\n")
+    assert as_admin(secured, "consume", "lines", "-e").out.splitlines() == ["one", "two"]
+    assert len(as_admin(secured, "broker", "list", "-o", "json").json) == 3
+    assert "HEALTHY" in as_admin(secured, "cluster", "status").out
     assert {row["state"] for row in secured.status()} == {"running"}
 
 
-def test_who_has_no_settings_is_told_what_is_missing(secured):
+def test_the_error_without_settings_names_the_missing_option(secured):
     refused = secured("topic", "list", code=ERROR)
     assert "--command-config" in refused.err
 
 
 def test_a_wrong_password_is_refused(secured):
-    refused = inside(secured, "topic", "list", code=ERROR, env={"MOLDAU_SASL_PASSWORD": "guessed",
-                                                                 "MOLDAU_SASL_USERNAME": "admin"})
+    refused = as_admin(secured, "topic", "list", code=ERROR, env={"MOLDAU_SASL_PASSWORD": "guessed",
+                                                                   "MOLDAU_SASL_USERNAME": "admin"})
     assert "refuses the log-in of 'admin'" in refused.err
     assert "guessed" not in refused.err
 
 
 def test_a_stranger_is_not_trusted(secured, tmp_path):
     assert moldau("certificate", "make", "other", "--dir", tmp_path).code == 0
-    refused = inside(secured, "topic", "list", code=ERROR, env={"MOLDAU_SSL_CA_LOCATION": str(tmp_path / "ca.pem")})
+    refused = as_admin(secured, "topic", "list", code=ERROR, env={"MOLDAU_SSL_CA_LOCATION": str(tmp_path / "ca.pem")})
     assert "ssl.truststore.location" in refused.err
 
 
-def test_secrets_are_the_owners_alone_and_in_no_log(secured):
+def test_secrets_are_readable_only_by_their_owner_and_are_not_logged(secured):
     password = pasted(secured)["sasl_plain_password"]
     secrets = [secured.folder / name for name in ("client.properties", "initial.users", "authority.pem", "admin.pem",
                                                       "token.key")]
@@ -78,26 +78,26 @@ def test_secrets_are_the_owners_alone_and_in_no_log(secured):
             assert password not in path.read_text(encoding="utf-8"), path
 
 
-def test_it_is_explained_who_may_do_what(secured):
-    inside(secured, "acl", "allow", "ann", "--operation", "read", "--topic", "orders")
-    assert "may read" in inside(secured, "acl", "explain", "ann", "read", "--topic", "orders").out
-    refused = inside(secured, "acl", "explain", "ann", "write", "--topic", "orders", code=UNAVAILABLE)
+def test_acl_explain_shows_what_a_user_may_do(secured):
+    as_admin(secured, "acl", "allow", "ann", "--operation", "read", "--topic", "orders")
+    assert "may read" in as_admin(secured, "acl", "explain", "ann", "read", "--topic", "orders").out
+    refused = as_admin(secured, "acl", "explain", "ann", "write", "--topic", "orders", code=UNAVAILABLE)
     assert "moldau acl allow User:ann --operation write --topic=orders" in refused.err
-    assert len(inside(secured, "acl", "remove", "ann", "-o", "json").json["removed"]) == 1
+    assert len(as_admin(secured, "acl", "remove", "ann", "-o", "json").json["removed"]) == 1
 
 
 def test_an_explanation_names_what_it_assumes_and_a_remedy_that_works(secured):
-    denied = inside(secured, "acl", "deny", "group:ops", "--operation", "read", "--topic", "t")
+    denied = as_admin(secured, "acl", "deny", "group:ops", "--operation", "read", "--topic", "t")
     assert "did you mean Group:ops?" in denied.err
-    refused = inside(secured, "acl", "explain", "group:ops", "read", "--topic", "t", "--member-of", "a",
-                     code=UNAVAILABLE)
+    refused = as_admin(secured, "acl", "explain", "group:ops", "read", "--topic", "t", "--member-of", "a",
+                       code=UNAVAILABLE)
     assert "from 127.0.0.1 (--host), in Group:a (--member-of)" in refused.err
     assert "moldau acl remove" in refused.err and "moldau acl allow" not in refused.err
-    inside(secured, "acl", "remove", "group:ops")
+    as_admin(secured, "acl", "remove", "group:ops")
 
 
 def test_a_token_stands_for_its_owner_until_it_is_deleted(secured, tmp_path):
-    token = inside(secured, "token", "create", "--renewer", "ann", "-o", "json").json
+    token = as_admin(secured, "token", "create", "--renewer", "ann", "-o", "json").json
     assert (token["owner"], token["renewers"]) == ("User:admin", ["User:ann"])
     settings = (secured.folder / "client.properties").read_text(encoding="utf-8")
     settings = re.sub('username="[^"]*" password="[^"]*"',
@@ -108,12 +108,12 @@ def test_a_token_stands_for_its_owner_until_it_is_deleted(secured, tmp_path):
     refused = secured("token", "list", "--command-config", holder, code=ERROR)
     assert "not with a token" in refused.err
 
-    listed = inside(secured, "token", "list").out
+    listed = as_admin(secured, "token", "list").out
     assert token["token"] in listed and token["secret"] not in listed
-    assert token["secret"] in inside(secured, "token", "list", "--secrets").out
-    assert "expires in 30 min" in inside(secured, "token", "renew", token["token"], "--for", "30m").out
-    inside(secured, "token", "expire", token["token"])
-    assert inside(secured, "token", "list", "-o", "json").json == []
+    assert token["secret"] in as_admin(secured, "token", "list", "--secrets").out
+    assert "expires in 30 min" in as_admin(secured, "token", "renew", token["token"], "--for", "30m").out
+    as_admin(secured, "token", "expire", token["token"])
+    assert as_admin(secured, "token", "list", "-o", "json").json == []
     refused = secured("topic", "list", "--command-config", holder, code=ERROR)
     assert "refuses the log-in" in refused.err and token["secret"] not in refused.err
 
@@ -121,8 +121,8 @@ def test_a_token_stands_for_its_owner_until_it_is_deleted(secured, tmp_path):
 def test_a_cluster_stays_secured(secured):
     secured.local("stop")
     secured.start()
-    inside(secured, "wait", "isr", "--timeout", PATIENCE_SECONDS)
-    assert inside(secured, "consume", "lines", "-e").out.splitlines() == ["one", "two"]
+    as_admin(secured, "wait", "isr", "--timeout", PATIENCE_SECONDS)
+    assert as_admin(secured, "consume", "lines", "-e").out.splitlines() == ["one", "two"]
 
 
 def test_an_open_cluster_is_not_locked(cluster):

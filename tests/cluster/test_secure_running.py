@@ -1,4 +1,4 @@
-"""A running, open cluster is closed as docs/runbooks/secure.md has it: node by node, while clients go on."""
+"""Secures a running cluster as docs/runbooks/secure.md describes: node by node, without interrupting clients."""
 
 import re
 import socket
@@ -14,23 +14,23 @@ RUNBOOK = ROOT / "docs/runbooks/secure.md"
 TOPIC = "orders"
 PASSWORD = "a secret"
 HTTP2 = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + bytes([0, 0, 0, 4, 0, 0, 0, 0, 0])
-SETTINGS = 4  # the type of the frame that a server begins with
+SETTINGS = 4  # the type of a server's first HTTP/2 frame
 
 
 def options_of(step):
-    """The lines that the runbook has for node.properties in that step."""
+    """The runbook's node.properties lines for that step."""
     text = RUNBOOK.read_text(encoding="utf-8").split(f"\n## {step}. ", 1)[1].split("\n## ", 1)[0]
     return dict(re.findall(r"^    ([a-z.]+)=(\S*)$", text, re.MULTILINE))
 
 
 class Machines:
-    """Three nodes with a file of properties each, as on three machines."""
+    """Three nodes, each with its own properties file, as on three machines."""
 
     def __init__(self, folder):
         self.folder, self.options, self.processes = folder, {}, {}
         self.port = free_port(6)
-        made = moldau("certificate", "make", "moldau-node", "--dir", folder, "--host", "localhost")
-        assert made.code == 0, made
+        result = moldau("certificate", "make", "moldau-node", "--dir", folder, "--host", "localhost")
+        assert result.code == 0, result
         (folder / "initial.users").write_text(f"admin={PASSWORD}\n", encoding="utf-8")
         (folder / "initial.users").chmod(0o640)
         (folder / "client.properties").write_text(
@@ -44,8 +44,8 @@ class Machines:
         return ",".join(f"localhost:{self.port + 3 + node}" for node in ALL)
 
     def configure(self, node, options):
-        """Each has ports of its own here."""
-        def here(value):
+        """Writes the node's properties. Each node needs different ports, since all run on one machine."""
+        def localize(value):
             return (value.replace("{host}:9092", f"localhost:{self.port + node}")
                     .replace("{host}:9093", f"localhost:{self.port + 3 + node}")
                     .replace("://:9644", f"://localhost:{http_port(self.port + node)}")
@@ -53,7 +53,7 @@ class Machines:
         voters = ",".join(f"{n}@localhost:{controller_port(self.port + n)}" for n in ALL)
         lines = {"node.id": node, "log.dirs": self.folder / f"data-{node}", "controller.quorum.voters": voters,
                  "http.listener": f"localhost:{http_port(self.port + node)}", "default.replication.factor": 3,
-                 **{key: here(value) for key, value in options.items()}}
+                 **{key: localize(value) for key, value in options.items()}}
         (self.folder / f"{node}.properties").write_text(
             "".join(f"{key}={value}\n" for key, value in lines.items()), encoding="utf-8")
 
@@ -70,33 +70,33 @@ class Machines:
     def log(self, node):
         return (self.folder / f"{node}.log").read_text(encoding="utf-8")
 
-    def ask(self, *arguments, closed):
-        """A command, through the listener for those that log in or the open one."""
+    def run(self, *arguments, closed):
+        """Runs a command through the authenticated listener if `closed`, or else through the open one."""
         access = (["-b", self.closed_addresses(), "--command-config", self.folder / "client.properties"] if closed
                   else ["-b", self.open_addresses()])
-        answer = moldau(*arguments, *access, "--timeout", PATIENCE_SECONDS)
-        assert answer.code == 0, (answer, [self.log(node)[-2000:] for node in ALL])
-        return answer
+        result = moldau(*arguments, *access, "--timeout", PATIENCE_SECONDS)
+        assert result.code == 0, (result, [self.log(node)[-2000:] for node in ALL])
+        return result
 
     def change(self, step, closed):
-        """The runbook's step, by docs/runbooks/restart.md."""
+        """Applies a step of the runbook with a rolling restart (docs/runbooks/restart.md)."""
         self.options |= options_of(step)
         for node in ALL:
-            self.ask("broker", "drain", node, "--wait", closed=closed)
+            self.run("broker", "drain", node, "--wait", closed=closed)
             self.stop(node)
             self.configure(node, self.options)
             self.start(node)
-            self.ask("wait", "isr", closed=closed)
+            self.run("wait", "isr", closed=closed)
 
     def speaks_plain_text(self, node):
-        """Whether the controller listener answers HTTP/2 without TLS."""
+        """Whether the controller listener responds to HTTP/2 without TLS."""
         with socket.create_connection(("localhost", controller_port(self.port + node)), timeout=30) as connection:
             connection.sendall(HTTP2)
             try:
-                answer = connection.recv(9)
+                frame = connection.recv(9)
             except ConnectionResetError:
                 return False
-            return len(answer) > 3 and answer[3] == SETTINGS and answer[0] == 0
+            return len(frame) > 3 and frame[3] == SETTINGS and frame[0] == 0
 
     def close(self):
         for process in self.processes.values():
@@ -112,7 +112,7 @@ def machines(tmp_path):
 
 
 def without_errors(load):
-    """Ends it: nothing was refused, and all that was acknowledged is there."""
+    """Stops the load, and checks that nothing was refused and no acknowledged record was lost."""
     assert load.end(), load.log.read_text(encoding="utf-8")
     counts = load.counts()
     assert counts["refused"] == counts["fatal"] == 0 and counts["acknowledged"] > 100
@@ -132,8 +132,8 @@ def test_an_open_cluster_is_closed_node_by_node(machines, tmp_path):
     for node in ALL:
         machines.configure(node, machines.options)
         machines.start(node)
-    machines.ask("wait", "ready", "--brokers", 3, closed=False)
-    machines.ask("topic", "create", TOPIC, "-p", 3, "-r", 3, closed=False)
+    machines.run("wait", "ready", "--brokers", 3, closed=False)
+    machines.run("topic", "create", TOPIC, "-p", 3, "-r", 3, closed=False)
 
     before = started(tmp_path / "before", machines.open_addresses(), [TOPIC])
     try:
@@ -141,10 +141,10 @@ def test_an_open_cluster_is_closed_node_by_node(machines, tmp_path):
         without_errors(before)
     finally:
         before.close()
-    assert "listener of brokers 0,1,2 without TLS" in machines.ask("cluster", "status", closed=True).err
+    assert "listener of brokers 0,1,2 without TLS" in machines.run("cluster", "status", closed=True).err
 
     # The clients have moved.
-    machines.ask("topic", "create", "payments", "-p", 3, "-r", 3, closed=True)
+    machines.run("topic", "create", "payments", "-p", 3, "-r", 3, closed=True)
     after = started(tmp_path / "after", machines.closed_addresses(), ["payments"],
                     "--command-config", tmp_path / "client.properties")
     try:
@@ -155,9 +155,9 @@ def test_an_open_cluster_is_closed_node_by_node(machines, tmp_path):
     finally:
         after.close()
     assert not any(machines.speaks_plain_text(node) for node in ALL)
-    assert machines.ask("cluster", "status", closed=True).err == ""
+    assert machines.run("cluster", "status", closed=True).err == ""
     for node in ALL:
         checked = moldau("config", "check", "--config", tmp_path / f"{node}.properties", "-o", "json")
-        assert [one["kind"] for one in checked.json["open"]] == ["open-metrics"]
+        assert [finding["kind"] for finding in checked.json["open"]] == ["open-metrics"]
         with pytest.raises(ConnectionRefusedError):
             socket.create_connection(("localhost", machines.port + node))

@@ -1,4 +1,4 @@
-"""docs/security.md: its commands and options work as they stand there, and what else it promises holds."""
+"""docs/security.md: its commands and options work as written, and its other claims hold."""
 
 import contextlib
 import re
@@ -16,7 +16,7 @@ from ports import controller_port, http_port
 from wire import Body, Connection
 
 PAGE = (ROOT / "docs/security.md").read_text(encoding="utf-8")
-# In lines of their own, in the text, and in what a broker's log advises.
+# Commands appear on separate lines, in the text, and in the advice of a broker's log.
 COMMANDS = re.findall(r"(?:^ {4}(?:\$ )?|`|to allow it: )moldau ([^`\n]+)", PAGE, re.MULTILINE)
 OPTIONS = dict(re.findall(r"^\| `([a-z.]+)=(\S+)` \|", PAGE, re.MULTILINE))
 PASSWORD = "a secret"
@@ -32,13 +32,13 @@ def secured(tmp_path_factory):
 
 
 def login_of(cluster, folder, user):
-    """Of a user who is made for it."""
+    """Creates the user and returns a Login for it."""
     cluster("user", "create", user, stdin=f"{PASSWORD}\n")
     settings = (cluster.folder / "client.properties").read_text(encoding="utf-8")
-    own = folder / "client.properties"
-    own.write_text(re.sub('username="[^"]*" password="[^"]*"', f'username="{user}" password="{PASSWORD}"', settings),
-                   encoding="utf-8")
-    return Login(own)
+    path = folder / "client.properties"
+    path.write_text(re.sub('username="[^"]*" password="[^"]*"', f'username="{user}" password="{PASSWORD}"', settings),
+                    encoding="utf-8")
+    return Login(path)
 
 
 def test_every_command(secured, tmp_path):
@@ -49,13 +49,14 @@ def test_every_command(secured, tmp_path):
                  "MOLDAU_COMMAND_CONFIG": str(secured.folder / "client.properties")}
     token = "none yet"
     for command in others:
-        told = moldau(*shlex.split(command.replace("TOKEN", token)), stdin=f"{PASSWORD}\n", cwd=tmp_path, env=variables)
-        assert told.code == OK, (command, told)
-        if made := re.match(r"created token (\S+)", told.out):
-            token = made[1]
+        result = moldau(*shlex.split(command.replace("TOKEN", token)), stdin=f"{PASSWORD}\n", cwd=tmp_path,
+                        env=variables)
+        assert result.code == OK, (command, result)
+        if created := re.match(r"created token (\S+)", result.out):
+            token = created[1]
 
 
-def test_who_is_deleted_is_disconnected(secured, tmp_path):
+def test_deleting_a_user_closes_their_connections(secured, tmp_path):
     with Connection(secured.port, login=login_of(secured, tmp_path, "carl")) as connection:
         assert metadata(connection, "orders") == [NO_TOPIC]
         secured("user", "delete", "carl")
@@ -86,44 +87,44 @@ def test_lists_have_only_what_a_user_may_see(secured, tmp_path):
     secured("group", "seek", "billing", "bills", "--to", "beginning")
     with Connection(secured.port, login=login_of(secured, tmp_path, "dora")) as connection:
         def groups():
-            answer = connection.call(Body("ListGroups", 0))
-            assert answer.i16() == 0
-            return [group for group, _ in answer.array(lambda a: (a.string(), a.string()))]
+            response = connection.call(Body("ListGroups", 0))
+            assert response.i16() == 0
+            return [group for group, _ in response.array(lambda a: (a.string(), a.string()))]
         assert groups() == []
         secured("acl", "allow", "dora", "--operation", "describe", "--group", "billing")
         wait_until(lambda: groups() == ["billing"], "she may see it")
 
 
 def certify(folder, name, *arguments):
-    made = moldau("certificate", "make", name, "--dir", "certs", *arguments, cwd=folder)
-    assert made.code == OK, made
+    result = moldau("certificate", "make", name, "--dir", "certs", *arguments, cwd=folder)
+    assert result.code == OK, result
 
 
 @contextlib.contextmanager
 def node(folder, options, http_scheme=""):
-    """One with the page's options and these, and its port for clients."""
+    """Runs a node with the page's options plus `options`, and yields its client port."""
     port = free_port()
     certify(folder, "node-0", "--host", "localhost")
     (folder / "users").write_text(f"admin={PASSWORD}\n", encoding="ascii")
     lines = {"log.dirs": folder / "data", "http.listener": f"{http_scheme}localhost:{http_port(port)}",
              **OPTIONS, **options}
     text = "".join(f"{key}={value}\n" for key, value in lines.items())
-    for shown, here in ((9092, port), (19092, controller_port(port)), (9644, http_port(port))):
-        text = text.replace(f"://:{shown}", f"://localhost:{here}")
+    for documented, actual in ((9092, port), (19092, controller_port(port)), (9644, http_port(port))):
+        text = text.replace(f"://:{documented}", f"://localhost:{actual}")
     (folder / "node.properties").write_text(text, encoding="ascii")
-    told = folder / "log"
-    with told.open("wb") as log, subprocess.Popen([BINARY, "serve", "--config", "node.properties"], cwd=folder,
-                                                  stdout=log, stderr=log, env=environment()) as process:
+    log_path = folder / "log"
+    with log_path.open("wb") as log, subprocess.Popen([BINARY, "serve", "--config", "node.properties"], cwd=folder,
+                                                      stdout=log, stderr=log, env=environment()) as process:
         try:
-            wait_until(lambda: b"ready: node" in told.read_bytes() or process.poll() is not None, "it serves")
-            assert process.poll() is None, told.read_text(encoding="utf-8")
+            wait_until(lambda: b"ready: node" in log_path.read_bytes() or process.poll() is not None, "it serves")
+            assert process.poll() is None, log_path.read_text(encoding="utf-8")
             yield port
         finally:
             process.kill()
 
 
 def settings(folder, *lines):
-    """For the command line."""
+    """Writes client.properties, and returns the command line option that names it."""
     path = folder / "client.properties"
     path.write_text("\n".join(["ssl.ca.location=certs/ca.pem", *lines, ""]), encoding="ascii")
     return ["--command-config", path]
@@ -133,9 +134,9 @@ def test_the_options_close_a_node(tmp_path):
     with node(tmp_path, {}) as port:
         admin = settings(tmp_path, "security.protocol=SASL_SSL", "sasl.mechanism=SCRAM-SHA-256",
                          "sasl.username=admin", f"sasl.password={PASSWORD}")
-        ask = ["user", "list", "-b", f"localhost:{port}"]
-        wait_until(lambda: "admin" in moldau(*ask, *admin, cwd=tmp_path).out, "the first user is there")
-        assert moldau(*ask, cwd=tmp_path).code == ERROR
+        command = ["user", "list", "-b", f"localhost:{port}"]
+        wait_until(lambda: "admin" in moldau(*command, *admin, cwd=tmp_path).out, "the first user is there")
+        assert moldau(*command, cwd=tmp_path).code == ERROR
         trust = ssl.create_default_context(cafile=tmp_path / "certs/ca.pem")
         with urllib.request.urlopen(f"https://localhost:{http_port(port)}/livez", timeout=60, context=trust) as alive:
             assert alive.status == 200
@@ -145,12 +146,12 @@ def test_the_options_close_a_node(tmp_path):
 
 
 class Certificate:
-    """What a client shows instead of a password."""
+    """A log-in by client certificate instead of a password."""
 
-    def __init__(self, trusted, own=None):
+    def __init__(self, trusted, key_file=None):
         self.context = ssl.create_default_context(cafile=trusted)
-        if own:
-            self.context.load_cert_chain(own)
+        if key_file:
+            self.context.load_cert_chain(key_file)
 
     def enter(self, connection):
         connection.socket = self.context.wrap_socket(connection.socket, server_hostname="localhost")
@@ -166,8 +167,8 @@ def test_a_certificate_can_be_the_log_in(tmp_path):
         admin = settings(tmp_path, "security.protocol=SSL", "ssl.keystore.location=certs/admin.pem")
 
         def run(*command):
-            told = moldau(*command, "-b", f"localhost:{port}", *admin, cwd=tmp_path)
-            assert told.code == OK, told
+            result = moldau(*command, "-b", f"localhost:{port}", *admin, cwd=tmp_path)
+            assert result.code == OK, result
 
         run("topic", "create", "orders")
         certs = tmp_path / "certs"
@@ -179,6 +180,6 @@ def test_a_certificate_can_be_the_log_in(tmp_path):
         stranger = tmp_path / "stranger"
         stranger.mkdir()
         certify(stranger, "ann")
-        for own in (None, stranger / "certs/ann.pem"):
-            with pytest.raises(OSError), Connection(port, login=Certificate(certs / "ca.pem", own)) as refused:
+        for key_file in (None, stranger / "certs/ann.pem"):
+            with pytest.raises(OSError), Connection(port, login=Certificate(certs / "ca.pem", key_file)) as refused:
                 metadata(refused, "orders")

@@ -22,8 +22,8 @@ def five(tmp_path):
 
 def wait_for(cluster, leader, isr):
     def reached():
-        answer = cluster.run("topic", "describe", TOPIC, "-o", "json")
-        partition = answer.json[0]["partitions"][0] if answer.code == OK else {}
+        result = cluster.run("topic", "describe", TOPIC, "-o", "json")
+        partition = result.json[0]["partitions"][0] if result.code == OK else {}
         return partition.get("leader") == leader and sorted(partition["isr"]) == isr
     wait_until(reached, f"{leader} leads, and the ISR is {isr}")
 
@@ -33,7 +33,7 @@ def set_aside(verb, *arguments):
 
 
 def lose_records(cluster):
-    """A replica misses some, and is elected while the two that have them are down. Returns them."""
+    """Elects a stale replica while the two current ones are down. Returns the records that it lacks."""
     cluster.start("--set=auto.leader.rebalance.enable=false")
     cluster("topic", "create", TOPIC, "-p", 1, "-r", 3, "-c", "min.insync.replicas=2")
     cluster("partition", "move", f"{TOPIC}:0", "--to", f"{LEADER},{FOLLOWER},{STALE}", "--wait")
@@ -63,25 +63,25 @@ def test_the_command_shows_exactly_what_an_unclean_election_lost(five):
     everywhere = ("--dir", five.folder)
     assert set_aside("show", TOPIC, *everywhere, "-o", "json").json_lines == lost
     assert set_aside("show", TOPIC, "-p", 1, *everywhere).code == ERROR
-    of_leader, of_follower = set_aside("list", *everywhere, "-o", "json").json
+    leader_file, follower_file = set_aside("list", *everywhere, "-o", "json").json
     expected = {"topic": TOPIC, "partition": 0, "first_offset": 1, "last_offset": 6, "records": 6, "complete": True}
-    assert expected.items() <= of_leader.items() and expected.items() <= of_follower.items()
-    assert of_leader["committed_records"] == Metrics(five, LEADER)(COMMITTED) == 6
+    assert expected.items() <= leader_file.items() and expected.items() <= follower_file.items()
+    assert leader_file["committed_records"] == Metrics(five, LEADER)(COMMITTED) == 6
 
     line, = (line for line in log_of(five, LEADER).splitlines() if "set aside 6 records" in line)
-    assert "at least 6 were committed" in line and of_leader["file"] in line
+    assert "at least 6 were committed" in line and leader_file["file"] in line
     command = line.partition("To see them: moldau ")[2].split()
     assert moldau(*command, "-f", r"%s\n").out.splitlines() == [record["value"] for record in lost]
 
     follower = ("--config", five.folder / f"broker-{FOLLOWER}/server.properties")
-    assert set_aside("delete", TOPIC, *follower, "-o", "json").json == [of_follower]
+    assert set_aside("delete", TOPIC, *follower, "-o", "json").json == [follower_file]
     assert set_aside("list", *follower).out == "no records are set aside\n"
     five("topic", "delete", TOPIC)
     wait_until(lambda: Metrics(five, LEADER)(COMMITTED) == 0, "the files are deleted with their topic")
-    assert not pathlib.Path(of_leader["file"]).exists()
+    assert not pathlib.Path(leader_file["file"]).exists()
 
 
-def test_a_wrong_directory_is_not_taken_for_one_without_records(tmp_path):
-    answer = set_aside("list", "--dir", tmp_path)
-    assert answer.code == ERROR and "is not a log directory" in answer.err
+def test_a_wrong_directory_is_an_error_and_not_an_empty_list(tmp_path):
+    result = set_aside("list", "--dir", tmp_path)
+    assert result.code == ERROR and "is not a log directory" in result.err
     assert set_aside("delete", "--dir", tmp_path).code == USAGE

@@ -1,4 +1,4 @@
-"""What one log.sync.method has acknowledged, each other one finds."""
+"""Records acknowledged under one log.sync.method are found after a restart with another."""
 
 import pytest
 from conftest import wait_until
@@ -8,12 +8,12 @@ MANY = 1000
 
 
 @pytest.mark.parametrize("killed", [True, False], ids=["killed", "stopped"])
-def test_each_method_goes_on_where_another_ended(cluster, killed):
+def test_each_method_continues_where_another_stopped(cluster, killed):
     values = []
     journal = cluster.folder / "broker-0/data/journal"
 
     def produce_many():
-        """With keys, so that all partitions sync."""
+        """Uses keys, so that all partitions sync."""
         more = [str(len(values) + i) for i in range(MANY)]
         cluster.produce("orders", [f"{value}:{value}" for value in more], "--batch", 1, "--key-separator", ":")
         values.extend(more)
@@ -23,10 +23,10 @@ def test_each_method_goes_on_where_another_ended(cluster, killed):
         wait_until(lambda: cluster.run("topic", "list").code == 0, "the broker serves")
         if number == 0:
             cluster("topic", "create", "orders", "--partitions", 50)
-        # Overlayfs, on which containers have their files, can't have a journal: then that has no effect.
+        # Overlayfs, which containers use, can't have a journal; there the option has no effect.
         possible = "log.sync.method has no effect" not in cluster.log()
         produce_many()
-        # It is made once there are many syncs a second, and has only what comes later.
+        # The journal is created once there are many syncs per second, and holds only later records.
         if method == "journal" and possible:
             wait_until(lambda: journal.exists() or produce_many(), "there is a journal")
         produce_many()

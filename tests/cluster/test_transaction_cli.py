@@ -9,29 +9,29 @@ from confluent_kafka import KafkaException, Producer
 from conftest import ERROR, USAGE, wait_until
 
 TRANSACTIONAL = 0x10
-# So that a transaction can be made that hangs.
+# Lets the tests create a hanging transaction.
 SETTINGS = ["transaction.partition.verification.enable=false"]
 
 
-def begin(cluster, transactional_id, *places):
+def begin(cluster, transactional_id, *targets):
     """A producer with a transaction that is open in these topics, or (topic, partition)."""
     producer = Producer({"bootstrap.servers": cluster.address(), "transactional.id": transactional_id,
                          "transaction.timeout.ms": 600_000})
     producer.init_transactions(60)
     producer.begin_transaction()
-    for place in places:
-        topic, partition = (place, 0) if isinstance(place, str) else place
+    for target in targets:
+        topic, partition = (target, 0) if isinstance(target, str) else target
         producer.produce(topic, b"value", partition=partition)
     producer.flush(60)
     return producer
 
 
-def partitions(cluster, topic, **how):
-    return cluster("topic", "describe", topic, "-o", "json", **how).json[0]["partitions"]
+def partitions(cluster, topic, **options):
+    return cluster("topic", "describe", topic, "-o", "json", **options).json[0]["partitions"]
 
 
-def wait_until_leaderless(cluster, topic, **how):
-    wait_until(lambda: any(one["leader"] < 0 for one in partitions(cluster, topic, **how)),
+def wait_until_leaderless(cluster, topic, **options):
+    wait_until(lambda: any(row["leader"] < 0 for row in partitions(cluster, topic, **options)),
                f"a partition of {topic} has no leader")
 
 
@@ -39,17 +39,17 @@ def described(cluster, transactional_id):
     return cluster("transaction", "describe", transactional_id, "-o", "json").json[0]
 
 
-def in_state(cluster, *arguments):
+def states(cluster, *arguments):
     """The state of each transactional id that is listed."""
     listed = cluster("transaction", "list", "-o", "json", *arguments).json
-    return {one["transactional_id"]: one["state"] for one in listed}
+    return {row["transactional_id"]: row["state"] for row in listed}
 
 
 def test_an_open_transaction_is_shown_and_aborted(broker):
     broker("topic", "create", "orders")
     producer = begin(broker, "billing", "orders")
-    assert in_state(broker, "--state", "Ongoing") == {"billing": "Ongoing"}
-    assert in_state(broker, "--open-for", 3600) == {}
+    assert states(broker, "--state", "Ongoing") == {"billing": "Ongoing"}
+    assert states(broker, "--open-for", 3600) == {}
     shown = described(broker, "billing")
     assert shown["state"] == "Ongoing" and shown["started_ms"] > 0
     assert [(p["topic"], p["partition"], p["start"]) for p in shown["partitions"]] == [("orders", 0, 0)]
@@ -77,7 +77,7 @@ def test_a_hanging_transaction_is_found_and_aborted(broker):
         assert produce(client, "new", new, transactional_id="busy")[0] == 0
     for seconds, hanging in (7200, []), (1800, ["stuck"]), (0.001, ["new", "stuck"]):
         listed = broker("transaction", "list", "--hanging", "--open-for", seconds, "-o", "json").json
-        assert [one["topic"] for one in listed] == hanging
+        assert [row["topic"] for row in listed] == hanging
     found, = broker("transaction", "list", "--hanging", "--topic", "stuck", "-o", "json").json
     assert (found["topic"], found["partition"], found["producer"], found["start"]) == ("stuck", 0, 4711, 0)
     assert broker.consume("stuck") == []
@@ -87,12 +87,12 @@ def test_a_hanging_transaction_is_found_and_aborted(broker):
     assert "no hanging transaction" in again.err
 
 
-def test_what_can_not_be_asked_is_named_beside_the_rest(three):
-    three.start("--set=auto.create.topics.enable=false")  # or the producer makes the deleted topic again
+def test_unreachable_partitions_are_listed_beside_the_others(three):
+    three.start("--set=auto.create.topics.enable=false")  # otherwise the producer recreates the deleted topic
     three("topic", "create", "orders", "-p", 3, "-r", 1)
     three("topic", "create", "gone", "-r", 3)
     producer = begin(three, "billing", ("orders", 0), ("orders", 1), ("orders", 2), "gone")
-    leaders = {one["partition"]: one["leader"] for one in partitions(three, "orders")}
+    leaders = {row["partition"]: row["leader"] for row in partitions(three, "orders")}
     victim = next(leader for leader in leaders.values() if leader != 0)
     three.local("kill", victim)
     three("topic", "delete", "gone")
@@ -101,21 +101,21 @@ def test_what_can_not_be_asked_is_named_beside_the_rest(three):
     shown = {(p["topic"], p["partition"]): (p["start"], p["error"]) for p in described(three, "billing")["partitions"]}
     expected = {("orders", p): (None, "no leader") if leader == victim else (0, None) for p, leader in leaders.items()}
     assert shown == {**expected, ("gone", 0): (None, "deleted")}
-    answer = three("transaction", "describe", "billing")
-    assert "no leader" in answer.out and "deleted" in answer.out
-    assert "not asked about gone-0: deleted; orders-" in answer.err
+    result = three("transaction", "describe", "billing")
+    assert "no leader" in result.out and "deleted" in result.out
+    assert "not asked about gone-0: deleted; orders-" in result.err
     listed = three("transaction", "list", "--hanging", "-o", "json", code=ERROR)
     assert listed.json == [] and "no leader" in listed.err
 
-    # It is decided, and can't end yet.
+    # The commit is decided, but can't complete yet.
     producer.commit_transaction(60)
     refused = three("transaction", "abort", "billing", code=ERROR).err
     assert "in state PrepareCommit" in refused and "(no leader)" in refused and "gone" not in refused
     three.local("start", victim)
-    wait_until(lambda: in_state(three) == {"billing": "CompleteCommit"}, "the transaction ends")
+    wait_until(lambda: states(three) == {"billing": "CompleteCommit"}, "the transaction ends")
 
 
-def test_what_a_lost_coordinator_may_know_does_not_hang(three):
+def test_a_transaction_is_not_hanging_while_a_coordinator_is_unreachable(three):
     three.start("--set=transaction.state.log.replication.factor=1", *(f"--set={setting}" for setting in SETTINGS))
     three("topic", "create", "stuck", "-r", 1)
     begin(three, "billing", "stuck").abort_transaction(60)
@@ -137,11 +137,11 @@ def test_ids_can_not_control_the_terminal(broker):
     begin(broker, "red\x1b[31m\nid", "odd").abort_transaction(60)
     listed = broker("transaction", "list").out
     assert "red\\033[31m\\nid" in listed and "\x1b" not in listed
-    assert "red\x1b[31m\nid" in in_state(broker)
+    assert "red\x1b[31m\nid" in states(broker)
     assert "\x1b" not in broker("transaction", "describe", "red\x1b[31m\nid").out
 
 
-def test_what_is_not_there_is_named(broker):
+def test_unknown_ids_topics_and_states_are_named(broker):
     assert "no transactional id 'nobody'" in broker("transaction", "describe", "nobody", code=ERROR).err
     assert "no transactional id 'nobody'" in broker("transaction", "abort", "nobody", code=ERROR).err
     assert "no topic 'nowhere'" in broker("transaction", "list", "--hanging", "--topic", "nowhere", code=ERROR).err

@@ -1,4 +1,4 @@
-"""Transactions: what clients do with them, and what their requests are answered."""
+"""Transactions: through a client library, and request by request."""
 
 import re
 
@@ -11,7 +11,7 @@ from wire import Body
 (NONE, UNKNOWN_TOPIC, TOPIC_AUTHORIZATION, INVALID_REQUEST, OLD_EPOCH, INVALID_STATE, INVALID_MAPPING,
  INVALID_TIMEOUT, CONCURRENT, NOT_ALLOWED, NOT_ATTEMPTED, FENCED, NO_SUCH_ID, ABORTABLE, INVALID_PATTERN) = (
      0, 3, 29, 42, 47, 48, 49, 50, 51, 53, 55, 90, 105, 120, 128)
-TRANSACTION = 1  # a type of key for FindCoordinator
+TRANSACTION = 1  # a FindCoordinator key type
 
 
 def client(cluster, **options):
@@ -25,7 +25,7 @@ def producer(cluster, name, **options):
 
 
 def read(cluster, topic, isolation="read_committed", partitions=1):
-    """All values, to where such a reader comes now."""
+    """All values that a consumer with that isolation level can read now, sorted."""
     reader = confluent_kafka.Consumer(client(cluster, **{
         "group.id": "reader", "enable.auto.commit": False, "enable.partition.eof": True,
         "isolation.level": isolation}))
@@ -60,7 +60,8 @@ def test_what_is_committed_is_read_and_what_is_aborted_is_not(three):
         end(PATIENCE_SECONDS)
     for topic in ("orders", "payments"):
         committed = ["0-0", "0-1", "2-0", "2-1"]
-        wait_until(lambda t=topic, whole=committed: read(three, t, partitions=2) == whole, f"{topic} is committed")
+        wait_until(lambda t=topic, expected=committed: read(three, t, partitions=2) == expected,
+                   f"{topic} is committed")
         assert read(three, topic, "read_uncommitted", 2) == sorted([*committed, "1-0", "1-1"])
 
 
@@ -75,8 +76,8 @@ def test_positions_are_committed_with_the_records_that_they_stand_for(running):
     writer = producer(running, "splitter")
 
     def position():
-        (place,) = reader.committed([confluent_kafka.TopicPartition("lines", 0)], PATIENCE_SECONDS)
-        return place.offset
+        (committed,) = reader.committed([confluent_kafka.TopicPartition("lines", 0)], PATIENCE_SECONDS)
+        return committed.offset
 
     def split_one(end):
         message = wait_until(lambda: reader.poll(0.2), "a line comes")
@@ -112,63 +113,63 @@ def test_a_new_producer_fences_the_old_one(running):
     assert read(running, "fenced") == ["new"]
 
 
-# What clients are answered, request by request.
+# The tests below check the responses to single requests.
 
 def coordinator(connection, name, version=2):
     """(error, message)"""
-    answer = connection.call(Body("FindCoordinator", version).string(name).i8(TRANSACTION))
-    answer.i32()
-    return answer.i16(), answer.string()
+    response = connection.call(Body("FindCoordinator", version).string(name).i8(TRANSACTION))
+    response.i32()
+    return response.i16(), response.string()
 
 
 def init(connection, name, timeout_ms=60_000, version=4, expected=(-1, -1)):
     """(error, producer id, epoch)"""
     body = Body("InitProducerId", version).string(name).i32(timeout_ms)
     body.since(3).i64(expected[0]).i16(expected[1])
-    answer = connection.call(body.tags())
-    answer.i32()
-    return answer.i16(), answer.i64(), answer.i16()
+    response = connection.call(body.tags())
+    response.i32()
+    return response.i16(), response.i64(), response.i16()
 
 
 def add(connection, name, producer_id, epoch, topics, version=2):
-    """The error of each partition 0."""
-    def topic(body, one):
-        body.string(one).array([0], Body.i32).tags()
-    answer = connection.call(
+    """The error of partition 0 of each topic."""
+    def topic(body, topic_name):
+        body.string(topic_name).array([0], Body.i32).tags()
+    response = connection.call(
         Body("AddPartitionsToTxn", version).string(name).i64(producer_id).i16(epoch).array(topics, topic).tags())
-    answer.i32()
-    told = answer.array(lambda a: (a.string(), a.array(lambda p: (p.i32(), p.i16(), p.tags())), a.tags()))
-    assert [one for one, *_ in told] == topics
-    return [error for _, ((_, error, _),), _ in told]
+    response.i32()
+    results = response.array(lambda a: (a.string(), a.array(lambda p: (p.i32(), p.i16(), p.tags())), a.tags()))
+    assert [topic_name for topic_name, *_ in results] == topics
+    return [error for _, ((_, error, _),), _ in results]
 
 
 def end(connection, name, producer_id, epoch, commit=True, version=2):
-    """The error; from version 5 on also what the producer goes on with."""
-    answer = connection.call(
+    """The error; from version 5 on, also the next producer id and epoch."""
+    response = connection.call(
         Body("EndTxn", version).string(name).i64(producer_id).i16(epoch).i8(commit).tags())
-    answer.i32()
-    error = answer.i16()
-    return (error, answer.i64(), answer.i16()) if version >= 5 else error
+    response.i32()
+    error = response.i16()
+    return (error, response.i64(), response.i16()) if version >= 5 else error
 
 
 def list_ids(connection, pattern=None, states=()):
     """(error, unknown states, {id: state})"""
-    answer = connection.call(
+    response = connection.call(
         Body("ListTransactions", 2).array(states, Body.string).array([]).i64(-1).string(pattern).tags())
-    answer.i32()
-    error, unknown = answer.i16(), answer.array(lambda a: a.string())
-    found = answer.array(lambda a: (a.string(), a.i64(), a.string(), a.tags()))
+    response.i32()
+    error, unknown = response.i16(), response.array(lambda a: a.string())
+    found = response.array(lambda a: (a.string(), a.i64(), a.string(), a.tags()))
     return error, unknown, {name: state for name, _, state, _ in found}
 
 
 def describe(connection, name):
     """(error, state)"""
-    answer = connection.call(Body("DescribeTransactions", 0).array([name], Body.string).tags())
-    answer.i32()
-    answer.length()
-    error = answer.i16()
-    assert answer.string() == name
-    return error, answer.string()
+    response = connection.call(Body("DescribeTransactions", 0).array([name], Body.string).tags())
+    response.i32()
+    response.length()
+    error = response.i16()
+    assert response.string() == name
+    return error, response.string()
 
 
 @pytest.fixture
@@ -179,7 +180,7 @@ def connection(running):
 
 
 def begin(connection, name):
-    """A producer id and epoch; its coordinator serves by then."""
+    """Waits for the coordinator, and returns a producer id and epoch."""
     error, producer_id, epoch = wait_until(
         lambda: (found := init(connection, name))[0] in (NONE, CONCURRENT) and found, "the coordinator serves")
     assert error == NONE
@@ -194,7 +195,7 @@ def test_a_producer_needs_an_id_and_a_timeout_within_the_limit(connection):
     assert init(connection, "limits", expected=(7, -1))[0] == INVALID_REQUEST
 
 
-def test_an_old_producer_is_told_in_words_that_it_knows(connection):
+def test_a_fenced_producer_gets_an_error_that_its_version_knows(connection):
     create_topics(connection, "told")
     producer_id, epoch = begin(connection, "zombie")
     assert init(connection, "zombie") == (NONE, producer_id, epoch + 1)
@@ -210,47 +211,47 @@ def test_an_old_producer_is_told_in_words_that_it_knows(connection):
 
 def test_all_partitions_are_added_or_none(connection):
     create_topics(connection, "there")
-    mine = "adds", *begin(connection, "adds")
-    assert add(connection, *mine, ["there", "missing"]) == [NOT_ATTEMPTED, UNKNOWN_TOPIC]
-    assert add(connection, *mine, ["__transaction_state", "there"]) == [TOPIC_AUTHORIZATION, NOT_ATTEMPTED]
-    assert end(connection, *mine) == INVALID_STATE, "none was added"
-    assert add(connection, *mine, ["there"]) == [NONE]
-    assert end(connection, *mine) == NONE
+    transaction = "adds", *begin(connection, "adds")
+    assert add(connection, *transaction, ["there", "missing"]) == [NOT_ATTEMPTED, UNKNOWN_TOPIC]
+    assert add(connection, *transaction, ["__transaction_state", "there"]) == [TOPIC_AUTHORIZATION, NOT_ATTEMPTED]
+    assert end(connection, *transaction) == INVALID_STATE, "none was added"
+    assert add(connection, *transaction, ["there"]) == [NONE]
+    assert end(connection, *transaction) == NONE
 
 
-def test_a_client_of_version_2_goes_on_with_a_new_epoch(connection):
+def test_a_client_of_version_2_continues_with_a_new_epoch(connection):
     create_topics(connection, "epochs")
     producer_id, epoch = begin(connection, "epochs")
     assert add(connection, "epochs", producer_id, epoch, ["epochs"]) == [NONE]
     assert end(connection, "epochs", producer_id, epoch, version=5) == (NONE, producer_id, epoch + 1)
-    again = wait_until(lambda: (told := end(connection, "epochs", producer_id, epoch, version=5))[0] != CONCURRENT
-                       and told, "every partition has its marker")
-    assert again == (NONE, producer_id, epoch + 1), "the answer was lost"
+    retried = wait_until(lambda: (result := end(connection, "epochs", producer_id, epoch, version=5))[0] != CONCURRENT
+                         and result, "every partition has its marker")
+    assert retried == (NONE, producer_id, epoch + 1), "the answer was lost"
 
 
 def test_transactions_are_listed_and_described(connection):
     create_topics(connection, "shown")
-    mine = "shown-1", *begin(connection, "shown-1")
+    transaction = "shown-1", *begin(connection, "shown-1")
     begin(connection, "shown-2")
-    assert add(connection, *mine, ["shown"]) == [NONE]
+    assert add(connection, *transaction, ["shown"]) == [NONE]
     assert list_ids(connection, "shown-.") == (NONE, [], {"shown-1": "Ongoing", "shown-2": "Empty"})
     assert list_ids(connection, "shown") == (NONE, [], {}), "the pattern is of the whole id"
     assert list_ids(connection, "shown-.", ["Ongoing", "Nonsense"]) == (NONE, ["Nonsense"], {"shown-1": "Ongoing"})
     assert list_ids(connection, "(")[0] == INVALID_PATTERN
     assert describe(connection, "shown-1") == (NONE, "Ongoing")
     assert describe(connection, "nobody")[0] == NO_SUCH_ID
-    assert end(connection, *mine, commit=False) == NONE
+    assert end(connection, *transaction, commit=False) == NONE
 
 
 def test_a_cluster_of_an_older_level_says_which_it_needs(cluster):
     cluster.start()
     cluster("cluster", "features", "downgrade", "--feature", "metadata.version=2")
     with cluster.connect() as connection:
-        error, why = coordinator(connection, "early")
+        error, message = coordinator(connection, "early")
         assert error == NOT_ALLOWED, "any other has librdkafka search on in silence"
-        assert "metadata.version 3" in why and "moldau cluster features upgrade" in why
+        assert "metadata.version 3" in message and "moldau cluster features upgrade" in message
         assert init(connection, "early")[0] != NONE
-        command = re.search("'moldau (.*)'", why)[1]
+        command = re.search("'moldau (.*)'", message)[1]
         cluster(*command.split())
         assert coordinator(connection, "early")[0] == NONE
         begin(connection, "early")

@@ -52,7 +52,7 @@ def nodes(tmp_path):
         started.kill(node)
 
 
-def test_readers_start_while_the_controller_is_away(nodes):
+def test_readers_start_while_the_controller_is_down(nodes):
     for broker in (1, 2):
         nodes.wait_for_log(broker, "\nready")
     with Connection(nodes.port + 1) as client:

@@ -1,4 +1,4 @@
-"""Several runs of pytest side by side can be given the same files: whoever is free takes the next.
+"""Shares test files among parallel pytest runs: each run claims the next file that is unclaimed.
 
     pytest --turns FOLDER FILE...       # FOLDER is empty at first, and the same for all
 """
@@ -11,7 +11,7 @@ def pytest_addoption(parser):
     parser.addoption("--turns", type=pathlib.Path)
 
 
-def is_mine(turns, file):
+def claim(turns, file):
     try:
         (turns / file.name).touch(exist_ok=False)
     except FileExistsError:
@@ -22,13 +22,13 @@ def is_mine(turns, file):
 def pytest_runtestloop(session):
     turns = session.config.getoption("turns")
     if not turns or session.testsfailed:
-        return None  # pytest's own loop; if files can't be read, it says so.
+        return None  # use pytest's own loop, which also reports collection errors
     files = {}
     for item in session.items:
         files.setdefault(item.path, []).append(item)
     for file, items in files.items():
-        if is_mine(turns, file):
-            # Nothing comes after the last of a file, so that all it has started is stopped.
-            for item, after in itertools.zip_longest(items, items[1:]):
-                item.config.hook.pytest_runtest_protocol(item=item, nextitem=after)
+        if claim(turns, file):
+            # A file's last test has no next item, so pytest tears down all the file's fixtures.
+            for item, next_item in itertools.zip_longest(items, items[1:]):
+                item.config.hook.pytest_runtest_protocol(item=item, nextitem=next_item)
     return True
