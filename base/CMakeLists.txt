@@ -17,6 +17,6 @@ target_compile_definitions(moldau_source_tree PRIVATE MOLDAU_SOURCE_TREE="${CMAK
 add_subdirectory(sim)
 
 moldau_test(base_test
-    SOURCES crc32c_test.cc file_test.cc histogram_test.cc options_test.cc pieces_test.cc throttle_test.cc
-        text_file_test.cc trusted_time_test.cc uuid_test.cc varint_test.cc
+    SOURCES backoff_test.cc crc32c_test.cc file_test.cc histogram_test.cc options_test.cc pieces_test.cc
+        throttle_test.cc text_file_test.cc trusted_time_test.cc uuid_test.cc varint_test.cc
     DEPS base)
