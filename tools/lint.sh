@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# ./dev lint: formatting (C++, Go), shell scripts and Python of everything; clang-tidy of what differs from
-# the main branch, of everything with --all, of nothing with --quick. build/debug holds the compile commands.
+# ./dev lint: formatting (C++, Go), wording, shell scripts and Python. Without --quick also go vet and clang-tidy;
+# other options are those of tools/tidy.py.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 failed=0
@@ -62,22 +62,8 @@ fi
 if [[ ${1:-} != --quick ]]; then
     note "go vet on tests/clients/go"
     CGO_ENABLED=0 "$go_bin/go" -C tests/clients/go vet ./... || failed=1
-fi
-
-if [[ ${1:-} == --quick ]]; then
-    tidy=()
-elif [[ ${1:-} == --all ]]; then
-    mapfile -t tidy < <(git ls-files -- '*.cc')
-else
-    base=$(git merge-base HEAD origin/main 2>/dev/null || git rev-parse HEAD)
-    mapfile -t tidy < <({
-        git diff --name-only --diff-filter=d "$base" -- '*.cc'
-        git ls-files --others --exclude-standard -- '*.cc'
-    } | sort -u)
-fi
-note "clang-tidy on ${#tidy[@]} files"
-if ((${#tidy[@]})); then
-    tools/tidy.py "${tidy[@]}" || failed=1
+    note "clang-tidy"
+    tools/tidy.py "$@" || failed=1
 fi
 if ((failed)); then
     note "lint failed"

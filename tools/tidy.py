@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
-"""clang-tidy on the files named, one process a core: tidy.py FILE.cc...
+"""Runs clang-tidy on the C++ that is not in tools/unlinted.txt. Exits 1 if there are findings.
 
-A file without findings is not looked at again until something that clang-tidy sees of it has
-changed: the file, what it includes of this repository, its flags, .clang-tidy or clang-tidy itself.
-build/tidy holds what is known to be clean. Exits 1 if there are findings.
+It checks the compilation units with a file that has changed since the commit in tools/tidy_clean.txt, which had no
+findings. All units are checked if .clang-tidy has changed, or if that commit is not in this clone.
 """
 
+import argparse
 import concurrent.futures
 import functools
-import hashlib
 import json
 import os
 import pathlib
@@ -16,102 +15,96 @@ import re
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-DATABASE = ROOT / "build/debug"  # where each file is compiled by itself
-CLEAN = ROOT / "build/tidy"
-STEP_SECONDS = 20
-INCLUDE = re.compile(rb'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
-CHATTER = re.compile(r"^\d+ warnings? (treated as errors?|generated\.)|^Suppressed |^Use -header-filter")
-FINDING = re.compile(r"^\S+:\d+:\d+: (warning|error): ")
-COMMAND = ["clang-tidy", "-p", str(DATABASE), "--quiet", "--warnings-as-errors=*",
-           # g++'s own warning names are unknown to clang.
-           "--extra-arg=-Wno-unknown-warning-option"]
+BUILD = ROOT / "build/tidy"
+CLEAN_COMMIT = ROOT / "tools/tidy_clean.txt"
+INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
+FINDING = re.compile(r"^(?=\S+:\d+:\d+: (?:warning|error): )", re.MULTILINE)
+
+
+def output_of(*command: str | pathlib.Path) -> str:
+    return subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def git_paths(*arguments: str) -> set[pathlib.Path]:
+    return {ROOT / name for name in output_of("git", *arguments).splitlines()}
+
+
+def linted_files() -> set[pathlib.Path]:
+    unlinted = {ROOT / name for name in (ROOT / "tools/unlinted.txt").read_text().split()}
+    return git_paths("ls-files", "--cached", "--others", "--exclude-standard", "*.cc", "*.h") - unlinted
+
+
+def changed_files(linted: set[pathlib.Path]) -> set[pathlib.Path]:
+    commit = CLEAN_COMMIT.read_text().strip()
+    if subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, check=False, capture_output=True).returncode:
+        return linted
+    changed = git_paths("diff", "--name-only", commit) | git_paths("ls-files", "--others", "--exclude-standard")
+    return linted if ROOT / ".clang-tidy" in changed else linted & changed
+
+
+def configure() -> list[pathlib.Path]:
+    """Generates the files that sources include, and returns the compilation units."""
+    output_of("cmake", "--preset", "tidy", "--log-level=ERROR")
+    targets = re.findall(r"^(\S+(?:\.pb\.h|mutants\.inc)):", output_of("ninja", "-C", BUILD, "-t", "targets", "all"),
+                         re.MULTILINE)
+    output_of("ninja", "-C", BUILD, *targets)
+    return sorted({pathlib.Path(entry["file"]) for entry in json.loads((BUILD / "compile_commands.json").read_text())})
 
 
 @functools.cache
-def content(path):
-    """A file's digest, and the files of this repository and its build that it names."""
-    data = path.read_bytes()
-    included = []
-    for name in INCLUDE.findall(data):
-        for base in (ROOT, path.parent, DATABASE, DATABASE / "generated"):
-            if (base / name.decode()).is_file():
-                included.append((base / name.decode()).resolve())
-                break
-    return hashlib.sha256(data).digest(), included
+def files_in(path: pathlib.Path) -> frozenset[pathlib.Path]:
+    """A file, and the files of this repository that it includes, directly or not."""
+    included = [base / name for name in INCLUDE.findall(path.read_text()) for base in (ROOT, ROOT / "client/include")]
+    return frozenset([path]).union(*(files_in(file) for file in included if file.is_file()))
 
 
-def digest(path, common):
-    """Of everything that decides what clang-tidy says of a file, but for the system's headers."""
-    reached, waiting = set(), [path]
-    while waiting:
-        one = waiting.pop()
-        if one not in reached:
-            reached.add(one)
-            waiting += content(one)[1]
-    whole = hashlib.sha256(common)
-    for one in sorted(reached):
-        whole.update(str(one).encode() + b"\0" + content(one)[0])
-    return whole.hexdigest()
+def units_for(files: set[pathlib.Path], units: list[pathlib.Path]) -> Iterator[pathlib.Path]:
+    """Enough units to cover the files, largest first. A header is checked as part of one unit that includes it."""
+    sources = [unit for unit in units if any(file.suffix == ".cc" for file in files_in(unit) & files)]
+    uncovered = set(files)
+    for unit in sorted(sources, key=lambda unit: -len(files_in(unit))) + sorted(units, key=lambda u: len(files_in(u))):
+        if uncovered & files_in(unit):
+            uncovered -= files_in(unit)
+            yield unit
 
 
-def tidy(path):
-    """The findings in a file and its headers: their blocks of lines, the note lines with them."""
-    done = subprocess.run([*COMMAND, str(path)], cwd=ROOT, capture_output=True, text=True)
-    lines = [line for line in (done.stdout + done.stderr).splitlines()
-             if line and not CHATTER.match(line)]
-    if done.returncode == 0:
-        return []
-    blocks = []
-    for line in lines:
-        if FINDING.match(line) or not blocks:
-            blocks.append([])
-        blocks[-1].append(line)
-    return ["\n".join(block) for block in blocks] or [f"{path}: clang-tidy exit {done.returncode}"]
+def findings_in(unit: pathlib.Path, linted: set[pathlib.Path]) -> list[str]:
+    done = subprocess.run(["clang-tidy-16", "-p", BUILD, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", unit],
+                          cwd=ROOT, check=False, capture_output=True, text=True)
+    # Findings are warnings, so a failure means that the unit does not compile.
+    if done.returncode:
+        return [f"{unit}: clang-tidy failed\n{done.stdout}{done.stderr}"]
+    return [block for block in FINDING.split(done.stdout) if pathlib.Path(block.partition(":")[0]).resolve() in linted]
 
 
-def main():
-    commands = {}
-    for entry in json.loads((DATABASE / "compile_commands.json").read_text()):
-        commands[pathlib.Path(entry["file"])] = entry["command"]
-    version = subprocess.run(["clang-tidy", "--version"], check=True, capture_output=True).stdout
-    settings = version + (ROOT / ".clang-tidy").read_bytes() + " ".join(COMMAND).encode()
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--all", action="store_true", help="check unchanged files too")
+    parser.add_argument("--record", action="store_true", help="without findings, record HEAD as the clean commit")
+    options = parser.parse_args()
+    if options.record and output_of("git", "status", "--porcelain"):
+        parser.error("--record needs a checkout without uncommitted changes")
+    linted = linted_files()
+    files = linted if options.all else changed_files(linted)
+    units = list(units_for(files, configure())) if files else []
+    print(f"    {len(files)} files in {len(units)} units", flush=True)
 
-    CLEAN.mkdir(parents=True, exist_ok=True)
-    started = told = time.monotonic()
-    wanted, current = {}, set()
-    for name in sys.argv[1:]:
-        path = (ROOT / name).resolve()
-        # Only what the build compiles has the flags that clang-tidy needs.
-        if path in commands:
-            key = digest(path, settings + commands[path].encode())
-            current.add(key)
-            if not (CLEAN / key).exists():
-                wanted[path] = key
-    print(f"    {len(current)} files, {len(wanted)} of them changed since they were last clean",
-          flush=True)
-
-    shown = set()
+    started = time.monotonic()
+    shown: set[str] = set()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        waiting = {pool.submit(tidy, path): path for path in wanted}
-        for count, one in enumerate(concurrent.futures.as_completed(waiting), 1):
-            findings = one.result()
-            if not findings:
-                (CLEAN / wanted[waiting[one]]).touch()
-            # A header's finding comes with every file that includes it.
-            for finding in findings:
-                if finding not in shown:
-                    shown.add(finding)
-                    print(finding, flush=True)
-            if time.monotonic() - told > STEP_SECONDS:
-                told = time.monotonic()
-                print(f"    {count} of {len(wanted)} files in {told - started:.0f} s", flush=True)
-    for old in CLEAN.iterdir():
-        # Kept for a week, so that going back and forth between commits costs nothing.
-        if old.name not in current and time.time() - old.stat().st_mtime > 7 * 86400:
-            old.unlink()
-    print(f"    {len(shown)} findings", flush=True)
+        running = {pool.submit(findings_in, unit, linted): unit for unit in units}
+        for count, future in enumerate(concurrent.futures.as_completed(running), 1):
+            # A finding in a header is repeated by every unit that includes it.
+            new = [finding for finding in future.result() if finding not in shown]
+            shown.update(new)
+            print(f"{''.join(new)}    {count} of {len(units)} after {time.monotonic() - started:.0f} s:",
+                  running[future].name, flush=True)
+    print(f"    {len(shown)} findings")
+    if options.record and not shown:
+        CLEAN_COMMIT.write_text(output_of("git", "rev-parse", "HEAD"))
     return 1 if shown else 0
 
 
