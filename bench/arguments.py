@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from brokers import ROOT
 
 
-def of_all(about: str | None) -> argparse.ArgumentParser:
-    out = argparse.ArgumentParser(description=about, formatter_class=argparse.RawDescriptionHelpFormatter)
+def of_all(description: str | None) -> argparse.ArgumentParser:
+    out = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     out.add_argument("--quick", action="store_true", help="a look, not a measurement")
     out.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "release")
     out.add_argument("--docs", action="store_true", help="write its part of the docs, and bench/results")
@@ -19,17 +19,17 @@ def of_all(about: str | None) -> argparse.ArgumentParser:
     return out
 
 
-def parser(about: str | None, parts: Sequence[str]) -> argparse.ArgumentParser:
-    """Of those beside Apache Kafka."""
-    out = of_all(about)
+def parser(description: str | None, parts: Sequence[str]) -> argparse.ArgumentParser:
+    """The parser for benchmarks that compare Moldau with Apache Kafka."""
+    out = of_all(description)
     out.add_argument("--only", action="append", choices=parts, help="this part, repeatable")
     out.add_argument("--side", choices=["moldau", "kafka"], help="only one of the two")
     return out
 
 
-def read(of: argparse.ArgumentParser) -> argparse.Namespace:
-    """What was given. From then on SIGTERM ends the program in good order, with its servers."""
-    options = of.parse_args()
+def read(argument_parser: argparse.ArgumentParser) -> argparse.Namespace:
+    """Parses the arguments. From then on, SIGTERM stops the program and its servers cleanly."""
+    options = argument_parser.parse_args()
     options.build = options.build.resolve()
     if "rounds" in options:
         options.rounds = options.rounds or (1 if options.quick else 3)

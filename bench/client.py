@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Measures Moldau's own C++ client beside librdkafka, in turns, against one local node; and then how much of the bare
-copying it reaches with three.
+"""Compares Moldau's C++ client with librdkafka, alternating, against one local node. Then compares its throughput to
+three replicas with that of a bare copying pipeline.
 
     bench/client.py [--quick] [--rounds N] [--docs] [--note TEXT]
 
-The table goes to standard output, everything that was measured to BUILD/bench/client.json, also if this is stopped.
-All nodes end with this program.
+The table goes to standard output, and all measurements to BUILD/bench/client.json, even if the run is interrupted.
+All nodes stop when this program exits.
 """
 
 import argparse
@@ -27,9 +27,9 @@ from run import machine
 from controller import progress, write_docs, write_json
 
 PORT = 22490
-# Where each client connects to: the Kafka port, or the controller listener.
+# Each client's address: the controller listener for the native one, the Kafka port for librdkafka.
 ADDRESSES = {"native": f"127.0.0.1:{PORT + 10_000}", "librdkafka": f"127.0.0.1:{PORT}"}
-# What the names of their figures begin with, how long records are, what is done with them, and the topic's options.
+# (prefix of the result keys, record size, modes, topic options)
 LOADS = (("", 1024, ("produce", "consume"), ()),
          ("small_", 100, ("produce", "consume"), ()),
          ("cached_", 1024, ("produce",), ("-c", "write.caching=true")))
@@ -50,22 +50,22 @@ class Bench:
             "machine": machine(), "quick": options.quick, "notes": options.note, "failed": {},
             "version": self.node.version(), "rounds": [], "replicated": {}}
 
-    def moved(self, client: str, addresses: str, mode: str, topic: str, *arguments: object) -> Any:
-        """What a load measured."""
-        done = subprocess.run(
+    def run_load(self, client: str, addresses: str, mode: str, topic: str, *arguments: object) -> Any:
+        """Runs moldau_load and returns its measurements."""
+        process = subprocess.run(
             [self.options.build / "moldau_load", mode, "--client", client, "-b", addresses, "-t", topic,
              *map(str, arguments)], capture_output=True, text=True, timeout=300, check=False)
         found: dict[str, Any] = (
-            json.loads(done.stdout) if done.returncode == 0 else {"errors": done.stderr.strip()})
+            json.loads(process.stdout) if process.returncode == 0 else {"errors": process.stderr.strip()})
         if found["errors"]:
             raise RuntimeError(f"moldau_load {mode}: {found}")
         return found
 
     def load(self, client: str, mode: str, topic: str, *arguments: object) -> Any:
-        """With what CPU the node took meanwhile, and nothing of an earlier load left to write."""
+        """Like run_load(), but syncs earlier writes first, and adds the node's CPU time per GB."""
         os.sync()
         before = cpu_seconds(self.node.pid())
-        found = self.moved(client, ADDRESSES[client], mode, topic, *arguments)
+        found = self.run_load(client, ADDRESSES[client], mode, topic, *arguments)
         gigabytes = found["mb_per_s"] * found["seconds"] / 1000
         return found | {"node_s_per_gb": (cpu_seconds(self.node.pid()) - before) / gigabytes}
 
@@ -74,7 +74,7 @@ class Bench:
                        stdout=subprocess.DEVNULL, check=True)
 
     def measure(self, client: str, out: Figures) -> None:
-        """Each client reads what it has sent."""
+        """Each client reads the records that it has sent."""
         for prefix, record_bytes, modes, topic_options in LOADS:
             self.topic("create", client, "-p", "3", *topic_options)
             for mode in modes:
@@ -84,8 +84,8 @@ class Bench:
                         f"{prefix}{mode}_client_s_gb": found["cpu_s_per_gb"],
                         f"{prefix}{mode}_node_s_gb": found["node_s_per_gb"]}
             self.topic("delete", client)
-            told = " and ".join(f"{mode} {out[f'{prefix}{mode}_mb_s']:.0f} MB/s" for mode in modes)
-            progress(f"{client}, records of {record_bytes} B{' cached' if topic_options else ''}: {told}")
+            summary = " and ".join(f"{mode} {out[f'{prefix}{mode}_mb_s']:.0f} MB/s" for mode in modes)
+            progress(f"{client}, records of {record_bytes} B{' cached' if topic_options else ''}: {summary}")
         self.topic("create", client, "-p", "3")
         found = self.load(client, "produce", client, "--rate", RATE_MB_S, "--linger-ms", 0, "--seconds",
                           self.seconds * 2, "--warmup", 2)
@@ -94,7 +94,7 @@ class Bench:
         progress(f"{client}: p99 {out['p99_ms']:.1f} ms")
 
     def round(self, number: int) -> None:
-        """The first client alternates."""
+        """The order of the clients alternates between rounds."""
         figures: dict[str, Figures] = {}
         self.result["rounds"].append(figures)
         for client in CLIENTS if number % 2 == 0 else CLIENTS[::-1]:
@@ -107,18 +107,20 @@ class Bench:
                 write_json(self.path, self.result)
 
     def replicated(self, durability: str) -> None:
-        """To three replicas, in MB/s, and then by a program that copies and does nothing else."""
+        """Measures MB/s to three replicas, and then those of a program that only copies."""
         three = nodes.Moldau(self.options.build / "moldau", self.folder / "client-nodes", PORT)
         with three:
             start(three)
             load = Load(three, self.options.build, self.seconds, progress)
             load.make_topic(DURABILITY[durability][three.name])
-            own = load.costed("produce", "--client", "native", "--seconds", self.seconds, "--warmup", 0)["mb_per_s"]
+            moldau_mb_s = load.costed("produce", "--client", "native", "--seconds", self.seconds,
+                                      "--warmup", 0)["mb_per_s"]
         three.settle()
-        bare = copied(self.options.build / "moldau_pipeline", self.folder / "pipeline", self.seconds,
-                      durability)["produce_mb_s"]
-        self.result["replicated"].setdefault(durability, []).append({"produce_mb_s": own, "pipeline_mb_s": bare})
-        progress(f"three replicas, {durability}: {own:.0f} of {bare:.0f} MB/s")
+        pipeline_mb_s = copied(self.options.build / "moldau_pipeline", self.folder / "pipeline", self.seconds,
+                               durability)["produce_mb_s"]
+        self.result["replicated"].setdefault(durability, []).append(
+            {"produce_mb_s": moldau_mb_s, "pipeline_mb_s": pipeline_mb_s})
+        progress(f"three replicas, {durability}: {moldau_mb_s:.0f} of {pipeline_mb_s:.0f} MB/s")
 
     def run(self) -> dict[str, Any]:
         try:

@@ -38,15 +38,15 @@ Result = dict[str, Any]
 
 
 def run_lab(program: pathlib.Path, client: str, scenario: pathlib.Path, report: pathlib.Path) -> Result:
-    """The figures of one run, which must have kept all promises."""
+    """The measurements of one run. Raises if the lab found a broken guarantee."""
     (report / "report.json").unlink(missing_ok=True)
-    # The lab starts the python3 of PATH: this one, with the package of this checkout.
+    # The lab starts the python3 on PATH: make that this interpreter, with this checkout's package.
     python = {"PATH": f"{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}", "PYTHONPATH": str(ROOT / "python")}
-    done = subprocess.run([program, "lab", "run", "--client", client, "--scenario", scenario, "--report", report],
-                          capture_output=True, text=True, check=False, timeout=MAX_RUN_SECONDS,
-                          env=os.environ | python)
+    process = subprocess.run([program, "lab", "run", "--client", client, "--scenario", scenario, "--report", report],
+                             capture_output=True, text=True, check=False, timeout=MAX_RUN_SECONDS,
+                             env=os.environ | python)
     if not (report / "report.json").exists():
-        raise RuntimeError(done.stderr.strip())
+        raise RuntimeError(process.stderr.strip())
     found = figures(json.loads((report / "report.json").read_text(encoding="utf-8")))
     if found["verdict"] != "kept":
         raise RuntimeError(f"{found['why']}; see {report}")
@@ -74,7 +74,7 @@ def measure(options: argparse.Namespace, result: Result) -> None:
 
 
 def slower(result: Result) -> Iterator[str]:
-    """Which clients stand still for longer than librdkafka."""
+    """Describes each case in which a client's median outage is longer than librdkafka's."""
     def median(client: str, fault: str) -> float:
         return float(statistics.median(run["outage_s"] for run in result["runs"][client][fault]))
 

@@ -1,4 +1,4 @@
-"""Positions that many groups commit, and how soon another coordinator knows them."""
+"""Commits offsets for many groups, and measures how soon another coordinator has loaded them."""
 
 import itertools
 import selectors
@@ -12,146 +12,147 @@ from kills import healthy, others
 from nodes import ALL, Nodes
 from wire import Answer, Body, Connection, request
 
-GROUPS, PARTITIONS = 1000, 10  # of the topic that they read
+GROUPS, PARTITIONS = 1000, 10  # PARTITIONS is for the topic that they read
 CONNECTIONS = 50
-TOPIC, POSITIONS = "read", "__consumer_offsets"
-SEGMENT_BYTES = 100 << 20  # offsets.topic.segment.bytes, by default
-MOST_KEPT_BYTES = 10 << 20  # of all segments but the active one, once they are compacted
+TOPIC, OFFSETS_TOPIC = "read", "__consumer_offsets"
+SEGMENT_BYTES = 100 << 20  # the default of offsets.topic.segment.bytes
+MAX_KEPT_BYTES = 10 << 20  # of all closed segments, after compaction
 FULL = 0.9
-PATIENCE_SECONDS = 60
+TIMEOUT_SECONDS = 60
 
 
 def group(number: int) -> str:
     return f"group-{number:04}"
 
 
-def commitment(number: int, offset: int) -> Body:
+def commit_request(number: int, offset: int) -> Body:
     return Body("OffsetCommit", 7).string(group(number)).i32(-1).string("", None).array(
         [TOPIC], lambda body, topic: body.string(topic).array(
             range(PARTITIONS), lambda b, partition: b.i32(partition).i64(offset).i32(-1).string("")))
 
 
-def all_taken(answer: Answer) -> bool:
-    """Of a request to commit."""
-    answer.i32()
-    return not any(error for _, errors in answer.array(
+def is_committed(response: Answer) -> bool:
+    """Whether an OffsetCommit response has no error."""
+    response.i32()
+    return not any(error for _, errors in response.array(
         lambda a: (a.string(), a.array(lambda b: (b.i32(), b.i16())[1]))) for error in errors)
 
 
-def taken(answers: bytes) -> int:
-    """How many whole ones there are; all must be without an error."""
-    count, rest = 0, Answer(answers)
+def count_responses(data: bytes) -> int:
+    """Counts the complete responses in the data. Raises if one has an error."""
+    count, rest = 0, Answer(data)
     while len(rest.data) >= 4 and len(rest.data) >= 4 + int.from_bytes(rest.data[:4], "big"):
-        one = Answer(rest.take(rest.i32()))
-        one.i32()
-        if not all_taken(one):
+        response = Answer(rest.take(rest.i32()))
+        response.i32()
+        if not is_committed(response):
             raise RuntimeError("a group can't commit its positions")
         count += 1
     return count
 
 
-def question(groups: range) -> Body:
-    """Where they stand."""
+def fetch_request(groups: range) -> Body:
+    """An OffsetFetch request for the groups."""
     return Body("OffsetFetch", 8).array(groups, lambda body, number: body.string(group(number)).array(
         [TOPIC], lambda b, topic: b.string(topic).array(range(PARTITIONS), Body.i32).tags()).tags()).i8(0).tags()
 
 
-# Made beforehand, as that takes its time, too.
-OF_ONE, OF_ALL = question(range(1)), question(range(GROUPS))
+# Built in advance, so that encoding does not count toward the measured time.
+FETCH_ONE, FETCH_ALL = fetch_request(range(1)), fetch_request(range(GROUPS))
 
 
-def known(node: Node, asked: Body, offset: int) -> float:
-    """When it answered that all groups that were asked for stand there; 0: it did not."""
-    answer = node.call(asked)
-    answered = time.monotonic()
+def loaded_at(node: Node, fetch: Body, offset: int) -> float:
+    """The time of the response, if all requested groups are at `offset`; otherwise 0."""
+    response = node.call(fetch)
+    responded_at = time.monotonic()
 
     def position(a: Answer) -> tuple[int, int]:
-        _, at, _, _, error = a.i32(), a.i64(), a.i32(), a.string(), a.i16()
+        _, committed, _, _, error = a.i32(), a.i64(), a.i32(), a.string(), a.i16()
         a.tags()
-        return at, error
+        return committed, error
 
     def topic(a: Answer) -> Any:
         _, found = a.string(), a.array(position)
         a.tags()
         return found
 
-    def one(a: Answer) -> bool:
+    def is_at_offset(a: Answer) -> bool:
         _, topics, error = a.string(), a.array(topic), a.i16()
         a.tags()
         return bool(error == NONE and topics == [[(offset, NONE)] * PARTITIONS])
-    answer.i32()
-    return answered if all(answer.array(one)) else 0
+    response.i32()
+    return responded_at if all(response.array(is_at_offset)) else 0
 
 
-class Speaker:
-    """A connection for some groups: all of them commit, and again once all have their answers."""
+class Committer:
+    """A connection for some groups. All of them commit, and commit again once all responses have arrived."""
 
     def __init__(self, nodes: Nodes, leader: int, groups: range, offset: int) -> None:
         self.socket = Connection(nodes.port(leader), host=nodes.host(leader)).socket
-        self.requests = b"".join(request(commitment(number, offset)) for number in groups)
+        self.requests = b"".join(request(commit_request(number, offset)) for number in groups)
         self.groups = len(groups)
-        self.answers = b""  # the first time they are read, later they have to be the same
-        self.heard = b""
+        self.expected = b""  # the first responses are parsed; later ones must be identical
+        self.received = b""
 
     def commit(self) -> None:
-        self.heard = b""
+        self.received = b""
         self.socket.sendall(self.requests)
 
-    def answered(self) -> bool:
-        """Takes what has come; whether that was all."""
+    def receive(self) -> bool:
+        """Reads the available bytes; returns whether all responses have arrived."""
         part = self.socket.recv(1 << 16)
-        self.heard += part
-        if not self.answers and taken(self.heard) == self.groups:
-            self.answers = self.heard
-        if not part or self.answers and not self.answers.startswith(self.heard):
+        self.received += part
+        if not self.expected and count_responses(self.received) == self.groups:
+            self.expected = self.received
+        if not part or self.expected and not self.expected.startswith(self.received):
             raise RuntimeError("a position was not taken, or the broker has closed the connection")
-        return bool(self.answers) and len(self.heard) == len(self.answers)
+        return bool(self.expected) and len(self.received) == len(self.expected)
 
 
 class Groups:
-    """All that they do on a cluster that runs, and whose __consumer_offsets has one partition."""
+    """The groups, on a running cluster whose __consumer_offsets has one partition."""
 
     def __init__(self, nodes: Nodes, progress: Callable[[str], None]) -> None:
         self.nodes, self.progress = nodes, progress
         self.clients: dict[int, Node] = {node: nodes.client(node) for node in ALL}
-        self.offset = 0  # that they have committed last
+        self.offset = 0  # the last committed offset
 
     def begin(self) -> None:
         any_node = self.clients[0]
         until(lambda: any_node.create_topics([TOPIC], PARTITIONS, len(ALL)) == [NONE], TOPIC)
 
         def found() -> bool:
-            answer = any_node.call(Body("FindCoordinator", 1).string(group(0)).i8(0))
-            answer.i32()
-            return bool(answer.i16() == NONE)
+            response = any_node.call(Body("FindCoordinator", 1).string(group(0)).i8(0))
+            response.i32()
+            return bool(response.i16() == NONE)
         until(found, f"{self.nodes.name}: a coordinator", pause=0.1)
         leader = self.leader()
-        until(lambda: all_taken(self.clients[leader].call(commitment(0, 0))), f"{self.nodes.name}: a first commit")
+        until(lambda: is_committed(self.clients[leader].call(commit_request(0, 0))),
+              f"{self.nodes.name}: a first commit")
 
     def leader(self) -> int:
-        """The coordinator of them all."""
-        return int(until(lambda: [leader for leader in [self.clients[0].leaders(POSITIONS)[0]] if leader >= 0],
-                         f"{self.nodes.name}: who leads {POSITIONS}")[0])
+        """The coordinator of all groups."""
+        return int(until(lambda: [leader for leader in [self.clients[0].leaders(OFFSETS_TOPIC)[0]] if leader >= 0],
+                         f"{self.nodes.name}: who leads {OFFSETS_TOPIC}")[0])
 
-    def commit(self, over: Callable[[], bool]) -> int:
-        """All again and again until it is over; how many positions that were."""
+    def commit(self, is_done: Callable[[], bool]) -> int:
+        """Commits for all groups repeatedly until `is_done`; returns the number of offsets committed."""
         self.offset += 1
         leader, count = self.leader(), 0
         with selectors.DefaultSelector() as ready:
-            each = GROUPS // CONNECTIONS
-            for first in range(0, GROUPS, each):
-                speaker = Speaker(self.nodes, leader, range(first, first + each), self.offset)
-                ready.register(speaker.socket, selectors.EVENT_READ, speaker)
-                speaker.commit()
+            per_connection = GROUPS // CONNECTIONS
+            for first in range(0, GROUPS, per_connection):
+                committer = Committer(self.nodes, leader, range(first, first + per_connection), self.offset)
+                ready.register(committer.socket, selectors.EVENT_READ, committer)
+                committer.commit()
             while ready.get_map():
-                ended = over()
-                answering = ready.select(PATIENCE_SECONDS)
-                if not answering:
-                    raise RuntimeError(f"{self.nodes.name}: no commit answered within {PATIENCE_SECONDS} s")
-                for key, _ in answering:
-                    if not key.data.answered():
+                ended = is_done()
+                readable = ready.select(TIMEOUT_SECONDS)
+                if not readable:
+                    raise RuntimeError(f"{self.nodes.name}: no commit answered within {TIMEOUT_SECONDS} s")
+                for key, _ in readable:
+                    if not key.data.receive():
                         continue
-                    count += each * PARTITIONS
+                    count += per_connection * PARTITIONS
                     if ended:
                         ready.unregister(key.fileobj)
                         key.data.socket.close()
@@ -160,49 +161,49 @@ class Groups:
         return count
 
     def log_bytes(self, node: int) -> tuple[int, int]:
-        """Of the active segment, and of all others."""
-        sizes = segments(self.nodes, node, POSITIONS)
+        """The size of the active segment, and of all others."""
+        sizes = segments(self.nodes, node, OFFSETS_TOPIC)
         active = sizes[max(sizes)]
         return active, sum(sizes.values()) - active
 
     def grow(self, seconds: float) -> int:
-        """Commits for so long, and for as long again at most until the active segment is all but full: then, and with
-        the others compacted, the log is as long as it gets, however many commits follow. How many positions that
-        were."""
+        """Commits for `seconds`, and for at most as long again until the active segment is almost full. With the other
+        segments compacted, the log is then at its maximum length, however many commits follow. Returns the number of
+        offsets committed."""
         leader, begin = self.leader(), time.monotonic()
         count = self.commit(lambda: time.monotonic() > begin + seconds)
         count += self.commit(lambda: time.monotonic() > begin + 2 * seconds or
                              self.log_bytes(leader)[0] > FULL * SEGMENT_BYTES)
-        give_up_at = time.monotonic() + PATIENCE_SECONDS
-        while time.monotonic() < give_up_at and any(self.log_bytes(node)[1] > MOST_KEPT_BYTES for node in ALL):
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while time.monotonic() < deadline and any(self.log_bytes(node)[1] > MAX_KEPT_BYTES for node in ALL):
             time.sleep(0.1)
         return count
 
     def moved(self) -> float:
-        """Seconds from the request that another broker be coordinator until it knows all positions."""
+        """Seconds from the request to move the coordinator until the new one has loaded all offsets."""
         before = self.leader()
         to = others(before)[0]
         replicas = [to, *others(to)]
-        answer = self.clients[to].call(Body("AlterPartitionReassignments", 0).i32(10_000).array(
-            [POSITIONS], lambda body, topic: body.string(topic).array(
+        response = self.clients[to].call(Body("AlterPartitionReassignments", 0).i32(10_000).array(
+            [OFFSETS_TOPIC], lambda body, topic: body.string(topic).array(
                 [0], lambda b, index: b.i32(index).array(replicas, Body.i32).tags()).tags()).tags())
-        answer.i32()
-        if answer.i16() != NONE:
-            raise RuntimeError(f"{self.nodes.name}: the replicas of {POSITIONS} can't be put in another order")
+        response.i32()
+        if response.i16() != NONE:
+            raise RuntimeError(f"{self.nodes.name}: the replicas of {OFFSETS_TOPIC} can't be put in another order")
         healthy(self.nodes)
         begin = time.monotonic()
         self.clients[before].call(Body("ElectLeaders", 1).i8(0).array(
-            [POSITIONS], lambda body, topic: body.string(topic).array([0], Body.i32)).i32(10_000))
+            [OFFSETS_TOPIC], lambda body, topic: body.string(topic).array([0], Body.i32)).i32(10_000))
         return self.loaded(to) - begin
 
-    def loaded(self, by: int) -> float:
-        """When it knew the positions of all groups."""
-        until(lambda: known(self.clients[by], OF_ONE, self.offset), f"{self.nodes.name}: a position")
-        return float(until(lambda: known(self.clients[by], OF_ALL, self.offset),
+    def loaded(self, broker: int) -> float:
+        """Waits until that broker has the offsets of all groups, and returns the time."""
+        until(lambda: loaded_at(self.clients[broker], FETCH_ONE, self.offset), f"{self.nodes.name}: a position")
+        return float(until(lambda: loaded_at(self.clients[broker], FETCH_ALL, self.offset),
                            f"{self.nodes.name}: all positions"))
 
     def restarted(self) -> float:
-        """Seconds from when the partition has a leader again, which has nothing in memory, until that knows them."""
+        """Restarts all brokers. Returns the seconds from the election of a leader until it has loaded all offsets."""
         self.nodes.stop()
         self.nodes.start()
         leader = self.leader()
@@ -211,7 +212,7 @@ class Groups:
 
 
 def measure(nodes: Nodes, quick: bool, progress: Callable[[str], None], out: dict[str, Any]) -> None:
-    """What was measured before a failure is in `out`."""
+    """Fills in `out`, which keeps partial results after a failure."""
     groups = Groups(nodes, progress)
     groups.begin()
     progress(f"{nodes.name}: {GROUPS:,} groups commit")

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Measures compaction on three local nodes: how fast a log is compacted, what that costs, and how soon another
-coordinator knows what many groups have committed; Moldau and Apache Kafka one after the other.
+"""Measures compaction on three local nodes: its speed, its cost, and how soon another coordinator has loaded the
+offsets of many groups. Runs Moldau first, then Apache Kafka.
 
     bench/compaction.py [--quick] [--only PART]... [--side moldau|kafka] [--docs] [--note TEXT]
 
-Parts: cleaning and commits. The table goes to standard output, everything that was measured to
-BUILD/bench/compaction.json, also if this is stopped; what --only or --side leaves out stays there as it was measured
-before. All nodes end with this program; what they told before a failure is kept beside that file.
+Parts: cleaning and commits. The table goes to standard output, and all measurements to BUILD/bench/compaction.json,
+even if the run is interrupted. That file keeps earlier results for anything that --only or --side leaves out. All nodes
+stop when this program exits; after a failure their logs are kept beside that file.
 """
 
 import sys
@@ -26,7 +26,7 @@ from report import COMPACTION, tell_failures
 from controller import write_docs
 
 PARTS = ("cleaning", "commits")
-# All groups have the same coordinator, and the cleaner does not let a benchmark wait.
+# All groups have the same coordinator, and the cleaner starts promptly.
 SETTINGS = """offsets.topic.num.partitions=1
 log.cleaner.backoff.ms=1000
 """

@@ -1,4 +1,4 @@
-"""Turns the figures of bench/compaction.py into a table, and into its part of docs/benchmarks.md."""
+"""Formats the results of bench/compaction.py as a table, and as a section of docs/benchmarks.md."""
 
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -10,53 +10,53 @@ Result = dict[str, Any]
 MIB = (1 << 20) / 1e6
 
 
-def ratio(one: Figures) -> float:
-    return float(one["meanwhile"]["p99"] / one["alone"]["p99"])
+def ratio(data: Figures) -> float:
+    return float(data["meanwhile"]["p99"] / data["alone"]["p99"])
 
 
-# part, what it is, unit, the figure, the aim, and whether that is reached
+# (part, label, unit, measurement, target, whether the target is met)
 Row = tuple[str, str, str, Callable[[Figures], float], str, Callable[[Figures, Figures | None], bool]]
 ROWS: list[Row] = [
-    ("cleaning", "a log is compacted at", "MB/s", lambda one: float(one["mb_s"]), "≥ 3× Kafka",
+    ("cleaning", "a log is compacted at", "MB/s", lambda data: float(data["mb_s"]), "≥ 3× Kafka",
      lambda ours, theirs: theirs is None or ours["mb_s"] >= 3 * theirs["mb_s"]),
-    ("cleaning", "memory that this takes", "MB", lambda one: float(one["memory_mb"]), "≤ 64 MiB (67.1 MB)",
+    ("cleaning", "memory that this takes", "MB", lambda data: float(data["memory_mb"]), "≤ 64 MiB (67.1 MB)",
      lambda ours, _: ours["memory_mb"] <= 64 * MIB),
-    ("cleaning", "p99 of produce at 10 MB/s without it", "ms", lambda one: one["alone"]["p99"] / 1000, "",
+    ("cleaning", "p99 of produce at 10 MB/s without it", "ms", lambda data: data["alone"]["p99"] / 1000, "",
      lambda *_: True),
-    ("cleaning", "the same meanwhile", "ms", lambda one: one["meanwhile"]["p99"] / 1000, "", lambda *_: True),
+    ("cleaning", "the same meanwhile", "ms", lambda data: data["meanwhile"]["p99"] / 1000, "", lambda *_: True),
     ("cleaning", "the one to the other", "times", ratio, "≤ 1.5", lambda ours, _: ratio(ours) <= 1.5),
     ("commits", "another broker is made coordinator → it knows all positions, longest", "s",
-     lambda one: max(one["moved_s"]), "≤ 0.5", lambda ours, _: max(ours["moved_s"]) <= 0.5),
+     lambda data: max(data["moved_s"]), "≤ 0.5", lambda ours, _: max(ours["moved_s"]) <= 0.5),
     ("commits", "all brokers restarted: the partition has a leader → that knows all positions", "s",
-     lambda one: float(one["restarted_s"]), "≤ 0.5", lambda ours, _: ours["restarted_s"] <= 0.5),
+     lambda data: float(data["restarted_s"]), "≤ 0.5", lambda ours, _: ours["restarted_s"] <= 0.5),
 ]
 
 
 def rows(result: Result) -> Iterator[str]:
-    for part, what, unit, figure, aim, reached in ROWS:
+    for part, label, unit, figure, aim, reached in ROWS:
         ours, theirs = (result[part].get(side) for side in (MOLDAU, KAFKA))
-        cells = [number(figure(one)) if one else "–" for one in (ours, theirs)]
+        cells = [number(figure(data)) if data else "–" for data in (ours, theirs)]
         missed = ", **missed**" if ours and not reached(ours, theirs) else ""
-        yield f"| {what} | {unit} | {aim}{missed} | {' | '.join(cells)} |"
+        yield f"| {label} | {unit} | {aim}{missed} | {' | '.join(cells)} |"
 
 
 def table(result: Result) -> str:
     return "\n".join([f"| What | Unit | Aim | {MOLDAU} | {KAFKA} |", "|---|---|---|---|---|", *rows(result)])
 
 
-def done(result: Result) -> Iterator[str]:
-    """What both had to do."""
-    for side, one in result["cleaning"].items():
-        yield (f"- {side}: {one['gb']:.2f} GB with {one['keys'] / 1e6:g} M keys, each twice, in {one['seconds']:.0f} s "
-               f"(passes: {one['passes']}); {one['kept_gb']:.2f} GB were left."
-               f"{'' if one['finished'] else ' It was not done then: its MB/s are fewer than the table says.'}")
-    for side, one in result["commits"].items():
-        yield (f"- {side}: {one['positions'] / 1e6:.1f} M positions committed in {one['commit_s']:.0f} s, of which "
-               f"{one['log_mb']:.0f} MB were left to read.")
+def workloads(result: Result) -> Iterator[str]:
+    """Describes the work that each side did."""
+    for side, data in result["cleaning"].items():
+        yield (f"- {side}: {data['gb']:.2f} GB with {data['keys'] / 1e6:g} M keys, each twice, "
+               f"in {data['seconds']:.0f} s (passes: {data['passes']}); {data['kept_gb']:.2f} GB were left."
+               f"{'' if data['finished'] else ' It was not done then: its MB/s are fewer than the table says.'}")
+    for side, data in result["commits"].items():
+        yield (f"- {side}: {data['positions'] / 1e6:.1f} M positions committed in {data['commit_s']:.0f} s, of which "
+               f"{data['log_mb']:.0f} MB were left to read.")
 
 
 def section(result: Result) -> str:
-    """The part of docs/benchmarks.md."""
+    """The section of docs/benchmarks.md."""
     versions = " and ".join(f"{side} {version}" for side, version in result["versions"].items())
     machine = result["machine"]
     quick = ["- Shortened (--quick): a look, not a measurement."] if result["quick"] else []
@@ -75,6 +75,6 @@ def section(result: Result) -> str:
         "- A thousand groups commit ten positions each, again and again, all in one partition of "
         "`__consumer_offsets`, for as long as told below. However many commits there are, a hundred million too, "
         "compaction leaves a coordinator the last of each group and the active segment to read: 100 MiB at most.",
-        *done(result), *[f"- {note}" for note in result["notes"]],
+        *workloads(result), *[f"- {note}" for note in result["notes"]],
         "", "    ./dev bench compaction", "", table(result),
-        *(f"\nNot measured: {what}: {why}" for what, why in result["failed"].items())]) + "\n"
+        *(f"\nNot measured: {label}: {reason}" for label, reason in result["failed"].items())]) + "\n"

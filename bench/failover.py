@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Runs the ready scenarios of the failover lab against three local nodes of Moldau and of Apache Kafka, in turns.
+"""Runs the failover lab's built-in scenarios against three local nodes of Moldau and of Apache Kafka, alternating.
 
     bench/failover.py [--quick] [--only SCENARIO]... [--side moldau|kafka] [--rounds N] [--docs] [--note TEXT]
 
-The table goes to standard output, the figures to BUILD/bench/failover.json, also if this is stopped; what --only or
---side leaves out stays there as it was measured before. Each run's report is in BUILD/bench/failover. network-cut
-needs root; zone-outage, which takes six brokers, is left out. All nodes end with this program.
+The table goes to standard output, and the measurements to BUILD/bench/failover.json, even if the run is interrupted.
+That file keeps earlier results for anything that --only or --side leaves out. Each run's report is in
+BUILD/bench/failover. network-cut needs root; zone-outage needs six brokers and is left out. All nodes stop when this
+program exits.
 """
 
 import argparse
@@ -31,15 +32,15 @@ from controller import progress, write_json
 PORT = 22290
 SCENARIOS = ("leader-killed", "controller-killed", "rolling-restart", "network-cut", "slow-disk", "disk-full",
              "power-loss")
-OF_DISKS = ("slow-disk", "disk-full", "power-loss")
-MAX_RUN_SECONDS = 420  # that a run may take: a broker that does not come back is waited for
+DISK_SCENARIOS = ("slow-disk", "disk-full", "power-loss")
+MAX_RUN_SECONDS = 420  # includes the lab's wait for a broker that does not come back
 
 
-def figures(told: dict[str, Any]) -> dict[str, Any]:
-    """What the docs show of a report.json. Times are seconds; -1: it did not come about."""
-    faults = told["faults"]
+def figures(report: dict[str, Any]) -> dict[str, Any]:
+    """The values of a report.json that the docs show. Times are in seconds; -1 means never."""
+    faults = report["faults"]
     recovered = [fault["recovered_seconds"] for fault in faults]
-    return {"verdict": told["verdict"], "why": told["why"], "lost": told["lost"],
+    return {"verdict": report["verdict"], "why": report["why"], "lost": report["lost"],
             "outage_s": max((fault["longest_outage_seconds"] for fault in faults), default=-1),
             "recovered_s": -1 if -1 in recovered else max(recovered, default=-1)}
 
@@ -61,15 +62,15 @@ class Bench:
         return [both[self.options.side]] if self.options.side else list(both.values())
 
     def nodes(self, side: str, scenario: str) -> Any:
-        of_disks = scenario in OF_DISKS
+        bad_disks = scenario in DISK_SCENARIOS
         program, folder = self.options.build / "moldau", self.folder / f"failover-{side.split()[0].lower()}"
         if side == Moldau.name:
-            return MoldauOnBadDisks(program, program, folder, PORT) if of_disks else Moldau(program, folder, PORT)
+            return MoldauOnBadDisks(program, program, folder, PORT) if bad_disks else Moldau(program, folder, PORT)
         libraries = self.folder / "kafka" / "lib"
-        return KafkaOnBadDisks(program, libraries, folder, PORT) if of_disks else Kafka(libraries, folder, PORT)
+        return KafkaOnBadDisks(program, libraries, folder, PORT) if bad_disks else Kafka(libraries, folder, PORT)
 
     def lab(self, nodes: Any, scenario: str, name: str) -> dict[str, Any]:
-        """One run against nodes that serve; its report."""
+        """Runs a scenario against running nodes, and returns its report."""
         hands = Hands(nodes, self.reports)
         hands.start()
         text = (ROOT / "lab" / "scenario" / "ready" / f"{scenario}.lab").read_text(encoding="utf-8")
@@ -86,13 +87,13 @@ class Bench:
                             file, "--report", report], stdout=log, stderr=log, check=False, timeout=MAX_RUN_SECONDS)
         if not (report / "report.json").exists():
             raise RuntimeError(f"there is no report; see {self.reports / name}.log")
-        told: dict[str, Any] = json.loads((report / "report.json").read_text(encoding="utf-8"))
-        if told["verdict"] == "invalid":
-            raise RuntimeError(f"the run says nothing: {told['why']}")
-        return told
+        data: dict[str, Any] = json.loads((report / "report.json").read_text(encoding="utf-8"))
+        if data["verdict"] == "invalid":
+            raise RuntimeError(f"the run says nothing: {data['why']}")
+        return data
 
     def measure(self, side: str, scenario: str, number: int) -> None:
-        """What was measured stays measured when something fails, or is interrupted."""
+        """Saves the results so far, even after a failure or an interruption."""
         name = f"{scenario}-{side.replace(' ', '-')}-{number + 1}"
         progress(name)
         network: Any = links.Network(ALL) if scenario == "network-cut" else contextlib.nullcontext()
@@ -112,13 +113,13 @@ class Bench:
             write_json(self.path, self.result)
 
     def run(self) -> None:
-        """In turns, the first side alternating."""
+        """The order of the sides alternates between rounds."""
         sides = self.sides()
         if Kafka.name in sides:
             ApacheKafka.install(self.folder / "kafka" / "lib")
         scenarios = self.options.only or SCENARIOS
         if not links.possible():
-            scenarios = [one for one in scenarios if one != "network-cut"]
+            scenarios = [name for name in scenarios if name != "network-cut"]
             progress("network-cut: not measured: it needs root, ip and iptables")
         for side in sides:
             self.result["versions"][side] = self.nodes(side, "").version()

@@ -1,4 +1,4 @@
-"""Turns the figures of bench/failover.py into a table, and into its section of docs/lab.md."""
+"""Formats the results of bench/failover.py as a table, and as a section of docs/lab.md."""
 
 import re
 import statistics
@@ -13,7 +13,7 @@ SECTION = re.compile(rf"^{HEADING}\n.*?(?=^## |\Z)", re.MULTILINE | re.DOTALL)
 
 def seconds(runs: list[dict[str, Any]], key: str) -> str:
     """The median, and the lowest and highest if they differ from it."""
-    values = [one[key] for one in runs]
+    values = [run[key] for run in runs]
     if not values:
         return "–"
     if min(values) < 0:
@@ -24,13 +24,13 @@ def seconds(runs: list[dict[str, Any]], key: str) -> str:
 
 
 def lost(runs: list[dict[str, Any]]) -> str:
-    """The most in one run."""
+    """The maximum over the runs."""
     if not runs:
         return "–"
-    most = max(one["lost"] for one in runs)
-    if most <= 0 and min(one["lost"] for one in runs) < 0:
+    worst = max(run["lost"] for run in runs)
+    if worst <= 0 and min(run["lost"] for run in runs) < 0:
         return "not known"
-    return f"**{most:,}**" if most else "0"
+    return f"**{worst:,}**" if worst else "0"
 
 
 def table(result: dict[str, Any]) -> Iterator[str]:
@@ -61,7 +61,7 @@ def section(result: dict[str, Any]) -> str:
 
 
 def with_section(text: str, new: str) -> str:
-    """The page with this section in the place of the one before; without one it comes last."""
+    """Replaces the page's section with the new one, or appends that if there is none."""
     if SECTION.search(text):
         return SECTION.sub(lambda _: f"{new}\n", text).rstrip("\n") + "\n"
     return f"{text.rstrip()}\n\n{new}"

@@ -1,4 +1,4 @@
-"""Very many small requests, each of which makes a broker store one more producer, group or transactional id."""
+"""Floods of small requests, each of which makes a broker store one more producer, group or transactional id."""
 
 import contextlib
 import itertools
@@ -11,19 +11,19 @@ from batches import batch, record
 from wire import Body, Connection, request
 
 CONNECTIONS = 200
-# How many bytes before the end of a response its error code is.
+# The distance of the error code from the end of each response, in bytes.
 PRODUCE_ERROR, COMMIT_ERROR, INITIALIZATION_ERROR = 22, 2, 12
 CRC_AT, PRODUCER_AT = 17, 43  # in a record batch
 
 
 def flood(port: int, frames: Iterator[bytes], error_from_end: int, depth: int = 1) -> None:
-    """Sends `depth` requests on each connection, reads their responses, and again."""
+    """Repeatedly sends `depth` requests on each connection and reads their responses."""
     with contextlib.ExitStack() as stack:
         sockets = [stack.enter_context(Connection(port)).socket for _ in range(CONNECTIONS)]
-        readers = [stack.enter_context(one.makefile("rb")) for one in sockets]
+        readers = [stack.enter_context(connection.makefile("rb")) for connection in sockets]
         while any(parts := [list(itertools.islice(frames, depth)) for _ in sockets]):
-            for one, part in zip(sockets, parts, strict=True):
-                one.sendall(b"".join(part))
+            for connection, part in zip(sockets, parts, strict=True):
+                connection.sendall(b"".join(part))
             for reader, part in zip(readers, parts, strict=True):
                 for _ in part:
                     response = reader.read(int.from_bytes(reader.read(4), "big"))
@@ -33,7 +33,7 @@ def flood(port: int, frames: Iterator[bytes], error_from_end: int, depth: int = 
 
 
 def first_batches(producers: range) -> Iterator[bytes]:
-    """Of these producers, all below 2**24. A CRC is linear, so that of each batch is three table lookups."""
+    """The first batch of each producer. Ids must be below 2**24: a CRC is linear, so each takes three lookups."""
     now = int(time.time() * 1000)
 
     def first_batch(producer: int) -> bytes:
@@ -50,9 +50,10 @@ def first_batches(producers: range) -> Iterator[bytes]:
 
 
 def add_producers(topic: str, port: int, producers: range) -> None:
-    one = next(first_batches(producers))
+    sample = next(first_batches(producers))
     head = request(Body("Produce", 3).string(None).i16(-1).i32(60_000).array(
-        [topic], lambda body, name: body.string(name).array([0], lambda b, index: b.i32(index).blob(one))))[:-len(one)]
+        [topic], lambda body, name: body.string(name).array(
+            [0], lambda b, index: b.i32(index).blob(sample))))[:-len(sample)]
     flood(port, (head + records for records in first_batches(producers)), PRODUCE_ERROR, depth=10)
 
 

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
-"""Measures what an acknowledged record costs with few partitions and with thousands: three local nodes, three replicas,
-min.insync.replicas=2, synced and not; Moldau and Apache Kafka in turns.
+"""Measures the cost of an acknowledged record with few partitions and with thousands: three local nodes, three
+replicas, min.insync.replicas=2, with and without syncs. Alternates between Moldau and Apache Kafka.
 
     bench/partitions.py [--quick] [--only PART]... [--side moldau|kafka] [--rounds N] [--all-of-kafka]
                         [--docs] [--note TEXT]
 
 Parts: latency (and CPU, at 5 MB/s), throughput and restart (of a killed node, under that load). The table goes to
-standard output, everything that was measured to BUILD/bench/partitions.json, also if this is stopped; what --only or
---side leaves out stays there as it was measured before. All nodes end with this program; what they told before a
-failure is kept beside that file.
+standard output, and all measurements to BUILD/bench/partitions.json, even if the run is interrupted. That file keeps
+earlier results for anything that --only or --side leaves out. All nodes stop when this program exits; after a failure
+their logs are kept beside that file.
 """
 
 import contextlib
@@ -33,16 +33,16 @@ from report import MANY_PARTITIONS, tell_failures
 
 from controller import write_docs
 
-FEW, MANY, MOST = 12, 1000, 10_000
+FEW, MANY, VERY_MANY = 12, 1000, 10_000
 Counts = tuple[int, ...]
-COUNTS: dict[str, Counts] = {"latency": (FEW, MANY, MOST), "throughput": (FEW, MANY), "restart": (MOST,)}
-KAFKA_COUNTS: dict[str, Counts] = {"latency": (FEW, MANY)}  # the others take it minutes
-# A client that fills no batch for one partition before it turns to the next.
+COUNTS: dict[str, Counts] = {"latency": (FEW, MANY, VERY_MANY), "throughput": (FEW, MANY), "restart": (VERY_MANY,)}
+KAFKA_COUNTS: dict[str, Counts] = {"latency": (FEW, MANY)}  # the others take Kafka minutes
+# Makes the client spread its records, instead of filling a batch for one partition at a time.
 SPREAD = ("--set", "sticky.partitioning.linger.ms=0")
-NATIVE = ("--client", "native", "--keys", 100_000_000)  # likewise, by the keys
-# The first sync of a partition is dearer than the others. In this time the load has reached all of them, or nearly.
-WARM_UP_SECONDS = {FEW: 6, MANY: 6, MOST: 30}
-CLIENT_SECONDS = 2  # to connect, and to learn who leads what
+NATIVE = ("--client", "native", "--keys", 100_000_000)  # spreads them by key
+# A partition's first sync costs more than later ones. In this time the load reaches nearly all partitions.
+WARM_UP_SECONDS = {FEW: 6, MANY: 6, VERY_MANY: 30}
+CLIENT_SECONDS = 2  # to connect, and to fetch metadata
 
 Figures = dict[str, float]
 
@@ -58,7 +58,7 @@ class Side(NamedTuple):
 
 @contextlib.contextmanager
 def producing(load: Load) -> Iterator[None]:
-    """The steady load, for as long as the block takes. What is not acknowledged by then is not waited for."""
+    """Runs the steady load during the block. Does not wait for records that are unacknowledged at its end."""
     process = subprocess.Popen(
         ["setpriv", "--pdeathsig", "KILL", str(load.program), "produce", "-b", load.nodes.addresses(), "-t", TOPIC,
          "--rate", str(RATE_MB_S), *SPREAD, "--seconds", "3600"], stdout=subprocess.DEVNULL)
@@ -91,14 +91,14 @@ def latency(load: Load, partitions: int, out: Figures) -> None:
 
 
 def throughput(load: Load, partitions: int, out: Figures) -> None:
-    """Half as long: the page cache is to have room for all that is not synced."""
+    """Runs for half the time, so that all unsynced data fits in the page cache."""
     found = load.costed("produce", *SPREAD, "--seconds", load.seconds / 2, "--warmup", CLIENT_SECONDS)
     out[f"{partitions}_closed_mb_s"] = found["mb_per_s"]
     progress(f"  {partitions:,} partitions: {found['mb_per_s']:.0f} MB/s")
 
 
 def restart(load: Load, partitions: int, out: Figures) -> None:
-    """Of a node that the others have replaced as leader: seconds until all three are in service."""
+    """Seconds from the restart of a killed node, after its leaderships have moved, until all three serve."""
     nodes = load.nodes
     victim = others(healthy(nodes))[0]
     with producing(load):
@@ -120,16 +120,16 @@ class Bench(cluster.Bench):
     result: dict[str, Any]
 
     def clusters(self, part: str, side: Side) -> list[Counts]:
-        """For each cluster the partitions of its topics, one after the other."""
+        """For each cluster to start, the partition counts of its successive topics."""
         if part == "restart" and SIDES[side.name] != side.nodes.name:
-            return []  # only as it is by default
-        of_kafka = isinstance(side.nodes, Kafka)
-        counts = KAFKA_COUNTS.get(part, ()) if of_kafka and not self.options.all_of_kafka else COUNTS[part]
-        # Moldau frees the space of large deleted topics bit by bit, which the next measurement would notice.
-        return [(one,) for one in counts] if of_kafka or part == "throughput" else [counts]
+            return []  # measured only with the default durability
+        is_kafka = isinstance(side.nodes, Kafka)
+        counts = KAFKA_COUNTS.get(part, ()) if is_kafka and not self.options.all_of_kafka else COUNTS[part]
+        # Moldau frees the space of large deleted topics gradually, which would disturb the next measurement.
+        return [(count,) for count in counts] if is_kafka or part == "throughput" else [counts]
 
     def measure(self, part: str, side: Side, counts: Counts, out: Figures) -> None:
-        """What was measured before a failure is in `out`."""
+        """Fills in `out`, which keeps partial results after a failure."""
         side.nodes.settle()
         progress(f"{side.name}: {part}")
         start(side.nodes)
@@ -138,14 +138,14 @@ class Bench(cluster.Bench):
         for number, partitions in enumerate(counts):
             if number > 0:
                 load.topic("delete", TOPIC)
-            load.topic("create", TOPIC, "-p", partitions, "-r", len(ALL), *(f"--config={one}" for one in configs))
+            load.topic("create", TOPIC, "-p", partitions, "-r", len(ALL), *(f"--config={config}" for config in configs))
             in_sync(side.nodes, TOPIC, partitions)
             with producing(load):
                 time.sleep(WARM_UP_SECONDS[partitions])
             MEASURE[part](load, partitions, out)
 
     def round(self, part: str, sides: list[Side], number: int) -> None:
-        """In turns, the first side alternating: a ratio is taken within its round."""
+        """The order of the sides alternates between rounds. Each ratio is computed within a round."""
         for side in sides if number % 2 == 0 else sides[::-1]:
             out: Figures = {}
             self.result[part].setdefault(side.name, []).append(out)

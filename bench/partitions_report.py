@@ -1,4 +1,4 @@
-"""Turns the figures of bench/partitions.py into a table, and into its part of docs/benchmarks.md."""
+"""Formats the results of bench/partitions.py as a table, and as a section of docs/benchmarks.md."""
 
 import statistics
 from typing import Any, NamedTuple
@@ -11,22 +11,22 @@ Figures = dict[str, float]
 PARTS = ("latency", "throughput", "restart")
 SYNCED, CACHED = f"{MOLDAU} synced", f"{MOLDAU} cached"
 KAFKA_CACHED, KAFKA_SYNCED = f"{KAFKA} cached", f"{KAFKA} synced"
-# What the table calls them; those without an option are as each is by default.
+# The column heading of each side. Those without an option are the defaults.
 SIDES = {SYNCED: MOLDAU, CACHED: f"{MOLDAU}, `write.caching=true`", KAFKA_CACHED: KAFKA,
          KAFKA_SYNCED: f"{KAFKA}, `flush.messages=1`"}
-LEAST_ACKNOWLEDGED = 0.99  # of the records, or p99 is not known
+MIN_ACKNOWLEDGED = 0.99  # share of the records; below it, p99 is unknown
 
 
 class Row(NamedTuple):
-    """The aims are those of Moldau as it is by default."""
+    """The targets apply to Moldau with its defaults."""
 
     figure: str
-    what: str
+    label: str
     unit: str
     aim: float | None = None
-    more: bool = False  # is better
-    by: str = ""  # the figure is divided by this one
-    of: str = ""  # which is that of another side, then
+    more: bool = False  # higher is better
+    divisor: str = ""  # the figure is divided by this one
+    baseline: str = ""  # the side that the divisor is from, if it is another
 
 
 ROWS = (
@@ -34,10 +34,10 @@ ROWS = (
     Row("12_linger5_p99_ms", "the same, p99", "ms", aim=20),
     Row("1000_linger5_p50_ms", "with 1,000 partitions, p50", "ms"),
     Row("1000_linger5_p99_ms", "the same, p99", "ms"),
-    Row("1000_linger5_p99_ms", "this p99 to that with 12", "times", aim=1.5, by="12_linger5_p99_ms"),
+    Row("1000_linger5_p99_ms", "this p99 to that with 12", "times", aim=1.5, divisor="12_linger5_p99_ms"),
     Row("10000_linger5_p50_ms", "with 10,000 partitions, p50", "ms"),
     Row("10000_linger5_p99_ms", "the same, p99", "ms"),
-    Row("10000_linger5_p99_ms", "this p99 to that with 12", "times", aim=3, by="12_linger5_p99_ms"),
+    Row("10000_linger5_p99_ms", "this p99 to that with 12", "times", aim=3, divisor="12_linger5_p99_ms"),
     Row("1000_native_p50_ms", "with Moldau's own client, 1,000 partitions, p50", "ms"),
     Row("1000_native_p99_ms", "the same, p99", "ms"),
     Row("10000_native_p50_ms", "with Moldau's own client, 10,000 partitions, p50", "ms"),
@@ -46,56 +46,57 @@ ROWS = (
     Row("12_linger0_p99_ms", "the same, p99", "ms", aim=15),
     Row("12_linger5_cpu_s", "CPU of the three brokers for a second of 5 MB/s, linger 5 ms, 12 partitions", "s"),
     Row("1000_linger5_cpu_s", "with 1,000 partitions", "s"),
-    Row("1000_linger5_cpu_s", f"this to {KAFKA}'s", "times", aim=1 / 8, by="1000_linger5_cpu_s", of=KAFKA_CACHED),
+    Row("1000_linger5_cpu_s", f"this to {KAFKA}'s", "times", aim=1 / 8, divisor="1000_linger5_cpu_s",
+        baseline=KAFKA_CACHED),
     Row("10000_linger5_cpu_s", "with 10,000 partitions", "s"),
     Row("1000_linger5_client_cpu_s", "CPU of the client meanwhile, 1,000 partitions", "s"),
     Row("12_closed_mb_s", "throughput, one producer, 12 partitions", "MB/s"),
     Row("12_closed_mb_s", "this to that with `write.caching=true`", "times", aim=0.9, more=True,
-        by="12_closed_mb_s", of=CACHED),
+        divisor="12_closed_mb_s", baseline=CACHED),
     Row("1000_closed_mb_s", "with 1,000 partitions", "MB/s"),
     Row("1000_closed_mb_s", "this to that with `write.caching=true`", "times", aim=0.8, more=True,
-        by="1000_closed_mb_s", of=CACHED),
+        divisor="1000_closed_mb_s", baseline=CACHED),
     Row("10000_back_s", "a broker killed (-9) at 5 MB/s, 10,000 partitions: started again → in service", "s", aim=5),
 )
 
 
 def rounds(result: Result, side: str) -> list[Figures]:
-    """What was measured in each, of all parts."""
+    """The measurements of each round, merged over all parts."""
     parts = [result[part].get(side, []) for part in PARTS]
     return [{figure: value for part in parts for found in part[number:number + 1] for figure, value in found.items()}
             for number in range(max(map(len, parts)))]
 
 
 def values(result: Result, row: Row, side: str) -> list[float]:
-    """A ratio is taken within a round."""
-    if row.of and side != SYNCED:
+    """Each ratio is computed within a round."""
+    if row.baseline and side != SYNCED:
         return []
-    return [own[row.figure] / (other[row.by] if row.by else 1)
-            for own, other in zip(rounds(result, side), rounds(result, row.of or side), strict=False)
-            if row.figure in own and (not row.by or row.by in other)]
+    return [own[row.figure] / (other[row.divisor] if row.divisor else 1)
+            for own, other in zip(rounds(result, side), rounds(result, row.baseline or side), strict=False)
+            if row.figure in own and (not row.divisor or row.divisor in other)]
 
 
 def aim(row: Row, found: list[float]) -> str:
-    """With whether the median reaches it."""
+    """The target, marked if the median misses it."""
     if row.aim is None:
         return ""
-    middle = statistics.median(found) if found else row.aim
-    missed = middle < row.aim if row.more else middle > row.aim
+    median = statistics.median(found) if found else row.aim
+    missed = median < row.aim if row.more else median > row.aim
     return f"{'≥' if row.more else '≤'} {row.aim:g}{', **missed**' if missed else ''}"
 
 
 def cell(result: Result, row: Row, side: str) -> str:
     found = values(result, row, side)
     if not found:
-        return "" if row.of else "–"
+        return "" if row.baseline else "–"
     partitions, load, *_ = row.figure.split("_")
-    known = all(one.get(f"{partitions}_{load}_acknowledged_share", 1) >= LEAST_ACKNOWLEDGED
-                for one in rounds(result, side))
+    known = all(entry.get(f"{partitions}_{load}_acknowledged_share", 1) >= MIN_ACKNOWLEDGED
+                for entry in rounds(result, side))
     return f"{'' if known else '> '}{spread(found)}"
 
 
 def line(result: Result, row: Row) -> str:
-    cells = [row.what, row.unit, aim(row, values(result, row, SYNCED)), *(cell(result, row, side) for side in SIDES)]
+    cells = [row.label, row.unit, aim(row, values(result, row, SYNCED)), *(cell(result, row, side) for side in SIDES)]
     return f"| {' | '.join(cells)} |"
 
 
@@ -106,7 +107,7 @@ def table(result: Result) -> str:
 
 
 def section(result: Result) -> str:
-    """The part of docs/benchmarks.md."""
+    """The section of docs/benchmarks.md."""
     machine = result["machine"]
     count = max((len(found) for part in PARTS for found in result[part].values()), default=0)
     return "\n".join([
@@ -139,5 +140,5 @@ def section(result: Result) -> str:
         "was written to has something to be brought onto three disks, which here are one. Apache Kafka takes the next "
         "request of a connection only when it has answered the one before, with acks=all when the followers have it.",
         *(f"- {note}" for note in result["notes"]),
-        *(f"- Not measured: {what}: {why}" for what, why in result["failed"].items()),
+        *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),
         "", "    ./dev bench partitions", "", table(result)]) + "\n"

@@ -1,4 +1,4 @@
-"""Sends keyed records with the package moldau of PYTHONPATH, and prints what each cost this process, as JSON.
+"""Sends keyed records with the moldau package on PYTHONPATH, and prints this process's cost per record, as JSON.
 
     python_load.py BROKERS TOPIC PARTITIONS RECORDS RECORD_BYTES RATE      RATE: records a second; 0: no limit
 """
@@ -16,7 +16,7 @@ def measure(brokers: str, topic: str, partitions: int, records: int, record_byte
     value = b"x" * record_bytes
     keys = [b"key-%d" % number for number in range(records)]
     with moldau.Producer(brokers) as producer:
-        for partition in range(partitions):  # connections and producer ids are costs of the start
+        for partition in range(partitions):  # keeps connecting and producer ids out of the measurement
             producer.send(topic, value, partition=partition)
         producer.flush()
         cpu, began = time.process_time(), time.monotonic()

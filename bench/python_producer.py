@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Measures the CPU time that a record costs the Python producer, with keys that spread over 6 and over 100 partitions
-of three local nodes.
+"""Measures the Python producer's CPU time per record, with keys that spread over 6 and over 100 partitions of three
+local nodes.
 
     bench/python_producer.py [--quick] [--rounds N] [--against COMMIT] [--python PROGRAM] [--docs] [--note TEXT]
 
-The table goes to standard output, everything that was measured to BUILD/bench/python_producer.json. All nodes end with
-this program.
+The table goes to standard output, and all measurements to BUILD/bench/python_producer.json. All nodes stop when this
+program exits.
 """
 
 import argparse
@@ -35,7 +35,7 @@ class Shape(NamedTuple):
     name: str
     records: int
     record_bytes: int
-    rate: int  # records a second; 0: as fast as it goes
+    rate: int  # records per second; 0 means no limit
 
 
 SHAPES = (Shape("100 B, at full speed", 200_000, 100, 0), Shape("1 KiB, at full speed", 100_000, 1024, 0),
@@ -43,7 +43,7 @@ SHAPES = (Shape("100 B, at full speed", 200_000, 100, 0), Shape("1 KiB, at full 
 
 
 def packages(commit: str | None, folder: pathlib.Path) -> dict[str, pathlib.Path]:
-    """The folders that have the package, by the name of its version."""
+    """The folder of each version of the package, by name."""
     found = {"this checkout": ROOT / "python"}
     if commit:
         archive = subprocess.run(["git", "archive", commit, "python"], cwd=ROOT, capture_output=True, check=True).stdout
@@ -63,8 +63,8 @@ def measure(options: argparse.Namespace, brokers: str, package: pathlib.Path, sh
 def table(runs: list[dict[str, Any]]) -> str:
     lines = ["| Records | Version | CPU µs a record, 6 partitions | 100 partitions | Ratio |", "|---|---|---|---|---|"]
     for row in dict.fromkeys((run["shape"], run["version"]) for run in runs):
-        of_row = [run for run in runs if (run["shape"], run["version"]) == row]
-        few, many = ([run["cpu_us"] for run in of_row if run["partitions"] == count] for count in PARTITIONS)
+        matching = [run for run in runs if (run["shape"], run["version"]) == row]
+        few, many = ([run["cpu_us"] for run in matching if run["partitions"] == count] for count in PARTITIONS)
         cells = [f"{statistics.median(costs):.1f} ({min(costs):.1f}–{max(costs):.1f})" for costs in (few, many)]
         lines.append(f"| {' | '.join((*row, *cells))} | {statistics.median(many) / statistics.median(few):.2f} |")
     return "\n".join(lines)

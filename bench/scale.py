@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Measures the longest turn of any event loop on three local nodes, while one partition holds a million producers,
-100,000 groups or 100,000 transactional ids, and all that concerns every one of them happens.
+"""Measures the longest turn of any event loop on three local nodes, during operations that touch every entry of a
+partition with a million producers, 100,000 groups or 100,000 transactional ids.
 
     bench/scale.py [--quick] [--only PART]... [--docs] [--note TEXT]
 
@@ -29,10 +29,10 @@ from wire import Answer, Body
 from controller import write_docs
 
 LIMIT_MS = 20
-HTTP_PORTS = 100  # above those for clients
+HTTP_PORTS = 100  # offset from the client ports
 TOPIC, OFFSETS, TRANSACTIONS = "scale", "__consumer_offsets", "__transaction_state"
-EXPIRY_ROUNDS_SECONDS = 11  # producers are examined every five
-# One partition has it all, and periodic work does not let a benchmark wait.
+EXPIRY_ROUNDS_SECONDS = 11  # producers are checked for expiry every five seconds
+# One partition holds everything, and periodic work starts promptly.
 SETTINGS = """offsets.topic.num.partitions=1
 transaction.state.log.num.partitions=1
 offsets.retention.check.interval.ms=2000
@@ -42,7 +42,7 @@ log.cleaner.backoff.ms=1000
 
 
 class Run:
-    """One part, on a cluster of its own."""
+    """One part of the benchmark, on a new cluster."""
 
     def __init__(self, nodes: Nodes, count: int, out: dict[str, Any]) -> None:
         self.nodes, self.count, self.out = nodes, count, out
@@ -61,7 +61,7 @@ class Run:
             file.write(lines)
 
     def metric(self, name: str) -> float:
-        """The highest of all nodes that run."""
+        """The maximum over all running nodes."""
         values = []
         for node in self.nodes.processes:
             url = f"http://{self.nodes.host(node)}:{self.nodes.port(node) + HTTP_PORTS}/metrics"
@@ -77,18 +77,18 @@ class Run:
             self.out[key] = max(self.out[key], 1000 * self.metric(name))
 
     @contextlib.contextmanager
-    def step(self, what: str) -> Iterator[None]:
-        """The metrics forget after a minute, so a step must not take longer without note_turns()."""
+    def step(self, label: str) -> Iterator[None]:
+        """The metrics cover the last minute, so a longer step must call note_turns() in between."""
         begin = time.monotonic()
         yield
         seconds = time.monotonic() - begin
         self.note_turns()
-        self.out["steps"][what] = {"seconds": seconds, "cpu_ms": self.out["cpu_ms"], "clock_ms": self.out["clock_ms"]}
-        progress(f"{what}: {seconds:.1f} s; longest turn so far {self.out['cpu_ms']:.1f} ms of CPU, "
+        self.out["steps"][label] = {"seconds": seconds, "cpu_ms": self.out["cpu_ms"], "clock_ms": self.out["clock_ms"]}
+        progress(f"{label}: {seconds:.1f} s; longest turn so far {self.out['cpu_ms']:.1f} ms of CPU, "
                  f"{self.out['clock_ms']:.1f} ms by the clock")
 
-    def leader(self, topic: str, asked: int = 0) -> int:
-        return int(until(lambda: [one for one in [self.clients[asked].leaders(topic)[0]] if one >= 0], topic)[0])
+    def leader(self, topic: str, via: int = 0) -> int:
+        return int(until(lambda: [node for node in [self.clients[via].leaders(topic)[0]] if node >= 0], topic)[0])
 
     def fill(self, topic: str, add: Callable[[int, range], None]) -> None:
         """`add` takes the leader's port and the numbers of those to add."""
@@ -99,7 +99,7 @@ class Run:
                 self.note_turns()
 
     def list_and_fail_over(self, topic: str, listed: Callable[[int], int | None]) -> None:
-        """`listed` asks a node how many there are."""
+        """`listed` queries a node for the number of entries."""
         def all_listed(node: int) -> None:
             until(lambda: listed(node) == self.count, f"all {self.count:,} from node {node}", pause=0.2)
         first = self.leader(topic)
@@ -122,9 +122,9 @@ class Run:
 
     def await_coordinator(self, kind: int, probe: Body, error_from_end: int) -> None:
         def found() -> bool:
-            answer = self.clients[0].call(Body("FindCoordinator", 1).string("any").i8(kind))
-            answer.i32()
-            return bool(answer.i16() == NONE)
+            response = self.clients[0].call(Body("FindCoordinator", 1).string("any").i8(kind))
+            response.i32()
+            return bool(response.i16() == NONE)
         until(found, "a coordinator", pause=0.1)
         client = self.clients[self.leader(TRANSACTIONS if kind else OFFSETS)]
         until(lambda: Answer(client.call(probe).data[-error_from_end:]).i16() == NONE, "a first request", pause=0.1)
@@ -134,22 +134,22 @@ class Run:
             raise RuntimeError(f"{TOPIC} can't be deleted")
 
     def listed_producers(self, node: int) -> int | None:
-        answer = self.clients[node].call(Body("DescribeProducers", 0).array(
+        response = self.clients[node].call(Body("DescribeProducers", 0).array(
             [TOPIC], lambda body, name: body.string(name).array([0], Body.i32).tags()).tags())
-        answer.i32(), answer.length(), answer.string(), answer.length(), answer.i32()
-        error, _ = answer.i16(), answer.string()
-        return int(answer.length()) if error == NONE else None
+        response.i32(), response.length(), response.string(), response.length(), response.i32()
+        error, _ = response.i16(), response.string()
+        return int(response.length()) if error == NONE else None
 
     def listed_groups(self, node: int) -> int | None:
-        answer = self.clients[node].call(Body("ListGroups", 4).array([]).tags())
-        answer.i32()
-        return int(answer.length()) if answer.i16() == NONE else None
+        response = self.clients[node].call(Body("ListGroups", 4).array([]).tags())
+        response.i32()
+        return int(response.length()) if response.i16() == NONE else None
 
     def listed_ids(self, node: int) -> int | None:
-        answer = self.clients[node].call(Body("ListTransactions", 0).array([]).array([]).tags())
-        answer.i32()
-        error, _ = answer.i16(), answer.length()
-        return int(answer.length()) if error == NONE else None
+        response = self.clients[node].call(Body("ListTransactions", 0).array([]).array([]).tags())
+        response.i32()
+        error, _ = response.i16(), response.length()
+        return int(response.length()) if error == NONE else None
 
 
 def producers(run: Run) -> None:
@@ -187,7 +187,7 @@ def ids(run: Run) -> None:
         until(lambda: run.metric("moldau_transactional_ids") == 0, "no ids", pause=0.5)
 
 
-# The steps, how many, and of what.
+# For each part: its steps, the number of entries, and their name.
 PARTS = {"producers": (producers, 1_000_000, "producers"), "groups": (groups, 100_000, "groups"),
          "ids": (ids, 100_000, "transactional ids")}
 
@@ -198,9 +198,9 @@ class Bench(cluster.Bench):
     result: dict[str, Any]
 
     def measure(self, part: str, nodes: Nodes) -> None:
-        steps, count, what = PARTS[part]
+        steps, count, label = PARTS[part]
         count //= 10 if self.options.quick else 1
-        progress(f"{count:,} {what}")
+        progress(f"{count:,} {label}")
         out: dict[str, Any] = {}
         self.result["parts"][part] = out
         steps(Run(nodes, count, out))
@@ -218,12 +218,12 @@ class Bench(cluster.Bench):
 def table(result: dict[str, Any]) -> str:
     return "\n".join([
         "| One partition holds | Steps | Longest turn, CPU ms | By the clock, ms |", "|---|---|---|---|",
-        *(f"| {one['count']:,} {PARTS[part][2]} | {', '.join(one['steps'])} | {number(one['cpu_ms'])} | "
-          f"{number(one['clock_ms'])} |" for part, one in result["parts"].items())])
+        *(f"| {data['count']:,} {PARTS[part][2]} | {', '.join(data['steps'])} | {number(data['cpu_ms'])} | "
+          f"{number(data['clock_ms'])} |" for part, data in result["parts"].items())])
 
 
 def section(result: dict[str, Any]) -> str:
-    """The part of docs/benchmarks.md."""
+    """The section of docs/benchmarks.md."""
     machine = result["machine"]
     return "\n".join([
         SCALE, "",
@@ -237,7 +237,7 @@ def section(result: dict[str, Any]) -> str:
         "coordinators look for expired entries every two seconds.",
         *[f"- {note}" for note in result["notes"]],
         "", "    ./dev bench scale", "", table(result),
-        *(f"\nFailed: {what}: {why}" for what, why in result["failed"].items())]) + "\n"
+        *(f"\nFailed: {label}: {reason}" for label, reason in result["failed"].items())]) + "\n"
 
 
 def main() -> int:

@@ -1,4 +1,4 @@
-"""What secures a cluster for a benchmark: TLS, log-ins, ACLs and quotas, the same for Moldau and Apache Kafka."""
+"""Secures a benchmark's cluster with TLS, log-ins, ACLs and quotas, the same way for Moldau and Apache Kafka."""
 
 import pathlib
 import secrets
@@ -12,9 +12,9 @@ sys.path.append(str(ROOT / "tests" / "cluster"))
 
 from login import Login  # noqa: E402
 
-# After those of an open cluster: of two values the last one counts. NODES is for Apache Kafka's brokers, which meet
-# there; Moldau's use the controllers' listener. Only Moldau reads initial.users.file. PLAIN is for librdkafka, whose
-# SCRAM Apache Kafka refuses since 4.0 (https://github.com/confluentinc/librdkafka/pull/4895, mended in 2.6.1).
+# Appended to the settings of an open cluster, which they override. NODES is Apache Kafka's inter-broker listener;
+# Moldau's brokers use the controller listener. Only Moldau reads initial.users.file. PLAIN is for librdkafka, whose
+# SCRAM Apache Kafka refuses since 4.0 (https://github.com/confluentinc/librdkafka/pull/4895, fixed in 2.6.1).
 SETTINGS = """
 listeners=CLIENTS://{host}:{port},NODES://{host}:{nodes_port},CONTROLLER://{host}:{controller_port}
 advertised.listeners=CLIENTS://{host}:{port},NODES://{host}:{nodes_port}
@@ -40,11 +40,11 @@ sasl.jaas.config={scram} required username="admin" password="{secret}";
 """
 SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule"
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule"
-USER = "load"  # is no super user, so that its rights are looked up
+USER = "load"  # not a super user, so that its ACLs are checked
 
 
 class Security:
-    """Keys and passwords in a folder of their own, for as many clusters as need them."""
+    """Keys and passwords in one folder, which any number of clusters can share."""
 
     def __init__(self, moldau: pathlib.Path, folder: pathlib.Path) -> None:
         self.moldau, self.folder, self.password = moldau, folder, secrets.token_urlsafe(16)
@@ -60,7 +60,7 @@ class Security:
         self.of_loads = [word for setting in (
             "security.protocol=SASL_SSL", f"ssl.ca.location={folder}/ca.pem", "sasl.mechanism=PLAIN",
             f"sasl.username={USER}", f"sasl.password={self.password}") for word in ("--set", setting)]
-        # Of Apache Kafka's storage tool.
+        # Arguments for Apache Kafka's storage tool.
         self.of_format = ["--add-scram", f"SCRAM-SHA-256=[name=admin,password={self.password}]"]
 
     def settings(self, host: str, port: int, controller_port: int) -> str:
@@ -68,7 +68,7 @@ class Security:
                                controller_port=controller_port, nodes_port=port + 5_000)
 
     def admit(self, bootstrap: str, topic: str) -> None:
-        """The user who will load that topic, with a quota that it does not reach."""
+        """Creates the load's user, with rights to the topic and a quota that it never reaches."""
         limits = [f"{direction}_byte_rate={10**12}" for direction in ("producer", "consumer")]
         for command in (["user", "create", USER], ["quota", "set", "--user", USER, *limits],
                         ["acl", "allow", USER, "--operation", "all", "--topic", topic],

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
-"""Measures what security costs on three local nodes with TLS, log-ins, ACLs and quotas, and beside them on open ones;
-Moldau and Apache Kafka in turns.
+"""Measures the cost of security: three local nodes with TLS, log-ins, ACLs and quotas, compared with open ones.
+Alternates between Moldau and Apache Kafka.
 
     bench/security.py [--quick] [--only PART]... [--side moldau|kafka] [--rounds N] [--docs] [--note TEXT]
 
-Parts: load (produce, consume, handshakes and log-ins) and rights (checks of ACLs, Moldau only). The table goes to
-standard output, everything that was measured to BUILD/bench/security.json, also if this is stopped; what --only or
---side leaves out stays there as it was measured before. All nodes end with this program; what they told before a
-failure is kept beside that file.
+Parts: load (produce, consume, handshakes and log-ins) and rights (ACL checks, Moldau only). The table goes to standard
+output, and all measurements to BUILD/bench/security.json, even if the run is interrupted. That file keeps earlier
+results for anything that --only or --side leaves out. All nodes stop when this program exits; after a failure their
+logs are kept beside that file.
 """
 
 import concurrent.futures
@@ -31,8 +31,8 @@ from security_report import section, table
 from controller import write_docs, write_json
 
 PARTS = ("load", "rights")
-VISITORS = 8  # clients that connect again and again
-MOST_SECONDS = 12 * 60  # a round that would end later is left out
+RECONNECTING_CLIENTS = 8
+MAX_SECONDS = 12 * 60  # a round that would end later is skipped
 
 Figures = dict[str, float]
 
@@ -43,7 +43,7 @@ class Bench(cluster.Bench):
     result: dict[str, Any]
 
     def started(self, nodes: Nodes, security: Security | None) -> Load:
-        """A warm cluster."""
+        """Starts a cluster and warms it up."""
         progress(f"{nodes.name}: starting three nodes, {'secured' if security else 'open'}")
         nodes.security = security
         start(nodes)
@@ -55,7 +55,7 @@ class Bench(cluster.Bench):
 
     @staticmethod
     def configs(nodes: Nodes) -> list[str]:
-        """Acknowledged means the same on both sides, and no disk is measured."""
+        """Makes an acknowledgement mean the same on both sides, and keeps the disk out of the measurement."""
         return DURABILITY["cached"][nodes.name]
 
     def p99_ms(self, load: Load) -> float:
@@ -71,15 +71,17 @@ class Bench(cluster.Bench):
         load = self.started(nodes, security)
         out["p99_ms"] = self.p99_ms(load)
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            # It begins a little earlier than the other load, and ends later.
-            logins = pool.submit(load.load, "logins", TOPIC, "--producers", VISITORS, "--seconds",
+            # The log-ins start a little before the other load, and end after it.
+            logins = pool.submit(load.load, "logins", TOPIC, "--producers", RECONNECTING_CLIENTS, "--seconds",
                                  load.seconds * 2 + 2, "--warmup", 2)
             out["p99_meanwhile_ms"] = self.p99_ms(load)
             out["logins_s"] = logins.result()["records_per_s"]
         progress(f"{nodes.name}: p99 of produce, secured: {out['p99_ms']:.1f} ms, and {out['p99_meanwhile_ms']:.1f} ms "
                  f"beside {out['logins_s']:.0f} log-ins a second")
-        shaken = load.costed("handshakes", "--producers", VISITORS, "--seconds", load.seconds, "--warmup", 0)
-        out |= {"handshakes_s": shaken["records_per_s"], "handshakes_cpu_s": shaken["records"] / shaken["cpu_s"]}
+        handshakes = load.costed("handshakes", "--producers", RECONNECTING_CLIENTS, "--seconds", load.seconds,
+                                 "--warmup", 0)
+        out |= {"handshakes_s": handshakes["records_per_s"],
+                "handshakes_cpu_s": handshakes["records"] / handshakes["cpu_s"]}
         load.make_topic(self.configs(nodes))
         for mode, more in (("produce", ["--seconds", load.seconds, "--warmup", 0]), ("consume", [])):
             found = load.costed(mode, *more)
@@ -89,19 +91,20 @@ class Bench(cluster.Bench):
                  f"{out['produce_mb_cpu_s']:.0f}, consume {out['consume_mb_cpu_s']:.0f}")
 
     def round(self, sides: list[Nodes], number: int, security: Security) -> None:
-        """In turns, the first side alternating: a ratio is taken within its round."""
+        """The order of the sides alternates between rounds. Each ratio is computed within a round."""
         for nodes in sides if number % 2 == 0 else sides[::-1]:
             out: Figures = {}
             self.result["load"].setdefault(nodes.name, []).append(out)
-            for what, measure in (("open", lambda nodes=nodes, out=out: self.opened(nodes, out)),
-                                  ("secured", lambda nodes=nodes, out=out: self.secured(nodes, out, security))):
-                self.guarded(nodes, f"{what}, round {number + 1}", measure)
+            for label, measure in (("open", lambda nodes=nodes, out=out: self.opened(nodes, out)),
+                                   ("secured", lambda nodes=nodes, out=out: self.secured(nodes, out, security))):
+                self.guarded(nodes, f"{label}, round {number + 1}", measure)
 
     def rights(self) -> None:
-        """The longest that a check takes among 10,000 ACLs, in each of their shapes."""
-        told = subprocess.run([self.options.build / "rights_bench", "--benchmark_format=json",
-                               "--benchmark_filter=^decide/"], capture_output=True, check=True)
-        self.result["rights"] = {one["label"]: one["cpu_time"] for one in json.loads(told.stdout)["benchmarks"]}
+        """Measures an authorization check among 10,000 ACLs, for each shape of the ACLs."""
+        process = subprocess.run([self.options.build / "rights_bench", "--benchmark_format=json",
+                                  "--benchmark_filter=^decide/"], capture_output=True, check=True)
+        self.result["rights"] = {benchmark["label"]: benchmark["cpu_time"]
+                                 for benchmark in json.loads(process.stdout)["benchmarks"]}
         write_json(self.path, self.result)
 
     def run(self) -> dict[str, Any]:
@@ -119,7 +122,7 @@ class Bench(cluster.Bench):
         began = time.monotonic()
         for number in range(self.options.rounds):
             now = time.monotonic()
-            if number > 0 and now - STARTED + (now - began) / number > MOST_SECONDS:
+            if number > 0 and now - STARTED + (now - began) / number > MAX_SECONDS:
                 break
             self.round(sides, number, security)
         return self.result

@@ -1,4 +1,4 @@
-"""Turns the figures of bench/security.py into a table, and into its part of docs/benchmarks.md."""
+"""Formats the results of bench/security.py as a table, and as a section of docs/benchmarks.md."""
 
 import statistics
 from collections.abc import Iterator
@@ -11,38 +11,38 @@ Result = dict[str, Any]
 
 class Row(NamedTuple):
     figure: str
-    what: str
+    label: str
     unit: str
-    by: str = ""  # the figure is divided by this one
-    least_times: float | None = None  # as much as Apache Kafka's
-    most: float | None = None
+    divisor: str = ""  # the figure is divided by this one
+    min_ratio: float | None = None  # relative to Apache Kafka
+    maximum: float | None = None
 
 
 ROWS = (
     Row("produce_mb_cpu_s", "produce by TLS 1.3, 1 KiB records, for one CPU second of the brokers", "MB",
-        least_times=2),
-    Row("consume_mb_cpu_s", "consume by TLS 1.3, the same", "MB", least_times=2),
+        min_ratio=2),
+    Row("consume_mb_cpu_s", "consume by TLS 1.3, the same", "MB", min_ratio=2),
     Row("produce_mb_s", "produce by TLS 1.3, one producer", "MB/s"),
     Row("consume_mb_s", "consume by TLS 1.3, one consumer", "MB/s"),
-    Row("handshakes_s", "TLS handshakes", "a second", least_times=3),
+    Row("handshakes_s", "TLS handshakes", "a second", min_ratio=3),
     Row("handshakes_cpu_s", "the same, for one CPU second of the brokers", ""),
     Row("open_p99_ms", "p99 of produce at 5 MB/s, open cluster", "ms"),
     Row("p99_ms", "the same, secured", "ms"),
-    Row("p99_ms", "the second to the first", "times", by="open_p99_ms", most=1.2),
+    Row("p99_ms", "the second to the first", "times", divisor="open_p99_ms", maximum=1.2),
     Row("logins_s", "log-ins by TLS and SCRAM-SHA-256 meanwhile", "a second"),
     Row("p99_meanwhile_ms", "p99 of produce beside these", "ms"),
-    Row("p99_meanwhile_ms", "the same to that without", "times", by="p99_ms", most=1.5),
+    Row("p99_meanwhile_ms", "the same to that without", "times", divisor="p99_ms", maximum=1.5),
 )
-MOST_RIGHTS_NS = 1000
+MAX_RIGHTS_NS = 1000
 
 
 def values(rounds: list[dict[str, float]], row: Row) -> list[float]:
-    return [one[row.figure] / (one[row.by] if row.by else 1) for one in rounds
-            if row.figure in one and (not row.by or row.by in one)]
+    return [entry[row.figure] / (entry[row.divisor] if row.divisor else 1) for entry in rounds
+            if row.figure in entry and (not row.divisor or row.divisor in entry)]
 
 
 def times(result: Result, row: Row) -> list[float]:
-    """How many times Apache Kafka's ours is, within each round."""
+    """The ratio of Moldau's value to Apache Kafka's, within each round."""
     return [ours[row.figure] / theirs[row.figure]
             for ours, theirs in zip(*(result["load"].get(side, []) for side in (MOLDAU, KAFKA)), strict=False)
             if row.figure in ours and row.figure in theirs]
@@ -53,18 +53,18 @@ def rows(result: Result) -> Iterator[str]:
         ours, theirs = (values(result["load"].get(side, []), row) for side in (MOLDAU, KAFKA))
         if not ours and not theirs:
             continue
-        ratios = times(result, row) if row.least_times else []
+        ratios = times(result, row) if row.min_ratio else []
         aim, missed = "", False
-        if row.least_times:
-            aim, missed = f"≥ {row.least_times:g}×", bool(ratios) and statistics.median(ratios) < row.least_times
-        if row.most:
-            aim, missed = f"≤ {row.most:g}", bool(ours) and statistics.median(ours) > row.most
+        if row.min_ratio:
+            aim, missed = f"≥ {row.min_ratio:g}×", bool(ratios) and statistics.median(ratios) < row.min_ratio
+        if row.maximum:
+            aim, missed = f"≤ {row.maximum:g}", bool(ours) and statistics.median(ours) > row.maximum
         cells = [spread(cell) if cell else "–" for cell in (ours, theirs)]
-        yield (f"| {row.what} | {row.unit} | {aim}{', **missed**' if missed else ''} | {' | '.join(cells)} | "
+        yield (f"| {row.label} | {row.unit} | {aim}{', **missed**' if missed else ''} | {' | '.join(cells)} | "
                f"{spread(ratios) + '×' if ratios else ''} |")
     if result["rights"]:
         longest = max(result["rights"].values())
-        missed_aim = ", **missed**" if longest > MOST_RIGHTS_NS else ""
+        missed_aim = ", **missed**" if longest > MAX_RIGHTS_NS else ""
         yield (f"| a check among 10,000 ACLs, the slowest of {len(result['rights'])} shapes | µs | ≤ 1{missed_aim} | "
                f"{longest / 1000:.2f} | | |")
 
@@ -75,9 +75,9 @@ def table(result: Result) -> str:
 
 
 def section(result: Result) -> str:
-    """The part of docs/benchmarks.md."""
+    """The section of docs/benchmarks.md."""
     machine = result["machine"]
-    rounds = max((len(one) for one in result["load"].values()), default=0)
+    rounds = max((len(entry) for entry in result["load"].values()), default=0)
     return "\n".join([
         SECURITY, "",
         " and ".join(f"{side} {version}" for side, version in result["versions"].items()) + ": three combined nodes on "
@@ -94,5 +94,5 @@ def section(result: Result) -> str:
         "versions of the APIs and disconnect. They run with the lowest priority, so that they slow others down only "
         "through the brokers.",
         *(f"- {note}" for note in result["notes"]),
-        *(f"- Not measured: {what}: {why}" for what, why in result["failed"].items()),
+        *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),
         "", "    ./dev bench security", "", table(result)]) + "\n"

@@ -1,4 +1,4 @@
-"""Nodes that the failover lab breaks by commands: Moldau's and Apache Kafka's by the same ones, disks included."""
+"""Nodes into which the failover lab injects faults, disk faults included, by the same commands for both sides."""
 
 import os
 import pathlib
@@ -8,35 +8,36 @@ from typing import Any
 
 from nodes import ALL, Kafka, Moldau, Nodes
 
-DEEDS = ("start", "stop", "kill", "pause", "resume", "cut", "join", "slow-disk", "fill-disk", "free-disk", "lose-power")
+ACTIONS = ("start", "stop", "kill", "pause", "resume", "cut", "join", "slow-disk", "fill-disk", "free-disk",
+           "lose-power")
 
 
 class OnBadDisks(Nodes):
-    """Each runs with the library by which `moldau lab run` spoils the disks of its own brokers."""
+    """Each node runs with the library with which `moldau lab run` injects disk faults into its own brokers."""
 
-    def __init__(self, moldau: pathlib.Path, *how: Any) -> None:
-        super().__init__(*how)
+    def __init__(self, moldau: pathlib.Path, *arguments: Any) -> None:
+        super().__init__(*arguments)
         self.moldau = moldau
 
-    def at(self, node: int, what: str) -> pathlib.Path:
-        """Beside the data: Apache Kafka takes no strange folder in there."""
-        return pathlib.Path(self.home(node)) / what
+    def path(self, node: int, name: str) -> pathlib.Path:
+        """A path beside the data directory, because Apache Kafka rejects unknown folders inside it."""
+        return pathlib.Path(self.home(node)) / name
 
     def make(self) -> None:
         super().make()
         for node in ALL:
-            self.at(node, "data").mkdir(exist_ok=True)
+            self.path(node, "data").mkdir(exist_ok=True)
             self.power_loss(node, "--nothing")
 
     def command(self, node: int) -> list[str]:
         shim = self.moldau.with_name("libmoldau_disk_shim.so")
-        return ["env", f"LD_PRELOAD={shim}", f"DISK_SHIM_NOTES={self.at(node, 'notes')}",
-                f"DISK_SHIM_KEPT={self.at(node, 'kept')}", f"DISK_SHIM_FAULT={self.at(node, 'fault')}",
+        return ["env", f"LD_PRELOAD={shim}", f"DISK_SHIM_NOTES={self.path(node, 'notes')}",
+                f"DISK_SHIM_KEPT={self.path(node, 'kept')}", f"DISK_SHIM_FAULT={self.path(node, 'fault')}",
                 *super().command(node)]
 
     def power_loss(self, node: int, *options: str) -> None:
-        subprocess.run([self.moldau, "lab", "power-loss", self.at(node, "data"), "--notes",
-                        self.at(node, "notes"), *options], stdout=subprocess.DEVNULL, check=True)
+        subprocess.run([self.moldau, "lab", "power-loss", self.path(node, "data"), "--notes",
+                        self.path(node, "notes"), *options], stdout=subprocess.DEVNULL, check=True)
 
 
 class MoldauOnBadDisks(OnBadDisks, Moldau):
@@ -48,61 +49,61 @@ class KafkaOnBadDisks(OnBadDisks, Kafka):
 
 
 class Hands(threading.Thread):
-    """Does what the lab's commands ask for. They write it into one pipe, and read from another how it went. As they
-    may come at any time, it ends with the program."""
+    """Performs the actions of the lab's commands, which write a request to one pipe and read the result from another.
+    Requests may arrive at any time, so the thread runs until the program exits."""
 
     def __init__(self, nodes: Any, folder: pathlib.Path) -> None:
         super().__init__(daemon=True)
         self.nodes = nodes
-        self.asked, self.answered = folder / "asked", folder / "answered"
-        for pipe in (self.asked, self.answered):
+        self.requests, self.responses = folder / "asked", folder / "answered"
+        for pipe in (self.requests, self.responses):
             pipe.unlink(missing_ok=True)
             os.mkfifo(pipe)
 
     def commands(self) -> str:
-        """Of a scenario, for each deed."""
-        words = {deed: f"{deed} {{broker}} {{ms}}" for deed in DEEDS}
-        for deed in ("cut", "join"):
-            words[deed] += " {other}"
-        return "".join(f'with {deed}: echo {text} >{self.asked}; read -r answer <{self.answered}; '
-                       f'[ "$answer" = done ] || {{ echo "$answer"; exit 1; }}\n' for deed, text in words.items())
+        """The scenario's `with` line for each action."""
+        words = {action: f"{action} {{broker}} {{ms}}" for action in ACTIONS}
+        for action in ("cut", "join"):
+            words[action] += " {other}"
+        return "".join(f'with {action}: echo {text} >{self.requests}; read -r result <{self.responses}; '
+                       f'[ "$result" = done ] || {{ echo "$result"; exit 1; }}\n' for action, text in words.items())
 
     def run(self) -> None:
         while True:
-            deed, node, ms, *other = self.asked.read_text(encoding="ascii").split()
+            action, node, ms, *other = self.requests.read_text(encoding="ascii").split()
             try:
-                self.do(deed, int(node), int(ms), *map(int, other))
-                answer = "done"
-            except Exception as error:  # whatever it is: the lab tells it
-                answer = " ".join(repr(error).split())
-            self.answered.write_text(f"{answer}\n", encoding="utf-8")
+                self.perform(action, int(node), int(ms), *map(int, other))
+                result = "done"
+            except Exception as error:  # the lab reports any error
+                result = " ".join(repr(error).split())
+            self.responses.write_text(f"{result}\n", encoding="utf-8")
 
-    def do(self, deed: str, node: int, ms: int, other: int = -1) -> None:
-        if deed in ("start", "free-disk"):
+    def perform(self, action: str, node: int, ms: int, other: int = -1) -> None:
+        if action in ("start", "free-disk"):
             self.revive(node)
-        elif deed == "stop":
+        elif action == "stop":
             self.nodes.stop_one(node)
-        elif deed == "cut":
+        elif action == "cut":
             self.nodes.network.cut(node, other)
-        elif deed == "join":
+        elif action == "join":
             self.nodes.network.heal()
-        elif deed == "lose-power":
+        elif action == "lose-power":
             self.lose_power(node)
-        elif deed in ("slow-disk", "fill-disk"):
-            fault = f"slow {ms}" if deed == "slow-disk" else "no-space"
-            self.nodes.at(node, "fault").write_text(fault, encoding="ascii")
+        elif action in ("slow-disk", "fill-disk"):
+            fault = f"slow {ms}" if action == "slow-disk" else "no-space"
+            self.nodes.path(node, "fault").write_text(fault, encoding="ascii")
         else:
-            getattr(self.nodes, deed)(node)
+            getattr(self.nodes, action)(node)
 
     def revive(self, node: int) -> None:
-        """With a disk that works; it may have ended by itself when it did not."""
+        """Clears the disk fault, and restarts the node if the fault made it exit."""
         (pathlib.Path(self.nodes.home(node)) / "fault").unlink(missing_ok=True)
         process = self.nodes.processes.get(node)
         if process is None or process.poll() is not None:
             self.nodes.start(node)
 
     def lose_power(self, node: int) -> None:
-        """The lab asks for one after the other, and means all at once."""
-        for one in list(self.nodes.processes):
-            self.nodes.kill(one)
+        """The lab requests this for each node in turn, but all must go down at the same time."""
+        for running in list(self.nodes.processes):
+            self.nodes.kill(running)
         self.nodes.power_loss(node, "--seed", str(node))

@@ -1,4 +1,4 @@
-"""What transactions cost and bear on a cluster of three nodes, by Kafka's Java clients of tests/programs/."""
+"""Measures transactions on a cluster of three nodes, with Kafka's Java clients in tests/programs/."""
 
 import json
 import pathlib
@@ -21,32 +21,32 @@ sys.path.append(str(ROOT / "tests" / "programs"))
 import java  # noqa: E402
 
 JVM = ["-Xmx1g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]
-RATE = 100  # transactions a second
-PRODUCERS = 10  # share that rate
+RATE = 100  # transactions per second
+PRODUCERS = 10  # they share that rate
 WARM_UP_SECONDS = 3
-LOOK_SECONDS = 1
-GIVE_UP_SECONDS = 120
-WORDS_A_LINE = 5
+POLL_SECONDS = 1
+TIMEOUT_SECONDS = 120
+WORDS_PER_LINE = 5
 COORDINATORS = 50  # partitions of __transaction_state
 
 Figures = dict[str, float]
 
 
 def install() -> None:
-    """The clients, which come from Maven Central."""
+    """Installs the clients from Maven Central."""
     java.install()
 
 
 class Client:
-    """moldau.Transactions, which tells what it has done since it was asked last."""
+    """Runs moldau.Transactions, which reports its statistics since the previous poll."""
 
     def __init__(self, nodes: Nodes, topic: str, producers: int, rate: int = 0, commit_ms: int = 0) -> None:
         self.nodes = nodes
         self.log = nodes.folder / f"client-{topic}.log"
-        answers = nodes.client(0)
-        until(lambda: answers.create_topics([topic], PARTITIONS, len(ALL)) in ([NONE], [TOPIC_EXISTS]),
+        admin = nodes.client(0)
+        until(lambda: admin.create_topics([topic], PARTITIONS, len(ALL)) in ([NONE], [TOPIC_EXISTS]),
               f"{nodes.name}: {topic} is made")
-        answers.close()
+        admin.close()
         in_sync(nodes, topic)
         self.process = java.start(self.log, "moldau.Transactions", nodes.addresses(), topic, producers, rate,
                                   commit_ms, jvm=JVM, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
@@ -60,38 +60,38 @@ class Client:
         try:
             self.process.stdin.close()
             if kind is None:
-                self.process.wait(GIVE_UP_SECONDS)
+                self.process.wait(TIMEOUT_SECONDS)
         except (BrokenPipeError, subprocess.TimeoutExpired):
-            pass  # what it had to tell it has told
+            pass  # it has already reported all results
         finally:
             self.process.kill()
             self.process.wait()
 
-    def look(self) -> Figures:
+    def poll(self) -> Figures:
         assert self.process.stdin and self.process.stdout
         try:
             self.process.stdin.write("\n")
             self.process.stdin.flush()
         except BrokenPipeError:
-            pass  # the log says why
+            pass  # the log has the reason
         line = self.process.stdout.readline()
         self.nodes.check()
         if not line:
-            told = "\n".join(self.log.read_text(encoding="utf-8").splitlines()[:20])
-            raise RuntimeError(f"{self.nodes.name}: the client ended:\n{told}")
+            log_head = "\n".join(self.log.read_text(encoding="utf-8").splitlines()[:20])
+            raise RuntimeError(f"{self.nodes.name}: the client ended:\n{log_head}")
         found: Figures = json.loads(line)
         return found
 
 
 def measured(nodes: Nodes, seconds: float, topic: str, producers: int, rate: int = 0, commit_ms: int = 0) -> Figures:
-    """What a load did once it was warm, and what the brokers' CPU had to do for it."""
+    """The statistics of a load after its warm-up, with the brokers' CPU time."""
     with Client(nodes, topic, producers, rate, commit_ms) as client:
-        client.look()
+        client.poll()
         time.sleep(WARM_UP_SECONDS)
-        client.look()
+        client.poll()
         before = sum(nodes.cpu_seconds())
         time.sleep(seconds)
-        found = client.look()
+        found = client.poll()
         found["cpu_s"] = sum(nodes.cpu_seconds()) - before
     if found["errors"]:
         raise RuntimeError(f"{nodes.name}: {topic}: errors: {found}")
@@ -99,9 +99,9 @@ def measured(nodes: Nodes, seconds: float, topic: str, producers: int, rate: int
 
 
 def load(nodes: Nodes, seconds: float, out: Figures, progress: Callable[[str], None]) -> None:
-    """What was measured before a failure is in `out`."""
+    """Fills in `out`, which keeps partial results after a failure."""
     start(nodes)
-    for number, producers in enumerate((50, 1, 50)):  # the first warms the brokers up, as a JVM needs it
+    for number, producers in enumerate((50, 1, 50)):  # the first run warms up the brokers, for the JVM's sake
         found = measured(nodes, seconds, f"rate-{number}", producers)
         out |= {f"rate{producers}": found["transactions_s"],
                 f"cpu{producers}_ms": found["cpu_s"] * 1000 / max(1, found["transactions_s"] * seconds)}
@@ -116,27 +116,27 @@ def load(nodes: Nodes, seconds: float, out: Figures, progress: Callable[[str], N
 
 
 def recovered(client: Client) -> Figures:
-    """Looks until all producers commit again, without a break; the longest wait, and errors."""
-    longest, errors, calm = 0.0, 0.0, 0
-    deadline = time.monotonic() + GIVE_UP_SECONDS
-    while calm < 2:
+    """Polls until all producers commit steadily again; returns the longest wait and the errors."""
+    longest, errors, steady_polls = 0.0, 0.0, 0
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while steady_polls < 2:
         if time.monotonic() > deadline:
-            raise RuntimeError(f"{client.nodes.name}: not all commit again within {GIVE_UP_SECONDS} s")
-        time.sleep(LOOK_SECONDS)
-        found = client.look()
+            raise RuntimeError(f"{client.nodes.name}: not all commit again within {TIMEOUT_SECONDS} s")
+        time.sleep(POLL_SECONDS)
+        found = client.poll()
         longest, errors = max(longest, found["max_ms"]), errors + found["errors"]
-        calm = calm + 1 if found["fewest"] else 0
+        steady_polls = steady_polls + 1 if found["fewest"] else 0
     return {"wait_ms": longest, "errors": errors}
 
 
 def killed(nodes: Nodes, kills: int, out: list[Figures], progress: Callable[[str], None]) -> None:
-    """Each producer has its coordinator on one of the three, which are killed in turns."""
+    """Kills the three brokers in turn. Each producer's coordinator is on one of them."""
     start(nodes)
     with Client(nodes, "killed", PRODUCERS, RATE) as client:
-        client.look()
+        client.poll()
         time.sleep(WARM_UP_SECONDS)
         for number in range(kills):
-            client.look()
+            client.poll()
             nodes.kill(number % len(ALL))
             found = recovered(client)
             nodes.start(number % len(ALL))
@@ -150,7 +150,7 @@ def killed(nodes: Nodes, kills: int, out: list[Figures], progress: Callable[[str
 
 
 def streams(nodes: Nodes, lines: int, folder: pathlib.Path, out: Figures, progress: Callable[[str], None]) -> None:
-    """Kafka Streams counts the words of a text that is there before it starts."""
+    """Kafka Streams counts the words of a text that is written before it starts."""
     start(nodes)
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
@@ -161,17 +161,17 @@ def streams(nodes: Nodes, lines: int, folder: pathlib.Path, out: Figures, progre
         for line in judge.stdout or ():
             progress(line.strip())
             if line == "ready\n":
-                time.sleep(WARM_UP_SECONDS)  # which the text needs to be written
+                time.sleep(WARM_UP_SECONDS)  # time for the text to be written
                 before = sum(nodes.cpu_seconds())
                 program = java.start(folder / "word-count.log", "moldau.WordCount", nodes.addresses(),
                                      folder / "state", jvm=JVM, stdout=subprocess.DEVNULL)
             elif line.endswith(" words a second\n"):
                 cpu = sum(nodes.cpu_seconds()) - before
-                out |= {"words_s": float(line.split()[0]), "cpu_s": cpu * 1e6 / (lines * WORDS_A_LINE)}
+                out |= {"words_s": float(line.split()[0]), "cpu_s": cpu * 1e6 / (lines * WORDS_PER_LINE)}
                 return
         raise RuntimeError(f"{nodes.name}: the words were not counted: see {folder}")
     finally:
-        for one in (program, judge):
-            if one:
-                one.kill()
-                one.wait()
+        for process in (program, judge):
+            if process:
+                process.kill()
+                process.wait()

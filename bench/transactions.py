@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
-"""Measures transactions on three local nodes, three replicas, by Kafka's Java clients: Moldau and Kafka in turns.
+"""Measures transactions with Kafka's Java clients on three local nodes, alternating between Moldau and Kafka.
 
     bench/transactions.py [--quick] [--only PART]... [--side moldau|kafka] [--rounds N] [--kills N]
                           [--docs] [--note TEXT]
 
-Parts: load (transactions a second, what a commit takes, throughput), streams (Kafka Streams' word count with
+Parts: load (transactions per second, commit latency, throughput), streams (Kafka Streams' word count with
 exactly_once_v2) and killed (the longest wait for a commit when a broker is killed). The table goes to standard
-output, everything that was measured to BUILD/bench/transactions.json, also if this is stopped; what --only or --side
-leaves out stays there as it was measured before. All nodes end with this program; what they told before a failure is
-kept beside that file.
+output, and all measurements to BUILD/bench/transactions.json, even if the run is interrupted. That file keeps earlier
+results for anything that --only or --side leaves out. All nodes stop when this program exits; after a failure their
+logs are kept beside that file.
 """
 
 import argparse
@@ -30,12 +30,12 @@ from controller import write_docs, write_json
 
 PORT = 22190
 PARTS = ("load", "streams", "killed")
-# How often, Moldau and Apache Kafka: there, a round takes half a minute.
+# Apache Kafka gets fewer kills, because each takes it half a minute.
 KILLS = {Moldau.name: 20, Kafka.name: 4}
 QUICK_KILLS = {Moldau.name: 3, Kafka.name: 1}
 LINES = 20_000
 QUICK_LINES = 5_000
-MOST_SECONDS = 14 * 60  # a round that would end later is left out
+MAX_SECONDS = 14 * 60  # a round that would end later is skipped
 STARTED = time.monotonic()
 
 
@@ -65,24 +65,24 @@ class Bench:
         return both
 
     def measure(self, part: str, nodes: Moldau | Kafka) -> None:
-        """One more round; what was measured stays measured when something fails, or is interrupted."""
+        """Runs one more round. Saves the results so far, even after a failure or an interruption."""
         out = self.result[part].setdefault(nodes.name, [])
 
-        def tell(text: str) -> None:
+        def report(text: str) -> None:
             progress(f"{nodes.name}: {text}")
         parts: dict[str, Callable[[], None]] = {
-            "load": lambda: load(nodes, 3 if self.options.quick else 5, out[-1], tell),
+            "load": lambda: load(nodes, 3 if self.options.quick else 5, out[-1], report),
             "streams": lambda: streams(nodes, QUICK_LINES if self.options.quick else LINES,
-                                             self.folder / "streams", out[-1], tell),
-            "killed": lambda: killed(nodes, self.kills(nodes), out, tell)}
+                                             self.folder / "streams", out[-1], report),
+            "killed": lambda: killed(nodes, self.kills(nodes), out, report)}
         if part != "killed":
             out.append({})
         try:
             with nodes:
                 parts[part]()
-        except Exception as error:  # whatever it is: the other parts are measured all the same
+        except Exception as error:  # the other parts are measured after any error
             self.result["failed"][f"{nodes.name}, {part}"] = repr(error)
-            tell(f"{part} FAILED: {error}")
+            report(f"{part} FAILED: {error}")
             for node in ALL:
                 path = self.folder / f"failed-{nodes.name.replace(' ', '-')}-{node}.log"
                 path.write_text(nodes.last_logs.get(node, ""), encoding="utf-8")
@@ -93,8 +93,8 @@ class Bench:
         return self.options.kills or (QUICK_KILLS if self.options.quick else KILLS)[nodes.name]
 
     def run(self) -> None:
-        """Everything once, then the other rounds, as far as the time allows. In turns, the first side alternating: a
-        ratio is taken within its round."""
+        """Runs every part once, then further rounds as time allows. The order of the sides alternates between rounds;
+        each ratio is computed within a round."""
         sides = self.sides()
         parts = self.options.only or PARTS
         for nodes in sides:
@@ -105,7 +105,7 @@ class Bench:
         for number in range(self.options.rounds):
             for part in parts:
                 began = time.monotonic()
-                if number > 0 and (part == "killed" or began - STARTED + took[part] > MOST_SECONDS):
+                if number > 0 and (part == "killed" or began - STARTED + took[part] > MAX_SECONDS):
                     continue
                 for nodes in sides if number % 2 == 0 else sides[::-1]:
                     progress(f"{nodes.name}: {part}, round {number + 1}")

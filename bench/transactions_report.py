@@ -1,4 +1,4 @@
-"""Turns the figures of bench/transactions.py into a table, and into its part of docs/benchmarks.md."""
+"""Formats the results of bench/transactions.py as a table, and as a section of docs/benchmarks.md."""
 
 import statistics
 from collections.abc import Iterator
@@ -9,7 +9,7 @@ from report import KAFKA, MOLDAU, TRANSACTIONS, number, spread
 
 Result = dict[str, Any]
 
-# part, key, what it is, unit, whether more is better, how many times better than Kafka is right
+# (part, key, label, unit, whether higher is better, target ratio to Kafka)
 ROWS = (
     ("load", "rate1", "transactions of one record, one producer", "a second", True, 3),
     ("load", "rate50", "the same, 50 producers", "a second", True, 3),
@@ -21,43 +21,44 @@ ROWS = (
     ("streams", "words_s", "words counted by Kafka Streams", "a second", True, 1.5),
     ("streams", "cpu_s", "CPU of all three brokers for a million words", "s", False, 4),
 )
-LEAST_SHARE = 0.95
+MIN_SHARE = 0.95
 LONGEST_WAIT_MS = 500
 
 
 def compared(result: Result) -> Iterator[str]:
-    for part, key, what, unit, more, least in ROWS:
-        rounds = [[one.get(key) for one in result[part].get(side, [])] for side in (MOLDAU, KAFKA)]
+    for part, key, label, unit, higher_is_better, min_ratio in ROWS:
+        rounds = [[entry.get(key) for entry in result[part].get(side, [])] for side in (MOLDAU, KAFKA)]
         found = [[value for value in side if value] for side in rounds]
         if not any(found):
             continue
-        ratios = [ours / theirs if more else theirs / ours
+        ratios = [ours / theirs if higher_is_better else theirs / ours
                   for ours, theirs in zip(*rounds, strict=False) if ours and theirs]
-        aim = f"≥ {least}×" if least else ""
-        if least and ratios and statistics.median(ratios) < least:
+        aim = f"≥ {min_ratio}×" if min_ratio else ""
+        if min_ratio and ratios and statistics.median(ratios) < min_ratio:
             aim += ", **missed**"
         cells = [spread(values) if values else "–" for values in found]
-        yield (f"| {what} | {unit}, {'more' if more else 'less'} is better | {aim} | {' | '.join(cells)} | "
-               f"{spread(ratios) + '×' if ratios else '–'} |")
+        yield (f"| {label} | {unit}, {'more' if higher_is_better else 'less'} is better | {aim} | "
+               f"{' | '.join(cells)} | {spread(ratios) + '×' if ratios else '–'} |")
 
 
 def absolute(result: Result) -> Iterator[str]:
-    shares = [[one["share"] for one in result["load"].get(side, []) if "share" in one] for side in (MOLDAU, KAFKA)]
+    shares = [[entry["share"] for entry in result["load"].get(side, []) if "share" in entry]
+              for side in (MOLDAU, KAFKA)]
     if any(shares):
-        aim = f"≥ {LEAST_SHARE:.0%}"
-        if shares[0] and statistics.median(shares[0]) < LEAST_SHARE:
+        aim = f"≥ {MIN_SHARE:.0%}"
+        if shares[0] and statistics.median(shares[0]) < MIN_SHARE:
             aim += ", **missed**"
         cells = [f"{statistics.median(values):.0%}" if values else "–" for values in shares]
         yield f"| what a commit every 100 ms leaves of the throughput | | {aim} | {' | '.join(cells)} | |"
-    waits = [[one["wait_ms"] for one in result["killed"].get(side, [])] for side in (MOLDAU, KAFKA)]
+    waits = [[entry["wait_ms"] for entry in result["killed"].get(side, [])] for side in (MOLDAU, KAFKA)]
     if not any(waits):
         return
-    for what, percent in (("longest wait for a commit when a broker is killed, p50", 50), ("the same, p99", 99)):
+    for label, percent in (("longest wait for a commit when a broker is killed, p50", 50), ("the same, p99", 99)):
         aim = f"≤ {LONGEST_WAIT_MS}" if percent == 99 else ""
         if aim and waits[0] and percentile(waits[0], percent) > LONGEST_WAIT_MS:
             aim += ", **missed**"
         cells = [number(percentile(values, percent)) if values else "–" for values in waits]
-        yield f"| {what} | ms, less is better | {aim} | {' | '.join(cells)} | |"
+        yield f"| {label} | ms, less is better | {aim} | {' | '.join(cells)} | |"
 
 
 def table(result: Result) -> list[str]:
@@ -66,9 +67,9 @@ def table(result: Result) -> list[str]:
 
 
 def section(result: Result) -> str:
-    """The part of docs/benchmarks.md."""
+    """The section of docs/benchmarks.md."""
     machine, versions = result["machine"], result["versions"]
-    rounds = max((len(one) for part in ("load", "streams") for one in result[part].values()), default=0)
+    rounds = max((len(entry) for part in ("load", "streams") for entry in result[part].values()), default=0)
     kills = ", ".join(f"{len(found)} kills of {side}" for side, found in result["killed"].items())
     quick = " Shortened (--quick): a look, not a measurement." if result["quick"] else ""
     return "\n".join([
@@ -87,5 +88,5 @@ def section(result: Result) -> str:
         "- Killed (-9) are the three brokers in turns, while ten producers commit 100 transactions a second. The wait "
         "is the longest of all ten, and includes that for the leader of a record's partition.",
         *(f"- {note}" for note in result["notes"]),
-        *(f"- Not measured: {what}: {why}" for what, why in result["failed"].items()),
+        *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),
         "", "    bench/transactions.py", "", *table(result)]) + "\n"

@@ -1,4 +1,4 @@
-"""bench/partitions.py writes its section of docs/benchmarks.md, and measures when earlier clusters are gone."""
+"""bench/partitions.py writes its section of docs/benchmarks.md, and measures only after earlier clusters are gone."""
 
 import os
 import pathlib
@@ -28,8 +28,8 @@ RESULT = {
 
 
 def cells(figure, ratio=False):
-    """From the aim on."""
-    row, = [row for row in ROWS if row.figure == figure and bool(row.by) == ratio]
+    """The cells of a row, from the target on."""
+    row, = [row for row in ROWS if row.figure == figure and bool(row.divisor) == ratio]
     return line(RESULT, row).removesuffix(" |").split(" | ")[2:]
 
 
@@ -46,7 +46,7 @@ def test_a_figure_is_a_lower_bound_where_records_were_not_acknowledged():
     assert cells("1000_linger5_p99_ms")[3] == "> 60,000" and cells("12_linger5_p99_ms")[3] == "8,000"
 
 
-def test_what_nobody_has_measured_has_no_row():
+def test_an_unmeasured_figure_has_no_row():
     text = table(RESULT)
     assert "broker killed" in text and "without linger" not in text
     assert {row.count(" | ") for row in text.splitlines() if "---" not in row} == {6}
@@ -60,7 +60,7 @@ def test_the_section_replaces_the_one_before():
     assert with_part(written, MANY_PARTITIONS, section(RESULT)) == written
 
 
-def test_what_settles_waits_until_earlier_clusters_are_removed(tmp_path, monkeypatch):
+def test_settle_waits_until_earlier_clusters_are_removed(tmp_path, monkeypatch):
     nodes = Nodes(tmp_path / "nodes", 1)
     with nodes:
         for number in range(300):

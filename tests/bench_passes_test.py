@@ -1,4 +1,4 @@
-"""bench/cleaning.py finds in a broker's log how long compaction took."""
+"""bench/cleaning.py finds the duration of compaction in a broker's log."""
 
 import pathlib
 import sys
@@ -16,9 +16,9 @@ def test_moldaus_messages_are_found_as_the_docs_have_them():
 
 
 def test_apache_kafkas_messages_are_found():
-    def told(log, end, seconds):
+    def message(log, end, seconds):
         return (f"\n\tLog cleaner thread 0 cleaned log {log} (dirty section = [7, {end}])\n"
                 f"\t1,234.5 MB of log processed in {seconds} seconds (31.6 MB/sec).\n\tIndexed 6 MB\n")
 
-    log = told("orders-3", 9, "1.0") + told("compacted-0", 500, "1,060.3") + told("compacted-0", 900, "0.5")
+    log = message("orders-3", 9, "1.0") + message("compacted-0", 500, "1,060.3") + message("compacted-0", 900, "0.5")
     assert passes("Apache Kafka", log) == [(500, 1060.3), (900, 0.5)]
