@@ -95,9 +95,9 @@ def table(result: Result) -> Iterator[str]:
 def section(result: Result) -> str:
     return "\n".join([
         CLIENT_FAILOVER, "",
-        f"The [lab](lab.md) cuts off or freezes the one of three brokers that leads most partitions, for "
+        f"The [lab](lab.md) cuts off or freezes the broker (of three) that leads the most partitions, for "
         f"{result['fault_seconds']} seconds. An outage is the longest time without an acknowledgement in a partition: "
-        f"the median of {result['rounds']} runs, with the lowest and highest. Raw figures: "
+        f"the median of {result['rounds']} runs, with the lowest and highest. Raw results: "
         "[bench/results/client_failover.json](../bench/results/client_failover.json).", "",
         f"{machine_line(result['machine'])}.",
         *(f"- {note}" for note in result["notes"]), "", "    ./dev bench client_failover", "", *table(result)])

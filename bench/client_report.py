@@ -75,19 +75,16 @@ def section(result: Result) -> str:
     machine = result["machine"]
     return "\n".join([
         CLIENT, "",
-        f"[Moldau's own client](client.md), over gRPC, beside librdkafka: both against one node of Moldau "
-        f"{result['version']}, in turns, with the same load generator (`moldau_load`). A cell is the median, with the "
-        "lowest and highest of the rounds in brackets; a ratio is taken within a round and says how many times better "
-        "Moldau's own client is. Raw figures: [bench/results/client.json](../bench/results/client.json).", "",
+        "[Moldau's own client](client.md), over gRPC, and librdkafka alternate against one node of Moldau "
+        f"{result['version']}, with the same load generator (`moldau_load`). A ratio above 1 means that Moldau's "
+        "client is ahead. Raw results: [bench/results/client.json](../bench/results/client.json).", "",
         f"{machine_line(machine)}, "
         f"Linux {machine['kernel']}. Client and node share the cores.",
         f"- Rounds: {len(result['rounds'])}."
         f"{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",
-        "- One producer or consumer, three partitions, acks=all, which means on disk; a linger of 5 ms where nothing "
-        "else is said. Each client reads what it has sent.",
-        "- The bare pipeline (`moldau_pipeline`) is a sender, a leader and two followers on plain sockets, each with "
-        "its file; with fdatasync where Moldau syncs.",
-        "- Latency is measured open loop: from when a record was due, not from when it was sent.",
+        "- One producer or consumer, three partitions, acks=all (on disk), and a linger of 5 ms unless stated "
+        "otherwise. Each client reads the records that it sent.",
+        "- The bare pipeline is described under [Replication](#replication).",
         *(f"- {note}" for note in result["notes"]),
         *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),
         "", "    ./dev bench client", "", table(result)]) + "\n"

@@ -126,7 +126,7 @@ def _all_rows(result):
     rows = list(_gap_rows(result["gaps"]))
     if rows:
         yield ("### The longest time without an acknowledgement\n\n"
-               f"In ms, p50 / p99 / longest, of the partitions that were struck.\n\n"
+               f"In ms, p50 / p99 / longest, of the affected partitions.\n\n"
                f"| What | Aim | {MOLDAU} | errors | {KAFKA} | errors |\n|---|---|---|---|---|---|",
                None)
         yield from rows
@@ -172,27 +172,23 @@ def section(result, command):
         REPLICATION, "",
         f"{versions}: three combined nodes on one machine, three replicas of each partition, "
         "`min.insync.replicas=2`, acks=all; the same clients (`moldau_load`, on librdkafka) for both. "
-        "A cell is the median, with the lowest and highest of the rounds in brackets; a ratio is "
-        "taken within a round and says how many times better Moldau is. Raw figures: "
-        "[bench/results/cluster.json](../bench/results/cluster.json).", "",
+        "Raw results: [bench/results/cluster.json](../bench/results/cluster.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, Linux "
         f"{machine['kernel']}. The three nodes and the client share the cores and the disk.",
         f"- Rounds of the load: {len(rounds)}{quick}.",
         *filter(None, (_times(result["gaps"], side) for side in (MOLDAU, KAFKA))),
-        "- The bare pipeline (`moldau_pipeline`) is a sender, a leader and two followers on plain "
-        "sockets, each with its file: 1 MiB chunks, 16 on their way; with fdatasync where Moldau "
+        "- The bare pipeline (`moldau_pipeline`) is a baseline: a sender, a leader and two followers on plain "
+        "sockets, each with its own file. It keeps 16 chunks of 1 MiB in flight, and calls fdatasync where Moldau "
         "syncs.",
-        "- Latency is measured open loop: from when a record was due, not from when it was sent.",
-        "- Gaps are seen by one librdkafka client with all its defaults that sends 200 records a "
-        "second to each of 12 partitions: the longest time between two acknowledgements of a "
-        "partition. Struck are the partitions that the lost broker led; of a cut, those that either "
-        "of the two led; of a rolling restart, all. A gap below 20 ms counts as 20 ms.",
-        "- A paused leader neither answers nor closes its connections, so a client of librdkafka asks "
-        "for no other leader before its next refresh, five minutes by default, unless another broker "
-        "ends its connection to it, as Moldau's do. The row below is of a client that refreshes each "
-        "second.",
+        "- A gap is the longest time between two acknowledgements in a partition, and counts as at least 20 ms. "
+        "It is measured by one librdkafka client with default settings that sends 200 records a second to each of "
+        "12 partitions. The affected partitions are those that the lost broker led, or either broker of a cut "
+        "link; a rolling restart affects all.",
+        "- A paused leader neither responds nor closes its connections. librdkafka then looks for a new leader "
+        "only at its next metadata refresh (five minutes by default), unless another broker closes its "
+        "connection, as Moldau's brokers do.",
         "- Links are cut by dropping packets between two network namespaces, on both sides.",
         *[f"- {note}" for note in result["notes"]],
-        "", f"    {command}", "", table(result), *missed(result)]
+        "", f"    {command}", "", table(result)]
     lines += [f"- Not measured: {what}: {why}" for what, why in result["failed"].items()]
     return "\n".join(lines) + "\n"

@@ -17,17 +17,17 @@ def ratio(data: Figures) -> float:
 # (part, label, unit, measurement, target, whether the target is met)
 Row = tuple[str, str, str, Callable[[Figures], float], str, Callable[[Figures, Figures | None], bool]]
 ROWS: list[Row] = [
-    ("cleaning", "a log is compacted at", "MB/s", lambda data: float(data["mb_s"]), "≥ 3× Kafka",
+    ("cleaning", "compaction throughput", "MB/s", lambda data: float(data["mb_s"]), "≥ 3× Kafka",
      lambda ours, theirs: theirs is None or ours["mb_s"] >= 3 * theirs["mb_s"]),
-    ("cleaning", "memory that this takes", "MB", lambda data: float(data["memory_mb"]), "≤ 64 MiB (67.1 MB)",
+    ("cleaning", "memory for compaction", "MB", lambda data: float(data["memory_mb"]), "≤ 64 MiB (67.1 MB)",
      lambda ours, _: ours["memory_mb"] <= 64 * MIB),
-    ("cleaning", "p99 of produce at 10 MB/s without it", "ms", lambda data: data["alone"]["p99"] / 1000, "",
+    ("cleaning", "p99 of produce at 10 MB/s without compaction", "ms", lambda data: data["alone"]["p99"] / 1000, "",
      lambda *_: True),
-    ("cleaning", "the same meanwhile", "ms", lambda data: data["meanwhile"]["p99"] / 1000, "", lambda *_: True),
-    ("cleaning", "the one to the other", "times", ratio, "≤ 1.5", lambda ours, _: ratio(ours) <= 1.5),
-    ("commits", "another broker is made coordinator → it knows all positions, longest", "s",
+    ("cleaning", "with compaction", "ms", lambda data: data["meanwhile"]["p99"] / 1000, "", lambda *_: True),
+    ("cleaning", "relative to without", "times", ratio, "≤ 1.5", lambda ours, _: ratio(ours) <= 1.5),
+    ("commits", "coordinator moved → all offsets loaded, longest", "s",
      lambda data: max(data["moved_s"]), "≤ 0.5", lambda ours, _: max(ours["moved_s"]) <= 0.5),
-    ("commits", "all brokers restarted: the partition has a leader → that knows all positions", "s",
+    ("commits", "all brokers restarted: leader elected → all offsets loaded", "s",
      lambda data: float(data["restarted_s"]), "≤ 0.5", lambda ours, _: ours["restarted_s"] <= 0.5),
 ]
 
@@ -51,7 +51,7 @@ def workloads(result: Result) -> Iterator[str]:
                f"in {data['seconds']:.0f} s (passes: {data['passes']}); {data['kept_gb']:.2f} GB were left."
                f"{'' if data['finished'] else ' It was not done then: its MB/s are fewer than the table says.'}")
     for side, data in result["commits"].items():
-        yield (f"- {side}: {data['positions'] / 1e6:.1f} M positions committed in {data['commit_s']:.0f} s, of which "
+        yield (f"- {side}: {data['positions'] / 1e6:.1f} M offsets committed in {data['commit_s']:.0f} s, of which "
                f"{data['log_mb']:.0f} MB were left to read.")
 
 
@@ -62,19 +62,19 @@ def section(result: Result) -> str:
     quick = ["- Shortened (--quick): a look, not a measurement."] if result["quick"] else []
     return "\n".join([
         COMPACTION, "",
-        f"{versions}: three combined nodes on one machine, one side after the other, each with its defaults, but that "
-        "they look for logs to compact every second. Raw figures: "
+        f"{versions}: three combined nodes on one machine, one system after the other. Both have their defaults, "
+        "except that they check for logs to compact every second. Raw results: "
         "[bench/results/compaction.json](../bench/results/compaction.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
         f"Linux {machine['kernel']}. The nodes and their clients share the cores.", *quick,
-        "- The log that is compacted has one replica, so that one broker is at it, as on a machine of its own. The "
-        "producer writes to 12 partitions of three replicas meanwhile. MB/s are the log's bytes by the time that all "
-        "passes take.",
-        "- Memory is what the broker holds at most while it compacts and takes produces, beyond the most that it held "
-        "when it only took these.",
-        "- A thousand groups commit ten positions each, again and again, all in one partition of "
-        "`__consumer_offsets`, for as long as told below. However many commits there are, a hundred million too, "
-        "compaction leaves a coordinator the last of each group and the active segment to read: 100 MiB at most.",
+        "- The compacted log has one replica, so that only one broker compacts, as on its own machine. Meanwhile "
+        "a producer writes to 12 partitions of three replicas. MB/s is the log's size divided by the duration of "
+        "all passes.",
+        "- Memory is the broker's peak while it compacts and serves produces, minus its peak while it only serves "
+        "produces.",
+        "- A thousand groups repeatedly commit ten offsets each, all to one partition of `__consumer_offsets`. "
+        "However many commits there are, compaction leaves a coordinator only each group's latest offsets and the "
+        "active segment to read: 100 MiB at most.",
         *workloads(result), *[f"- {note}" for note in result["notes"]],
         "", "    ./dev bench compaction", "", table(result),
         *(f"\nNot measured: {label}: {reason}" for label, reason in result["failed"].items())]) + "\n"

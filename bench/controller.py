@@ -22,7 +22,7 @@ import kills
 import many_partitions
 from brokers import ROOT, ApacheKafka
 from controller_report import percentiles, rounds_text, section, table
-from report import CONTROLLERS, tell_failures, with_part
+from report import CONTROLLERS, tell_failures, with_part, without_aims
 from nodes import ALL, Kafka, Moldau
 from run import machine
 
@@ -152,7 +152,7 @@ def write_json(path, result):
 def write_docs(name, heading, part, result):
     """A part of docs/benchmarks.md takes the place of the one before, or comes last; with raw figures."""
     docs = ROOT / "docs" / "benchmarks.md"
-    docs.write_text(with_part(docs.read_text(encoding="utf-8"), heading, part), encoding="utf-8")
+    docs.write_text(with_part(docs.read_text(encoding="utf-8"), heading, without_aims(part)), encoding="utf-8")
     write_json(ROOT / "bench" / "results" / f"{name}.json", result)
 
 

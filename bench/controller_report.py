@@ -6,7 +6,7 @@ from report import CONTROLLERS, KAFKA, MOLDAU, number
 
 # part, key, what it is, unit, what Moldau aims at (the most that is right)
 FIGURES = [
-    ("controller_killed", "p50_ms", "controller killed (-9) → a topic made, p50", "ms", None),
+    ("controller_killed", "p50_ms", "controller killed (-9) → a topic created, p50", "ms", None),
     ("controller_killed", "p99_ms", "the same, p99", "ms", 1000),
     ("controller_killed", "max_ms", "the same, longest", "ms", None),
     ("controller_killed", "fenced", "other brokers fenced because of it", "", 0),
@@ -17,21 +17,21 @@ FIGURES = [
     ("broker_killed", "max_ms", "the same, longest", "ms", None),
     ("broker_paused", "p50_ms", "broker paused (SIGSTOP) → the same, p50", "ms", None),
     ("broker_paused", "max_ms", "the same, longest", "ms", 3500),
-    ("many", "create_s", "10,000 partitions of three replicas made", "s", 10),
+    ("many", "create_s", "10,000 partitions of three replicas created", "s", 10),
     ("many", "create_everywhere_s", "the same, until every node shows them all", "s", None),
-    ("many", "reelected_ms", "a broker killed that leads a third of them → all led by others", "ms",
+    ("many", "reelected_ms", "the leader of a third of them killed → all led by others", "ms",
      500),
     ("many", "back_s", "it is started again → in service", "s", None),
     ("many", "stop_s", "all three stopped cleanly", "s", None),
     ("many", "restart_s", "all three started again → all 10,000 led, on every node", "s", 10),
     ("many", "memory_kib_per_partition",
-     "memory for each partition, replicas' logs and all, on the node with the most", "KiB", None),
-    ("image", "kib_per_partition", "the image of the metadata alone, for each partition", "KiB", 1),
+     "memory per partition, including its logs, on the largest node", "KiB", None),
+    ("image", "kib_per_partition", "the metadata image alone, per partition", "KiB", 1),
     ("rest", "start_s", "three nodes started → the first topic acknowledged", "s", 1),
     ("rest", "idle_cpu_percent", "three idle nodes, together", "% of a core", 1),
     ("rest", "idle_memory_mb", "memory of the largest idle node", "MB", 67),
     ("load", "fenced", "brokers fenced at full CPU load on both cores", "", 0),
-    ("load", "controller_changes", "changes of the controller meanwhile", "", None),
+    ("load", "controller_changes", "controller changes during that load", "", None),
 ]
 
 
@@ -64,14 +64,6 @@ def rows(result):
         yield f"| {what} | {unit} | {aim} | {cell(ours)} | {cell(theirs)} |"
 
 
-def missed(result):
-    """Each figure that is above what it aims at, as a line of a list."""
-    for part, key, what, unit, most in FIGURES:
-        ours = found(result, MOLDAU, part, key)
-        if most is not None and ours is not None and ours > most:
-            yield f"- {part.replace('_', ' ')}, {what}: {cell(ours)} {unit}, where {most:,} is the aim."
-
-
 def rounds_text(result, side):
     """What was done how often."""
     parts = result["figures"].get(side, {})
@@ -90,7 +82,7 @@ def table(result):
 
 def load_text(minutes):
     if minutes:
-        yield ("- At full load two busy loops and a producer of 20 MB/s take both cores for "
+        yield ("- At full load two busy loops and a producer of 20 MB/s occupy both cores for "
                f"{minutes:g} minutes.")
 
 
@@ -99,21 +91,19 @@ def section(result, command):
     machine = result["machine"]
     lines = [
         CONTROLLERS, "",
-        "Three combined nodes (broker and controller) on one machine, one side after the other, with "
-        "the defaults of each: a session of 3 s here, of 9 s there. The questions are the same raw "
-        "requests of Kafka's protocol, over one connection to each survivor, a millisecond apart. Raw "
-        "figures: [bench/results/controller.json](../bench/results/controller.json).", "",
+        "Three combined nodes (broker and controller) on one machine, one system after the other, each with its "
+        "defaults: the broker session is 3 s in Moldau and 9 s in Kafka. Both are polled with the same raw Kafka "
+        "requests, a millisecond apart, over one connection to each survivor. Raw results: "
+        "[bench/results/controller.json](../bench/results/controller.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, Linux "
-        f"{machine['kernel']}. The nodes and who asks them share the cores.",
+        f"{machine['kernel']}. The nodes and the client share the cores.",
         *[f"- {rounds_text(result, side)}." for side in result["figures"]],
-        "- A killed controller's time ends when a survivor answers CreateTopics without an error; the "
-        "survivors are watched for one session longer. A lost broker's time ends when both survivors "
-        "show it out of service and a topic of 30 partitions and three replicas led by others.",
-        "- The partitions are made by ten requests of 1,000 each, sent at once. Directories are "
-        "formatted for Apache Kafka before its start is timed; Moldau founds its cluster in that time.",
+        "- A controller failover ends when a survivor completes CreateTopics without an error; the survivors are "
+        "then watched for one more session. A broker failover ends when both survivors show the broker as fenced, "
+        "and new leaders for a topic of 30 partitions and three replicas.",
+        "- The partitions are created by ten concurrent requests of 1,000 each. Kafka's directories are formatted "
+        "before its start is timed; Moldau's time includes forming the cluster.",
         *load_text(found(result, MOLDAU, "load", "load_minutes")),
         *[f"- {note}" for note in result["notes"]],
-        "", f"    {command}", "", table(result), ""]
-    misses = list(missed(result))
-    lines += ["What misses its aim:", "", *misses] if misses else ["Nothing misses its aim."]
+        "", f"    {command}", "", table(result)]
     return "\n".join(lines) + "\n"

@@ -52,12 +52,13 @@ def section(result: dict[str, Any]) -> str:
     return "\n".join([
         HEADING, "",
         f"{versions}, three nodes on one machine ({machine['cores']} cores, {machine['memory_gb']} GB), with the "
-        f"defaults of each, the same scenarios and the same clients (`bench/failover.py`). Times are {each}; an outage "
-        "is that of the partition that stood still longest. Lost are acknowledged records, the most in one run.",
+        f"defaults of each, the same scenarios and the same clients (`bench/failover.py`). Times are {each}. The "
+        "outage is that of the partition that stalled longest. The lost columns count acknowledged records, in "
+        "the worst run.",
         "", *table(result), "",
         *(f"- {note}" for note in result["notes"]), *([""] if result["notes"] else []),
-        "After a power loss everything is gone that was not synced: Apache Kafka acknowledges before that, unless "
-        "`flush.messages=1` is set. Raw figures: [bench/results/failover.json](../bench/results/failover.json).", ""])
+        "A power loss destroys unsynced data, and Apache Kafka acknowledges before it syncs unless "
+        "`flush.messages=1` is set. Raw results: [bench/results/failover.json](../bench/results/failover.json).", ""])
 
 
 def with_section(text: str, new: str) -> str:

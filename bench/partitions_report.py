@@ -34,10 +34,10 @@ ROWS = (
     Row("12_linger5_p99_ms", "the same, p99", "ms", aim=20),
     Row("1000_linger5_p50_ms", "with 1,000 partitions, p50", "ms"),
     Row("1000_linger5_p99_ms", "the same, p99", "ms"),
-    Row("1000_linger5_p99_ms", "this p99 to that with 12", "times", aim=1.5, divisor="12_linger5_p99_ms"),
+    Row("1000_linger5_p99_ms", "that p99 relative to 12 partitions", "times", aim=1.5, divisor="12_linger5_p99_ms"),
     Row("10000_linger5_p50_ms", "with 10,000 partitions, p50", "ms"),
     Row("10000_linger5_p99_ms", "the same, p99", "ms"),
-    Row("10000_linger5_p99_ms", "this p99 to that with 12", "times", aim=3, divisor="12_linger5_p99_ms"),
+    Row("10000_linger5_p99_ms", "that p99 relative to 12 partitions", "times", aim=3, divisor="12_linger5_p99_ms"),
     Row("1000_native_p50_ms", "with Moldau's own client, 1,000 partitions, p50", "ms"),
     Row("1000_native_p99_ms", "the same, p99", "ms"),
     Row("10000_native_p50_ms", "with Moldau's own client, 10,000 partitions, p50", "ms"),
@@ -46,15 +46,15 @@ ROWS = (
     Row("12_linger0_p99_ms", "the same, p99", "ms", aim=15),
     Row("12_linger5_cpu_s", "CPU of the three brokers for a second of 5 MB/s, linger 5 ms, 12 partitions", "s"),
     Row("1000_linger5_cpu_s", "with 1,000 partitions", "s"),
-    Row("1000_linger5_cpu_s", f"this to {KAFKA}'s", "times", aim=1 / 8, divisor="1000_linger5_cpu_s",
+    Row("1000_linger5_cpu_s", f"relative to {KAFKA}'s", "times", aim=1 / 8, divisor="1000_linger5_cpu_s",
         baseline=KAFKA_CACHED),
     Row("10000_linger5_cpu_s", "with 10,000 partitions", "s"),
     Row("1000_linger5_client_cpu_s", "CPU of the client meanwhile, 1,000 partitions", "s"),
     Row("12_closed_mb_s", "throughput, one producer, 12 partitions", "MB/s"),
-    Row("12_closed_mb_s", "this to that with `write.caching=true`", "times", aim=0.9, more=True,
+    Row("12_closed_mb_s", "relative to `write.caching=true`", "times", aim=0.9, more=True,
         divisor="12_closed_mb_s", baseline=CACHED),
     Row("1000_closed_mb_s", "with 1,000 partitions", "MB/s"),
-    Row("1000_closed_mb_s", "this to that with `write.caching=true`", "times", aim=0.8, more=True,
+    Row("1000_closed_mb_s", "relative to `write.caching=true`", "times", aim=0.8, more=True,
         divisor="1000_closed_mb_s", baseline=CACHED),
     Row("10000_back_s", "a broker killed (-9) at 5 MB/s, 10,000 partitions: started again → in service", "s", aim=5),
 )
@@ -112,33 +112,29 @@ def section(result: Result) -> str:
     count = max((len(found) for part in PARTS for found in result[part].values()), default=0)
     return "\n".join([
         MANY_PARTITIONS, "",
-        "What an acknowledged record costs when few partitions share a load, and when thousands do. "
+        "The cost of an acknowledged record when a load is spread over few partitions, and over thousands. "
         + " and ".join(f"{side} {version}" for side, version in result["versions"].items()) + ": three combined nodes "
         "on one machine, three replicas of each partition, `min.insync.replicas=2`, acks=all; the same client "
         "(`moldau_load`, on librdkafka unless a row says otherwise) for both. "
         "By default Moldau's acknowledgements mean on disk, Apache Kafka's in "
-        "memory; `write.caching=true` and `flush.messages=1` make it the other way round. A cell is the median, with "
-        "the lowest and highest of the rounds in brackets; a ratio is taken within a round. Raw figures: "
+        "memory; `write.caching=true` and `flush.messages=1` reverse that. Raw results: "
         "[bench/results/partitions.json](../bench/results/partitions.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
         f"Linux {machine['kernel']}. The three nodes and the client share the cores and the disk.",
         f"- Rounds: {count}.{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",
-        "- One producer sends records of 1 KiB, each to a partition taken at random "
-        "(`sticky.partitioning.linger.ms=0`). All partitions are one topic's, and had the same load for 6 s before, "
-        "10,000 of them for 30 s.",
-        "- Latency is measured open loop: from when a record was due, not from when it was sent. Where a cell begins "
-        "with >, more than 1 % of the records were still not acknowledged a minute after the last was due: they are in "
-        "no figure.",
-        "- CPU seconds are those for all of the load, also for what was served only after its end, divided by the "
-        "seconds that it lasted.",
-        "- The killed broker is started again once others lead its partitions. It is in service when all three brokers "
-        "say so.",
-        "- What is missing here of Apache Kafka takes it minutes each: `--all-of-kafka` measures it, too.",
-        "- What limits: 5 MB/s are 4,900 records a second. librdkafka sends a request for each partition that has "
-        "something, so with a linger of 5 ms and 1,000 partitions nearly every record is a request, and a batch in "
-        "three logs, of its own. Client and brokers pay for each on the same two cores. Synced, each partition that "
-        "was written to has something to be brought onto three disks, which here are one. Apache Kafka takes the next "
-        "request of a connection only when it has answered the one before, with acks=all when the followers have it.",
+        "- One producer sends 1 KiB records, each to a random partition of one topic "
+        "(`sticky.partitioning.linger.ms=0`). The same load runs as a warm-up for 6 s, or for 30 s with 10,000 "
+        "partitions.",
+        "- A cell that begins with > excludes the records, more than 1 %, that were still unacknowledged a minute "
+        "after the last was due.",
+        "- CPU time covers the whole load, including any backlog served after its end, divided by the load's "
+        "duration.",
+        "- The killed broker is restarted once others lead its partitions. It is in service when all three "
+        "brokers say so.",
+        "- Kafka's missing cells take minutes each to measure; `--all-of-kafka` includes them.",
+        "- At 4,900 records a second (5 MB/s), librdkafka sends a request for nearly every record of 1,000 "
+        "partitions. Kafka handles a connection's requests one at a time, and with acks=all each waits for the "
+        "followers.",
         *(f"- {note}" for note in result["notes"]),
         *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),
         "", "    ./dev bench partitions", "", table(result)]) + "\n"

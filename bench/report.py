@@ -14,7 +14,7 @@ FIGURES = {
     "small_records_s": ("produce, 100 B records, one producer", "records/s", True),
     "consume_mb_s": ("consume from the page cache", "MB/s", True),
     "cpu_s_gb": ("broker's CPU for one GB produced, one producer", "s/GB", False),
-    "small_cpu_s": ("broker's CPU for a million such records of 100 B", "s", False),
+    "small_cpu_s": ("broker's CPU for a million 100 B records", "s", False),
     "consume_cpu_s_gb": ("broker's CPU for one GB consumed", "s/GB", False),
     "linger5_p50_ms": ("produce latency at 10 MB/s, linger 5 ms (the default), p50", "ms", False),
     "linger5_p99_ms": ("produce latency at 10 MB/s, linger 5 ms (the default), p99", "ms", False),
@@ -24,7 +24,7 @@ FIGURES = {
     "linger0_p99.9_ms": ("produce latency at 10 MB/s, no linger, p99.9", "ms", False),
     "start_s": ("start to first acknowledged message", "s", False),
     "memory_mb": ("memory after the run", "MB", False),
-    "memory_peak_mb": ("most memory during the run", "MB", False),
+    "memory_peak_mb": ("peak memory during the run", "MB", False),
 }
 
 TABLES = {
@@ -73,11 +73,11 @@ def table_rows(rounds, table):
 
 
 LIMITS = (
-    "**Limits of the comparison, in all sections.** Kafka ran on a JVM that was started shortly before, and on"
-    " two shared cores it needs 90 s and more of each kind of load to warm up. Ratios of throughput, CPU and "
-    "latency therefore overstate Moldau's lead over a Kafka that has run for long. Where the median latency of"
-    " records is hundreds of milliseconds or more, that side did not keep up with the load: the figure is the "
-    "length of a queue, and its ratio means nothing. Kafka's memory is mostly its preset heap.")
+    "**The comparisons favor Moldau.** Kafka's JVM was started shortly before each run, and on two shared cores "
+    "it needs 90 s or more of each load to warm up. The ratios of throughput, CPU and latency therefore overstate "
+    "Moldau's lead over a long-running Kafka. A median latency of hundreds of milliseconds or more means that the "
+    "system did not keep up with the load: the figure measures a queue, and its ratio is meaningless. Kafka's "
+    "memory is mostly its preset heap.")
 
 
 def markdown(result, command):
@@ -85,19 +85,20 @@ def markdown(result, command):
     versions = result["versions"]
     lines = [
         "# Benchmarks", "",
-        f"Moldau {versions[MOLDAU]} and Apache Kafka {versions[KAFKA]} on the same machine, one at a "
-        "time, in turns; the same clients (`moldau_load`, on librdkafka) for both. Each cell is the "
-        "median, with the lowest and highest of the rounds in brackets. A ratio is taken within a "
-        "round and says how many times better Moldau is: above 1 it is ahead, below 1 Kafka is.",
+        "These rules apply to all sections. Each cell is the median of the rounds, with the minimum and maximum "
+        "in parentheses. Ratios are computed within a round; unless the row says otherwise, a ratio above 1 means "
+        "that Moldau is ahead. Latency is measured open loop: from when a record was due, not from when it was "
+        "sent. [Performance](performance.md) explains the bottlenecks.",
         "", LIMITS, "",
+        f"The first three tables compare single nodes: Moldau {versions[MOLDAU]} and Apache Kafka "
+        f"{versions[KAFKA]}, alternating on one machine, with the same clients (`moldau_load`, on librdkafka).", "",
         f"{machine_line(machine)}, "
         f"Linux {machine['kernel']}, TCP {machine['congestion_control']}. Client and broker share "
         "the cores.",
         "- Kafka: one node in KRaft mode, the JVM settings of its own start script "
         "(1 GB heap, G1). Topics have three partitions and one replica on both sides.",
-        "- Latency is measured open loop: from when a record was due, not from when it was sent.",
-        "- Where a client is what limits (its own CPU: 100 B records and consuming, on two cores; its "
-        "linger: latency), the rows of the broker's CPU say what the broker itself costs.",
+        "- The client is the bottleneck for 100 B records and for consuming (its CPU), and for latency (its "
+        "linger). There, the broker's CPU time is the better comparison.",
         f"- Rounds: {len(rounds)}{', shortened (--quick): a look, not a measurement' if result['quick'] else ''}.",
         "",
         f"    {command}", ""]
@@ -113,7 +114,7 @@ SCALE = "## Many producers, groups and transactional ids"  # of bench/scale.py
 SECURITY = "## Security"  # of bench/security.py
 CLIENT = "## The C++ client"  # of bench/client.py
 PYTHON_PRODUCER = "## The Python producer"  # of bench/python_producer.py
-CLIENT_FAILOVER = "## Clients at a lost leader"  # of bench/client_failover.py
+CLIENT_FAILOVER = "## Client failover"  # of bench/client_failover.py
 STREAMS = "## Streams between brokers"  # written by hand
 # Of docs/benchmarks.md, in their order; the first has no name.
 PARTS = (CONTROLLERS, REPLICATION, MANY_PARTITIONS, TRANSACTIONS, COMPACTION, SCALE, SECURITY, CLIENT,
@@ -135,6 +136,20 @@ def with_part(text, heading, part):
     """docs/benchmarks.md with this part in the place of the one before; the others stay."""
     parts = _parts(text) | {heading: part.strip()}
     return "\n\n".join(parts[one] for one in ("", *PARTS) if one in parts) + "\n"
+
+
+def without_aims(section: str) -> str:
+    """Drops each table's Aim column: aims are for the terminal, and the docs show only results."""
+    rows = [line.split("|") for line in section.split("\n")]
+    column = None
+    for cells in rows:
+        if cells[0] or len(cells) == 1:  # not a table row
+            column = None
+        elif " Aim " in cells:
+            column = cells.index(" Aim ")
+        if column:
+            del cells[column]
+    return "\n".join("|".join(cells) for cells in rows)
 
 
 def tell_failures(failed: dict[str, str]) -> int:

@@ -228,13 +228,13 @@ def section(result: dict[str, Any]) -> str:
     return "\n".join([
         SCALE, "",
         "The longest turn of any shard's event loop on three combined nodes, as `moldau_longest_turn_cpu_seconds` and "
-        "`moldau_longest_turn_seconds` report it. Raw figures: "
+        "`moldau_longest_turn_seconds` report it. Raw results: "
         "[bench/results/scale.json](../bench/results/scale.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
-        f"Linux {machine['kernel']}. The nodes and their client share the cores, so time by the clock includes waiting "
-        "for one.",
+        f"Linux {machine['kernel']}. The nodes and their client share the cores, so wall-clock time includes waiting "
+        "for a core.",
         "- Meanwhile the metrics are scraped, the producers' log rolls every 32 MiB and is compacted, and the "
-        "coordinators look for expired entries every two seconds.",
+        "coordinators check for expired entries every two seconds.",
         *[f"- {note}" for note in result["notes"]],
         "", "    ./dev bench scale", "", table(result),
         *(f"\nFailed: {label}: {reason}" for label, reason in result["failed"].items())]) + "\n"

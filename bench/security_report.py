@@ -28,10 +28,10 @@ ROWS = (
     Row("handshakes_cpu_s", "the same, for one CPU second of the brokers", ""),
     Row("open_p99_ms", "p99 of produce at 5 MB/s, open cluster", "ms"),
     Row("p99_ms", "the same, secured", "ms"),
-    Row("p99_ms", "the second to the first", "times", divisor="open_p99_ms", maximum=1.2),
+    Row("p99_ms", "secured relative to open", "times", divisor="open_p99_ms", maximum=1.2),
     Row("logins_s", "log-ins by TLS and SCRAM-SHA-256 meanwhile", "a second"),
-    Row("p99_meanwhile_ms", "p99 of produce beside these", "ms"),
-    Row("p99_meanwhile_ms", "the same to that without", "times", divisor="p99_ms", maximum=1.5),
+    Row("p99_meanwhile_ms", "p99 of produce during log-ins", "ms"),
+    Row("p99_meanwhile_ms", "relative to no log-ins", "times", divisor="p99_ms", maximum=1.5),
 )
 MAX_RIGHTS_NS = 1000
 
@@ -81,17 +81,16 @@ def section(result: Result) -> str:
     return "\n".join([
         SECURITY, "",
         " and ".join(f"{side} {version}" for side, version in result["versions"].items()) + ": three combined nodes on "
-        "one machine, by the same configuration, keys, users and rights: clients log in over TLS 1.3, "
-        "their rights and quotas are checked, and nodes show each other certificates. A cell is the median, with the "
-        "lowest and highest of the rounds in brackets; a ratio is taken within a round. Raw figures: "
+        "one machine, with the same configuration, keys, users and ACLs. Clients authenticate over TLS 1.3, ACLs "
+        "and quotas are enforced, and nodes use mutual TLS. Raw results: "
         "[bench/results/security.json](../bench/results/security.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
         f"Linux {machine['kernel']}. The nodes and their clients share the cores.",
         f"- Rounds: {rounds}.{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",
-        "- Topics have 12 partitions of three replicas. Acknowledged means in the memory of all of them "
-        "(`write.caching=true` against Kafka's default), with which TLS weighs most.",
-        "- Eight clients connect to the three brokers again and again, as fast as they are served, ask for the "
-        "versions of the APIs and disconnect. They run with the lowest priority, so that they slow others down only "
+        "- Topics have 12 partitions and three replicas. Acknowledged means in the memory of all replicas "
+        "(`write.caching=true` against Kafka's default), where the cost of TLS shows most.",
+        "- For handshakes and log-ins, eight clients connect to the three brokers, send ApiVersions and "
+        "disconnect, as fast as they are served. They run at the lowest priority, so they slow other clients only "
         "through the brokers.",
         *(f"- {note}" for note in result["notes"]),
         *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),

@@ -13,7 +13,7 @@ Result = dict[str, Any]
 ROWS = (
     ("load", "rate1", "transactions of one record, one producer", "a second", True, 3),
     ("load", "rate50", "the same, 50 producers", "a second", True, 3),
-    ("load", "cpu50_ms", "CPU of all three brokers for one of them", "ms", False, None),
+    ("load", "cpu50_ms", "CPU of all three brokers per transaction", "ms", False, None),
     ("load", "commit_p50_ms", "a commit at 100 transactions a second, ten producers, p50", "ms", False, None),
     ("load", "commit_p99_ms", "the same, p99", "ms", False, 5),
     ("load", "plain_records_s", "1 KiB records without transactions, one producer", "a second", True, None),
@@ -49,7 +49,7 @@ def absolute(result: Result) -> Iterator[str]:
         if shares[0] and statistics.median(shares[0]) < MIN_SHARE:
             aim += ", **missed**"
         cells = [f"{statistics.median(values):.0%}" if values else "–" for values in shares]
-        yield f"| what a commit every 100 ms leaves of the throughput | | {aim} | {' | '.join(cells)} | |"
+        yield f"| throughput with those commits relative to none | | {aim} | {' | '.join(cells)} | |"
     waits = [[entry["wait_ms"] for entry in result["killed"].get(side, [])] for side in (MOLDAU, KAFKA)]
     if not any(waits):
         return
@@ -76,17 +76,15 @@ def section(result: Result) -> str:
         TRANSACTIONS, "",
         " and ".join(f"{side} {version}" for side, version in versions.items()) + ": three combined nodes on one "
         "machine, three replicas of each partition, each side with its defaults: Moldau's acknowledgements mean on "
-        "disk, Kafka's in memory. The clients are Kafka's own, in Java, with their defaults. A cell is the median, "
-        "with the lowest and highest of the rounds in brackets; a ratio is taken within a round and says how many "
-        "times better Moldau is. Raw figures: "
+        "disk, Kafka's in memory. The clients are Kafka's own, in Java, with their defaults. Raw results: "
         "[bench/results/transactions.json](../bench/results/transactions.json).", "",
         f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
         f"Linux {machine['kernel']}. The three nodes and the clients share the cores and the disk.",
         f"- Rounds: {rounds}; {kills or 'no kills'}.{quick}",
         "- The word count runs with `exactly_once_v2`, a commit every 100 ms and no cache, so that each word of the "
         "text is written as an update of its count.",
-        "- Killed (-9) are the three brokers in turns, while ten producers commit 100 transactions a second. The wait "
-        "is the longest of all ten, and includes that for the leader of a record's partition.",
+        "- The three brokers are killed (-9) in turn while ten producers commit 100 transactions a second. The "
+        "wait is the longest of the ten, and includes waiting for the leader of a record's partition.",
         *(f"- {note}" for note in result["notes"]),
         *(f"- Not measured: {label}: {reason}" for label, reason in result["failed"].items()),
         "", "    bench/transactions.py", "", *table(result)]) + "\n"
