@@ -46,7 +46,9 @@ class ReplicaLog final : public CoordinatorLog {
     base::Offset start() const override { return partition_.log().start(); }
     base::Offset end() const override { return partition_.log().end(); }
     base::Offset high_watermark() const override { return partition_.high_watermark(); }
-    const storage::Forgotten& forgotten() const override { return partition_.log().forgotten(); }
+    const storage::Forgotten& forgotten() const override {
+        return partition_.log().compaction().forgotten();
+    }
     io::Shard& shard() override { return partition_.shard(); }
 
   private:

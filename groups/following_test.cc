@@ -76,7 +76,7 @@ class FollowingTest : public CoordinatorTest {
         auto& log = partition->log();
         const auto now = clock->now().wall;
         for (int pass = 0; pass < 2; ++pass) {
-            ASSERT_TRUE(log.settle(log.cleaned(), now).ok());
+            ASSERT_TRUE(log.compaction().settle(log.compaction().cleaned(), now).ok());
             const auto done = storage::cleaner::clean(log, partition->high_watermark(), now, keys);
             ASSERT_TRUE(done.ok()) << done.status();
         }

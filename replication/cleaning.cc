@@ -64,7 +64,7 @@ struct Cleaning::Job {
           bytes_left(bytes_before),
           map(std::min(with.map_bytes, storage::cleaner::KeyMap::bytes_for(dirty.to - dirty.from)),
               random_seed()),
-          pass(log.cleaning_source(high_watermark), dirty, map) {}
+          pass(log.compaction().source(high_watermark), dirty, map) {}
 
     const TopicPartition id;
     const size_t log_dir;
@@ -143,13 +143,14 @@ Cleaning::ScanResult Cleaning::scan_shard(io::Shard& shard, const Delays& delays
         storage::Log& log = partition->log();
         // No pass is running, which could need the entries that settling removes.
         const auto all = partition->replica().compacted();
-        const auto purged = log.purged();
-        if (all >= 0 && (!log.settle(all, now).ok() || log.purged() != purged))
+        const auto purged = log.compaction().purged();
+        if (all >= 0 &&
+            (!log.compaction().settle(all, now).ok() || log.compaction().purged() != purged))
             partition->log_compacted();
-        const auto dirty = log.find_dirty(partition->high_watermark(), now);
+        const auto dirty = log.compaction().find_dirty(partition->high_watermark(), now);
         const auto wait = delays.find(id);
         const bool failed = wait != delays.end() && wait->second.failed;  // already counted
-        if (dirty.dirty_bytes > 0 && log.damaged() && !failed) ++out.damaged;
+        if (dirty.dirty_bytes > 0 && log.repair().last_damaged() && !failed) ++out.damaged;
         out.max_ratio = std::max(out.max_ratio, dirty.ratio());
         if (dirty.due && wait == delays.end())
             out.add({.best = id, .log_dir = dir, .best_ratio = dirty.ratio()});
@@ -182,8 +183,8 @@ void Cleaning::begin(const TopicPartition& id, size_t log_dir, const CleaningOpt
     Partition* partition = find_healthy(id);
     const auto now = io::trusted_clock();
     const auto high_watermark = partition ? partition->high_watermark() : 0;
-    const auto dirty =
-        partition ? partition->log().find_dirty(high_watermark, now) : storage::cleaner::Dirty();
+    const auto dirty = partition ? partition->log().compaction().find_dirty(high_watermark, now)
+                                 : storage::cleaner::Dirty();
     if (!dirty.due) return home_.post([this, id] { on_pass_ended(id, std::nullopt); });
     auto job = std::make_shared<Job>(id, log_dir, partition->log(), options, high_watermark, dirty);
     job->started_at = job->due = partitions_.home(id).now();
@@ -211,7 +212,7 @@ void Cleaning::on_step(const std::shared_ptr<Job>& job, const base::Result<Pass:
     }
     if (*step == Pass::Step::copied) return swap(job, *partition);
     if (*step == Pass::Step::done) return finish(job, *partition);
-    if (!partition->log().takes(job->pass))
+    if (!partition->log().compaction().is_current(job->pass))
         return abandon(job, base::precondition("the log was changed meanwhile"));
     home_.post([this, job] { throttle(job); });
 }
@@ -221,7 +222,7 @@ void Cleaning::swap(const std::shared_ptr<Job>& job, Partition& partition) {
         return home_.post([this, job] { throttle(job); });
     auto copy = job->pass.take_copy();
     const auto grown = static_cast<int64_t>(copy.segment->bytes() - copy.source_bytes);
-    auto started = partition.log().begin_swap(std::move(copy));
+    auto started = partition.log().compaction().begin_swap(std::move(copy));
     if (!started.ok()) {
         partition.log_compacted();
         return abandon(job, started.status());
@@ -233,7 +234,7 @@ void Cleaning::swap(const std::shared_ptr<Job>& job, Partition& partition) {
                 Partition* partition = find_healthy(job->id);
                 if (partition == nullptr)
                     return abandon(job, base::precondition("the partition is not here"));
-                done = partition->log().end_swap(std::move(swap), done);
+                done = partition->log().compaction().end_swap(std::move(swap), done);
                 partition->log_compacted();
                 if (!done.ok()) return abandon(job, done);
                 job->bytes_left += grown;
@@ -243,7 +244,7 @@ void Cleaning::swap(const std::shared_ptr<Job>& job, Partition& partition) {
 }
 
 void Cleaning::finish(const std::shared_ptr<Job>& job, Partition& partition) {
-    const auto done = partition.log().set_cleaned(job->pass);
+    const auto done = partition.log().compaction().finish(job->pass);
     partition.log_compacted();
     if (!done.ok()) return abandon(job, done);
     spdlog::info("[{}] compacted up to offset {}: {} of {} bytes left, {} ms", job->name,

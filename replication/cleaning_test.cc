@@ -67,7 +67,7 @@ class CleaningTest : public ::testing::Test {
         }
     }
     base::Offset cleaned(const base::TopicPartition& id = kId) {
-        return partition(id).log().cleaned();
+        return partition(id).log().compaction().cleaned();
     }
 
     io::MemoryDisk disk;
@@ -183,7 +183,7 @@ TEST_F(CleaningTest, ADamagedPartitionIsCountedOnce) {
     clean();
     for (const auto after : {milliseconds(32'000), milliseconds(60'000)}) {
         pass(after);
-        EXPECT_TRUE(partition().log().damaged());
+        EXPECT_TRUE(partition().log().repair().last_damaged());
         EXPECT_EQ(partitions.cleaning().uncleanable, 1u);
     }
 }

@@ -41,7 +41,7 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
       session_end_(identity.session_end),
       replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
       alive_(std::make_shared<Partition*>(this)) {
-    if (log_->damaged()) (void)replica_.set_damaged(true, shard_.now());  // it has no role yet
+    if (log_->repair().last_damaged()) (void)replica_.set_damaged(true, shard_.now());  // it has no role yet
 }
 
 Partition::~Partition() = default;
@@ -252,7 +252,7 @@ bool Partition::roll() {
 void Partition::look_if_fit() {
     CHECK(shard_.here());
     if (dir_ && dir_->fenced()) carry_out(replica_.set_fit(false, shard_.now()));
-    carry_out(replica_.set_damaged(log_->damaged().has_value(), shard_.now()));
+    carry_out(replica_.set_damaged(log_->repair().last_damaged().has_value(), shard_.now()));
 }
 
 void Partition::carry_out(const replica::Effects& e) {
@@ -270,7 +270,7 @@ void Partition::carry_out(const replica::Effects& e) {
         start_moved();
     }
     if (e.purged) {
-        note_maintenance(log_->raise_purged(*e.purged));
+        note_maintenance(log_->compaction().raise_purged(*e.purged));
         if (has_followers()) exchange_.grown(id_);
     }
     if (!health().ok()) return ready.run();

@@ -233,8 +233,8 @@ class Partition {
         base::Offset start() const override { return log_.start(); }
         base::Offset end() const override { return log_.end(); }
         base::Offset synced() const override { return log_.synced(); }
-        base::Offset compacted() const override { return log_.cleaned(); }
-        base::Offset purged() const override { return log_.purged(); }
+        base::Offset compacted() const override { return log_.compaction().cleaned(); }
+        base::Offset purged() const override { return log_.compaction().purged(); }
         bool incomplete() const override { return log_.incomplete(); }
         base::LeaderEpoch last_epoch() const override { return log_.last_epoch(); }
         replica::EpochEnd end_of_epoch(base::LeaderEpoch epoch) const override {

@@ -218,7 +218,7 @@ kafka::Outcome<storage::LogRead> Partition::read_log(Offset from, Offset limit, 
 
 /// After an I/O error. A closed segment can be repaired; without the active one the log has failed.
 void Partition::read_failed(Offset from, const base::Status& why) const {
-    if (log_->closed_segment(from, high_watermark())) return suspect(from);
+    if (log_->repair().closed_segment(from, high_watermark())) return suspect(from);
     shard_.post([weak = std::weak_ptr(alive_), why] {
         if (const auto alive = weak.lock()) (*alive)->note(why);
     });

@@ -206,7 +206,7 @@ void Partitions::install(const TopicPartition& id, Opened opened, const Partitio
     partition.set_archive(archives_[opened.log_dir]);
     partition.on_suspicion(
         [&scrub = *here.scrub, id](base::Offset offset) { scrub.suspect(id, offset); });
-    if (partition.log().damaged()) here.scrub->damaged(id);
+    if (partition.log().repair().last_damaged()) here.scrub->damaged(id);
     partition.assign(to);
     here.peers.exchange->opened(id);
 }

@@ -92,11 +92,11 @@ void Scrub::suspect_later(const TopicPartition& id, base::Offset offset) {
 
 /// The first closed segment that ends past `from` and can be repaired, or else the active one.
 std::shared_ptr<Scrub::Reading> Scrub::reading_of(const Partition& here, base::Offset from) {
-    const auto closed = here.log().closed_segment(from, here.high_watermark());
-    const auto segment = closed ? closed : here.log().active_segment();
+    const auto closed = here.log().repair().closed_segment(from, here.high_watermark());
+    const auto segment = closed ? closed : here.log().repair().active_segment();
     if (!segment || segment->end <= from) return nullptr;
     return std::make_shared<Reading>(
-        Reading{.id = here.id(), .check = here.log().check(*segment), .active = !closed});
+        Reading{.id = here.id(), .check = here.log().repair().check(*segment), .active = !closed});
 }
 
 void Scrub::begin_pass() {
@@ -164,13 +164,13 @@ void Scrub::checked(const Reading& reading, const base::Status& why) {
     const auto& segment = reading.check->segment();
     if (here != nullptr && reading.active) {
         // A truncation during the read looks like damage too, so it is read again once closed.
-        const auto active = here->log().active_segment();
+        const auto active = here->log().repair().active_segment();
         if (active && active->file == segment.file && !here->roll()) return;
         partitions_.write_back_soon();
         return suspect(reading.id, segment.base);
     }
     // It may have been cut or deleted while it was read.
-    if (here == nullptr || !here->log().mark_damaged(segment)) return;
+    if (here == nullptr || !here->log().repair().mark_damaged(segment)) return;
     spdlog::error(
         "[{}] corrupt segment: {}. Offsets {} to {} are refused until another replica has "
         "repaired them",

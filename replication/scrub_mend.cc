@@ -55,7 +55,7 @@ void Scrub::mend_later(const TopicPartition& id) {
 
 bool Scrub::begin_mend(const TopicPartition& id) {
     Partition* here = open(id);
-    const auto segment = here ? here->log().damaged() : std::nullopt;
+    const auto segment = here ? here->log().repair().last_damaged() : std::nullopt;
     if (!segment) {
         broken_.erase(id);
         if (here) here->look_if_fit();
@@ -73,7 +73,7 @@ bool Scrub::begin_mend(const TopicPartition& id) {
         broken_.erase(id);
         return false;
     }
-    auto copy = here->log().begin_copy(*segment);
+    auto copy = here->log().repair().begin_copy(*segment);
     if (!copy.ok()) {
         spdlog::error("[{}] failed to start repair of {}: {}", here->log().name(),
                       segment->file->path(), base::message(copy.status()));
@@ -136,7 +136,7 @@ void Scrub::finish(const std::shared_ptr<Mend>& mend) {
     const auto segment = mend->copy->damaged();
     const auto bytes = mend->copy->bytes();
     if (Partition* here = open(mend->id)) {
-        const auto done = here->log().mend(std::move(mend->copy));
+        const auto done = here->log().repair().install(std::move(mend->copy));
         if (done.ok())
             spdlog::info("[{}] repaired offsets {} to {}: {} bytes from broker {}", mend->name,
                          segment.base, segment.end - 1, bytes, mend->donors.back().value);

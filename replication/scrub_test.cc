@@ -78,7 +78,7 @@ class ScrubTest : public ::testing::Test {
         partitions.assign(kId, replication::testing::assigned(1, 1, {1, 0, 2}, {1, 0, 2}));
         shards.settle();
     }
-    bool damaged() { return partition().log().damaged().has_value(); }
+    bool damaged() { return partition().log().repair().last_damaged().has_value(); }
     ErrorCode read(Offset offset) {
         const auto found = partition().read({.offset = offset, .max_bytes = 1000});
         return found.ok() ? ErrorCode::none : found.error().code;
@@ -108,7 +108,7 @@ TEST_F(ScrubTest, DamageInTheActiveSegmentIsRepaired) {
 TEST_F(ScrubTest, AnIntactActiveSegmentStaysOpen) {
     scrub();
     pass(milliseconds(500));
-    EXPECT_EQ(partition().log().active_segment().value().base, 8);
+    EXPECT_EQ(partition().log().repair().active_segment().value().base, 8);
 }
 
 TEST_F(ScrubTest, AFollowersSegmentIsFetchedAgain) {

@@ -6,10 +6,10 @@ moldau_library(storage
     SOURCES
         aborted.cc checkpoint.cc cleaner/aborts.cc cleaner/stream.cc cleaner/swap.cc cleaner/writer.cc destroy.cc
         empty_batches.cc index.cc journal/frame.cc journal/journal.cc journal/last_frame.cc journal/replay.cc
-        journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc lost_records.cc partition_log.cc
-        partition_log_clean.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
-        partition_log_reconcile.cc partition_log_rows.cc partition_log_scrub.cc producer_states.cc producers.cc
-        recovery.cc retention.cc scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
+        journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
+        lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
+        partition_log_rows.cc producer_states.cc producers.cc recovery.cc retention.cc scan.cc
+        scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 
 # A separate library, so that cleaner_mutants_test can link its mutated copies instead.

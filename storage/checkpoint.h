@@ -74,7 +74,7 @@ std::string cleaned_key(const base::TopicPartition&);
 /// Where the segment ends that compaction merged last, in the form of serialize_cleaned().
 std::string merged_key(const base::TopicPartition&);
 std::string settled_key(const base::TopicPartition&);  // of a cleaner::Settled
-/// Log::purged() as other replicas reported it, in the form of serialize_cleaned().
+/// LogCompaction::purged() as other replicas reported it, in the form of serialize_cleaned().
 std::string purged_key(const base::TopicPartition&);
 /// An empty row that exists while Log::incomplete() is true.
 std::string incomplete_key(const base::TopicPartition&);

@@ -16,6 +16,8 @@
 #include "kafka/records/markers.h"
 #include "storage/aborted.h"
 #include "storage/config.h"
+#include "storage/log_compaction.h"
+#include "storage/log_repair.h"
 #include "storage/producers.h"
 #include "storage/store/store.h"
 
@@ -27,13 +29,6 @@ namespace storage {
 
 class Journal;
 struct JournalLease;
-
-namespace cleaner {
-struct Source;
-struct Copy;
-class Pass;
-class Swap;
-}  // namespace cleaner
 
 /// A range of a segment file: record batches exactly as they go to a client.
 /// Holding it keeps the file readable, even if retention removes the segment meanwhile.
@@ -121,24 +116,6 @@ struct EpochEnd {
     base::Offset end = -1;
 };
 
-/// A segment that takes no more records.
-struct ClosedSegment {
-    base::Offset base = 0;
-    base::Offset end = 0;
-    uint64_t bytes = 0;
-    std::shared_ptr<const io::File> file;
-    bool damaged = false;
-};
-class SegmentCheck;
-class SegmentCopy;
-
-/// Tombstones and markers that have gone since the log was opened. Who has read what they end, and
-/// not them, never learns of it.
-struct Forgotten {
-    uint64_t times = 0;      // that segments without some took the place of others
-    base::Offset below = 0;  // all of them lay below it
-};
-
 /// What open() had to do beyond reading its rows.
 struct RecoveryReport {
     uint64_t checked_bytes = 0;   // past the recovery point, found whole
@@ -152,7 +129,7 @@ struct RecoveryReport {
 /// sparse indexes by offset and by time beside each. One owner, no locks.
 ///
 /// Errors: kDataLoss for damage below the recovery point (nothing is cut off then; what is inside
-/// a closed segment is refused until mend(), for any other the partition goes offline),
+/// a closed segment is refused until it is repaired, for any other the partition goes offline),
 /// kResourceExhausted when the disk is full or too few descriptors are left (nothing is changed
 /// then, and it may go well later), kUnavailable once a write or sync has failed: from then on
 /// nothing is accepted.
@@ -252,6 +229,8 @@ class Log {
     virtual base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) = 0;
     /// The same for those that lie below the log start, so that nobody can read them any more.
     virtual base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) = 0;
+    /// Closes the active segment, unless it is empty.
+    virtual base::Status roll(base::TimestampMs now) = 0;
     /// Rolls by time if due, and forgets expired producers. Every few seconds.
     virtual base::Status maintain(base::TimestampMs now) = 0;
     /// Stores recovery point (= synced), start and high watermark. After syncs, now and then.
@@ -278,60 +257,12 @@ class Log {
     /// start() and `to` not above the last stable offset.
     virtual AbortedSearch aborted(base::Offset from, base::Offset to) const = 0;
 
-    // Damage, and how it is mended. See scrub.h.
-
-    /// The first closed segment that ends past `from`, if it lies wholly below `limit`, and on
-    /// disk.
-    virtual std::optional<ClosedSegment> closed_segment(base::Offset from,
-                                                        base::Offset limit) const = 0;
-    /// The active segment as it is now, to be checked like a closed one; nothing if it is empty.
-    virtual std::optional<ClosedSegment> active_segment() const = 0;
-    /// Closes the active segment, unless it is empty. Only a closed one can be repaired.
-    virtual base::Status roll(base::TimestampMs now) = 0;
-    /// Reads one through, against what else is known of it.
-    virtual std::unique_ptr<SegmentCheck> check(const ClosedSegment&) const = 0;
-    /// One that was checked is damaged: from now on reads of it fail with kDataLoss, also after a
-    /// restart. False if it is not here any more.
-    virtual bool mark_damaged(const ClosedSegment&) = 0;
-    /// The last that is damaged. A repair may read the segments after its own.
-    virtual std::optional<ClosedSegment> damaged() const = 0;
-    /// Begins a new copy of a damaged segment, in a file beside it. Blocks.
-    virtual base::Result<std::unique_ptr<SegmentCopy>> begin_copy(const ClosedSegment&) const = 0;
-    /// Puts a copy that is complete and synced in the place of the damaged one: after a crash one
-    /// or the other is there. What the log knows of transactions is made to fit the copy.
-    /// kFailedPrecondition if the segment is gone, kDataLoss if a later one is corrupt; then the
-    /// copy is discarded.
-    virtual base::Status mend(std::unique_ptr<SegmentCopy>) = 0;
-
-    // Compaction. cleaner/pass.h says how these follow each other.
-
-    /// What of the log is to be compacted. A damaged one waits for its repair.
-    virtual cleaner::Dirty find_dirty(base::Offset high_watermark, base::TimestampMs now) const = 0;
-    virtual cleaner::Source cleaning_source(base::Offset high_watermark) const = 0;
-    /// Begins to put a copy in the place of the segments that it was made of. Until end_swap() the
-    /// log deletes no segments and can't be truncated: kResourceExhausted. kFailedPrecondition if
-    /// the segments are not there any more; the copy is discarded then, as after any error.
-    virtual base::Result<cleaner::Swap> begin_swap(cleaner::Copy) = 0;
-    /// Takes the outcome of its run().
-    virtual base::Status end_swap(cleaner::Swap, const base::Status& outcome) = 0;
-    /// Stores that a pass has cleaned all below its end, and that its copies are in place.
-    /// kFailedPrecondition: not any more.
-    virtual base::Status set_cleaned(const cleaner::Pass&) = 0;
-    /// Whether it would go well: if not, the pass need not go on.
-    virtual bool takes(const cleaner::Pass&) const = 0;
-    /// Up to where it is compacted; 0: nothing is known.
-    virtual base::Offset cleaned() const = 0;
-    /// Known as soon as they go, also while the pass goes on.
-    virtual const Forgotten& forgotten() const = 0;
-    /// To be told now and then up to where all replicas have compacted their logs: see
-    /// cleaner::Settled.
-    virtual base::Status settle(base::Offset all, base::TimestampMs now) = 0;
-    /// Below this offset all replicas had compacted their logs, and any of them may have removed
-    /// tombstones and markers: the highest settled offset that this log knows of. It lies past
-    /// end() while a new replica catches up.
-    virtual base::Offset purged() const = 0;
-    /// Takes that of another replica, before any of its records. Syncs the store if it is higher.
-    virtual base::Status raise_purged(base::Offset) = 0;
+    /// Finding damaged segments and replacing them.
+    virtual LogRepair& repair() = 0;
+    virtual const LogRepair& repair() const = 0;
+    /// Replacing segments with their compacted copies.
+    virtual LogCompaction& compaction() = 0;
+    virtual const LogCompaction& compaction() const = 0;
 
     /// Clean shutdown: syncs all records, stores a producer snapshot and the recovery point. These
     /// rows survive power loss from the next synced write to the store on, whoever makes it:

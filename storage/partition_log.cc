@@ -97,10 +97,8 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
       snapshot_files_(std::move(r.snapshot_files)),
       recent_snapshots_(std::move(r.recent_snapshots)),
       high_watermark_(r.high_watermark),
-      cleaned_(r.cleaned),
-      settled_(r.settled),
-      purged_(r.purged) {
-    settled_.truncate(end());
+      compaction_(*this, r),
+      repair_(*this) {
     if (place_.journal) {
         standing_ = std::make_shared<JournalLease>();
         // Recovery has synced it. Without a journal, the first sync may as well do so again.
@@ -108,7 +106,13 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
     }
     recovery_ = r.report;
     remember({.producers = producers_, .ended = ended_});
-    look_for_damage();
+}
+
+PartitionLog::~PartitionLog() {
+    recent_snapshots_.drop_past(place_, -1);
+    release(place_, std::move(producers_));
+    if (place_.journal) place_.journal->end(*standing_);
+    compaction_.close();
 }
 
 base::Offset PartitionLog::synced() const {
@@ -225,9 +229,9 @@ base::Status PartitionLog::append_replicated(base::View batches, base::LeaderEpo
     if (begin == end() && holds_in_its_middle(batches, begin)) {
         RETURN_IF_ERROR(ready_to_cut());
         RETURN_IF_ERROR(leave_journal());
-        const base::Offset purged = purged_;
+        const base::Offset purged = compaction_.reported_purged();
         RETURN_IF_ERROR(begin_anew(kafka::BatchView(batches).base_offset(), std::move(producers_)));
-        RETURN_IF_ERROR(raise_purged(purged));
+        RETURN_IF_ERROR(compaction_.raise_purged(purged));
         RETURN_IF_ERROR(append_replicated(batches, at_most, now));
         return end() > begin ? advance_start(begin) : base::ok();
     }
@@ -337,7 +341,8 @@ base::Status PartitionLog::distrust_unless_untried(const base::Status& why) {
 
 base::Status PartitionLog::ready_to_cut() {
     if (!active().has_file()) return make_place();
-    if (swap_) return absl::ResourceExhaustedError(name() + ": compaction is replacing segments");
+    if (compaction_.swapping())
+        return absl::ResourceExhaustedError(name() + ": compaction is replacing segments");
     const auto opened = place_.disk->open(active().file()->path(), io::Open::read_only);
     return absl::IsResourceExhausted(opened.status()) ? opened.status() : base::ok();
 }
@@ -447,10 +452,10 @@ base::Status PartitionLog::begin_epoch(base::LeaderEpoch epoch) {
                                   std::to_string(last_epoch()));
     }
     lineage_.assign(epoch, end());
-    if (purged_ <= end()) return base::ok();
+    if (compaction_.reported_purged() <= end()) return base::ok();
     // Elected before it had caught up: its own records take the place of those that were purged.
     WriteBatch batch;
-    set_purged(end(), batch);
+    compaction_.set_purged(end(), batch);
     return store(std::move(batch), Store::Durability::synced);
 }
 
@@ -462,7 +467,8 @@ base::Offset PartitionLog::last_stable_offset(base::Offset high_watermark) const
 
 AbortedSearch PartitionLog::aborted(base::Offset from, base::Offset to) const {
     // Of the others no record is left, and their markers may be gone.
-    return ended_.aborted.search(std::max(from, settled_.offset()), to, *place_.store, place_.id);
+    return ended_.aborted.search(std::max(from, compaction_.settled()), to, *place_.store,
+                                 place_.id);
 }
 
 EpochEnd PartitionLog::end_of_epoch(base::LeaderEpoch epoch) const {
@@ -471,7 +477,7 @@ EpochEnd PartitionLog::end_of_epoch(base::LeaderEpoch epoch) const {
 
 void PartitionLog::set_config(const LogConfig& config) {
     // A pass that is under way is not wanted any more.
-    if (config_.cleanup_compact && !config.cleanup_compact) cleaning_term_ = new_cleaning_term();
+    if (config_.cleanup_compact && !config.cleanup_compact) compaction_.invalidate_passes();
     config_ = config;
     for (auto& s : segments_) s->set_index_interval(config.index_interval_bytes);
 }

@@ -1,5 +1,4 @@
 #pragma once
-#include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
@@ -7,10 +6,6 @@
 #include <vector>
 
 #include "storage/checkpoint.h"
-#include "storage/cleaner/pass.h"
-#include "storage/cleaner/reconcile.h"
-#include "storage/cleaner/settled.h"
-#include "storage/cleaner/swap.h"
 #include "storage/large_snapshots.h"
 #include "storage/log.h"
 #include "storage/recovery.h"
@@ -58,6 +53,7 @@ class PartitionLog final : public Log {
 
     base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) override;
     base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) override;
+    base::Status roll(base::TimestampMs now) override;
     base::Status maintain(base::TimestampMs now) override;
     base::Status checkpoint(base::Offset high_watermark) override;
     base::Offset stored_high_watermark() const override { return high_watermark_; }
@@ -69,32 +65,18 @@ class PartitionLog final : public Log {
     base::Offset last_stable_offset(base::Offset high_watermark) const override;
     AbortedSearch aborted(base::Offset from, base::Offset to) const override;
 
-    std::optional<ClosedSegment> active_segment() const override;
-    base::Status roll(base::TimestampMs now) override;
-    std::optional<ClosedSegment> closed_segment(base::Offset from,
-                                                base::Offset limit) const override;
-    std::unique_ptr<SegmentCheck> check(const ClosedSegment&) const override;
-    bool mark_damaged(const ClosedSegment&) override;
-    std::optional<ClosedSegment> damaged() const override;
-    base::Result<std::unique_ptr<SegmentCopy>> begin_copy(const ClosedSegment&) const override;
-    base::Status mend(std::unique_ptr<SegmentCopy>) override;
-
-    cleaner::Dirty find_dirty(base::Offset high_watermark, base::TimestampMs now) const override;
-    cleaner::Source cleaning_source(base::Offset high_watermark) const override;
-    base::Result<cleaner::Swap> begin_swap(cleaner::Copy) override;
-    base::Status end_swap(cleaner::Swap, const base::Status& outcome) override;
-    base::Status set_cleaned(const cleaner::Pass&) override;
-    bool takes(const cleaner::Pass&) const override;
-    base::Offset cleaned() const override { return cleaned_; }
-    const Forgotten& forgotten() const override { return forgotten_; }
-    base::Status settle(base::Offset all, base::TimestampMs now) override;
-    base::Offset purged() const override { return std::max(purged_, settled_.offset()); }
-    base::Status raise_purged(base::Offset) override;
+    LogRepair& repair() override { return repair_; }
+    const LogRepair& repair() const override { return repair_; }
+    LogCompaction& compaction() override { return compaction_; }
+    const LogCompaction& compaction() const override { return compaction_; }
 
     base::Status close(base::Offset high_watermark) override;
     const std::string& name() const override { return place_.label(); }
 
   private:
+    friend class LogCompaction;
+    friend class LogRepair;
+
     /// A sync that is being carried out elsewhere.
     struct InFlight {
         SyncedMark mark;
@@ -131,8 +113,6 @@ class PartitionLog final : public Log {
     void leave_segment(base::Offset end);
     /// Index of the segment that holds `offset`, in [first base, end).
     size_t segment_of(base::Offset offset) const;
-    /// The closed segment that begins there, if it does; null: none.
-    std::unique_ptr<Segment>* closed_at(base::Offset base);
 
     bool must_roll_for(const kafka::BatchView&, uint64_t size, uint64_t pending,
                        base::TimestampMs now) const;
@@ -147,21 +127,6 @@ class PartitionLog final : public Log {
     base::Result<bool> check_replicated(const kafka::BatchView&, base::Offset expected,
                                         base::LeaderEpoch last, base::LeaderEpoch at_most) const;
     void mark_dirty(const std::shared_ptr<io::File>&);
-    /// Other records may come to be there from `end` on: what was known of these is forgotten.
-    void cut_cleaned(base::Offset end, WriteBatch&);
-    void set_purged(base::Offset, WriteBatch&);
-    static uint64_t new_cleaning_term();
-    void forget_below(base::Offset);
-    cleaner::LogFacts cleaning_facts(base::Offset high_watermark) const;
-    /// Whether the segments from `first` on are still those that a copy was made of.
-    bool has_sources(const cleaner::Copy&, size_t first) const;
-    base::Status store_before_swap(const cleaner::Copy&);
-    /// Makes the rows say about transactions what the log will hold with this copy in it.
-    base::Status reconcile_rows(SegmentCopy&);
-    base::Result<bool> rows_agree(const cleaner::CopiedTransactions&, const ClosedSegment&) const;
-    base::Status rewrite_transactions(const cleaner::CopiedTransactions&, WriteBatch&);
-    /// To be called when a segment that may be damaged has gone or is whole again.
-    void look_for_damage();
     /// The directory, the first file and the row of a log that was only planned until now.
     base::Status make_place();
     /// Makes the entries of the directory durable, and, of a new log, that it is there at all.
@@ -200,9 +165,6 @@ class PartitionLog final : public Log {
 
     base::Result<SegmentCut> cut_place(base::Offset offset, size_t& segment) const;
     base::Status cut_segments(size_t segment, const SegmentCut&);
-    /// The batches of a damaged segment before `offset`, as cut_place() has it; kDataLoss where one
-    /// of them is damaged.
-    base::Result<SegmentCut> whole_part(const Segment&, base::Offset offset) const;
     /// Drops all records; `producers` is what stays known of theirs.
     base::Status begin_anew(base::Offset, Producers producers);
     base::Status replace_segments(base::Offset base);
@@ -220,8 +182,7 @@ class PartitionLog final : public Log {
 
     Place place_;
     LogConfig config_;
-    Segments segments_;         // never empty; the last takes appends
-    bool any_damaged_ = false;  // of them; asked for often
+    Segments segments_;  // never empty; the last takes appends
     base::Offset start_ = 0;
     /// On disk in the segments up to here. What checkpoints store.
     SyncedMark mark_;
@@ -260,15 +221,12 @@ class PartitionLog final : public Log {
     uint64_t bytes_since_snapshot_ = 0;
     uint64_t bytes_since_remembered_ = 0;
     base::Offset high_watermark_ = 0;
-    base::Offset cleaned_ = 0;
-    Forgotten forgotten_;
-    uint64_t cleaning_term_ =
-        new_cleaning_term();  // what a pass has read in an earlier one counts no more
-    cleaner::Settled settled_;
-    base::Offset purged_ = 0;                     // as other replicas reported it
-    std::shared_ptr<cleaner::Swap::Guard> swap_;  // that is out; null: none
     std::string stored_row_;
     std::vector<Deletion> deletions_;
+
+    // After `segments_`, which their constructors read.
+    LogCompaction compaction_;
+    LogRepair repair_;
 };
 
 }  // namespace storage

@@ -3,6 +3,7 @@
 
 #include "spdlog/spdlog.h"
 #include "storage/claims.h"
+#include "storage/cleaner/reconcile.h"
 #include "storage/partition_log.h"
 
 namespace storage {
@@ -32,7 +33,7 @@ base::Status PartitionLog::truncate_to(base::Offset offset) {
     const bool below_committed = cut.end < high_watermark_;
     if (below_committed) high_watermark_ = cut.end;
     WriteBatch batch;
-    cut_cleaned(cut.end, batch);
+    compaction_.truncate(cut.end, batch);
     if (below_mark) set_mark({cut.end, segments_[segment]->base(), cut.bytes, cut.newest});
     lineage_.cut_back(cut.end);
     drop_snapshots_past(batch, cut.end);
@@ -55,7 +56,7 @@ base::Status PartitionLog::truncate_to(base::Offset offset) {
 base::Result<SegmentCut> PartitionLog::cut_place(base::Offset offset, size_t& segment) const {
     segment = segment_of(offset);
     const Segment& s = *segments_[segment];
-    if (s.damaged()) return whole_part(s, offset);
+    if (s.damaged()) return repair_.intact_prefix(s, offset);
     return s.prefix(offset);
 }
 
@@ -72,7 +73,7 @@ base::Status PartitionLog::cut_segments(size_t segment, const SegmentCut& cut) {
         segments_.pop_back();
     }
     RETURN_IF_ERROR(active().cut_back(cut));
-    look_for_damage();
+    repair_.segments_changed();
     std::erase(unsynced, active().file());
     unsynced.push_back(active().file());
     for (const auto& file : unsynced) RETURN_IF_ERROR(file->sync());
@@ -104,7 +105,7 @@ base::Status PartitionLog::restore_producers(base::Offset end, base::TimestampMs
         at = std::max(at, *it);
         break;
     }
-    RETURN_IF_ERROR(cleaner::end_compacted_transactions(from, segments_, at, purged()));
+    RETURN_IF_ERROR(cleaner::end_compacted_transactions(from, segments_, at, compaction_.purged()));
     RETURN_IF_ERROR(walk_batches(segments_, at, end, [&](const kafka::BatchView& batch) {
         record_batch(from, ended, batch, seen);
         return true;
@@ -129,7 +130,7 @@ base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) 
     start_ = offset;
     high_watermark_ = std::min(high_watermark_, offset);
     WriteBatch batch;
-    cut_cleaned(offset, batch);
+    compaction_.truncate(offset, batch);
     set_mark({offset, offset, 0, -1});
     lineage_.clear();
     release(place_, std::exchange(producers_, std::move(producers)));
@@ -168,7 +169,7 @@ base::Status PartitionLog::replace_segments(base::Offset base) {
     fresh->set_index_interval(config_.index_interval_bytes);
     segments_.clear();
     segments_.push_back(std::move(fresh));
-    look_for_damage();
+    repair_.segments_changed();
     return sync_place();
 }
 
@@ -195,7 +196,7 @@ std::vector<SegmentFacts> PartitionLog::facts() const {
 
 base::Result<size_t> PartitionLog::apply_retention(base::Offset limit, base::TimestampMs now) {
     RETURN_IF_ERROR(health_);
-    if (swap_) return 0;
+    if (compaction_.swapping()) return 0;
     const auto decided = decide_retention(facts(), start_, limit, config_, now);
     if (decided.remove == 0 && spdlog::should_log(spdlog::level::debug))
         spdlog::debug(
@@ -206,7 +207,8 @@ base::Result<size_t> PartitionLog::apply_retention(base::Offset limit, base::Tim
 
 base::Result<size_t> PartitionLog::remove_deleted(base::Offset limit, base::TimestampMs now) {
     RETURN_IF_ERROR(health_);
-    if (swap_ || segments_.size() < 2 || segments_.front()->end() > start_) return 0;
+    if (compaction_.swapping() || segments_.size() < 2 || segments_.front()->end() > start_)
+        return 0;
     return remove(decide_deleted(facts(), start_, limit), now);
 }
 
@@ -265,7 +267,7 @@ base::Status PartitionLog::remove_segments(size_t count, base::TimestampMs now) 
         deletions_.push_back({*std::move(path), now + config_.file_delete_delay_ms});
     }
     segments_.erase(segments_.begin(), segments_.begin() + static_cast<ptrdiff_t>(count));
-    look_for_damage();
+    repair_.segments_changed();
     return base::ok();
 }
 

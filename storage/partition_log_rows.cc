@@ -19,7 +19,7 @@ Checkpoint PartitionLog::row() const {
             .start = start_,
             .high_watermark = high_watermark_,
             .restarting = restarting_,
-            .cleaned = cleaned_ > 0,
+            .cleaned = compaction_.cleaned() > 0,
             .high_watermark_synced =
                 mark_.offset < high_watermark_ && high_watermark_ <= durable_.offset,
             .created = mark_.offset <= start_ && active().has_file() && (!new_ || creating_),

@@ -179,7 +179,7 @@ TEST_F(RecoveryTest, DamageBelowTheRecoveryPointIsNeverCut) {
     disk->flip_bit(path(4), batch_bytes + 100, 2);
     open();
     EXPECT_EQ(log->end(), 10);
-    EXPECT_EQ(log->damaged()->base, 4);
+    EXPECT_EQ(log->repair().last_damaged()->base, 4);
     EXPECT_EQ(log->recovery().damaged_segments, 1u);
     EXPECT_TRUE(absl::IsDataLoss(log->read(5, 10, 1 << 20, true).status()));
     EXPECT_EQ(log->read(0, 10, 1 << 20, true)->next, 4);

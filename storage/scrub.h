@@ -72,13 +72,13 @@ class SegmentCopy {
     const ClosedSegment& damaged() const { return damaged_; }
 
   private:
-    friend class PartitionLog;
+    friend class LogRepair;
     const ClosedSegment damaged_;
     const BatchRules rules_;
     const base::TimestampMs written_at_;
     std::unique_ptr<Segment> fresh_;  // null: it has taken its place
     uint64_t cuts_ = 0;               // of the log before it began: what was there may have gone
-    base::Offset purged_ = 0;         // of the log: see Log::purged()
+    base::Offset purged_ = 0;         // of the log: see LogCompaction::purged()
     cleaner::CopiedTransactions transactions_;
 };
 

@@ -33,7 +33,7 @@ class ScrubTest : public LogTest {
         }
     }
     base::Status check(base::Offset base) {
-        const auto check = log->check(*log->closed_segment(base, kAll));
+        const auto check = log->repair().check(*log->repair().closed_segment(base, kAll));
         while (true) {
             const auto more = check->step(1);
             if (!more.ok()) return more.status();
@@ -52,20 +52,20 @@ class ScrubTest : public LogTest {
     }
     void damage() {
         disk->flip_bit(path(4), batch_bytes + 100, 2);
-        ASSERT_TRUE(log->mark_damaged(*log->closed_segment(4, kAll)));
+        ASSERT_TRUE(log->repair().mark_damaged(*log->repair().closed_segment(4, kAll)));
     }
 };
 
 TEST_F(ScrubTest, GoesThroughAllClosedSegmentsButNotTheActiveOne) {
     ten_stored();
-    EXPECT_EQ(log->closed_segment(0, kAll)->end, 4);
-    EXPECT_EQ(log->closed_segment(4, kAll)->end, 8);
-    EXPECT_FALSE(log->closed_segment(8, kAll));
-    EXPECT_FALSE(log->closed_segment(4, 7)) << "not wholly below the limit";
+    EXPECT_EQ(log->repair().closed_segment(0, kAll)->end, 4);
+    EXPECT_EQ(log->repair().closed_segment(4, kAll)->end, 8);
+    EXPECT_FALSE(log->repair().closed_segment(8, kAll));
+    EXPECT_FALSE(log->repair().closed_segment(4, 7)) << "not wholly below the limit";
     EXPECT_TRUE(check(0).ok());
     EXPECT_TRUE(check(4).ok());
     add(10, 13);
-    EXPECT_FALSE(log->closed_segment(8, kAll)) << "it is not on disk yet";
+    EXPECT_FALSE(log->repair().closed_segment(8, kAll)) << "it is not on disk yet";
 }
 
 TEST_F(ScrubTest, EveryBitOfABatchCounts) {
@@ -87,7 +87,7 @@ TEST_F(ScrubTest, ReadsOfADamagedSegmentAreRefusedAndOthersAreNot) {
     EXPECT_TRUE(absl::IsDataLoss(log->read(4, 10, 1 << 20, true).status()));
     EXPECT_EQ(log->read(0, 10, 1 << 20, true)->next, 4);
     EXPECT_EQ(log->read(8, 10, 1 << 20, true)->next, 10);
-    EXPECT_EQ(log->damaged()->base, 4);
+    EXPECT_EQ(log->repair().last_damaged()->base, 4);
     EXPECT_EQ(log->end(), 10);
 }
 
@@ -101,9 +101,9 @@ TEST_F(ScrubTest, DamageIsFoundAgainAfterARestart) {
         open();
         EXPECT_EQ(log->end(), 10) << "nothing is cut";
         EXPECT_EQ(log->recovery().damaged_segments, 1u);
-        ASSERT_TRUE(log->damaged());
-        EXPECT_EQ(log->damaged()->base, 4);
-        EXPECT_EQ(log->damaged()->end, 8);
+        ASSERT_TRUE(log->repair().last_damaged());
+        EXPECT_EQ(log->repair().last_damaged()->base, 4);
+        EXPECT_EQ(log->repair().last_damaged()->end, 8);
         EXPECT_TRUE(absl::IsDataLoss(log->read(5, 10, 1 << 20, true).status()));
     }
 }
@@ -120,8 +120,8 @@ TEST_F(ScrubTest, DamageThatEndsAtTheRecoveryPointIsFoundAtEveryStart) {
         crash();
         open();
         EXPECT_EQ(log->recovery().damaged_segments, 1u);
-        ASSERT_TRUE(log->damaged());
-        EXPECT_EQ(log->damaged()->base, 4);
+        ASSERT_TRUE(log->repair().last_damaged());
+        EXPECT_EQ(log->repair().last_damaged()->base, 4);
         EXPECT_FALSE(has(index_name(4)));
     }
 }
@@ -140,16 +140,16 @@ TEST_F(ScrubTest, MendedItIsAsItWas) {
     ten_stored();
     const auto whole = content(4);
     damage();
-    auto copy = log->begin_copy(*log->damaged());
+    auto copy = log->repair().begin_copy(*log->repair().last_damaged());
     ASSERT_TRUE(copy.ok()) << copy.status();
     ASSERT_TRUE((*copy)->take(sent(4, 6)).ok());
     EXPECT_EQ((*copy)->next(), 6);
     ASSERT_TRUE((*copy)->take(sent(6, 10)).ok()) << "what is too much is left";
     ASSERT_TRUE((*copy)->complete());
     ASSERT_TRUE((*copy)->sync().ok());
-    const auto done = log->mend(*std::move(copy));
+    const auto done = log->repair().install(*std::move(copy));
     ASSERT_TRUE(done.ok()) << done;
-    EXPECT_FALSE(log->damaged());
+    EXPECT_FALSE(log->repair().last_damaged());
     EXPECT_EQ(content(4), whole);
     EXPECT_TRUE(check(4).ok());
     EXPECT_EQ(log->read(0, 10, 1 << 20, true)->next, 10);
@@ -159,7 +159,7 @@ TEST_F(ScrubTest, MendedItIsAsItWas) {
         if (power_loss) lose_power(3);
         else crash();
         open();
-        EXPECT_FALSE(log->damaged());
+        EXPECT_FALSE(log->repair().last_damaged());
         EXPECT_EQ(content(4), whole);
         EXPECT_EQ(log->read(0, 10, 1 << 20, true)->next, 10);
     }
@@ -168,7 +168,7 @@ TEST_F(ScrubTest, MendedItIsAsItWas) {
 TEST_F(ScrubTest, ACopyTakesOnlyWhatWasThere) {
     ten_stored();
     damage();
-    auto copy = *log->begin_copy(*log->damaged());
+    auto copy = *log->repair().begin_copy(*log->repair().last_damaged());
     EXPECT_TRUE(absl::IsDataLoss(copy->take(sent(5, 8)))) << "not what is next";
     EXPECT_TRUE(absl::IsDataLoss(copy->take(numbered(4, 2)))) << "of another epoch";
     auto bad = sent(4, 5);
@@ -180,19 +180,19 @@ TEST_F(ScrubTest, ACopyTakesOnlyWhatWasThere) {
     EXPECT_TRUE(absl::IsDataLoss(copy->take(numbered(4, 1, 5)))) << "past the segment's end";
     EXPECT_EQ(copy->next(), 4);
     EXPECT_TRUE(copy->take(sent(4, 6)).ok());
-    EXPECT_FALSE(log->mend(std::move(copy)).ok());
-    EXPECT_EQ(log->damaged()->base, 4) << "an incomplete copy takes no place";
+    EXPECT_FALSE(log->repair().install(std::move(copy)).ok());
+    EXPECT_EQ(log->repair().last_damaged()->base, 4) << "an incomplete copy takes no place";
     EXPECT_FALSE(has(segment_name(4) + ".copy"));
 }
 
 TEST_F(ScrubTest, WhatWasCutOrRemovedMeanwhileIsLeftAlone) {
     ten_stored();
     damage();
-    auto copy = *log->begin_copy(*log->damaged());
+    auto copy = *log->repair().begin_copy(*log->repair().last_damaged());
     ASSERT_TRUE(copy->take(sent(4, 8)).ok());
     ASSERT_TRUE(log->restart_at(20).ok());
-    EXPECT_FALSE(log->mend(std::move(copy)).ok());
-    EXPECT_FALSE(log->damaged());
+    EXPECT_FALSE(log->repair().install(std::move(copy)).ok());
+    EXPECT_FALSE(log->repair().last_damaged());
     EXPECT_EQ(files(), std::vector<std::string>{segment_name(20)});
 }
 
@@ -200,9 +200,9 @@ TEST_F(ScrubTest, WhatIsCutOrDeletedIsNoDamage) {
     ten_stored();
     damage();
     ASSERT_TRUE(log->truncate_to(8).ok());
-    EXPECT_TRUE(log->damaged());
+    EXPECT_TRUE(log->repair().last_damaged());
     ASSERT_TRUE(log->truncate_to(4).ok()) << "where the damaged segment begins";
-    EXPECT_FALSE(log->damaged());
+    EXPECT_FALSE(log->repair().last_damaged());
     add(4, 12);
     EXPECT_EQ(log->read(0, 12, 1 << 20, true)->next, 12);
 
@@ -210,15 +210,15 @@ TEST_F(ScrubTest, WhatIsCutOrDeletedIsNoDamage) {
     damage();
     ASSERT_TRUE(log->advance_start(5).ok());
     EXPECT_EQ(log->apply_retention(10, now).value(), 1u);
-    EXPECT_TRUE(log->damaged());
+    EXPECT_TRUE(log->repair().last_damaged());
     ASSERT_TRUE(log->advance_start(8).ok());
     EXPECT_EQ(log->apply_retention(10, now).value(), 1u);
-    EXPECT_FALSE(log->damaged());
+    EXPECT_FALSE(log->repair().last_damaged());
 
     ten_stored_anew();
     damage();
     ASSERT_TRUE(log->restart_at(20).ok());
-    EXPECT_FALSE(log->damaged());
+    EXPECT_FALSE(log->repair().last_damaged());
 }
 
 /// The second of the segment's batches is damaged, the third or so parts from the leader's.
@@ -227,17 +227,17 @@ TEST_F(ScrubTest, ACutWithinADamagedSegmentKeepsWhatIsWhole) {
         SCOPED_TRACE(to);
         ten_stored_anew();
         disk->flip_bit(path(4), batch_bytes + 100, 2);
-        ASSERT_TRUE(log->mark_damaged(*log->closed_segment(4, kAll)));
+        ASSERT_TRUE(log->repair().mark_damaged(*log->repair().closed_segment(4, kAll)));
         const auto done = log->truncate_to(to);
         if (to > 5) {
             EXPECT_TRUE(absl::IsDataLoss(done)) << "nobody knows where to cut";
             EXPECT_EQ(log->end(), 10);
             EXPECT_TRUE(log->health().ok());
-            EXPECT_TRUE(log->damaged());
+            EXPECT_TRUE(log->repair().last_damaged());
             continue;
         }
         ASSERT_TRUE(done.ok()) << done;
-        EXPECT_FALSE(log->damaged());
+        EXPECT_FALSE(log->repair().last_damaged());
         EXPECT_EQ(log->end(), to);
         EXPECT_EQ(log->read(0, to, 1 << 20, true)->next, to);
         add(to, 12);
@@ -246,7 +246,7 @@ TEST_F(ScrubTest, ACutWithinADamagedSegmentKeepsWhatIsWhole) {
             if (power_loss) lose_power(3);
             else crash();
             open();
-            EXPECT_FALSE(log->damaged());
+            EXPECT_FALSE(log->repair().last_damaged());
             EXPECT_EQ(log->read(0, 12, 1 << 20, true)->next, 12);
             EXPECT_TRUE(check(4).ok());
         }
@@ -256,7 +256,7 @@ TEST_F(ScrubTest, ACutWithinADamagedSegmentKeepsWhatIsWhole) {
 TEST_F(ScrubTest, ACopyOfWhatWasThereBeforeACutTakesNoPlace) {
     ten_stored();
     damage();
-    auto copy = *log->begin_copy(*log->damaged());
+    auto copy = *log->repair().begin_copy(*log->repair().last_damaged());
     ASSERT_TRUE(copy->take(sent(4, 8)).ok());
     ASSERT_TRUE(log->truncate_to(5).ok());
     ASSERT_TRUE(log->begin_epoch(3).ok());
@@ -265,9 +265,9 @@ TEST_F(ScrubTest, ACopyOfWhatWasThereBeforeACutTakesNoPlace) {
         ASSERT_TRUE(log->append(one, 3, now).ok());
     }
     sync();
-    ASSERT_TRUE(log->mark_damaged(*log->closed_segment(4, kAll)));
-    EXPECT_FALSE(log->mend(std::move(copy)).ok());
-    EXPECT_EQ(log->damaged()->base, 4);
+    ASSERT_TRUE(log->repair().mark_damaged(*log->repair().closed_segment(4, kAll)));
+    EXPECT_FALSE(log->repair().install(std::move(copy)).ok());
+    EXPECT_EQ(log->repair().last_damaged()->base, 4);
 }
 
 TEST_F(ScrubTest, ACrashAtAnyMomentLeavesTheOldOrTheNew) {
@@ -276,23 +276,23 @@ TEST_F(ScrubTest, ACrashAtAnyMomentLeavesTheOldOrTheNew) {
         ten_stored_anew();
         const auto whole = content(4);
         damage();
-        auto copy = *log->begin_copy(*log->damaged());
+        auto copy = *log->repair().begin_copy(*log->repair().last_damaged());
         ASSERT_TRUE(copy->take(sent(4, seed % 4 == 0 ? 6 : 8)).ok());
         if (seed % 4 > 1) {
             ASSERT_TRUE(copy->sync().ok());
         }
         const bool mended = seed % 4 > 2;
         if (mended) {
-            ASSERT_TRUE(log->mend(std::move(copy)).ok());
+            ASSERT_TRUE(log->repair().install(std::move(copy)).ok());
         }
         lose_power(seed);
         open();
         EXPECT_FALSE(has(segment_name(4) + ".copy"));
-        EXPECT_EQ(log->damaged().has_value(), !mended);
+        EXPECT_EQ(log->repair().last_damaged().has_value(), !mended);
         if (mended) {
             EXPECT_EQ(content(4), whole);
         } else {
-            EXPECT_EQ(log->damaged()->base, 4);
+            EXPECT_EQ(log->repair().last_damaged()->base, 4);
         }
     }
 }

@@ -22,7 +22,8 @@ class LocalLog {
     virtual Offset synced() const = 0;
     /// Up to where it is compacted; 0: nothing is.
     virtual Offset compacted() const { return 0; }
-    /// Below it a replica may have removed tombstones and markers: see storage::Log::purged().
+    /// Below it a replica may have removed tombstones and markers: see
+    /// storage::LogCompaction::purged().
     virtual Offset purged() const { return 0; }
     /// Whether it may have lost records that it had synced.
     virtual bool incomplete() const { return false; }

@@ -88,7 +88,7 @@ Tail tail_of(const storage::Log& log, const base::TopicPartition& id, base::Offs
         out.unreadable.Update(read.status());
         out.unreadable.Update(base::data_loss(absl::StrCat("no batch at offset ", from)));
         // The segments after a corrupt one may be intact.
-        const auto corrupt = log.closed_segment(from, out.end);
+        const auto corrupt = log.repair().closed_segment(from, out.end);
         from = corrupt ? corrupt->end : out.end;
     }
     return out;

@@ -82,7 +82,8 @@ TEST_F(SetAsideFilesTest, LeavesTheReserveOfTheDisk) {
 }
 
 TEST_F(SetAsideFilesTest, SkipsACorruptSegment) {
-    ASSERT_TRUE(partition->log().mark_damaged(partition->log().closed_segment(6, 20).value()));
+    ASSERT_TRUE(partition->log().repair().mark_damaged(
+        partition->log().repair().closed_segment(6, 20).value()));
     EXPECT_THAT(add(4)->shortfall, HasSubstr("damaged"));
     EXPECT_THAT(stored(disk), ElementsAre(4, 12, 14, 16, 18));
 }

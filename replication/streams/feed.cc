@@ -99,7 +99,7 @@ void Feed::grown(const base::TopicPartition& id) {
     }
     const bool news = entry.told < here->replica().high_watermark() ||
                       entry.told_start < here->log().start() ||
-                      entry.told_purged < here->log().purged() ||
+                      entry.told_purged < here->log().compaction().purged() ||
                       tells_compacted(entry, here->replica().compacted());
     if (!news || entry.watermark_due) return;
     entry.watermark_due = entry.next;

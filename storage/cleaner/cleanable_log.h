@@ -21,9 +21,9 @@ inline void sync_now(Log& log) {
 }
 
 inline base::Status replace_segments(Log& log, Copy copy) {
-    ASSIGN_OR_RETURN(Swap swap, log.begin_swap(std::move(copy)));
+    ASSIGN_OR_RETURN(Swap swap, log.compaction().begin_swap(std::move(copy)));
     const auto done = swap.run();
-    return log.end_swap(std::move(swap), done);
+    return log.compaction().end_swap(std::move(swap), done);
 }
 
 /// The next copy that a pass makes, or nullopt when it is done.
@@ -38,13 +38,14 @@ inline base::Result<std::optional<Copy>> next_copy(Pass& pass, uint64_t piece_by
 /// Runs a pass whether or not the log is due. Returns the offset it cleaned up to.
 inline base::Result<base::Offset> clean(Log& log, base::Offset high_watermark,
                                         base::TimestampMs now, KeyMap& map) {
-    Pass pass(log.cleaning_source(high_watermark), log.find_dirty(high_watermark, now), map);
+    Pass pass(log.compaction().source(high_watermark),
+              log.compaction().find_dirty(high_watermark, now), map);
     while (true) {
         ASSIGN_OR_RETURN(auto copy, next_copy(pass));
         if (!copy) break;
         RETURN_IF_ERROR(replace_segments(log, *std::move(copy)));
     }
-    RETURN_IF_ERROR(log.set_cleaned(pass));
+    RETURN_IF_ERROR(log.compaction().finish(pass));
     return pass.end();
 }
 

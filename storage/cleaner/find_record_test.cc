@@ -82,8 +82,8 @@ TEST_F(FindRecordTest, StopsAtDamageAfterRemovedRecords) {
     disk->flip_bit("data/t-0/" + segment_name(2), kafka::batch_field::magic, 1);
     EXPECT_EQ(log->find_record(0, 7), (NextRecord{2, false}));
     EXPECT_TRUE(absl::IsDataLoss(log->read(2, 7, 1000, true).status()));
-    const auto segment = log->closed_segment(2, 7);
-    ASSERT_TRUE(segment && log->mark_damaged(*segment));
+    const auto segment = log->repair().closed_segment(2, 7);
+    ASSERT_TRUE(segment && log->repair().mark_damaged(*segment));
     EXPECT_EQ(log->find_record(0, 7), (NextRecord{2, false}));
 }
 

@@ -20,17 +20,17 @@
 /// Compaction runs concurrently with appends and reads:
 ///
 ///     // on the log's shard
-///     auto source = log.cleaning_source(high_watermark);
-///     const Dirty dirty = log.find_dirty(high_watermark, now);
+///     auto source = log.compaction().source(high_watermark);
+///     const Dirty dirty = log.compaction().find_dirty(high_watermark, now);
 ///     // on a thread that may block, in chunks
 ///     Pass pass(std::move(source), dirty, map);
 ///     pass.advance(1 << 20);             // Step::copied: a copy is ready
 ///     // on the log's shard, except for run(), which blocks
-///     auto swap = log.begin_swap(pass.take_copy());
+///     auto swap = log.compaction().begin_swap(pass.take_copy());
 ///     const auto done = swap->run();
-///     log.end_swap(*std::move(swap), done);
+///     log.compaction().end_swap(*std::move(swap), done);
 ///     // after Step::done
-///     log.set_cleaned(pass);
+///     log.compaction().finish(pass);
 ///
 /// Appends continue, as they are not part of the pass. The log rejects a copy if it has since been
 /// truncated or emptied, or if retention has removed the copy's sources. The pass is then
@@ -47,7 +47,7 @@ struct Source {
     base::Offset settled = 0;  // see Settled
     SegmentLimits limits;
     uint32_t index_interval_bytes = 4096;
-    uint64_t term = 0;  // of the log: see PartitionLog
+    uint64_t term = 0;  // of the log: see LogCompaction
     io::Disk* disk = nullptr;
     std::string directory;
 };

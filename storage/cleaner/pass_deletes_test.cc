@@ -38,14 +38,14 @@ TEST_F(PassDeletesTest, ARecreatedLogIsCompactedFromTheStart) {
         const Log::Place at{"data/t-0", id, disk.get(), store.get()};
         ASSERT_TRUE(destroy_logs({&at, 1})[0].ok());
         open();
-        EXPECT_EQ(log->cleaned(), 0);
+        EXPECT_EQ(log->compaction().cleaned(), 0);
     }
 }
 
 TEST_F(PassTest, AReplacedSegmentIsClosedBeforeTheNextIsCopied) {
     for (int i = 0; i < 9; ++i) append({{"a", std::to_string(i)}});
     sync();
-    Pass pass(log->cleaning_source(9), log->find_dirty(9, now), map);
+    Pass pass(log->compaction().source(9), log->compaction().find_dirty(9, now), map);
     std::weak_ptr<const io::File> replaced;
     int copies = 0;
     while (auto copy = next_copy(pass).value()) {

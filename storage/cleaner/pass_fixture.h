@@ -63,7 +63,7 @@ class PassTest : public testing::Test {
     /// One pass, with everything committed, and no other replica.
     void clean(base::TimestampMs at = now) {
         sync();
-        ASSERT_TRUE(log->settle(log->cleaned(), at).ok());
+        ASSERT_TRUE(log->compaction().settle(log->compaction().cleaned(), at).ok());
         const auto done = cleaner::clean(*log, log->end(), at, map);
         ASSERT_TRUE(done.ok()) << done.status();
     }

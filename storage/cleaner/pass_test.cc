@@ -16,11 +16,11 @@ TEST_F(PassTest, LeavesTheLastValuesAndEveryOffset) {
     clean();
     EXPECT_EQ(content(), "4:a=3 5:b=3 6:c=1 ");
     EXPECT_EQ(content(3), content()) << "who stands in a gap goes on behind it";
-    EXPECT_EQ(log->cleaned(), 6);
+    EXPECT_EQ(log->compaction().cleaned(), 6);
     EXPECT_EQ(log->end_of_epoch(1).end, 2) << "an epoch without records is known";
     crash();
     EXPECT_EQ(content(), "4:a=3 5:b=3 6:c=1 ");
-    EXPECT_EQ(log->cleaned(), 6);
+    EXPECT_EQ(log->compaction().cleaned(), 6);
     EXPECT_EQ(log->end_of_epoch(2).end, 4);
 }
 
@@ -73,16 +73,16 @@ TEST_F(PassTest, ADamagedSegmentIsRepairedFromACleanedReplica) {
     auto damaged = open_follower();
     ASSERT_TRUE(damaged->append_replicated(bytes_from(0), 1, now).ok());
     if (auto taken = damaged->take_sync()) damaged->synced(*taken, taken->run());
-    const auto segment = damaged->closed_segment(2, 9);
-    ASSERT_TRUE(segment && segment->base == 2 && damaged->mark_damaged(*segment));
+    const auto segment = damaged->repair().closed_segment(2, 9);
+    ASSERT_TRUE(segment && segment->base == 2 && damaged->repair().mark_damaged(*segment));
     config.segment_bytes = 400;
     log->set_config(config);
     clean();
-    auto copy = damaged->begin_copy(*damaged->damaged());
+    auto copy = damaged->repair().begin_copy(*damaged->repair().last_damaged());
     ASSERT_TRUE(copy.ok());
     ASSERT_TRUE((*copy)->take(bytes_from(2)).ok());
     ASSERT_TRUE((*copy)->complete() && (*copy)->sync().ok());
-    ASSERT_TRUE(damaged->mend(*std::move(copy)).ok());
+    ASSERT_TRUE(damaged->repair().install(*std::move(copy)).ok());
     log = std::move(damaged);
     EXPECT_EQ(content(), "0:a=0 1:a=1 4:a=4 5:a=5 6:a=6 7:a=7 8:a=8 ");
 }
@@ -129,7 +129,7 @@ TEST_F(PassTest, TheActiveSegmentRollsAfterTheMaxCompactionLag) {
     ASSERT_TRUE(log->maintain(now + 1001).ok());
     EXPECT_EQ(std::ranges::count_if(files(), [](auto& f) { return f.ends_with(".log"); }), 2);
     sync();
-    EXPECT_TRUE(log->find_dirty(1, now + 1001).due);
+    EXPECT_TRUE(log->compaction().find_dirty(1, now + 1001).due);
 }
 
 // KAFKA-7215
@@ -167,29 +167,29 @@ TEST_F(PassTest, RemovedTombstonesAreReportedBeforeThePassEnds) {
     append({{"a", std::nullopt}});
     for (int i = 0; i < 3; ++i) append({{"x", std::to_string(i)}});
     clean();
-    const auto cleaned = log->cleaned();
-    ASSERT_TRUE(log->settle(cleaned, now).ok());
-    Pass pass(log->cleaning_source(5), log->find_dirty(5, now), map);
+    const auto cleaned = log->compaction().cleaned();
+    ASSERT_TRUE(log->compaction().settle(cleaned, now).ok());
+    Pass pass(log->compaction().source(5), log->compaction().find_dirty(5, now), map);
     auto copy = next_copy(pass);
     ASSERT_TRUE(copy.ok() && *copy);
-    EXPECT_EQ(log->forgotten().times, 0u);
+    EXPECT_EQ(log->compaction().forgotten().times, 0u);
     ASSERT_TRUE(replace_segments(*log, **std::move(copy)).ok());
-    EXPECT_EQ(log->forgotten().times, 1u);
-    EXPECT_EQ(log->forgotten().below, 2);
+    EXPECT_EQ(log->compaction().forgotten().times, 1u);
+    EXPECT_EQ(log->compaction().forgotten().below, 2);
 }
 
 TEST_F(PassTest, LaterPassesReportRemovedTombstonesToo) {
     config.cleaning.delete_retention_ms = 0;
     log->set_config(config);
     for (const char* key : {"a", "b"}) {
-        const auto before = log->forgotten().times;
+        const auto before = log->compaction().forgotten().times;
         append({{key, "1"}});
         append({{key, std::nullopt}});
         for (int i = 0; i < 3; ++i) append({{"x", std::to_string(i)}});
         clean();
-        EXPECT_EQ(log->forgotten().times, before);
+        EXPECT_EQ(log->compaction().forgotten().times, before);
         clean();
-        EXPECT_GT(log->forgotten().times, before);
+        EXPECT_GT(log->compaction().forgotten().times, before);
     }
 }
 
@@ -197,26 +197,26 @@ TEST_F(PassTest, LaterPassesReportRemovedTombstonesToo) {
 TEST_F(PassTest, AfterATruncationBelowItsEndAllIsDirty) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     clean();
-    ASSERT_EQ(log->cleaned(), 6);
+    ASSERT_EQ(log->compaction().cleaned(), 6);
     ASSERT_TRUE(log->truncate_to(6).ok());
-    EXPECT_EQ(log->cleaned(), 6) << "nothing there was cleaned yet";
+    EXPECT_EQ(log->compaction().cleaned(), 6) << "nothing there was cleaned yet";
     ASSERT_TRUE(log->truncate_to(4).ok());
-    EXPECT_EQ(log->cleaned(), 0);
+    EXPECT_EQ(log->compaction().cleaned(), 0);
     crash();
-    EXPECT_EQ(log->cleaned(), 0);
+    EXPECT_EQ(log->compaction().cleaned(), 0);
 }
 
 TEST_F(PassTest, ALogThatWasTruncatedMeanwhileRefusesTheCopy) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     sync();
-    Pass pass(log->cleaning_source(7), log->find_dirty(7, now), map);
+    Pass pass(log->compaction().source(7), log->compaction().find_dirty(7, now), map);
     auto copy = next_copy(pass);
     ASSERT_TRUE(copy.ok() && *copy);
     ASSERT_TRUE(log->truncate_to(5).ok());
     const auto before = content();
-    EXPECT_FALSE(log->takes(pass));
+    EXPECT_FALSE(log->compaction().is_current(pass));
     EXPECT_TRUE(absl::IsFailedPrecondition(replace_segments(*log, **std::move(copy))));
-    EXPECT_TRUE(absl::IsFailedPrecondition(log->set_cleaned(pass)));
+    EXPECT_TRUE(absl::IsFailedPrecondition(log->compaction().finish(pass)));
     EXPECT_EQ(content(), before);
     for (const auto& name : files()) EXPECT_FALSE(name.ends_with(cleaned_suffix)) << name;
 }
@@ -225,14 +225,14 @@ TEST_F(PassTest, ALogThatWasTruncatedMeanwhileRefusesTheCopy) {
 TEST_F(PassTest, APolicyThatIsChangedMeanwhileEndsThePass) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     sync();
-    Pass pass(log->cleaning_source(7), log->find_dirty(7, now), map);
+    Pass pass(log->compaction().source(7), log->compaction().find_dirty(7, now), map);
     auto copy = next_copy(pass);
     ASSERT_TRUE(copy.ok() && *copy);
     for (const bool compact : {false, true}) {
         config.cleanup_compact = compact;
         log->set_config(config);
     }
-    EXPECT_FALSE(log->takes(pass));
+    EXPECT_FALSE(log->compaction().is_current(pass));
     EXPECT_TRUE(absl::IsFailedPrecondition(replace_segments(*log, **std::move(copy))));
     clean();
     EXPECT_EQ(content(), "5:a=5 6:a=6 ");
@@ -268,7 +268,7 @@ TEST_F(PassTest, APassThatIsStoppedLeavesNothing) {
     const auto before = files();
     for (int pieces = 0;; ++pieces) {
         {
-            Pass pass(log->cleaning_source(7), log->find_dirty(7, now), map);
+            Pass pass(log->compaction().source(7), log->compaction().find_dirty(7, now), map);
             auto step = Pass::Step::more;
             for (int i = 0; i < pieces && step == Pass::Step::more; ++i) step = *pass.advance(1);
             if (step == Pass::Step::copied) return pass.take_copy().discard();
@@ -281,8 +281,8 @@ TEST_F(PassTest, APassThatIsStoppedLeavesNothing) {
 TEST_F(PassTest, ALogIsUsedWhileSegmentsAreReplaced) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     sync();
-    Pass pass(log->cleaning_source(7), log->find_dirty(7, now), map);
-    auto swap = log->begin_swap(**next_copy(pass));
+    Pass pass(log->compaction().source(7), log->compaction().find_dirty(7, now), map);
+    auto swap = log->compaction().begin_swap(**next_copy(pass));
     ASSERT_TRUE(swap.ok()) << swap.status();
     const auto done = swap->run();
     EXPECT_EQ(content(), "0:a=0 1:a=1 2:a=2 3:a=3 4:a=4 5:a=5 6:a=6 ") << "as it was until then";
@@ -290,7 +290,7 @@ TEST_F(PassTest, ALogIsUsedWhileSegmentsAreReplaced) {
     EXPECT_TRUE(absl::IsResourceExhausted(log->truncate_to(8)));
     ASSERT_TRUE(log->advance_start(3).ok());
     EXPECT_EQ(*log->remove_deleted(7, now), 0u);
-    ASSERT_TRUE(log->end_swap(*std::move(swap), done).ok());
+    ASSERT_TRUE(log->compaction().end_swap(*std::move(swap), done).ok());
     EXPECT_EQ(*log->remove_deleted(7, now), 1u);
     EXPECT_EQ(content(), "3:a=3 4:a=4 5:a=5 6:a=6 7:a=7 8:b=1 9:c=1 ");
     EXPECT_TRUE(log->truncate_to(7).ok());
@@ -299,8 +299,8 @@ TEST_F(PassTest, ALogIsUsedWhileSegmentsAreReplaced) {
 TEST_F(PassTest, ASwapThatOutlivesItsLogDoesNothing) {
     for (int i = 0; i < 7; ++i) append({{"a", std::to_string(i)}});
     sync();
-    Pass pass(log->cleaning_source(7), log->find_dirty(7, now), map);
-    auto swap = log->begin_swap(**next_copy(pass));
+    Pass pass(log->compaction().source(7), log->compaction().find_dirty(7, now), map);
+    auto swap = log->compaction().begin_swap(**next_copy(pass));
     ASSERT_TRUE(swap.ok());
     const auto before = files();
     log.reset();
@@ -322,7 +322,7 @@ TEST_F(PassTest, ALogWrittenByAnOlderVersionIsDirty) {
     batch.put(checkpoint_key(id), row->serialize());
     ASSERT_TRUE(store->write(batch, Store::Durability::synced).ok());
     crash();
-    EXPECT_EQ(log->cleaned(), 0);
+    EXPECT_EQ(log->compaction().cleaned(), 0);
 }
 
 // KAFKA-12889: offsets beyond the range of an index.
@@ -341,7 +341,7 @@ TEST_F(PassTest, AMergedSegmentOfBillionsOfOffsetsIsSearched) {
     config.index_interval_bytes = 0;
     log->set_config(config);
     clean();
-    EXPECT_EQ(log->cleaned(), 3 * far) << "further than the map counts";
+    EXPECT_EQ(log->compaction().cleaned(), 3 * far) << "further than the map counts";
     clean();
     const std::string b = std::to_string(4 * far) + ":b=1 ";
     EXPECT_EQ(content(), std::to_string(3 * far) + ":a=1 " + b);
@@ -388,10 +388,11 @@ TEST_F(PassTest, NewKeysAreReadOnce) {
     for (int i = 0; i < 5; ++i) append({{std::to_string(i), "1"}});
     sync();
     const auto pass_over_all = [&] {
-        Pass pass(log->cleaning_source(log->end()), log->find_dirty(log->end(), now), map);
+        Pass pass(log->compaction().source(log->end()),
+                  log->compaction().find_dirty(log->end(), now), map);
         const auto copy = next_copy(pass);
         EXPECT_TRUE(copy.ok() && !copy->has_value());
-        EXPECT_TRUE(log->set_cleaned(pass).ok());
+        EXPECT_TRUE(log->compaction().finish(pass).ok());
         return pass.bytes();
     };
     const uint64_t batch_bytes = log->size_bytes() / 5;

@@ -89,7 +89,7 @@ TEST_F(PassTransactionsTest, AReplicaLearnsOfAnAbortThatWasCompactedMeanwhile) {
     sync();
     for (int i = 0; i < 3; ++i) {
         const base::TimestampMs at = now + i * config.cleaning.delete_retention_ms;
-        ASSERT_TRUE(log->settle(0, at).ok()) << "it has compacted nothing";
+        ASSERT_TRUE(log->compaction().settle(0, at).ok()) << "it has compacted nothing";
         ASSERT_TRUE(cleaner::clean(*log, log->end(), at, map).ok());
     }
     ASSERT_TRUE(behind->append_replicated(bytes_from(1), 1, now).ok());

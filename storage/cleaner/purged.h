@@ -8,8 +8,8 @@ namespace storage::cleaner {
 /// How far a replica's log is compacted. Pure.
 struct Progress {
     base::Offset start = 0;
-    base::Offset cleaned = 0;  // see Log::cleaned()
-    base::Offset purged = 0;   // see Log::purged()
+    base::Offset cleaned = 0;  // see LogCompaction::cleaned()
+    base::Offset purged = 0;   // see LogCompaction::purged()
 };
 
 /// Whether a follower may still hold values or transactions whose tombstones and markers its leader

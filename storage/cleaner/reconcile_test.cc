@@ -29,11 +29,11 @@ class ReconcileTest : public PassTest {
     }
     /// Replaces the segment that holds the offset.
     static base::Status repair(PartitionLog& log, base::Offset at, const PartitionLog& source) {
-        EXPECT_TRUE(log.mark_damaged(*log.closed_segment(at, log.end())));
-        ASSIGN_OR_RETURN(auto copy, log.begin_copy(*log.damaged()));
+        EXPECT_TRUE(log.repair().mark_damaged(*log.repair().closed_segment(at, log.end())));
+        ASSIGN_OR_RETURN(auto copy, log.repair().begin_copy(*log.repair().last_damaged()));
         RETURN_IF_ERROR(copy->take(bytes_of(source, copy->next(), source.end())));
         RETURN_IF_ERROR(copy->sync());
-        return log.mend(std::move(copy));
+        return log.repair().install(std::move(copy));
     }
     static Aborted aborted(const PartitionLog& log) { return *log.aborted(0, log.end()).run(); }
 };
@@ -79,15 +79,15 @@ TEST_F(ReconcileTest, ATransactionWhoseMarkerIsGoneStaysEndedAfterATruncation) {
 }
 
 TEST_F(ReconcileTest, ThePurgedOffsetOfAnotherReplicaIsKeptUntilATruncation) {
-    ASSERT_TRUE(log->raise_purged(20).ok());
+    ASSERT_TRUE(log->compaction().raise_purged(20).ok());
     write(true);
     crash();
-    EXPECT_EQ(log->purged(), 20);
+    EXPECT_EQ(log->compaction().purged(), 20);
     ASSERT_TRUE(log->begin_epoch(2).ok());
-    EXPECT_EQ(log->purged(), 9) << "a leader's own records follow";
+    EXPECT_EQ(log->compaction().purged(), 9) << "a leader's own records follow";
     ASSERT_TRUE(log->truncate_to(5).ok());
     crash();
-    EXPECT_EQ(log->purged(), 5);
+    EXPECT_EQ(log->compaction().purged(), 5);
 }
 
 /// As docs/storage-format.md says.
@@ -97,7 +97,7 @@ TEST_F(ReconcileTest, AStoredPurgedOffsetIsRead) {
     batch.put(row_prefix(id) + "purged", std::string("\x01\0\0\0\0\0\0\0\x2a\x04\x84\x18\x0d", 13));
     ASSERT_TRUE(store->write(batch, Store::Durability::synced).ok());
     crash();
-    EXPECT_EQ(log->purged(), 42);
+    EXPECT_EQ(log->compaction().purged(), 42);
 }
 
 }  // namespace

@@ -135,9 +135,9 @@ void CleaningSim::begin_pass() {
     settle();
     const bool uncommitted = fault_ == Fault::uncommitted_counts;
     const auto high_watermark = uncommitted ? model_.end() : model_.high_watermark;
-    Source source = log_->cleaning_source(high_watermark);
+    Source source = log_->compaction().source(high_watermark);
     if (fault_ == Fault::producers_unknown) source.producers = [] { return ProducerTable(); };
-    Dirty dirty = log_->find_dirty(high_watermark, now_);
+    Dirty dirty = log_->compaction().find_dirty(high_watermark, now_);
     if (fault_ == Fault::segment_skipped && dirty.from < dirty.to)
         dirty.from += (dirty.to - dirty.from) / 2;
     note("clean " + std::to_string(dirty.from) + ".." + std::to_string(dirty.to));
@@ -148,7 +148,7 @@ void CleaningSim::advance_pass() {
     if (copy_) return install_copy();
     const auto step = pass_->advance(1 + below(2000));
     if (!step.ok()) return end_pass(step.status());
-    if (*step == Pass::Step::done) return end_pass(log_->set_cleaned(*pass_));
+    if (*step == Pass::Step::done) return end_pass(log_->compaction().finish(*pass_));
     if (*step == Pass::Step::more) return;
     copy_ = pass_->take_copy();
     if (chance(70)) install_copy();
@@ -210,12 +210,14 @@ void CleaningSim::clean_to_the_end() {
     while (replica_->end() < log_->end() && failure_.empty()) copy_to_replica(log_->end());
     // A few more rounds than the compacted offset needs to settle.
     for (int left = 4; left >= 0 && failure_.empty();) {
-        const auto before = std::min(log_->cleaned(), replica_->cleaned());
+        const auto before =
+            std::min(log_->compaction().cleaned(), replica_->compaction().cleaned());
         now_ += retention_ms;
         clean_replica();
         begin_pass();
         while (pass_ && failure_.empty()) advance_pass();
-        if (std::min(log_->cleaned(), replica_->cleaned()) == before) --left;
+        if (std::min(log_->compaction().cleaned(), replica_->compaction().cleaned()) == before)
+            --left;
     }
     check();
     check_nothing_is_left_to_clean();
@@ -239,10 +241,10 @@ void CleaningSim::check_nothing_is_left_to_clean() {
         kafka::RecordReader reader(batch, unpacked->records);
         while (reader.next()) {
             const auto& r = reader.record();
-            if (r.offset < model_.start || r.offset >= log_->cleaned()) continue;
+            if (r.offset < model_.start || r.offset >= log_->compaction().cleaned()) continue;
             const std::string key(base::as_text(*r.key));
             if (++count[key] > 1) fail("superseded records of " + key + " are left");
-            if (!r.value && r.offset < replica_->cleaned())
+            if (!r.value && r.offset < replica_->compaction().cleaned())
                 fail("the tombstone of " + key + " is left");
         }
     }

@@ -51,10 +51,12 @@ void CleaningSim::repair() {
     const auto committed = std::min(model_.high_watermark, replica_->end());
     const auto more = static_cast<uint64_t>(std::max<base::Offset>(committed - log_->start(), 0));
     const auto from = log_->start() + static_cast<base::Offset>(below(more + 1));
-    const auto segment = replica_->closed_segment(std::max(from, replica_->start()), committed);
-    if (!segment || segment->base < log_->start() || !replica_->mark_damaged(*segment)) return;
+    const auto segment =
+        replica_->repair().closed_segment(std::max(from, replica_->start()), committed);
+    if (!segment || segment->base < log_->start() || !replica_->repair().mark_damaged(*segment))
+        return;
     settle();
-    auto copy = replica_->begin_copy(*replica_->damaged());
+    auto copy = replica_->repair().begin_copy(*replica_->repair().last_damaged());
     const bool filled = copy.ok() && fill(**copy, *log_, model_.high_watermark);
     note("repair " + std::to_string(segment->base) + ".." + std::to_string(segment->end));
     if (!filled) {
@@ -62,7 +64,7 @@ void CleaningSim::repair() {
         if (!replica_->restart_at(log_->start()).ok()) fail("the replica can't restart");
         return;
     }
-    if (!(*copy)->sync().ok() || !replica_->mend(*std::move(copy)).ok())
+    if (!(*copy)->sync().ok() || !replica_->repair().install(*std::move(copy)).ok())
         fail("the repaired segment is refused");
     check_rows(*replica_, model_);
 }
@@ -105,10 +107,12 @@ bool CleaningSim::fetch(TableReader& reader) {
 /// the entries that settling removes.
 void CleaningSim::settle() {
     const bool alone = fault_ == Fault::replica_forgotten;
-    const auto both = std::min(log_->cleaned(), replica_->cleaned());
+    const auto both = std::min(log_->compaction().cleaned(), replica_->compaction().cleaned());
     const auto now = now_ + (fault_ == Fault::clock_ahead && chance(50) ? 3 * retention_ms : 0);
-    if (!pass_) log_->settle(alone ? log_->cleaned() : both, now).IgnoreError();
-    if (!replica_->settle(alone ? replica_->cleaned() : both, now_).ok()) fail("settle");
+    if (!pass_)
+        log_->compaction().settle(alone ? log_->compaction().cleaned() : both, now).IgnoreError();
+    if (!replica_->compaction().settle(alone ? replica_->compaction().cleaned() : both, now_).ok())
+        fail("settle");
 }
 
 }  // namespace storage::cleaner

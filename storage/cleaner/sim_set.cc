@@ -14,7 +14,9 @@ namespace {
 
 constexpr int set_steps = 200;
 
-Progress progress_of(const PartitionLog& log) { return {log.start(), log.cleaned(), log.purged()}; }
+Progress progress_of(const PartitionLog& log) {
+    return {log.start(), log.compaction().cleaned(), log.compaction().purged()};
+}
 
 }  // namespace
 
@@ -217,19 +219,20 @@ void ReplicaSetSim::detach(Node& node) {
 /// Exchanges the offsets that offers and acknowledgements carry besides records.
 void ReplicaSetSim::exchange_offsets() {
     bool all_attached = true;
-    base::Offset all_cleaned = leader_->log->cleaned();
-    base::Offset purged = leader_->log->purged();
+    base::Offset all_cleaned = leader_->log->compaction().cleaned();
+    base::Offset purged = leader_->log->compaction().purged();
     for (const Node& node : nodes_) {
         if (node.member) all_attached = all_attached && node.attached;
         if (!node.attached) continue;
-        all_cleaned = std::min(all_cleaned, node.log->cleaned());
-        purged = std::max(purged, std::min(node.log->purged(), node.log->end()));
+        all_cleaned = std::min(all_cleaned, node.log->compaction().cleaned());
+        purged = std::max(purged, std::min(node.log->compaction().purged(), node.log->end()));
     }
     if (!all_attached) leader_->all_cleaned = -1;
     for (Node& node : nodes_) {
         if (!node.attached) continue;
         if (all_attached) node.all_cleaned = all_cleaned;
-        if (fault_ != Fault::purged_not_inherited) expect(node, node.log->raise_purged(purged));
+        if (fault_ != Fault::purged_not_inherited)
+            expect(node, node.log->compaction().raise_purged(purged));
     }
 }
 

@@ -10,11 +10,11 @@ namespace storage::cleaner {
 void ReplicaSetSim::clean(Node& node) {
     if (!node.attached) return;
     PartitionLog& log = *node.log;
-    if (node.all_cleaned >= 0) expect(node, log.settle(node.all_cleaned, now_));
+    if (node.all_cleaned >= 0) expect(node, log.compaction().settle(node.all_cleaned, now_));
     const auto end = cleaner::clean(log, node.high_watermark, now_, node.map);
     if (!expect(node, end.status())) return;
     note(node.name + " cleaned to " + std::to_string(*end) + ", purged " +
-         std::to_string(log.purged()));
+         std::to_string(log.compaction().purged()));
     node.touched = true;
 }
 
@@ -24,19 +24,19 @@ void ReplicaSetSim::repair(Node& node) {
     PartitionLog& log = *node.log;
     for (int n = chance(25) ? 2 : 1; n > 0; --n) {
         const auto from = static_cast<base::Offset>(below(static_cast<uint64_t>(log.end()) + 1));
-        const auto segment = log.closed_segment(from, node.high_watermark);
+        const auto segment = log.repair().closed_segment(from, node.high_watermark);
         if (!segment || segment->base < model_.start) continue;
         // A log that began within a batch can't copy that batch from a source that has all of it.
         if (std::ranges::count(model_.batches, segment->base, &Model::Batch::first) > 0)
-            log.mark_damaged(*segment);
+            log.repair().mark_damaged(*segment);
     }
-    while (failure_.empty() && log.damaged())
+    while (failure_.empty() && log.repair().last_damaged())
         if (!repair_last(node)) return crash(node);
     node.touched = true;
 }
 
 bool ReplicaSetSim::repair_last(Node& node) {
-    const ClosedSegment segment = *node.log->damaged();
+    const ClosedSegment segment = *node.log->repair().last_damaged();
     std::vector<const Node*> sources;
     for (const Node& other : nodes_)
         if (other.attached && &other != &node && other.log->end() >= segment.end)
@@ -45,13 +45,13 @@ bool ReplicaSetSim::repair_last(Node& node) {
     const Node& source = *sources[below(sources.size())];
     note(node.name + " repairs " + std::to_string(segment.base) + ".." +
          std::to_string(segment.end) + " from " + source.name);
-    auto copy = node.log->begin_copy(segment);
+    auto copy = node.log->repair().begin_copy(segment);
     if (!expect(node, copy.status()) || !fill(**copy, *source.log, source.log->end()) ||
         !expect(node, (*copy)->sync()))
         return false;
     const bool power_fails = chance(10);
     if (power_fails) node.disk->stop_after(below(3));
-    const auto done = node.log->mend(*std::move(copy));
+    const auto done = node.log->repair().install(*std::move(copy));
     return !power_fails && expect(node, done);
 }
 

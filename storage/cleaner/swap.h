@@ -9,22 +9,22 @@
 #include "storage/store/store.h"
 
 namespace storage {
-class PartitionLog;
+class LogCompaction;
 }
 
 namespace storage::cleaner {
+
+/// Shared by a log and its swap. The log's destructor waits for a running swap, as the directory
+/// may then be deleted and recreated.
+struct SwapGuard {
+    std::mutex running;
+    bool log_closed = false;
+};
 
 /// Replaces a copy's source segments with the copy; a crash leaves one or the other. The log begins
 /// and ends a swap on its shard, and run() belongs on a thread that may block.
 class Swap {
   public:
-    /// Shared by a log and its swap. The log's destructor waits for a running swap, as the
-    /// directory may then be deleted and recreated.
-    struct Guard {
-        std::mutex running;
-        bool log_closed = false;
-    };
-
     Swap(Copy copy, std::vector<base::Offset> merged, io::Disk& disk, Store& store,
          std::string directory)
         : copy_(std::move(copy)),
@@ -36,7 +36,7 @@ class Swap {
     base::Status run();
 
   private:
-    friend class storage::PartitionLog;
+    friend class storage::LogCompaction;
 
     base::Status remove_index(base::Offset base_offset);
 
@@ -45,7 +45,7 @@ class Swap {
     io::Disk* disk_;
     Store* store_;
     std::string directory_;
-    std::shared_ptr<Guard> guard_ = std::make_shared<Guard>();
+    std::shared_ptr<SwapGuard> guard_ = std::make_shared<SwapGuard>();
 };
 
 }  // namespace storage::cleaner

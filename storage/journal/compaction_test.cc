@@ -55,10 +55,10 @@ TEST_F(CompactedJournalTest, ARecordThatIsOnlyJournaledSupersedesNothing) {
     ASSERT_TRUE(append(value("b", "2")).ok());
     EXPECT_TRUE(share_sync());
     EXPECT_EQ(log->synced(), 5);
-    EXPECT_EQ(log->cleaning_source(5).facts.high_watermark, 4);
+    EXPECT_EQ(log->compaction().source(5).facts.high_watermark, 4);
     ASSERT_TRUE(journal->write_back().ok());
     ASSERT_TRUE(log->maintain(now).ok());
-    EXPECT_EQ(log->cleaning_source(5).facts.high_watermark, 5);
+    EXPECT_EQ(log->compaction().source(5).facts.high_watermark, 5);
 }
 
 }  // namespace
