@@ -8,8 +8,8 @@ moldau_library(storage
         empty_batches.cc index.cc journal/frame.cc journal/journal.cc journal/last_frame.cc journal/replay.cc
         journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
         lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
-        partition_log_rows.cc producer_states.cc producers.cc recovery.cc retention.cc scan.cc
-        scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
+        partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
+        scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 
 # A separate library, so that cleaner_mutants_test can link its mutated copies instead.

@@ -67,6 +67,8 @@ class Recovery {
     base::Status check_high_watermark(base::Offset end);
     base::Status remove_files(base::Offset segment_base);
     base::Status add_empty_segment(base::Offset base);
+
+    // recovery_state.cc
     base::Status rebuild_state();
     base::Offset newest_usable_snapshot() const;
     bool take_snapshot(base::Offset at, size_t& segment, uint64_t& position);
