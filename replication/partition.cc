@@ -132,7 +132,7 @@ void Partition::turn_away_if_cut_off() {
 void Partition::wake_if_served_again() {
     if (std::exchange(was_served_, served()) || !was_served_) return;
     Ready ready;
-    wake_all(ready);
+    fetches_.wake_all(ready.fetches);
     ready.run();
 }
 
@@ -275,12 +275,13 @@ void Partition::carry_out(const replica::Effects& e) {
     }
     if (!health().ok()) return ready.run();
     if (e.high_watermark) {
-        free_up_to(*e.high_watermark, ready);
+        produces_.complete_through(*e.high_watermark - 1, ready.writes);
+        fetches_.wake_uncommitted(*e.high_watermark, ready.fetches);
         if (has_followers()) exchange_.grown(id_);
     }
-    if (!deletions_.empty()) free_deletions(ready);
+    if (!deletions_.empty()) deletions_.complete_through(replica_.low_watermark(), ready.writes);
     // It moves with the high watermark or the start of the log, but not with each.
-    if (!committed_watchers_.empty()) wake_up_to(last_stable_offset(), committed_watchers_, ready);
+    if (fetches_.has_committed()) fetches_.wake_committed(last_stable_offset(), ready.fetches);
     tell(e);
     if (is_cut) carry_out(replica_.cut_done(shard_.now()));
     ready.run();
@@ -315,7 +316,7 @@ void Partition::change_role(const replica::Effects& e, Ready& ready) {
         note(log_->begin_epoch(leader_epoch()));
         // Before its first leader nobody had anything of a partition.
         if (leader_epoch() > 0) unknown_producers_.watch(shard_.now());
-        wake_all(ready);
+        fetches_.wake_all(ready.fetches);
     } else {
         answered_ = 0;
         has_followed_ = has_followed_ || replica_.has_role();

@@ -2,17 +2,17 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "absl/container/flat_hash_map.h"
 #include "base/function.h"
 #include "base/ids.h"
 #include "base/time.h"
 #include "io/shard.h"
 #include "kafka/errors.h"
+#include "replication/delayed_fetches.h"
+#include "replication/delayed_writes.h"
 #include "replication/exchange.h"
 #include "replication/log_dir.h"
 #include "replication/replica/replica.h"
@@ -49,7 +49,7 @@ class Partition {
         /// See Partitions::set_session_end. Null: the broker's session has no end.
         const std::atomic<base::InstantMs>* session_end = nullptr;
     };
-    using AppendDone = base::Function<void(kafka::Outcome<storage::Appended>)>;
+    using AppendDone = DelayedWrites::Callback;
     using DeleteDone = base::Function<void(kafka::Outcome<base::Offset>)>;
 
     struct ReadFrom {
@@ -202,28 +202,15 @@ class Partition {
     void abandon();
 
   private:
-    /// A produce with acks=all, in the log but not yet safe; or a deletion, here but not yet where
-    /// others may lead: then `appended.last` is where their logs are to start.
-    struct Waiting {
-        storage::Appended appended;
-        AppendDone done;
-        std::unique_ptr<io::Timer> timer;
-    };
-    struct Watcher {
-        uint64_t key = 0;
-        base::Function<void()> wake;
-    };
-    using Waitings = std::multimap<base::Offset, Waiting>;  // by last offset
-    using Watchers = std::multimap<base::Offset, Watcher>;  // by the offset they want to read
-    /// What need wait no longer, and with what outcome. It runs last, as it may append and watch
-    /// anew.
+    /// Requests that no longer wait. Their callbacks run last, as they may append and watch again.
     struct Ready {
-        Waitings safe;
-        Waitings failed;
-        kafka::Error why{kafka::ErrorCode::none, {}};
-        Watchers woken;
+        DelayedWrites::Completed writes;
+        DelayedFetches::Woken fetches;
 
-        void run();
+        void run() {
+            writes.run();
+            fetches.run();
+        }
     };
 
     /// The log as the replica sees it.
@@ -307,16 +294,9 @@ class Partition {
                                               uint32_t max_bytes, bool at_least_one) const;
     void read_failed(base::Offset from, const base::Status&) const;
     base::Status take_room(uint64_t bytes);
-    void wait(Waitings&, const storage::Appended&, std::chrono::milliseconds timeout,
-              AppendDone done);
-    static void time_out(Waitings&, Waitings::iterator);
     void delete_settled(base::Offset, std::chrono::milliseconds timeout, DeleteDone);
     kafka::Outcome<base::Offset> move_start(base::Offset);
-    void free_up_to(base::Offset high_watermark, Ready&);
-    void wake_up_to(base::Offset readable_end, Watchers&, Ready&);
-    void free_deletions(Ready&);
     void fail_all(kafka::ErrorCode, const std::string& why, Ready&);
-    void wake_all(Ready&);
 
     // partition_sync.cc
     void grew(uint64_t bytes);
@@ -345,19 +325,12 @@ class Partition {
     base::Status failure_;                 // of the store; the log keeps its own
     mutable base::Function<void(base::Offset)> suspect_;
 
-    Waitings waiting_;
-    Waitings deletions_;
+    DelayedWrites produces_;
+    DelayedWrites deletions_;    // each waits for the new log start offset
     base::Offset answered_ = 0;  // with acks=0 or 1, up to here in this epoch
     UnknownProducers unknown_producers_;
     bool has_followed_ = false;  // in this process: clients may come from another leader
-    Watchers watchers_;
-    Watchers committed_watchers_;  // woken by the last stable offset
-    struct Watched {
-        Watchers* in;
-        Watchers::iterator at;
-    };
-    absl::flat_hash_map<uint64_t, Watched> watched_;  // by key
-    uint64_t last_key_ = 0;
+    DelayedFetches fetches_;
 
     base::Offset told_compacted_ = 0;  // by all replicas, as followers were told last
     bool retention_paused_ = false;

@@ -89,7 +89,7 @@ void Partition::appended(kafka::Outcome<storage::Appended> outcome, uint64_t byt
     }
     if (!outcome->duplicate) grew(bytes);
     if (acks == Acks::all && outcome->last >= high_watermark())
-        return wait(waiting_, *outcome, timeout, std::move(done));
+        return produces_.add(*outcome, shard_, timeout, std::move(done));
     if (acks != Acks::all) answered_ = std::max(answered_, outcome->last + 1);
     done(*std::move(outcome));
 }
@@ -98,15 +98,16 @@ void Partition::settle(base::Function<void(bool)> then) {
     CHECK(shard_.here());
     // Waits for no offset, so that only the timeout or the loss of leadership ends it.
     if (!in_session_ && unconfirmed_for().count() > 0)
-        return wait(waiting_, {.last = std::numeric_limits<Offset>::max()}, confirmation_poll,
-                    [this, then = std::move(then)](const auto& outcome) mutable {
-                        if (outcome.error().code != ErrorCode::request_timed_out)
-                            return then(false);
-                        settle(std::move(then));
-                    });
+        return produces_.add({.last = std::numeric_limits<Offset>::max()}, shard_,
+                             confirmation_poll,
+                             [this, then = std::move(then)](const auto& outcome) mutable {
+                                 if (outcome.error().code != ErrorCode::request_timed_out)
+                                     return then(false);
+                                 settle(std::move(then));
+                             });
     if (settled()) return then(true);
-    wait(waiting_, {.last = answered_ - 1}, settle_most,
-         [then = std::move(then)](const auto& outcome) mutable { then(outcome.ok()); });
+    produces_.add({.last = answered_ - 1}, shard_, settle_most,
+                  [then = std::move(then)](const auto& outcome) mutable { then(outcome.ok()); });
 }
 
 std::optional<Error> Partition::refuse(Acks acks, uint64_t bytes) {
@@ -126,21 +127,6 @@ base::Status Partition::take_room(uint64_t bytes) {
     if (options_.uses_reserve || dir_->take(bytes, shard_.now())) return base::ok();
     return absl::ResourceExhaustedError(absl::StrCat(
         "log directory ", dir_->path(), " has no more than storage.reserve.bytes free"));
-}
-
-void Partition::wait(Waitings& in, const storage::Appended& appended, milliseconds timeout,
-                     AppendDone done) {
-    const auto waiting = in.emplace(appended.last, Waiting{appended, std::move(done), nullptr});
-    waiting->second.timer =
-        shard_.after(std::max(timeout, milliseconds(0)), [&in, waiting] { time_out(in, waiting); });
-}
-
-void Partition::time_out(Waitings& in, Waitings::iterator waiting) {
-    const auto expired = in.extract(waiting);
-    // The records stay: they may still become safe. The client must not take this for a refusal.
-    expired.mapped().done(
-        Error{ErrorCode::request_timed_out,
-              "not yet replicated to all in-sync replicas; the records may still be committed"});
 }
 
 kafka::Outcome<Partition::Read> Partition::read(const ReadFrom& from) const {
@@ -236,18 +222,12 @@ uint64_t Partition::await(Offset offset, base::Function<void()> wake, bool commi
         wake();
         return 0;
     }
-    const uint64_t key = ++last_key_;
-    auto& in = committed ? committed_watchers_ : watchers_;
-    watched_.emplace(key, Watched{&in, in.emplace(offset, Watcher{key, std::move(wake)})});
-    return key;
+    return fetches_.add(offset, std::move(wake), committed);
 }
 
 void Partition::unwatch(uint64_t key) {
     CHECK(shard_.here());
-    const auto found = watched_.find(key);
-    if (found == watched_.end()) return;
-    found->second.in->erase(found->second.at);
-    watched_.erase(found);
+    fetches_.cancel(key);
 }
 
 void Partition::delete_records(Offset offset, milliseconds timeout, DeleteDone done) {
@@ -263,11 +243,11 @@ void Partition::delete_settled(Offset offset, milliseconds timeout, DeleteDone d
     if (!alive_) return done(not_leading());  // closing: nobody would answer what waits from now on
     const auto start = move_start(offset);
     if (!start.ok() || *start <= replica_.low_watermark()) return done(start);
-    wait(deletions_, {.first = *start, .last = *start}, timeout,
-         [done = std::move(done)](const auto& outcome) mutable {
-             if (outcome.ok()) done(outcome->first);
-             else done(outcome.error());
-         });
+    deletions_.add({.first = *start, .last = *start}, shard_, timeout,
+                   [done = std::move(done)](const auto& outcome) mutable {
+                       if (outcome.ok()) done(outcome->first);
+                       else done(outcome.error());
+                   });
 }
 
 kafka::Outcome<Offset> Partition::move_start(Offset offset) {
@@ -290,46 +270,12 @@ kafka::Outcome<Offset> Partition::move_start(Offset offset) {
     return log_->start();
 }
 
-void Partition::free_up_to(Offset high_watermark, Ready& ready) {
-    while (!waiting_.empty() && waiting_.begin()->first < high_watermark) {
-        ready.safe.insert(ready.safe.end(), waiting_.extract(waiting_.begin()));
-    }
-    wake_up_to(high_watermark, watchers_, ready);
-}
-
-void Partition::wake_up_to(Offset readable_end, Watchers& in, Ready& ready) {
-    while (!in.empty() && in.begin()->first < readable_end) {
-        watched_.erase(in.begin()->second.key);
-        ready.woken.insert(ready.woken.end(), in.extract(in.begin()));
-    }
-}
-
-void Partition::free_deletions(Ready& ready) {
-    while (!deletions_.empty() && deletions_.begin()->first <= replica_.low_watermark())
-        ready.safe.insert(ready.safe.end(), deletions_.extract(deletions_.begin()));
-}
-
 void Partition::fail_all(ErrorCode code, const std::string& why, Ready& ready) {
-    ready.failed.merge(waiting_);
-    // That the ISR is too small now is said to who produces; a deletion goes on.
-    if (code != ErrorCode::not_enough_replicas_after_append) ready.failed.merge(deletions_);
-    ready.why = {code, why};
-    wake_all(ready);
-}
-
-void Partition::wake_all(Ready& ready) {
-    watched_.clear();
-    ready.woken.merge(watchers_);
-    ready.woken.merge(committed_watchers_);
-}
-
-void Partition::Ready::run() {
-    // None of them is to fire once its produce is answered.
-    for (auto* waitings : {&safe, &failed})
-        for (auto& [last, waiting] : *waitings) waiting.timer.reset();
-    for (auto& [last, waiting] : safe) waiting.done(waiting.appended);
-    for (auto& [last, waiting] : failed) waiting.done(why);
-    for (auto& [offset, watcher] : woken) watcher.wake();
+    produces_.fail_all({code, why}, ready.writes);
+    // An ISR that has become too small fails only produces; a deletion keeps waiting.
+    if (code != ErrorCode::not_enough_replicas_after_append)
+        deletions_.fail_all({code, why}, ready.writes);
+    fetches_.wake_all(ready.fetches);
 }
 
 }  // namespace replication
