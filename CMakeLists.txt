@@ -10,6 +10,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 
 include(Packages)
 include(Moldau)
+include(Fuzz)
 
 enable_testing()
 # The layers, lowest first; tests/layering.py holds the list of who may include whom.

@@ -1,0 +1,31 @@
+# Fuzz targets need clang's libFuzzer; ./dev fuzz builds and runs them. Every test run replays their corpus, with any
+# compiler.
+option(MOLDAU_FUZZ "Build the fuzz targets, with clang" OFF)
+if(MOLDAU_FUZZ)
+    # The linker must be able to replace single files of a library with their instrumented copies.
+    set(MOLDAU_TOGETHER OFF)
+endif()
+
+# moldau_fuzz(fuzz_segment SOURCES FILE... [INSTRUMENT storage ...] [DEPS base ...])
+# SOURCES and all files of the INSTRUMENT libraries are compiled with coverage instrumentation; DEPS are only linked.
+function(moldau_fuzz name)
+    if(NOT MOLDAU_FUZZ)
+        return()
+    endif()
+    cmake_parse_arguments(arg "" "" "SOURCES;INSTRUMENT;DEPS" ${ARGN})
+    add_executable(${name} ${arg_SOURCES})
+    foreach(library ${arg_INSTRUMENT})
+        if(TARGET moldau_${library}_cold)
+            list(APPEND arg_INSTRUMENT ${library}_cold)
+        endif()
+    endforeach()
+    foreach(library ${arg_INSTRUMENT})
+        get_target_property(folder moldau_${library} SOURCE_DIR)
+        get_target_property(sources moldau_${library} SOURCES)
+        list(TRANSFORM sources PREPEND ${folder}/)
+        target_sources(${name} PRIVATE ${sources})
+    endforeach()
+    moldau_link(${name} PRIVATE options ${arg_INSTRUMENT} ${arg_DEPS})
+    target_compile_options(${name} PRIVATE -g -O1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=undefined)
+    target_link_options(${name} PRIVATE -fsanitize=fuzzer,address,undefined)
+endfunction()
