@@ -22,6 +22,6 @@ foreach(folder base proto security config io kafka metadata storage/store storag
 endforeach()
 # What tests of whole processes run, and benchmarks: all but unit tests and simulations.
 add_custom_target(moldau_process_programs)
-add_dependencies(moldau_process_programs moldau moldau_disk_shim moldau_clock_shim grpc_example
+add_dependencies(moldau_process_programs moldau moldau_disk_shim moldau_clock_shim moldau_sleep_shim grpc_example
                  moldau_client moldau_load moldau_pipeline records_bench rights_bench lab_report_of)
 include(Install)

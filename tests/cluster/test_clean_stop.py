@@ -1,16 +1,19 @@
 """Brokers that are stopped, and what their clients see of it."""
 
 import os
+import pathlib
 import re
+import shutil
 import signal
 
 import pytest
 from batches import batch
-from calls import fetch_body, metadata, produce
-from conftest import OPEN_AND_SECURE, wait_until
+from calls import end_offset, fetch_body, metadata, produce
+from conftest import BINARY, OPEN_AND_SECURE, wait_until
 from wire import Answer, request
 
 NOT_LEADER = 6
+SLEEP_SHIM = pathlib.Path(BINARY).resolve().parent / "libmoldau_sleep_shim.so"
 
 
 def stop(cluster, broker):
@@ -53,35 +56,35 @@ def test_a_broker_that_stops_lets_others_lead_first(three):
     wait_until(lambda: all(b["state"] == "stopped" for b in three.status()), "all stop", 30)
 
 
-def is_told_while_it_stops(cluster):
-    """False if this process came too late: the broker waits through 150 ms of silence only."""
-    mine = one_of(cluster, 2)
-    with cluster.connect(2) as client:
-        wait_until(lambda: produce(client, "triples", batch(b"x"), partition=mine)[0] == 0, "it leads")
-        stop(cluster, 2)
-        assert client.closed()
-        # At once: one that is refused would shun the broker even when it is back.
-        try:
-            with cluster.connect(2) as again:
-                assert metadata(again, "triples") == [0]
-                assert produce(again, "triples", batch(b"x"), partition=mine)[0] == NOT_LEADER
-                assert again.closed()
-        except OSError:
-            return False
-    return True
+@pytest.fixture
+def sleeps(three, tmp_path):
+    """The directory through which tests/shims/sleep_shim.cc holds a sleep of one of the brokers."""
+    directory = tmp_path / "sleeps"
+    directory.mkdir()
+    three.start(env={"LD_PRELOAD": str(SLEEP_SHIM), "SLEEP_SHIM_DIR": str(directory)})
+    yield directory
+    shutil.rmtree(directory)  # lets the brokers stop after a failure
 
 
 @OPEN_AND_SECURE
-def test_who_connects_again_while_a_broker_stops_is_told_who_leads(replicated):
-    for _ in range(3):
-        told = is_told_while_it_stops(replicated)
-        wait_until_stopped(replicated, 2)
-        if told:
-            return
-        replicated.local("start", 2)
-        replicated("wait", "isr")
-        replicated("partition", "elect", "triples")
-    pytest.fail("it was refused each time")
+def test_who_connects_again_while_a_broker_stops_is_told_who_leads(three, sleeps):
+    three("topic", "create", "triples", "-p", 3, "-r", 3)
+    mine = one_of(three, 2)
+    # A stopping broker waits 150 ms for clients to reconnect. On a busy machine this one needs longer.
+    (sleeps / "150ms").touch()
+    with three.connect(2) as client:
+        wait_until(lambda: end_offset(client, "triples", mine) == (0, 0), "it leads")
+        assert produce(client, "triples", batch(b"x"), partition=mine) == (0, 0)
+        stop(three, 2)
+        assert client.closed()
+        wait_until((sleeps / "held").exists, "it waits for clients to reconnect")
+        # A client that is refused would avoid the broker even when it is back.
+        with three.connect(2) as again:
+            assert metadata(again, "triples") == [0]
+            assert produce(again, "triples", batch(b"x"), partition=mine)[0] == NOT_LEADER
+            (sleeps / "held").unlink()
+            assert again.closed()
+    wait_until_stopped(three, 2)
 
 
 @OPEN_AND_SECURE
