@@ -180,7 +180,7 @@ class Runner {
     Setup setup_of(cli::KafkaClient& client) const {
         Setup out{.acks = load_options().acks,
                   .rate = load_options().rate,
-                  .client = settings_.native ? "Moldau's C++ client" : "librdkafka"};
+                  .client = client_name(load_options())};
         const std::vector<std::string> names{"unclean.leader.election.enable", "write.caching"};
         const auto configs = client.retry([&]() -> base::Result<std::vector<cli::Config>> {
             ASSIGN_OR_RETURN(cli::Connection* const connection, client.any());

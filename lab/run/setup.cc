@@ -104,6 +104,11 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     return out;
 }
 
+std::string client_name(const load::Options& options) {
+    if (!options.native) return "librdkafka";
+    return options.python ? "Moldau's Python client" : "Moldau's C++ client";
+}
+
 base::Status check_native_client(const Scenario& scenario, bool starts_brokers) {
     if (!starts_brokers)
         return base::invalid(

@@ -23,6 +23,9 @@ std::vector<cli::NewTopic> topics_for(const Scenario&, const std::string& first,
 /// The client options that the scenario specifies.
 load::Options load_for(const Scenario&, const std::string& first_topic);
 
+/// The client library of the load, as reports name it.
+std::string client_name(const load::Options&);
+
 /// Returns kInvalidArgument, with the reason, if the run can't use Moldau's own client.
 base::Status check_native_client(const Scenario&, bool starts_brokers);
 

@@ -42,6 +42,15 @@ Scenario scenario_with(const std::string& line) {
     return parse_scenario("test", line + "\nload 1s\n").value();
 }
 
+TEST(SetupTest, NamesTheClientOfTheLoad) {
+    load::Options options;
+    EXPECT_EQ(client_name(options), "librdkafka");
+    options.native = load::GrpcAccess{};
+    EXPECT_EQ(client_name(options), "Moldau's C++ client");
+    options.python = true;
+    EXPECT_EQ(client_name(options), "Moldau's Python client");
+}
+
 TEST(SetupTest, TheNativeClientNeedsLocalBrokersAndAcksAll) {
     EXPECT_TRUE(check_native_client(scenario_with("transactions"), true).ok());
     const auto elsewhere = check_native_client(scenario_with("acks all"), false);
