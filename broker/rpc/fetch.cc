@@ -263,25 +263,45 @@ void Fetch::found(const kafka::FetchResponse& response,
     render(told, std::move(files.front()), room);
 }
 
-void Fetch::render(const FetchHead& told, std::vector<storage::FileSlice> files,
+/// Everything that the blocking pool needs, so that it reads no member of the Fetch.
+struct Fetch::RenderJob {
+    FetchAsk request;
+    FetchHead head;
+    std::vector<storage::FileSlice> files;
+    RenderRoom room;
+    io::MemoryHold hold;
+    std::optional<FetchBytes> reply;  // unset if `room` was too small
+
+    void run() {
+        reply = broker::rpc::render(request, head, files, room);
+        if (reply) hold.shrink(reply->head.size() + reply->payload.size());
+        else hold = {};  // released before waiting for more
+    }
+};
+
+void Fetch::render(const FetchHead& head, std::vector<storage::FileSlice> files,
                    const RenderRoom& room) {
     if (!done_) return;
     room_.reserve(room.all(),
-                  [this, told, files = std::move(files), room](io::MemoryHold hold) mutable {
-                      host_.services.shards.block([self = shared_from_this(), ask = ask_, told,
-                                                   files = std::move(files), room,
-                                                   hold = std::move(hold)]() mutable {
-                          auto out = broker::rpc::render(ask, told, files, room);
-                          if (out) hold.shrink(out->head.size() + out->payload.size());
-                          else hold = {};  // before it waits for more
-                          auto& shard = self->host_.local.shard;
-                          shard.post([self = std::move(self), told, files = std::move(files), room,
-                                      out = std::move(out), hold = std::move(hold)]() mutable {
-                              if (out) self->rendered(*out, std::move(hold));
-                              else self->render(told, std::move(files), room.more());
-                          });
-                      });
+                  [this, head, files = std::move(files), room](io::MemoryHold hold) mutable {
+                      start_render({ask_, head, std::move(files), room, std::move(hold)});
                   });
+}
+
+void Fetch::start_render(RenderJob job) {
+    host_.services.shards.block([self = shared_from_this(), job = std::move(job)]() mutable {
+        job.run();
+        // `self` moves along, so that the Fetch is destroyed on its shard.
+        auto& shard = self->host_.local.shard;
+        shard.post([self = std::move(self), job = std::move(job)]() mutable {
+            self->finish_render(std::move(job));
+        });
+    });
+}
+
+void Fetch::finish_render(RenderJob job) {
+    if (job.reply) rendered(*job.reply, std::move(job.hold));
+    else render(job.head, std::move(job.files), job.room.more());
 }
 
 void Fetch::rendered(const FetchBytes& bytes, io::MemoryHold hold) {

@@ -26,6 +26,7 @@ class Fetch final : public Operation, public std::enable_shared_from_this<Fetch>
 
   private:
     class Found;
+    struct RenderJob;
 
     std::optional<kafka::Error> why_refused(const metadata::Topic*) const;
     void begin();
@@ -35,7 +36,11 @@ class Fetch final : public Operation, public std::enable_shared_from_this<Fetch>
     void looked_up(kafka::Outcome<base::Offset>);
     void read();
     void found(const kafka::FetchResponse&, std::vector<std::vector<storage::FileSlice>> files);
+    /// Reserves memory for the reply, reads the records on the blocking pool, and returns to the
+    /// shard. Repeats with more memory if the reply does not fit.
     void render(const FetchHead&, std::vector<storage::FileSlice> files, const RenderRoom&);
+    void start_render(RenderJob);
+    void finish_render(RenderJob);
     void rendered(const FetchBytes&, io::MemoryHold);
     void forward(base::BrokerId leader);
     void look_at_leader(base::BrokerId asked);
