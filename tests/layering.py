@@ -89,7 +89,7 @@ PURE = [
     r"replication/replica/\w+",
     r"replication/unknown_producers",
     r"broker/audit/(queue|\w*changes|results)",
-    r"broker/(access/refresh_schedule|requests/leader_view)",
+    r"broker/(access/refresh_schedule|network/graceful_close|requests/leader_view)",
     r"groups/(groups?|join|sync|rebalance|commits|describe|effects|offsets|pending_offsets)",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"(config|metadata)/\w+",

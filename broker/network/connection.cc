@@ -18,17 +18,6 @@ namespace {
 
 using config::Difference;
 
-/// How long to wait for a producer's next request, in order to reject it. After a closed connection
-/// librdkafka requests metadata only once, possibly from the frozen broker; after
-/// NOT_LEADER_OR_FOLLOWER it retries until it succeeds.
-constexpr std::chrono::milliseconds next_produce_wait{100};
-/// A rejected producer backs off. Closing during that pause leaves no request without a response.
-constexpr std::chrono::milliseconds produce_silence{20};
-constexpr base::InstantMs max_close_delay_ms = 200;
-/// How long the client has to close its side too, counted from the last bytes it sent.
-constexpr base::InstantMs half_closed_timeout_ms = 10'000;
-/// A client that is silent for this long after AddOffsetsToTxn may be stalled.
-constexpr base::InstantMs stalled_after_ms = 500;
 /// librdkafka's metadata.max.age.ms: how long it caches a coordinator.
 constexpr base::InstantMs coordinator_cache_ms = 900'000;
 /// The maximum request size before authentication.
@@ -292,11 +281,8 @@ void Connection::note_request(const kafka::Request& request) {
         family_ = family_named_by(request, services_.settings);
     if (key == join_group || key == sync_group || key == heartbeat || key == offset_commit)
         leader_view_->pin();
-    if (key == add_offsets_to_txn) offsets_added_ = true;
-    if (key == end_txn) offsets_added_ = false;
-    if (key != produce) return;
-    produces_ = true;
-    if (closing_ == Closing::draining) delay_close(produce_silence);
+    closing_.on_request(key);
+    if (key == produce && closing_.is_draining()) delay_close(GracefulClose::produce_silence_ms);
 }
 
 void Connection::begin(Frame frame, const kafka::Request& request) {
@@ -339,13 +325,13 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
 void Connection::finish(Pipeline<Response>::Slot ticket, std::optional<Response> response) {
     CHECK(local_.shard.here());
     if (!open_) return;
-    if (closing_ == Closing::half_closed) response.reset();
+    if (closing_.is_half_closed()) response.reset();
     if (response) response_bytes_ += response->memory_bytes;
     pipeline_.finish(ticket, std::move(response));
     if (login_ && login_->principal()) frames_.set_most(services_.settings.max_request_bytes);
     write();
-    if (login_ && login_->failed()) begin_close({});
-    if (leader_view_->stale()) begin_close(produce_silence);
+    if (login_ && login_->failed()) begin_close(0);
+    if (leader_view_->stale()) begin_close(GracefulClose::produce_silence_ms);
     pump();
 }
 
@@ -371,7 +357,7 @@ void Connection::write() {
 
 void Connection::leader_lost(const LostLeader& lost) {
     // The relaying broker handles this for its own clients.
-    if (!open_ || closing_ != Closing::no || client_.origin == Origin::broker) return;
+    if (!open_ || closing_.has_begun() || client_.origin == Origin::broker) return;
     // With single.endpoint any broker accepts the client's requests, so the connection can stay.
     if (relay_) return relay_->give_up(lost.id);
     if (!differs(Difference::refresh_on_lost_leader)) return;
@@ -379,13 +365,12 @@ void Connection::leader_lost(const LostLeader& lost) {
     if (!leader_view_->stale()) return;
     spdlog::debug("closing the connection from {}: it was told that broker {} leads", peer_,
                   lost.id.value);
-    begin_close(next_produce_wait);
+    begin_close(GracefulClose::next_produce_wait_ms);
 }
 
 void Connection::close_if_stalled(base::InstantMs now) {
-    if (!offsets_added_ || closing_ != Closing::no || client_.origin == Origin::broker) return;
-    if (!differs(Difference::close_stalled_transaction)) return;
-    if (pipeline_.size() > 0 || now - last_active_ < stalled_after_ms) return;
+    if (!closing_.may_be_stalled(now - last_active_) || pipeline_.size() > 0) return;
+    if (client_.origin == Origin::broker || !differs(Difference::close_stalled_transaction)) return;
     if (!local_.departures.any_since(now - coordinator_cache_ms)) return;
     spdlog::debug("closing the connection from {}: it may wait for a coordinator that is gone",
                   peer_);
@@ -394,34 +379,32 @@ void Connection::close_if_stalled(base::InstantMs now) {
 
 void Connection::send_away() {
     leader_view_->mark_stale();
-    if (leader_view_->stale()) begin_close(produce_silence);
+    if (leader_view_->stale()) begin_close(GracefulClose::produce_silence_ms);
 }
 
 bool Connection::served_after(base::InstantMs at) const {
-    return closing_ == Closing::draining || (closing_ == Closing::no && last_active_ > at);
+    return closing_.is_draining() || (!closing_.has_begun() && last_active_ > at);
 }
 
-void Connection::begin_close(std::chrono::milliseconds delay) {
-    if (!open_ || closing_ != Closing::no) return;
-    closing_ = Closing::draining;
-    closing_since_ = io::monotonic_clock();
-    if (produces_) delay_close(delay);
+void Connection::begin_close(base::InstantMs delay_ms) {
+    if (!open_ || !closing_.begin(io::monotonic_clock())) return;
+    delay_close(delay_ms);
     continue_close();
 }
 
-void Connection::delay_close(std::chrono::milliseconds delay) {
-    if (io::monotonic_clock() - closing_since_ >= max_close_delay_ms) return;
-    close_delay_ = local_.shard.after(delay, [this] {
+void Connection::delay_close(base::InstantMs delay_ms) {
+    if (!closing_.start_delay(io::monotonic_clock())) return;
+    close_delay_ = local_.shard.after(std::chrono::milliseconds(delay_ms), [this] {
+        closing_.end_delay();
         close_delay_.reset();
         continue_close();
     });
 }
 
 void Connection::continue_close() {
-    if (!open_ || closing_ != Closing::draining || close_delay_) return;
     // A pending read means that every request received so far has begun.
-    if (pumping_ || !reading_ || pipeline_.size() > 0 || !writing_.empty()) return;
-    closing_ = Closing::half_closed;
+    const bool drained = !pumping_ && reading_ && pipeline_.size() == 0 && writing_.empty();
+    if (!open_ || !drained || !closing_.on_drained()) return;
     last_active_ = io::monotonic_clock();
     stream_->end_writing();
 }
@@ -475,21 +458,16 @@ void Connection::tick(base::InstantMs now) {
     const bool idle = pipeline_.size() == 0 || !writing_.empty();
     if (idle && idle_limit >= 0 && now - last_active_ > idle_limit)
         return close("idle for longer than connections.max.idle.ms");
-    const auto served_at = login_ && login_->failed() ? closing_since_ : last_active_;
-    if (closing_ == Closing::half_closed && now - served_at > half_closed_timeout_ms)
-        return close("the client did not close its side");
+    const auto served_at = login_ && login_->failed() ? closing_.begun_at() : last_active_;
+    if (closing_.is_overdue(now - served_at)) return close("the client did not close its side");
     close_if_stalled(now);
 }
 
 void Connection::refuse(const std::string& why) {
-    constexpr base::InstantMs warn_every_ms = 1000;
     ++local_.dropped_connections;
-    const auto now = io::monotonic_clock();
-    if (now - local_.warned_at >= warn_every_ms) {
-        local_.warned_at = now;
+    if (local_.connection_warnings.should_log("dropped", io::monotonic_clock()))
         spdlog::warn("connection from {} closed: {} ({} such so far)", peer_, why,
                      local_.dropped_connections);
-    }
     close(why);
 }
 

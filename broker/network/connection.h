@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "broker/network/frame_progress.h"
+#include "broker/network/graceful_close.h"
 #include "broker/requests/call.h"
 #include "broker/requests/client_login.h"
 #include "broker/requests/frames.h"
@@ -83,14 +84,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void wait_for_memory();
     void check_frame();
     bool is_response_overdue();
-    /// After a group's coordinator is lost, librdkafka may wait for it until one of its connections
-    /// opens or closes (librdkafka issue 5511). Its transaction then stalls after AddOffsetsToTxn.
-    /// Closes the connection if it shows that pattern.
+    /// See GracefulClose::may_be_stalled().
     void close_if_stalled(base::InstantMs now);
     /// Starts a graceful close: rejects produces, responds to all requests received, and then shuts
-    /// down the sending side, but not before `delay` has passed.
-    void begin_close(std::chrono::milliseconds delay);
-    void delay_close(std::chrono::milliseconds);
+    /// down the sending side, but not before `delay_ms` has passed.
+    void begin_close(base::InstantMs delay_ms);
+    void delay_close(base::InstantMs delay_ms);
     void continue_close();
     /// Drops the connection because of the client's behavior. Counted, and logged with a rate
     /// limit.
@@ -115,14 +114,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     const std::shared_ptr<LeaderView> leader_view_ = std::make_shared<LeaderView>();
     const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that difference is disabled
     std::shared_ptr<Relay> relay_;                           // null unless requests are relayed
-    /// A half-closed connection is still read: acks=0 records must be stored, and closing a socket
-    /// with unread input would make TCP discard responses that the client has not read yet.
-    enum class Closing : uint8_t { no, draining, half_closed };
-    Closing closing_ = Closing::no;
-    base::InstantMs closing_since_ = 0;
+    GracefulClose closing_;
     std::unique_ptr<io::Timer> close_delay_;
-    bool produces_ = false;
-    bool offsets_added_ = false;              // to a transaction that is still open
     bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in progress
     std::unique_ptr<io::Timer> pause_timer_;  // while the client is over its quota
     base::InstantMs paused_until_ = 0;

@@ -152,15 +152,12 @@ void Connections::secure(const ListenerKeys& keys, std::unique_ptr<io::Stream> s
 /// Logs at most once a second, so that a scanner can't fill the log.
 void Connections::tell_insecure(size_t shard, const ClientInfo& client, const std::string& address,
                                 const base::Status& why) {
-    constexpr base::InstantMs warn_every_ms = 1000;
     if (absl::IsCancelled(why)) return;  // a TCP probe, such as a load balancer's
     auto& local = *locals_[shard];
     record_audit_event(
         local, audit::login_failed({{}, address, client.listener}, "TLS", base::message(why)));
     const auto count = ++local.counters.logins.failed;
-    const auto now = io::monotonic_clock();
-    if (now - local.login_warned_at < warn_every_ms) return;
-    local.login_warned_at = now;
+    if (!local.connection_warnings.should_log("login failed", io::monotonic_clock())) return;
     spdlog::warn("[listener {}] TLS handshake with {} failed: {} ({} failed log-ins so far)",
                  client.listener, address, base::message(why), count);
 }
@@ -179,9 +176,7 @@ void Connections::warn_if_misled(const std::string& listener, const std::string&
 /// Logs at most once a second, so that a flood can't fill the log.
 void Connections::tell_refused(const std::string& address, const std::string& why) {
     ++refused_;
-    const auto now = io::monotonic_clock();
-    if (told_refused_at_ && now - *told_refused_at_ < 1000) return;
-    told_refused_at_ = now;
+    if (!locals_.front()->connection_warnings.should_log("refused", io::monotonic_clock())) return;
     spdlog::warn("connection from {} refused: {} connections are open ({}); {} refused so far",
                  address, counts_.all(), why, refused_);
 }

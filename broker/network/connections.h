@@ -3,7 +3,6 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -80,11 +79,10 @@ class Connections {
     Services& services_;
     std::vector<std::unique_ptr<Local>>& locals_;
     std::vector<OfShard> of_shard_;
-    ConnectionCounts counts_;  // on the first shard
-    Passwords passwords_;      // on the first shard
-    IdleHeap idle_heap_;       // on the first shard
-    uint64_t refused_ = 0;     // connections, on the first shard
-    std::optional<base::InstantMs> told_refused_at_;
+    ConnectionCounts counts_;   // on the first shard
+    Passwords passwords_;       // on the first shard
+    IdleHeap idle_heap_;        // on the first shard
+    uint64_t refused_ = 0;      // connections, on the first shard
     bool told_misled_ = false;  // on the first shard
 };
 

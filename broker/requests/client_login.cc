@@ -149,14 +149,11 @@ void ClientLogin::delay_on_failure(base::Function<void()> respond) {
 
 /// Logs at most once a second, so that an attacker can't fill the log.
 void ClientLogin::fail(const base::Status& status) {
-    constexpr base::InstantMs warn_every_ms = 1000;
     failed_ = true;
     record_audit_event(local_, audit::login_failed({claimed_principal_, address_, listener_},
                                                    mechanism_, base::message(status)));
     const auto count = ++local_.counters.logins.failed;
-    const auto now = io::monotonic_clock();
-    if (now - local_.login_warned_at < warn_every_ms) return;
-    local_.login_warned_at = now;
+    if (!local_.connection_warnings.should_log("login failed", io::monotonic_clock())) return;
     spdlog::warn("[listener {}] log-in by {} from {} failed: {} ({} such so far)", listener_,
                  mechanism_.empty() ? "SASL" : mechanism_, address_, base::message(status), count);
 }

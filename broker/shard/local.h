@@ -65,8 +65,8 @@ struct Local {
     metrics::Counters counters;
     std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
     uint64_t dropped_connections = 0;     // connections dropped for bad input
-    base::InstantMs warned_at = -1000;    // when such a drop was last logged
-    base::InstantMs login_warned_at = -1000;
+    /// Keyed by the kind of warning, so that a flood of connections can't fill the log.
+    LogLimiter connection_warnings{1000};
 };
 
 }  // namespace broker

@@ -13,14 +13,17 @@ namespace broker {
 /// then at most once per interval. Pure; used by one shard.
 class LogLimiter {
   public:
-    static constexpr base::InstantMs interval_ms = 60'000;
+    static constexpr base::InstantMs default_interval_ms = 60'000;
     /// The maximum number of distinct lines per interval. Further ones are not logged.
     static constexpr size_t max_lines = 500;
+
+    LogLimiter() = default;
+    explicit LogLimiter(base::InstantMs interval_ms) : interval_ms_(interval_ms) {}
 
     /// If the line should be logged now, returns its occurrences since it was last logged.
     std::optional<uint64_t> should_log(const std::string& line, base::InstantMs now) {
         if (lines_.size() >= max_lines && !lines_.contains(line))
-            absl::erase_if(lines_, [now](const auto& one) { return is_expired(one.second, now); });
+            absl::erase_if(lines_, [&](const auto& one) { return is_expired(one.second, now); });
         if (lines_.size() >= max_lines && !lines_.contains(line)) return std::nullopt;
         const auto [entry, is_new] = lines_.try_emplace(line, Line{.logged_at = now});
         ++entry->second.times;
@@ -34,10 +37,11 @@ class LogLimiter {
         base::InstantMs logged_at = 0;
         uint64_t times = 0;  // since it was logged
     };
-    static bool is_expired(const Line& line, base::InstantMs now) {
-        return now - line.logged_at >= interval_ms;
+    bool is_expired(const Line& line, base::InstantMs now) const {
+        return now - line.logged_at >= interval_ms_;
     }
 
+    base::InstantMs interval_ms_ = default_interval_ms;
     absl::flat_hash_map<std::string, Line> lines_;
 };
 

@@ -5,7 +5,7 @@
 namespace broker {
 namespace {
 
-constexpr auto later = LogLimiter::interval_ms;
+constexpr auto later = LogLimiter::default_interval_ms;
 
 TEST(LogLimiter, LogsALineOnceAndThenWithItsCount) {
     LogLimiter lines;
@@ -15,6 +15,13 @@ TEST(LogLimiter, LogsALineOnceAndThenWithItsCount) {
     EXPECT_EQ(lines.should_log("a", later - 1), std::nullopt);
     EXPECT_EQ(lines.should_log("a", later), 3);
     EXPECT_EQ(lines.should_log("a", later + 1), std::nullopt);
+}
+
+TEST(LogLimiter, UsesTheGivenInterval) {
+    LogLimiter lines(1000);
+    EXPECT_EQ(lines.should_log("a", 0), 1);
+    EXPECT_EQ(lines.should_log("a", 999), std::nullopt);
+    EXPECT_EQ(lines.should_log("a", 1000), 2);
 }
 
 TEST(LogLimiter, IsBounded) {
