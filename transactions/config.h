@@ -2,6 +2,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "base/backoff.h"
+
 namespace transactions {
 
 /// The broker options for transactions, with Kafka's defaults. The comments give Kafka's names.
@@ -15,9 +17,8 @@ struct Config {
     int16_t transaction_version = 2;
 
     int32_t write_retry_ms = 200;  // before retrying a failed write that no client will retry
-    /// The delay before a failed marker is resent. It doubles each time, up to the maximum.
-    int32_t marker_retry_ms = 20;
-    int32_t marker_retry_max_ms = 1'000;
+    /// The delay before a failed marker is resent.
+    base::Backoff marker_backoff{.initial_ms = 20, .max_ms = 1'000};
     /// A warning is logged when a transaction has waited this long for its markers, at most once
     /// per interval for each coordinator.
     int32_t marker_warning_after_ms = 10'000;

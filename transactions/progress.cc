@@ -121,7 +121,7 @@ void Transactions::begin_markers(IdEntry& item, Turn& turn) {
     entry.marking = Marking{.id = {coordinator_epoch_, ++last_markers_},
                             .left = partitions,
                             .to_resend = {},
-                            .retry_ms = config_->marker_retry_ms};
+                            .retries = 0};
     markings_.emplace(entry.marking->id, id);
     send_markers(item, partitions, turn);
 }
@@ -148,7 +148,8 @@ Effects Transactions::marked(Now now, const MarkersId& markers, const Partition&
     if (!marking.left.contains(partition)) return {};
     if (!is_marked(error)) {
         marking.to_resend.insert(partition);
-        entry.due = std::min(entry.due, now.instant + marking.retry_ms);
+        entry.due =
+            std::min(entry.due, now.instant + config_->marker_backoff.delay_ms(marking.retries));
     } else {
         marking.left.erase(partition);
         marking.to_resend.erase(partition);
@@ -178,7 +179,7 @@ Effects Transactions::tick(Now now) {
             write(item, fence(current, current.producer.epoch, context(now)), {}, turn);
         } else if (entry.marking) {
             auto& marking = *entry.marking;
-            marking.retry_ms = std::min(2 * marking.retry_ms, config_->marker_retry_max_ms);
+            ++marking.retries;
             entry.due = never;
             send_markers(item, std::exchange(marking.to_resend, {}), turn);
         } else {

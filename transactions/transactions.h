@@ -136,7 +136,7 @@ class Transactions {
         MarkersId id;
         std::set<Partition> left;       // partitions without a marker yet
         std::set<Partition> to_resend;  // those whose marker must be resent
-        int32_t retry_ms = 0;
+        int64_t retries = 0;
     };
     struct Entry {
         std::optional<TransactionValue> value;  // nullopt while the first record is pending

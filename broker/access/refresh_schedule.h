@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/backoff.h"
 #include "base/time.h"
 
 namespace broker {
@@ -20,20 +21,19 @@ class RefreshSchedule {
 
     explicit RefreshSchedule(const Settings& settings)
         : refresh_ms_(bounded(settings.refresh_ms)),
-          max_backoff_ms_(std::min(bounded(settings.max_backoff_ms), refresh_ms_)),
-          first_backoff_ms_(bounded(settings.backoff_ms)) {}
+          backoff_{.initial_ms = bounded(settings.backoff_ms),
+                   .max_ms = std::min(bounded(settings.max_backoff_ms), refresh_ms_)} {}
 
     void on_fetched(bool ok, base::InstantMs now) {
         last_fetch_ = now;
-        backoff_ms_ =
-            ok ? 0 : std::min(std::max(first_backoff_ms_, 2 * backoff_ms_), max_backoff_ms_);
+        failures_ = ok ? 0 : failures_ + 1;
     }
 
     /// `key_missing`: a token has named an unknown key since the last fetch. Any client can send
     /// such a token, so it causes at most one fetch per maximum backoff.
     base::InstantMs next(bool key_missing) const {
-        if (backoff_ms_ > 0) return last_fetch_ + backoff_ms_;
-        return last_fetch_ + (key_missing ? max_backoff_ms_ : refresh_ms_);
+        if (failures_ > 0) return last_fetch_ + backoff_.delay_ms(failures_ - 1);
+        return last_fetch_ + (key_missing ? backoff_.max_ms : refresh_ms_);
     }
 
   private:
@@ -44,10 +44,9 @@ class RefreshSchedule {
     }
 
     const int64_t refresh_ms_;
-    const int64_t max_backoff_ms_;
-    const int64_t first_backoff_ms_;
+    const base::Backoff backoff_;
     base::InstantMs last_fetch_ = 0;
-    int64_t backoff_ms_ = 0;  // 0: the last fetch succeeded
+    int64_t failures_ = 0;  // since the last successful fetch
 };
 
 }  // namespace broker

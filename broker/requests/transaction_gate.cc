@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
 #include "replication/partitions.h"
 
 namespace broker {
@@ -14,8 +15,7 @@ namespace {
 /// Limits one attempt, because a hung coordinator may have been replaced in the meantime.
 constexpr milliseconds kVerifyAttemptTimeout{3000};
 // Kafka's add.partitions.to.txn.retry.backoff.ms and .max.ms.
-constexpr milliseconds kVerifyMinBackoff{20};
-constexpr milliseconds kVerifyMaxBackoff{100};
+constexpr base::Backoff verify_backoff{.initial_ms = 20, .max_ms = 100};
 
 /// Whether a retry may succeed: the coordinator is moving, loading or busy, or does not know the
 /// topic yet.
@@ -53,7 +53,7 @@ struct TransactionGate::Verification {
     io::Shard& shard;
     const base::InstantMs deadline = shard.now() + request.timeout.count();
     std::vector<Waiting> waiting = {};  // in arrival order
-    milliseconds backoff = kVerifyMinBackoff;
+    int retries = 0;
     std::unique_ptr<io::Timer> timer = nullptr;
     bool finished = false;  // a late result is ignored
 
@@ -112,21 +112,21 @@ void TransactionGate::verify(VerificationRequest request, Callback done) {
 void TransactionGate::send_attempt(const VerificationPtr& verification) {
     outside_.call_coordinator(
         verification->shard, verification->request,
-        std::clamp(verification->time_left(), kVerifyMaxBackoff, kVerifyAttemptTimeout),
+        std::clamp(verification->time_left(), milliseconds(verify_backoff.max_ms),
+                   kVerifyAttemptTimeout),
         [this, verification](const CoordinatorResult& result) { on_result(verification, result); });
 }
 
 void TransactionGate::on_result(const VerificationPtr& verification,
                                 const CoordinatorResult& result) {
     if (verification->finished) return;
-    if (is_retriable_for_verification(result.error) &&
-        verification->backoff < verification->time_left()) {
-        verification->timer =
-            verification->shard.after(verification->backoff, [this, verification] {
-                const auto fired = std::move(verification->timer);
-                verification->backoff = std::min(2 * verification->backoff, kVerifyMaxBackoff);
-                send_attempt(verification);
-            });
+    const milliseconds delay(verify_backoff.delay_ms(verification->retries));
+    if (is_retriable_for_verification(result.error) && delay < verification->time_left()) {
+        verification->timer = verification->shard.after(delay, [this, verification] {
+            const auto fired = std::move(verification->timer);
+            ++verification->retries;
+            send_attempt(verification);
+        });
         return;
     }
     if (result.error != ErrorCode::none) return reject(verification, result.error);

@@ -367,7 +367,7 @@ void Fetch::pass_on(std::shared_ptr<grpc::ByteBuffer> reply, ErrorCode error, ba
 
 void Fetch::trouble(const FetchHead& told) {
     if (!done_) return;
-    const auto pause = pauses_.next();
+    const auto pause = retry_backoff.delay_ms(retries_++);
     const auto last = began_ + ask_.max_wait.count() + patience_.count();
     if (ask_.forwarded || !mended_by_waiting(told.error.code) ||
         io::monotonic_clock() + pause > last)

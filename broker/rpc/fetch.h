@@ -59,7 +59,7 @@ class Fetch final : public Operation, public std::enable_shared_from_this<Fetch>
     const std::chrono::milliseconds patience_;
     Done done_;
     base::TopicPartition at_;
-    Pauses pauses_;
+    int64_t retries_ = 0;
     uint32_t attempts_ = 0;  // a reply to an earlier one comes too late
     std::unique_ptr<io::Timer> timer_;
     ReplyReservation room_;

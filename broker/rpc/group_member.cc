@@ -232,7 +232,8 @@ void GroupMember::on_rejected(ErrorCode error) {
                               error == ErrorCode::rebalance_in_progress || kafka::retriable(error);
     if (!is_retriable || now - *rejected_since_ > kJoinRetryTimeout.count()) return fail(error);
     if (error == ErrorCode::unknown_member_id) assignment_.member_id.clear();
-    timer_ = broker_->shard().after(milliseconds(pauses_.next()), [this] { join(); });
+    timer_ = broker_->shard().after(milliseconds(retry_backoff.delay_ms(retries_++)),
+                                    [this] { join(); });
 }
 
 void GroupMember::fail(ErrorCode error) {

@@ -90,7 +90,7 @@ class GroupMember : public std::enable_shared_from_this<GroupMember> {
     Assignment assignment_;
     std::map<std::string, int32_t> partition_counts_;  // by topic, when this member last assigned
     std::optional<base::InstantMs> rejected_since_;
-    Pauses pauses_;
+    int64_t retries_ = 0;
     std::optional<base::InstantMs> last_response_at_;  // from the coordinator, since the join
     base::InstantMs revoked_at_ = 0;
     std::unique_ptr<io::Timer> timer_;

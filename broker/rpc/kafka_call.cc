@@ -79,7 +79,7 @@ void KafkaCall::on_response(const base::Result<base::Bytes>& response) {
 
 /// Returns false if too little time is left.
 bool KafkaCall::schedule_retry() {
-    const milliseconds pause(pauses_.next());
+    const milliseconds pause(retry_backoff.delay_ms(retries_++));
     if (time_left() < pause + kMinAttemptTime) return false;
     timer_ = host_.local.shard.after(pause, [this] {
         if (!request_.coordinator) return send();

@@ -41,7 +41,7 @@ class KafkaCall final : public Operation, public std::enable_shared_from_this<Ka
     TranslatedRequest request_;
     const std::shared_ptr<Message> message_;
     const base::InstantMs deadline_;
-    Pauses pauses_;
+    int64_t retries_ = 0;
     Done done_;
     std::unique_ptr<io::Timer> timer_;
     ReplyReservation reservation_;

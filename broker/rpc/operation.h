@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "base/backoff.h"
 #include "base/function.h"
 #include "base/ids.h"
 #include "base/status.h"
@@ -76,21 +77,8 @@ class Operation {
     virtual void cancel() = 0;
 };
 
-/// The pauses between attempts: short first, as a new leader is there within milliseconds.
-class Pauses {
-  public:
-    base::InstantMs next() {
-        constexpr base::InstantMs most = 200;
-        const auto now = pause_;
-        pause_ = std::min(pause_ * 2, most);
-        return now;
-    }
-    bool used() const { return pause_ != first; }
-
-  private:
-    static constexpr base::InstantMs first = 5;
-    base::InstantMs pause_ = first;
-};
+/// Starts short, as a new leader is elected within milliseconds.
+inline constexpr base::Backoff retry_backoff{.initial_ms = 5, .max_ms = 200};
 
 /// The words in which a broker that stops refuses what it has not begun to work on.
 inline constexpr char not_taken[] = "the broker is not in service";

@@ -228,7 +228,7 @@ void Produce::go(bool may_repeat) {
 void Produce::attempt() {
     const RequestTime time(call_);
     // An earlier attempt may have numbered it; that is outside of its checksum.
-    if (pauses_.used() && ask_.batch.size() >= kafka::batch_header_size)
+    if (retries_ > 0 && ask_.batch.size() >= kafka::batch_header_size)
         kafka::BatchEditor(ask_.batch).set_base_offset(0);
     const auto* row = host_.local.image->partition(at_);
     AppendOutcome elsewhere;
@@ -310,7 +310,7 @@ void Produce::ended(AppendOutcome outcome) {
     if (!done_) return;
     if (outcome.error.code == ErrorCode::none || !may_repeat_ || !worth_repeating(outcome))
         return answer(outcome);
-    const milliseconds pause(pauses_.next());
+    const milliseconds pause(retry_backoff.delay_ms(retries_++));
     if (pause > left()) return answer(outcome);
     timer_ = host_.local.shard.after(pause, [this] { attempt(); });
 }

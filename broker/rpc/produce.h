@@ -37,7 +37,7 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     /// `may_repeat`: tries again where that is safe.
     void go(bool may_repeat);
     /// Whether it failed once and is tried again.
-    bool repeats() const { return pauses_.used(); }
+    bool repeats() const { return retries_ > 0; }
 
   private:
     void wait_for_quota();
@@ -78,7 +78,7 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     bool idempotent_ = false;
     bool created_ = false;
     bool may_repeat_ = true;
-    Pauses pauses_;
+    int64_t retries_ = 0;
     std::unique_ptr<io::Timer> timer_;
 };
 

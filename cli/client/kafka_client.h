@@ -9,6 +9,7 @@
 #include <thread>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/bytes.h"
 #include "base/status.h"
 #include "cli/client/access.h"
@@ -127,12 +128,13 @@ class KafkaClient {
     /// broke.
     template <class Attempt>
     auto retry(Attempt attempt) -> decltype(attempt()) {
-        using std::chrono::milliseconds;
-        for (milliseconds pause{50};; pause = std::min(pause * 2, milliseconds{1000})) {
+        constexpr base::Backoff backoff{.initial_ms = 50, .max_ms = 1000};
+        for (int64_t retries = 0;; ++retries) {
             auto result = attempt();
             const base::Status status = status_of(result);
             if (status.ok() || !(absl::IsAborted(status) || absl::IsUnavailable(status)))
                 return result;
+            const std::chrono::milliseconds pause(backoff.delay_ms(retries));
             if (std::chrono::steady_clock::now() + pause >= deadline_) return gave_up(status);
             connections_.clear();
             std::this_thread::sleep_for(pause);

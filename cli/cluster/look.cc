@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/backoff.h"
 #include "cli/terminal/progress.h"
 #include "cli/terminal/signals.h"
 
@@ -28,14 +29,14 @@ base::Result<Left> look_once(const Common& common, Deadline by,
 
 base::Status look_until_done(const Common& common, std::optional<Deadline> end,
                              base::Function<base::Result<Left>(KafkaClient&)> ask) {
-    constexpr milliseconds longest_pause{1000};
+    constexpr base::Backoff backoff{.initial_ms = 50, .max_ms = 1000};
     constexpr milliseconds patience{10'000};  // with a broker that hangs: a signal waits as long
     constexpr milliseconds last_look{500};    // takes so long at most, when the time is over
     Signals signals;
     Progress progress;
     Deadline limit = end.value_or(common.deadline());
     std::string reason;
-    for (milliseconds pause{50};; pause = std::min(2 * pause, longest_pause)) {
+    for (int64_t retries = 0;; ++retries) {
         const auto now = steady_clock::now();
         const auto left =
             look_once(common, std::max(std::min(now + patience, limit), now + last_look), ask);
@@ -50,6 +51,7 @@ base::Status look_until_done(const Common& common, std::optional<Deadline> end,
         }
         const auto rest = std::chrono::ceil<milliseconds>(limit - steady_clock::now());
         if (rest <= milliseconds(0)) return absl::DeadlineExceededError(reason);
+        const milliseconds pause(backoff.delay_ms(retries));
         if (signals.wait(std::min(pause, rest))) return absl::CancelledError("stopped waiting");
     }
 }

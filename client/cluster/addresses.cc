@@ -4,19 +4,17 @@
 #include <charconv>
 #include <utility>
 
+#include "base/backoff.h"
+
 namespace client {
 
 namespace {
 
 /// How long a failed address is avoided.
-struct BackoffRange {
-    base::InstantMs initial_ms;
-    base::InstantMs max_ms;
-};
-constexpr BackoffRange kFailedBackoff{250, 30'000};
+constexpr base::Backoff kFailedBackoff{250, 30'000};
 /// For an address that has never responded. Clients may have no route to the addresses that nodes
 /// use among themselves, and each attempt takes seconds.
-constexpr BackoffRange kUnreachableBackoff{60'000, 600'000};
+constexpr base::Backoff kUnreachableBackoff{60'000, 600'000};
 /// An address that has responded before and is due within this time beats an untried one.
 constexpr base::InstantMs kShortBackoffMs = 1000;
 
@@ -116,8 +114,7 @@ void Addresses::failed(const std::string& address, base::InstantMs now) {
     failures.last = now;
     if (now < failures.until) return;  // same failure: a connection carries many calls
     const auto& backoff = reached_.contains(address) ? kFailedBackoff : kUnreachableBackoff;
-    failures.until =
-        now + std::min(backoff.initial_ms << std::min(failures.count++, 10), backoff.max_ms);
+    failures.until = now + backoff.delay_ms(failures.count++);
     rotate();
 }
 

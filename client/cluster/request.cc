@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <mutex>
 
+#include "base/backoff.h"
 #include "client/cluster/errors.h"
 #include "io/transport/connection.h"
 
@@ -14,7 +15,7 @@ namespace {
 
 /// After this, the request goes to another broker.
 constexpr milliseconds kAttemptTimeout{10'000};
-constexpr milliseconds kInitialRetryBackoff{10}, kMaxRetryBackoff{500};
+constexpr base::Backoff request_backoff{.initial_ms = 10, .max_ms = 500};
 /// A broker that is down or shutting down fails a call faster than this.
 constexpr base::InstantMs kFastFailureMs = 100;
 /// Only a safety net: every response triggers a notification.
@@ -48,8 +49,7 @@ RetryingCall::RetryingCall(std::shared_ptr<Links> links, std::shared_ptr<Notifie
       started_at_(monotonic_ms()),
       deadline_(deadline),
       probe_at_(started_at_ + Liveness::overdue_ms),
-      watchdog_(links_, [notifier = notifier_] { notifier->notify(); }),
-      backoff_(kInitialRetryBackoff) {}
+      watchdog_(links_, [notifier = notifier_] { notifier->notify(); }) {}
 
 RetryingCall::~RetryingCall() {
     if (reply_ == nullptr) return;
@@ -109,8 +109,7 @@ void RetryingCall::schedule_retry(const kafka::Error& cause, base::InstantMs now
     const bool unknown = cause.code == kafka::ErrorCode::unknown_topic_or_partition;
     const auto deadline =
         unknown ? std::min(deadline_, started_at_ + request_.new_topic_timeout.count()) : deadline_;
-    retry_at_ = now + backoff_.count();
-    backoff_ = std::min(backoff_ * 2, kMaxRetryBackoff);
+    retry_at_ = now + request_backoff.delay_ms(retries_++);
     if (!kafka::retriable(cause.code) || retry_at_ >= deadline)
         throw error(request_.operation, *last_error_);
     links_->rotate();

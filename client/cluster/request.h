@@ -65,7 +65,7 @@ class RetryingCall {
     base::InstantMs retry_at_ = 0;
     base::InstantMs probe_at_;
     Watchdog watchdog_;
-    std::chrono::milliseconds backoff_;
+    int64_t retries_ = 0;
     std::optional<kafka::Error> last_error_;
     bool may_apply_late_ = false;
 };

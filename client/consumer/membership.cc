@@ -5,7 +5,6 @@
 
 #include "client/cluster/errors.h"
 #include "client/cluster/request.h"
-#include "client/consumer/pause.h"
 #include "client/wire/methods.h"
 
 namespace client {
@@ -101,14 +100,14 @@ Membership::Event Membership::receive(base::InstantMs now) {
         return handle_reply({.error = error_of(reply.status())}, now);
     }
     if (const auto status = stream_->ended()) return handle_failure(*status, now);
-    return must_move(now) ? reconnect(now + retry_backoff_ms(0), now) : Event::none;
+    return must_move(now) ? reconnect(now + reopen_backoff.delay_ms(0), now) : Event::none;
 }
 
 Membership::Event Membership::handle_reply(const JoinReply& reply, base::InstantMs now) {
     links_->record_result(address_, base::ok());
     if (reply.error.code != kafka::ErrorCode::none) {
         error_ = error("group " + group_, reply.error);
-        pause(now + retry_backoff_ms(failures_++));
+        pause(now + reopen_backoff.delay_ms(failures_++));
         return Event::lost;
     }
     // Every generation has its own assignment: resume only if this member has missed none.
@@ -129,7 +128,7 @@ Membership::Event Membership::handle_reply(const JoinReply& reply, base::Instant
 
 Membership::Event Membership::handle_failure(const base::Status& status, base::InstantMs now) {
     links_->record_result(address_, status);
-    const auto retry_at = now + retry_backoff_ms(failures_++);
+    const auto retry_at = now + reopen_backoff.delay_ms(failures_++);
     const auto cause = error_of(status);
     const bool unreachable =
         !links_->has_reached_any() && now - connecting_since_ > kFirstResponseTimeoutMs;

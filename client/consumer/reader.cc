@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "client/cluster/errors.h"
-#include "client/consumer/pause.h"
 #include "client/consumer/record_cursor.h"
 #include "client/wire/methods.h"
 
@@ -118,7 +117,7 @@ void Reader::close(Source& source) {
 
 void Reader::pause(Source& source, base::InstantMs now) {
     close(source);
-    source.open_at = now + retry_backoff_ms(source.failures++);
+    source.open_at = now + reopen_backoff.delay_ms(source.failures++);
     wake_by(source.open_at);
 }
 

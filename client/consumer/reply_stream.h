@@ -3,6 +3,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/backoff.h"
 #include "base/bytes.h"
 #include "base/status.h"
 #include "client/cluster/buffers.h"
@@ -10,6 +11,9 @@
 #include "client/cluster/notifier.h"
 
 namespace client {
+
+/// The delay before a consumer reopens a call that has failed.
+inline constexpr base::Backoff reopen_backoff{.initial_ms = 10, .max_ms = 1000};
 
 /// A server-streaming call that prefetches two replies. Thread-safe.
 class ReplyStream {

@@ -4,13 +4,14 @@
 #include <limits>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/check.h"
 
 namespace client {
 
 namespace {
 
-constexpr base::InstantMs kInitialBackoffMs = 10, kMaxBackoffMs = 500;
+constexpr base::Backoff produce_backoff{.initial_ms = 10, .max_ms = 500};
 /// Leaders remember a producer for longer than this.
 constexpr base::InstantMs kMaxIdleMs = 600'000;
 /// From this epoch on, a new producer id is requested for the next epoch bump.
@@ -124,8 +125,7 @@ SendQueue::Outcome SendQueue::handle_error(Entry& entry, kafka::ErrorCode code, 
 
 /// Batches that fail together count as one failure.
 SendQueue::Outcome SendQueue::back_off(base::InstantMs now) {
-    if (now >= retry_at_)
-        retry_at_ = now + std::min(kInitialBackoffMs << std::min(failures_++, 10), kMaxBackoffMs);
+    if (now >= retry_at_) retry_at_ = now + produce_backoff.delay_ms(failures_++);
     return Outcome::retry;
 }
 

@@ -10,6 +10,7 @@
 #include <map>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/check.h"
 #include "base/time.h"
 #include "io/transport/alive.h"
@@ -245,9 +246,8 @@ void Caller::State::ended(const std::string& address, const grpc::Channel& chann
 
 std::chrono::milliseconds Caller::State::pause(int failures) const {
     if (failures == 0) return std::chrono::milliseconds(0);
-    auto pause = options.backoff_least;
-    for (int i = 1; i < failures && pause < options.backoff_most; ++i) pause *= 2;
-    return std::min(pause, options.backoff_most);
+    const base::Backoff backoff{options.backoff_least.count(), options.backoff_most.count()};
+    return std::chrono::milliseconds(backoff.delay_ms(failures - 1));
 }
 
 void Caller::State::close() {
