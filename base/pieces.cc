@@ -1,11 +1,9 @@
 #include "base/pieces.h"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 
 #include "base/crc32c.h"
-#include "base/varint.h"
 
 namespace base {
 
@@ -33,22 +31,13 @@ void Pieces::copy(MutableView to) const {
     }
 }
 
-View Pieces::whole(Bytes& memory) const {
-    if (first_.size() == size_) return first_;
+View Pieces::join(Bytes& memory) const {
     memory.resize(size_);
     copy(memory);
     return memory;
 }
 
-Pieces Pieces::take(size_t size) {
-    Pieces out = *this;
-    out.size_ = size;
-    out.first_ = first_.first(std::min(first_.size(), size));
-    skip(size);
-    return out;
-}
-
-void Pieces::skip(size_t size) {
+void Pieces::skip_pieces(size_t size) {
     while (size > 0) {
         const size_t chunk = std::min(first_.size(), size);
         first_ = first_.subspan(chunk);
@@ -56,16 +45,6 @@ void Pieces::skip(size_t size) {
         size -= chunk;
         if (first_.empty()) find_first();
     }
-}
-
-std::optional<uint64_t> take_varint(Pieces& in) {
-    std::array<std::byte, 10> bytes{};
-    const size_t max_bytes = std::min(bytes.size(), in.size());
-    in.copy(std::span(bytes).first(max_bytes));
-    View rest = View(bytes).first(max_bytes);
-    const auto value = take_varint(rest, bytes.size());
-    if (value) in.take(max_bytes - rest.size());
-    return value;
 }
 
 uint32_t crc32c(Pieces in) {

@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -27,12 +28,25 @@ class Pieces {
     /// Fills `to` with the first bytes. Requires `to.size() <= size()`.
     void copy(MutableView to) const;
     /// All bytes as one view: in place if they are contiguous, otherwise copied to `memory`.
-    View whole(Bytes& memory) const;
+    View whole(Bytes& memory) const { return first_.size() == size_ ? first_ : join(memory); }
     /// Removes and returns the first `size` bytes. Requires `size <= size()`.
-    Pieces take(size_t size);
+    Pieces take(size_t size) {
+        Pieces out = *this;
+        out.size_ = size;
+        out.first_ = first_.first(std::min(first_.size(), size));
+        skip(size);
+        return out;
+    }
+    /// Removes the first `size` bytes. Requires `size <= size()`.
+    void skip(size_t size) {
+        if (size >= first_.size()) return skip_pieces(size);
+        first_ = first_.subspan(size);
+        size_ -= size;
+    }
 
   private:
-    void skip(size_t size);
+    View join(Bytes& memory) const;
+    void skip_pieces(size_t size);
     void find_first();
 
     View first_;                  // empty only if there are no bytes
@@ -40,8 +54,18 @@ class Pieces {
     size_t size_ = 0;
 };
 
-/// Consumes a 64-bit varint; nullopt if it is truncated or too long.
-std::optional<uint64_t> take_varint(Pieces& in);
+/// Consumes a 64-bit varint; nullopt if it is truncated or longer than ten bytes. Like libprotobuf,
+/// it drops the bits of the tenth byte that don't fit.
+inline std::optional<uint64_t> take_varint(Pieces& in) {
+    uint64_t value = 0;
+    for (unsigned shift = 0; shift < 64 && !in.empty(); shift += 7) {
+        const auto byte = static_cast<uint64_t>(in.first().front());
+        in.skip(1);
+        value |= (byte & 0x7f) << shift;
+        if (byte < 0x80) return value;
+    }
+    return std::nullopt;
+}
 
 uint32_t crc32c(Pieces);
 

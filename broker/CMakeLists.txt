@@ -22,7 +22,7 @@ moldau_library(broker_core
         network/advertised_loopback.cc network/audited.cc network/connection.cc network/connection_counts.cc
         network/connection_limits.cc network/connections.cc network/dispatch.cc network/kafka_client.cc
         network/new_topics.cc network/route.cc
-        peers/byte_flow.cc peers/dialler.cc peers/fields.cc peers/forwarder.cc peers/transaction_calls.cc
+        peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/transaction_calls.cc
         replicas/assignments.cc replicas/awaited_elections.cc replicas/cleaning.cc replicas/isr_changes.cc
         replicas/log_reporter.cc replicas/metadata_follower.cc replicas/set_aside.cc replicas/throttles.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
@@ -79,7 +79,7 @@ moldau_test(broker_test
         membership/stalls_test.cc
         network/advertised_loopback_test.cc network/connection_counts_test.cc network/frame_progress_test.cc
         network/graceful_close_test.cc network/idle_heap_test.cc
-        peers/fields_test.cc peers/transaction_calls_test.cc
+        peers/transaction_calls_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc replicas/metadata_follower_test.cc
         replicas/throttles_test.cc
         requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc

@@ -2,7 +2,8 @@
 
 # Sources shared with the broker, compiled again as position-independent code.
 set(common
-    base/check.cc base/crc32c.cc base/file.cc base/pieces.cc base/text_file.cc base/unicode.cc base/varint.cc
+    base/check.cc base/crc32c.cc base/file.cc base/pieces.cc base/protobuf.cc base/text_file.cc base/unicode.cc
+    base/varint.cc
     io/transport/connection.cc
     kafka/errors.cc
     kafka/records/batch.cc kafka/records/codec_gzip.cc kafka/records/codec_lz4.cc kafka/records/codec_snappy.cc
@@ -19,7 +20,7 @@ add_library(moldau_client_parts OBJECT
     consumer/reader_start.cc consumer/record_cursor.cc consumer/released_abi.cc consumer/reply_stream.cc consumer/topics.cc
     producer/batch.cc producer/coordinator.cc producer/outbox.cc producer/produce_stream.cc producer/producer.cc
     producer/record_buffer.cc producer/send_queue.cc producer/sender.cc producer/transaction.cc
-    wire/fields.cc wire/messages.cc)
+    wire/messages.cc)
 moldau_together(moldau_client_parts)
 add_library(moldau_client_common OBJECT ${common})
 moldau_together(moldau_client_common)

@@ -76,8 +76,7 @@ OUTSIDE = ("bench", "examples", "tests")
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
-    r"base/backoff",
-    r"base/throttle",
+    r"base/(backoff|protobuf|throttle)",
     r"controller/decisions/\w+",
     r"controller/service/(access_events|authorization|denial|events|refusals)",
     r"controller/raft/\w+",

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/peers/fields.h"
+#include "base/protobuf.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {
@@ -45,7 +45,7 @@ grpc::ByteBuffer message_of(std::vector<base::Slice> part) {
     size_t size = 0;
     for (const auto& slice : part) size += slice.size();
     base::Bytes head;
-    put_bytes_head(head, moldau::broker::v1::RelayedBytes::kBytesFieldNumber, size);
+    base::put_bytes_head(head, moldau::broker::v1::RelayedBytes::kBytesFieldNumber, size);
     part.insert(part.begin(), base::Slice(std::move(head)));
     return replication::streams::to_buffer(part);
 }
@@ -137,16 +137,13 @@ bool ByteFlow::take_message() {
     const size_t size = in_->Length();
     if (!message_.take(*in_).ok()) return false;
     if (size == 0) return true;
-    std::array<std::byte, 1> next{};
-    const auto byte = [&] { return copy_received(next) == 1 ? static_cast<uint64_t>(next[0]) : 0; };
-    if (byte() != bytes_tag(moldau::broker::v1::RelayedBytes::kBytesFieldNumber)) return false;
-    uint64_t told = 0;
-    size_t head = 1;
-    for (uint64_t part = 0x80; (part & 0x80) != 0 && head <= 5; ++head) {
-        part = byte();
-        told |= (part & 0x7f) << (7 * (head - 1));
-    }
-    return told == size - std::min(size, head);
+    base::FieldReader fields{base::Pieces(std::span(message_.pieces()))};
+    if (!fields.next() || fields.remaining() > 0 ||
+        fields.tag() != base::bytes_tag(moldau::broker::v1::RelayedBytes::kBytesFieldNumber))
+        return false;
+    std::array<std::byte, 20> head{};  // the tag and the length: two varints
+    copy_received(std::span(head).first(size - fields.content().size()));
+    return true;
 }
 
 size_t ByteFlow::copy_received(base::MutableView to) {

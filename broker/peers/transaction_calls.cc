@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/peers/fields.h"
+#include "base/protobuf.h"
 #include "broker/peers/forwarder.h"
 #include "io/transport/convert.h"
 #include "proto/broker.pb.h"
@@ -128,9 +128,9 @@ std::string encode(const std::vector<MarkerToWrite>& markers) {
 /// encoding.
 base::Result<std::vector<MarkerToWrite>> read_markers(base::View bytes) {
     std::vector<MarkerToWrite> out;
-    Fields fields(bytes);
+    base::FieldReader fields(bytes);
     while (fields.next()) {
-        if (fields.tag() != bytes_tag(v1::WriteMarkersRequest::kMarkersFieldNumber)) continue;
+        if (fields.tag() != base::bytes_tag(v1::WriteMarkersRequest::kMarkersFieldNumber)) continue;
         if (out.size() == max_markers) return base::invalid("too many markers in one message");
         ASSIGN_OR_RETURN(const auto one, parse<v1::Marker>(fields.bytes()));
         out.push_back({.partition = {{one.topic_id_high(), one.topic_id_low()}, one.partition()},

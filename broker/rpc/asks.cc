@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/endian.h"
+#include "base/protobuf.h"
 #include "kafka/records/batch.h"
 #include "kafka/records/partitioner.h"
 #include "kafka/utf8.h"
@@ -13,6 +14,9 @@ namespace broker::rpc {
 
 namespace {
 
+using base::bytes_tag;
+using base::put_field;
+using base::varint_tag;
 namespace v1 = moldau::broker::v1;
 using std::chrono::milliseconds;
 using v1::ProduceRequest;
@@ -61,9 +65,6 @@ base::Result<int16_t> acks_of(uint64_t value) {
             return base::invalid("acks must be ACKS_ALL, ACKS_LEADER or ACKS_NONE");
     }
 }
-
-/// Protocol Buffers write a negative int32 as a negative int64.
-int32_t int32_of(uint64_t value) { return static_cast<int32_t>(value); }
 
 milliseconds timeout_of(int32_t ms) { return std::min(kMostTimeout, milliseconds(ms)); }
 
@@ -121,7 +122,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
     std::string_view name;
     base::View id;
     bool has_records = false;
-    Fields fields(message);
+    base::FieldReader fields(message);
     while (fields.next()) {
         switch (fields.tag()) {
             case bytes_tag(topic):
@@ -131,14 +132,14 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
                 id = fields.bytes();
                 break;
             case varint_tag(partition):
-                out.partition = int32_of(fields.value());
+                out.partition = fields.int32();
                 break;
             case varint_tag(acks): {
                 ASSIGN_OR_RETURN(out.acks, acks_of(fields.value()));
                 break;
             }
             case varint_tag(timeout):
-                out.timeout = timeout_of(int32_of(fields.value()));
+                out.timeout = timeout_of(fields.int32());
                 break;
             case bytes_tag(batch):
                 out.batch = within(message, fields.bytes());
@@ -175,7 +176,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
 base::Result<ProduceAsks> read_produces(base::MutableView message) {
     ProduceAsks out;
     bool other_fields = false;
-    Fields fields(message);
+    base::FieldReader fields(message);
     while (fields.next()) {
         if (fields.tag() != bytes_tag(ProduceRequest::kBundleFieldNumber)) {
             // Unknown ones are passed over, as everywhere.
@@ -214,7 +215,7 @@ base::Status RecordsIn::status() const {
 bool RecordsIn::read(base::View bytes) {
     record_ = {};
     headers_.clear();
-    Fields fields(bytes);
+    base::FieldReader fields(bytes);
     while (fields.next()) {
         switch (fields.tag()) {
             case bytes_tag(v1::Record::kKeyFieldNumber):
@@ -224,7 +225,7 @@ bool RecordsIn::read(base::View bytes) {
                 record_.value = fields.bytes();
                 break;
             case varint_tag(v1::Record::kTimestampMsFieldNumber):
-                record_.timestamp = static_cast<int64_t>(fields.value());
+                record_.timestamp = fields.int64();
                 break;
             case bytes_tag(v1::Record::kHeadersFieldNumber):
                 if (!read_header(fields.bytes())) return false;
@@ -240,7 +241,7 @@ bool RecordsIn::read(base::View bytes) {
 bool RecordsIn::read_header(base::View bytes) {
     if (headers_.size() == kMostHeaders) return false;
     auto& header = headers_.emplace_back();
-    Fields fields(bytes);
+    base::FieldReader fields(bytes);
     while (fields.next()) {
         switch (fields.tag()) {
             case bytes_tag(v1::Header::kKeyFieldNumber):
@@ -328,19 +329,16 @@ base::Bytes encode(const FetchAsk& ask) {
 base::Bytes encode_head(const ProduceAsk& ask) {
     base::Bytes out;
     put_field(out, ProduceRequest::kTopicIdFieldNumber, uuid_bytes(ask.topic.id));
-    put_field(out, ProduceRequest::kPartitionFieldNumber,
-              static_cast<uint64_t>(int64_t{ask.partition.value_or(-1)}));
+    put_field(out, ProduceRequest::kPartitionFieldNumber, ask.partition.value_or(-1));
     put_field(out, ProduceRequest::kAcksFieldNumber,
               ask.acks == -1  ? v1::ACKS_ALL
               : ask.acks == 1 ? v1::ACKS_LEADER
                               : v1::ACKS_NONE);
-    put_field(out, ProduceRequest::kTimeoutMsFieldNumber,
-              static_cast<uint64_t>(ask.timeout.count()));
+    put_field(out, ProduceRequest::kTimeoutMsFieldNumber, ask.timeout.count());
     put_field(out, ProduceRequest::kForwardedFieldNumber, 1);
     if (!ask.transactional_id.empty())
-        put_field(out, ProduceRequest::kTransactionalIdFieldNumber,
-                  base::as_bytes(ask.transactional_id));
-    put_bytes_head(out, ProduceRequest::kBatchFieldNumber, ask.batch.size());
+        put_field(out, ProduceRequest::kTransactionalIdFieldNumber, ask.transactional_id);
+    base::put_bytes_head(out, ProduceRequest::kBatchFieldNumber, ask.batch.size());
     return out;
 }
 

@@ -7,8 +7,8 @@
 
 #include "base/bytes.h"
 #include "base/ids.h"
+#include "base/protobuf.h"
 #include "base/status.h"
-#include "broker/peers/fields.h"
 #include "broker/requests/resolve.h"
 #include "kafka/records/builder.h"
 
@@ -64,7 +64,7 @@ class RecordsIn {
     bool read(base::View);
     bool read_header(base::View);
 
-    Fields fields_;
+    base::FieldReader fields_;
     kafka::NewRecord record_;
     std::vector<kafka::RecordHeader> headers_;
     bool ok_ = true;

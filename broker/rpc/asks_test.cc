@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/protobuf.h"
 #include "kafka/records/partitioner.h"
 #include "kafka/records/records.h"
 #include "proto/broker.pb.h"
@@ -59,7 +60,7 @@ TEST(Asks, AMessageOfAStreamIsOneRequestOrABundle) {
     EXPECT_EQ(asks->all.size(), 1u);
     EXPECT_FALSE(asks->bundled);
     bytes = encoded(bundle_of(ProduceAsks::most));
-    put_field(bytes, 99, uint64_t{1});  // of a later version
+    base::put_field(bytes, 99, 1);  // of a later version
     asks = read_produces(bytes);
     ASSERT_TRUE(asks.ok()) << asks.status();
     EXPECT_TRUE(asks->bundled);
@@ -147,14 +148,14 @@ TEST(Asks, WhatMakesNoSenseIsRefused) {
     long_name.set_topic(std::string(2000, 'x'));
     EXPECT_TRUE(refused(long_name));
     auto acks = encoded(produce_of({"a"}));
-    put_field(acks, v1::ProduceRequest::kAcksFieldNumber, uint64_t{17});
+    base::put_field(acks, v1::ProduceRequest::kAcksFieldNumber, 17);
     EXPECT_FALSE(read_produce(acks).ok());
 }
 
 TEST(Asks, UnknownFieldsAreSkipped) {
     auto bytes = encoded(produce_of({"a"}));
-    put_field(bytes, 1000, base::as_bytes("whatever"));
-    put_field(bytes, 1001, uint64_t{1} << 63);
+    base::put_field(bytes, 1000, base::as_bytes("whatever"));
+    base::put_field(bytes, 1001, INT64_MIN);
     EXPECT_TRUE(read_produce(bytes).ok());
 }
 
@@ -198,9 +199,9 @@ TEST(Asks, PlainRecordsBecomeABatch) {
 TEST(Asks, AHeaderWithoutATextForAKeyIsRefused) {
     auto message = encoded(produce_of({}));
     base::Bytes header, record;
-    put_field(header, v1::Header::kKeyFieldNumber, base::as_bytes("\xff"));
-    put_field(record, v1::Record::kHeadersFieldNumber, header);
-    put_field(message, v1::ProduceRequest::kRecordsFieldNumber, record);
+    base::put_field(header, v1::Header::kKeyFieldNumber, base::as_bytes("\xff"));
+    base::put_field(record, v1::Record::kHeadersFieldNumber, header);
+    base::put_field(message, v1::ProduceRequest::kRecordsFieldNumber, record);
     EXPECT_FALSE(batch_of(message, 0).ok());
 }
 

@@ -1,12 +1,12 @@
 #include "broker/rpc/fetch.h"
 
 #include <grpcpp/support/byte_buffer.h>
-#include <grpcpp/support/proto_buffer_reader.h>
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "base/protobuf.h"
 #include "broker/handlers/handlers.h"
 #include "broker/peers/forwarder.h"
 #include "broker/replicas/assignments.h"
@@ -14,7 +14,6 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "broker/rpc/message.h"
-#include "google/protobuf/wire_format_lite.h"
 #include "proto/broker.pb.h"
 #include "replication/partitions.h"
 
@@ -63,25 +62,20 @@ struct Peeked {
 
 /// What stands before and behind the records, which are not copied for it.
 std::optional<Peeked> peek(grpc::ByteBuffer reply) {
-    using google::protobuf::internal::WireFormatLite;
     using Reply = moldau::broker::v1::FetchReply;
-    grpc::ProtoBufferReader reader(&reply);
-    google::protobuf::io::CodedInputStream in(&reader);
+    // Reused, so that listing the pieces allocates nothing.
+    thread_local replication::streams::Received received;
+    if (!received.take(reply).ok()) return std::nullopt;
+    base::FieldReader fields{base::Pieces(std::span(received.pieces()))};
     Peeked out;
-    while (const uint32_t tag = in.ReadTag()) {
-        uint64_t value = 0;
-        const bool wanted = tag == varint_tag(Reply::kErrorCodeFieldNumber) ||
-                            tag == varint_tag(Reply::kNextOffsetFieldNumber);
-        if (!wanted) {
-            if (!WireFormatLite::SkipField(&in, tag)) return std::nullopt;
-            continue;
-        }
-        if (!in.ReadVarint64(&value)) return std::nullopt;
-        if (tag == varint_tag(Reply::kErrorCodeFieldNumber))
-            out.error = static_cast<ErrorCode>(value);
-        else out.next = static_cast<base::Offset>(value);
+    while (fields.next()) {
+        if (fields.tag() == base::varint_tag(Reply::kErrorCodeFieldNumber))
+            out.error = static_cast<ErrorCode>(fields.value());
+        if (fields.tag() == base::varint_tag(Reply::kNextOffsetFieldNumber))
+            out.next = fields.int64();
     }
-    return in.ConsumedEntireMessage() ? std::optional(out) : std::nullopt;
+    received.clear();
+    return fields.ok() ? std::optional(out) : std::nullopt;
 }
 
 }  // namespace

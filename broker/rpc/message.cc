@@ -1,7 +1,6 @@
 #include "broker/rpc/message.h"
 
 #include <grpcpp/support/byte_buffer.h>
-#include <grpcpp/support/proto_buffer_reader.h>
 
 #include <algorithm>
 #include <array>
@@ -9,9 +8,8 @@
 #include <utility>
 
 #include "base/pieces.h"
-#include "broker/peers/fields.h"
+#include "base/protobuf.h"
 #include "broker/rpc/asks.h"
-#include "google/protobuf/wire_format_lite.h"
 #include "kafka/records/batch.h"
 #include "proto/broker.pb.h"
 
@@ -39,34 +37,23 @@ struct Needs {
 };
 
 /// Goes through the fields of a Produce where they are. What can't be read is refused later.
-base::Result<Needs> needs_of(grpc::ByteBuffer message) {
-    using google::protobuf::internal::WireFormatLite;
+base::Result<Needs> needs_of(const base::Pieces& message) {
     using Produce = moldau::broker::v1::ProduceRequest;
     // What a record takes in a batch beside its own bytes.
     constexpr size_t least = 7, most = 24;
-    grpc::ProtoBufferReader reader(&message);
-    google::protobuf::io::CodedInputStream in(&reader);
+    base::FieldReader fields(message);
     Needs out;
     size_t records = 0;
-    const auto at = [&in] { return static_cast<size_t>(in.CurrentPosition()); };
-    for (size_t begin = 0; const uint32_t tag = in.ReadTag(); begin = at()) {
-        if (tag == bytes_tag(Produce::kRecordsFieldNumber)) {
-            uint32_t size = 0;
-            if (!in.ReadVarint32(&size) || !in.Skip(static_cast<int>(size))) break;
+    const auto at = [&] { return message.size() - fields.remaining(); };
+    for (size_t begin = 0; fields.next(); begin = at()) {
+        const size_t size = fields.content().size();
+        if (fields.tag() == base::bytes_tag(Produce::kRecordsFieldNumber)) {
             out.batch_bytes += size + most;
             if (++records * least > kMostBatchBytes) return batch_too_large();
-        } else if (tag == bytes_tag(Produce::kBatchFieldNumber)) {
-            uint32_t size = 0;
-            if (!in.ReadVarint32(&size)) break;
-            const size_t content = at();
-            if (!in.Skip(static_cast<int>(size))) break;
-            out.batch = {begin, content, at()};
-        } else if (tag == varint_tag(Produce::kForwardedFieldNumber)) {
-            uint64_t value = 0;
-            if (!in.ReadVarint64(&value)) break;
-            out.forwarded = value != 0;
-        } else if (!WireFormatLite::SkipField(&in, tag)) {
-            break;
+        } else if (fields.tag() == base::bytes_tag(Produce::kBatchFieldNumber)) {
+            out.batch = {begin, at() - size, at()};
+        } else if (fields.tag() == base::varint_tag(Produce::kForwardedFieldNumber)) {
+            out.forwarded = fields.value() != 0;
         }
     }
     out.batch_bytes = std::min(out.batch_bytes, kMostBatchBytes);
@@ -95,54 +82,52 @@ bool copy_but_records(Message& message, const Place& batch) {
     if (!whole || kafka::BatchView(header).compressed()) return false;
     base::Bytes head(fields.size());
     fields.copy(head);
-    put_field(head, moldau::broker::v1::ProduceRequest::kBatchFieldNumber, header);
+    base::put_field(head, moldau::broker::v1::ProduceRequest::kBatchFieldNumber, header);
     put_bytes(base::View(head), message);
     for (; !rest.empty(); rest.take(rest.first().size())) message.records.push_back(rest.first());
     return true;
 }
 
 /// `batch`: whose records may stay where they are; none: an empty place.
-base::Result<std::shared_ptr<Message>> take_out(grpc::ByteBuffer& from, io::MemoryHold hold,
-                                                const Place& batch = {}) {
-    auto out = std::make_shared<Message>();
-    out->hold = std::move(hold);
-    RETURN_IF_ERROR(out->received.take(from));
-    if (copy_but_records(*out, batch)) return out;
-    put_bytes(base::Pieces(std::span(out->received.pieces())), *out);
-    out->received.clear();
-    return out;
+std::shared_ptr<Message> take_out(std::shared_ptr<Message> message, io::MemoryHold hold,
+                                  const Place& batch = {}) {
+    message->hold = std::move(hold);
+    if (copy_but_records(*message, batch)) return message;
+    put_bytes(base::Pieces(std::span(message->received.pieces())), *message);
+    message->received.clear();
+    return message;
 }
 
 }  // namespace
 
 void MessageReader::read(grpc::ByteBuffer& from, Done done) {
     const size_t size = from.Length();
-    if (size <= kSmallBytes) return done(take_out(from, {}));
-    const auto needs = needs_of(from);
-    if (!needs.ok()) {
-        from.Clear();
-        return done(needs.status());
-    }
+    auto message = std::make_shared<Message>();
+    if (const auto status = message->received.take(from); !status.ok()) return done(status);
+    if (size <= kSmallBytes) return done(take_out(std::move(message), {}));
+    const auto needs = needs_of(base::Pieces(std::span(message->received.pieces())));
+    if (!needs.ok()) return done(needs.status());
     auto& budget = needs->forwarded ? memory_.forwarded : memory_.requests;
     const size_t bytes = size + needs->batch_bytes;
     const Place batch = where_ == Records::where_received ? needs->batch : Place();
-    if (auto hold = budget.reserve(bytes)) return done(take_out(from, std::move(hold), batch));
+    if (auto hold = budget.reserve(bytes))
+        return done(take_out(std::move(message), std::move(hold), batch));
     received_ = memory_.received.reserve(size);
-    if (!received_) {
-        from.Clear();
+    if (!received_)
         return done(base::exhausted("too many large requests wait for memory; retry later"));
-    }
+    waiting_ = std::move(message);
     wait_ = budget.wait(bytes, shard_,
-                        [this, &from, batch, done = std::move(done)](io::MemoryHold hold) mutable {
+                        [this, batch, done = std::move(done)](io::MemoryHold hold) mutable {
                             wait_.reset();
-                            auto message = take_out(from, std::move(hold), batch);
+                            auto ready = take_out(std::move(waiting_), std::move(hold), batch);
                             received_ = {};
-                            done(std::move(message));
+                            done(std::move(ready));
                         });
 }
 
 void MessageReader::cancel() {
     wait_.reset();
+    waiting_.reset();
     received_ = {};
 }
 

@@ -35,8 +35,8 @@ class MessageReader {
     MessageReader(Memory& memory, io::Shard& shard, Records where = Records::in_bytes)
         : memory_(memory), shard_(shard), where_(where) {}
 
-    /// `done` is called now or later, unless cancel() comes before; until then `from` stays valid,
-    /// and is empty after it. kInvalidArgument: its records are too many for a batch.
+    /// `done` is called now or later, unless cancel() comes before.
+    /// `from` is emptied at once. kInvalidArgument: its records are too many for a batch.
     /// kResourceExhausted: too much is received and waits already.
     using Done = base::Function<void(base::Result<std::shared_ptr<Message>>)>;
     void read(grpc::ByteBuffer& from, Done done);
@@ -46,7 +46,8 @@ class MessageReader {
     Memory& memory_;
     io::Shard& shard_;
     const Records where_;
-    io::MemoryHold received_;  // while it waits
+    std::shared_ptr<Message> waiting_;  // for memory
+    io::MemoryHold received_;           // while it waits
     std::unique_ptr<io::MemoryBudget::Wait> wait_;
 };
 

@@ -6,7 +6,7 @@
 #include <deque>
 #include <map>
 
-#include "broker/peers/fields.h"
+#include "base/protobuf.h"
 #include "broker/requests/produce_window.h"
 #include "broker/rpc/call_handle.h"
 #include "broker/rpc/produce.h"
@@ -225,7 +225,7 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
         const bool first = first_id_ == 0;
         base::Bytes message = take_reply();
         if (bundles_ && has_reply()) message = bundle_behind(message);
-        if (first) put_field(message, ProduceReply::kTakesBundlesFieldNumber, 1);
+        if (first) base::put_field(message, ProduceReply::kTakesBundlesFieldNumber, 1);
         writing_ = true;
         reply_ = *to_grpc(message);
         StartWrite(&reply_);
@@ -248,9 +248,9 @@ class ProduceStream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grp
     /// That reply and those that can follow it.
     base::Bytes bundle_behind(base::View first) {
         base::Bytes out;
-        put_field(out, ProduceReply::kBundleFieldNumber, first);
+        base::put_field(out, ProduceReply::kBundleFieldNumber, first);
         while (has_reply() && out.size() < kMostBundledReplyBytes)
-            put_field(out, ProduceReply::kBundleFieldNumber, take_reply());
+            base::put_field(out, ProduceReply::kBundleFieldNumber, take_reply());
         return out;
     }
 

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "base/protobuf.h"
 #include "io/disk.h"
 #include "kafka/records/aborted_batches.h"
 #include "kafka/records/batch.h"
@@ -54,17 +55,17 @@ std::string text_of(std::string_view key) {
 void put_record(base::Bytes& out, base::Bytes& scratch, const kafka::Record& record) {
     using Record = v1::Record;
     scratch.clear();
-    if (record.key) put_field(scratch, Record::kKeyFieldNumber, *record.key);
-    if (record.value) put_field(scratch, Record::kValueFieldNumber, *record.value);
+    if (record.key) base::put_field(scratch, Record::kKeyFieldNumber, *record.key);
+    if (record.value) base::put_field(scratch, Record::kValueFieldNumber, *record.value);
     for (const auto& header : record.headers) {
         base::Bytes one;
-        put_field(one, v1::Header::kKeyFieldNumber, base::as_bytes(text_of(header.key)));
-        if (header.value) put_field(one, v1::Header::kValueFieldNumber, *header.value);
-        put_field(scratch, Record::kHeadersFieldNumber, one);
+        base::put_field(one, v1::Header::kKeyFieldNumber, text_of(header.key));
+        if (header.value) base::put_field(one, v1::Header::kValueFieldNumber, *header.value);
+        base::put_field(scratch, Record::kHeadersFieldNumber, one);
     }
-    put_field(scratch, Record::kTimestampMsFieldNumber, static_cast<uint64_t>(record.timestamp));
-    put_field(scratch, Record::kOffsetFieldNumber, static_cast<uint64_t>(record.offset));
-    put_field(out, v1::FetchReply::kRecordsFieldNumber, scratch);
+    base::put_field(scratch, Record::kTimestampMsFieldNumber, record.timestamp);
+    base::put_field(scratch, Record::kOffsetFieldNumber, record.offset);
+    base::put_field(out, v1::FetchReply::kRecordsFieldNumber, scratch);
 }
 
 /// Decodes records from batches into a reply, from an offset on, until there is no more room.
@@ -145,7 +146,7 @@ FetchBytes batches_of(FetchHead told, Buffer buffer) {
     while (const auto batch = kafka::take_batch(rest)) told.next = batch->next_offset();
     auto out = encode(told);
     const auto bytes = buffer.bytes;
-    put_bytes_head(out.head, v1::FetchReply::kBatchesFieldNumber, bytes.size());
+    base::put_bytes_head(out.head, v1::FetchReply::kBatchesFieldNumber, bytes.size());
     out.payload = base::Slice(std::shared_ptr<std::byte[]>(std::move(buffer.memory)), bytes);
     return out;
 }

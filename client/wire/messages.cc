@@ -4,22 +4,26 @@
 #include <utility>
 
 #include "base/endian.h"
-#include "client/wire/fields.h"
+#include "base/protobuf.h"
 
 namespace client {
 
 namespace {
 
+using base::FieldReader;
+using base::put_bytes_head;
+using base::put_field;
+
 base::Status unreadable() { return base::data_loss("the broker's reply can't be read"); }
 
-kafka::ErrorCode code_in(const Fields& fields) {
+kafka::ErrorCode code_in(const FieldReader& fields) {
     return static_cast<kafka::ErrorCode>(fields.int32());
 }
 
 /// Calls `visit` for each field. Returns false if the message is malformed.
 template <class Visit>
 bool each_field(const Pieces& message, Visit visit) {
-    Fields fields(message);
+    FieldReader fields(message);
     while (fields.next()) visit(fields);
     return fields.ok();
 }
@@ -41,7 +45,7 @@ base::Uuid uuid_in(base::View bytes) {
 
 int32_t leader_in(base::View message) {
     int32_t id = 0;  // proto3 omits a zero
-    const bool valid = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 1) id = f.int32();
     });
     return valid ? id : -1;
@@ -51,7 +55,7 @@ int32_t leader_in(base::View message) {
 bool parse_broker(base::View message, Metadata& out) {
     int32_t id = 0;
     std::string address;
-    const bool valid = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 1) id = f.int32();
         if (f.number() == 2) address = f.text();
     });
@@ -64,8 +68,8 @@ bool parse_partition(base::View message, Metadata& out) {
     constexpr size_t max_partitions = 1'000'000;
     size_t index = 0;
     int32_t leader = -1;
-    const bool valid = each_field(message, [&](const Fields& f) {
-        if (f.number() == 1) index = static_cast<size_t>(f.value());
+    const bool valid = each_field(message, [&](const FieldReader& f) {
+        if (f.number() == 1) index = static_cast<size_t>(f.int64());
         if (f.number() == 2) leader = leader_in(f.bytes());
     });
     if (!valid || index >= max_partitions) return false;
@@ -76,7 +80,7 @@ bool parse_partition(base::View message, Metadata& out) {
 
 bool parse_topic(base::View message, Metadata& out) {
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 2) out.id = uuid_in(f.bytes());
         if (f.number() == 3) out.error.code = code_in(f);
         if (f.number() == 4) out.error.message = f.text();
@@ -87,9 +91,9 @@ bool parse_topic(base::View message, Metadata& out) {
 
 bool parse_aborted(base::View message, std::vector<AbortedTransaction>& out) {
     AbortedTransaction row{.producer_id = 0, .first_offset = 0};
-    const bool valid = each_field(message, [&](const Fields& f) {
-        if (f.number() == 1) row.producer_id = f.value();
-        if (f.number() == 2) row.first_offset = f.value();
+    const bool valid = each_field(message, [&](const FieldReader& f) {
+        if (f.number() == 1) row.producer_id = f.int64();
+        if (f.number() == 2) row.first_offset = f.int64();
     });
     out.push_back(row);
     return valid;
@@ -97,10 +101,10 @@ bool parse_aborted(base::View message, std::vector<AbortedTransaction>& out) {
 
 bool parse_offset(base::View message, std::vector<GroupOffset>& out) {
     GroupOffset row{.topic = {}, .partition = 0, .offset = 0};
-    const bool valid = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 1) row.topic = f.text();
         if (f.number() == 2) row.partition = f.int32();
-        if (f.number() == 3) row.offset = f.value();
+        if (f.number() == 3) row.offset = f.int64();
         if (f.number() == 4) row.error.code = code_in(f);
         if (f.number() == 5) row.error.message = f.text();
     });
@@ -109,16 +113,16 @@ bool parse_offset(base::View message, std::vector<GroupOffset>& out) {
 }
 
 /// Parses the error fields that several replies begin with.
-void parse_error(const Fields& f, kafka::Error& error) {
+void parse_error(const FieldReader& f, kafka::Error& error) {
     if (f.number() == 1) error.code = code_in(f);
     if (f.number() == 2) error.message = f.text();
 }
 
 bool parse_produce_reply(base::View message, std::vector<ProduceReply>& out) {
     auto& reply = out.emplace_back(ProduceReply{.error = {}, .base_offset = 0, .leader = -1});
-    return each_field(message, [&](const Fields& f) {
+    return each_field(message, [&](const FieldReader& f) {
         parse_error(f, reply.error);
-        if (f.number() == 4) reply.base_offset = f.value();
+        if (f.number() == 4) reply.base_offset = f.int64();
         if (f.number() == 7) reply.leader = leader_in(f.bytes());
     });
 }
@@ -145,9 +149,9 @@ void add_to_bundle(base::Bytes& bundle, base::View head, base::View rest) {
 base::Result<ProduceReplies> read_produce_replies(base::View message) {
     ProduceReplies out;
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 10) valid = valid && parse_produce_reply(f.bytes(), out.all);
-        if (f.number() == 11) out.takes_bundles = f.value() != 0;
+        if (f.number() == 11) out.takes_bundles = f.int64() != 0;
     });
     if (out.all.empty()) valid = valid && parse_produce_reply(message, out.all);
     if (!complete || !valid) return unreadable();
@@ -168,10 +172,10 @@ base::Bytes encode(const FetchParams& from) {
 base::Result<FetchReply> read_fetch_reply(const Pieces& message) {
     FetchReply out{.error = {}, .leader = -1, .next_offset = 0, .batches = {}, .aborted = {}};
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         parse_error(f, out.error);
         if (f.number() == 6) out.leader = leader_in(f.bytes());
-        if (f.number() == 7) out.next_offset = f.value();
+        if (f.number() == 7) out.next_offset = f.int64();
         if (f.number() == 8) out.batches = f.content();
         if (f.number() == 10) valid = valid && parse_aborted(f.bytes(), out.aborted);
     });
@@ -189,7 +193,7 @@ base::Bytes metadata_request(std::string_view topic, bool create) {
 base::Result<Metadata> read_metadata(base::View message) {
     Metadata out;
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 1) valid = valid && parse_broker(f.bytes(), out);
         if (f.number() == 2) valid = valid && parse_topic(f.bytes(), out);
     });
@@ -222,10 +226,10 @@ base::Bytes end_request(const TransactionRef& transaction, bool commit) {
 
 base::Result<ProducerId> read_producer_id(base::View message) {
     ProducerId out{.error = {}, .id = 0, .epoch = 0};
-    const bool valid = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const FieldReader& f) {
         parse_error(f, out.error);
-        if (f.number() == 3) out.id = f.value();
-        if (f.number() == 4) out.epoch = static_cast<int16_t>(f.value());
+        if (f.number() == 3) out.id = f.int64();
+        if (f.number() == 4) out.epoch = static_cast<int16_t>(f.int64());
     });
     if (!valid) return unreadable();
     return out;
@@ -245,9 +249,9 @@ base::Bytes offset_request(std::string_view topic, int32_t partition, int64_t ti
 
 base::Result<OffsetAt> read_offset(base::View message) {
     OffsetAt out{.error = {}, .offset = 0};
-    const bool valid = each_field(message, [&](const Fields& f) {
+    const bool valid = each_field(message, [&](const FieldReader& f) {
         parse_error(f, out.error);
-        if (f.number() == 3) out.offset = f.value();
+        if (f.number() == 3) out.offset = f.int64();
     });
     if (!valid) return unreadable();
     return out;
@@ -268,12 +272,12 @@ base::Result<JoinReply> read_join_reply(base::View message) {
     JoinReply out;
     out.member.generation = 0;
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         parse_error(f, out.error);
         if (f.number() == 3) out.member.id = f.text();
         if (f.number() == 4) out.member.generation = f.int32();
         if (f.number() == 5) valid = valid && parse_offset(f.bytes(), out.partitions);
-        if (f.number() == 6) out.revoked = f.value() != 0;
+        if (f.number() == 6) out.revoked = f.int64() != 0;
     });
     if (!complete || !valid) return unreadable();
     return out;
@@ -311,7 +315,7 @@ base::Bytes encode(const GroupPositions& positions, const TransactionRef& transa
 base::Result<std::vector<GroupOffset>> read_commit_reply(base::View message) {
     std::vector<GroupOffset> out;
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         if (f.number() == 1) valid = valid && parse_offset(f.bytes(), out);
     });
     if (!complete || !valid) return unreadable();
@@ -332,7 +336,7 @@ kafka::Error first_error(const std::vector<GroupOffset>& offsets) {
 base::Result<Committed> read_committed(base::View message) {
     Committed out;
     bool valid = true;
-    const bool complete = each_field(message, [&](const Fields& f) {
+    const bool complete = each_field(message, [&](const FieldReader& f) {
         parse_error(f, out.error);
         if (f.number() == 3) valid = valid && parse_offset(f.bytes(), out.offsets);
     });
@@ -368,7 +372,8 @@ base::Bytes delete_request(std::string_view topic) {
 
 base::Result<StatusReply> read_status_reply(base::View message) {
     StatusReply out;
-    const bool valid = each_field(message, [&](const Fields& f) { parse_error(f, out.error); });
+    const bool valid =
+        each_field(message, [&](const FieldReader& f) { parse_error(f, out.error); });
     if (!valid) return unreadable();
     return out;
 }

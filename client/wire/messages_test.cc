@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "client/wire/fields.h"
 #include "proto/broker.pb.h"
 
 /// Compares with the code that protoc generates from proto/broker.proto.

@@ -1,8 +1,5 @@
 #include "controller/quorum/wire.h"
 
-#include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/wire_format_lite.h>
-
 #include <algorithm>
 #include <climits>
 #include <optional>
@@ -11,6 +8,7 @@
 #include <variant>
 
 #include "base/check.h"
+#include "base/protobuf.h"
 #include "controller/raft/configuration_format.h"
 #include "controller/wire/features.h"
 #include "controller/wire/ids.h"
@@ -212,29 +210,13 @@ base::Result<raft::Message> message(v1::Message& m, const Link& link) {
 
 // ---------------------------------------------------------------------------------------- counts
 
-using google::protobuf::internal::WireFormatLite;
-using google::protobuf::io::CodedInputStream;
-
-/// Calls `inside` with the bytes of each field `number` that holds bytes. What can't be read is the
-/// parser's to refuse.
-template <class F>
-void each(std::string_view bytes, int number, F inside) {
-    const auto* data = reinterpret_cast<const uint8_t*>(bytes.data());
-    CodedInputStream in(data, static_cast<int>(bytes.size()));
-    const auto wanted = WireFormatLite::MakeTag(number, WireFormatLite::WIRETYPE_LENGTH_DELIMITED);
-    while (const uint32_t tag = in.ReadTag()) {
-        uint32_t size = 0;
-        if (tag != wanted) {
-            if (!WireFormatLite::SkipField(&in, tag)) return;
-        } else if (in.ReadVarint32(&size)) {
-            const auto at = static_cast<size_t>(in.CurrentPosition());
-            if (size > bytes.size() - at) return;
-            inside(bytes.substr(at, size));
-            in.Skip(static_cast<int>(size));
-        } else {
-            return;
-        }
-    }
+/// Calls `visit` with the bytes of each field `number`. Stops at a malformed field, which the
+/// parser rejects later.
+template <class Visit>
+void each(std::string_view message, uint32_t number, Visit visit) {
+    base::FieldReader fields(base::as_bytes(message));
+    while (fields.next())
+        if (fields.tag() == base::bytes_tag(number)) visit(fields.text());
 }
 
 /// An element takes a multiple of its bytes once it is parsed, so elements are counted before.

@@ -1,14 +1,14 @@
 #include "replication/streams/wire.h"
 
 #include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/io/zero_copy_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-#include <google/protobuf/wire_format_lite.h>
 
 #include <algorithm>
+#include <array>
 #include <climits>
 #include <variant>
 
+#include "base/protobuf.h"
 #include "proto/replication.pb.h"
 
 namespace replication::streams {
@@ -17,57 +17,15 @@ namespace {
 
 namespace v1 = moldau::replication::v1;
 
+using base::bytes_tag;
+using base::FieldReader;
 using base::TopicPartition;
-using google::protobuf::internal::WireFormatLite;
+using base::varint_tag;
 using google::protobuf::io::CodedInputStream;
 using google::protobuf::io::CodedOutputStream;
 using replica::Acknowledgement;
 using replica::Attach;
 using replica::AttachReply;
-
-constexpr uint32_t bytes_tag(int field) {
-    return WireFormatLite::MakeTag(field, WireFormatLite::WIRETYPE_LENGTH_DELIMITED);
-}
-
-/// A message's pieces as one stream of bytes.
-class Pieces final : public google::protobuf::io::ZeroCopyInputStream {
-  public:
-    explicit Pieces(std::span<const base::View> pieces) : pieces_(pieces) {}
-
-    bool Next(const void** data, int* size) override {
-        while (at_ < pieces_.size() && used_ == pieces_[at_].size()) ++at_, used_ = 0;
-        if (at_ == pieces_.size()) return false;
-        const auto rest = pieces_[at_].subspan(used_);
-        last_ = std::min<size_t>(rest.size(), INT_MAX);
-        *data = rest.data();
-        *size = static_cast<int>(last_);
-        used_ += last_;
-        total_ += static_cast<int64_t>(last_);
-        return true;
-    }
-    void BackUp(int count) override {
-        used_ -= static_cast<size_t>(count);
-        total_ -= count;
-    }
-    bool Skip(int count) override {
-        const void* data = nullptr;
-        for (int size = 0; count > 0; count -= size) {
-            if (!Next(&data, &size)) return false;
-            if (size <= count) continue;
-            BackUp(size - count);
-            return true;
-        }
-        return true;
-    }
-    int64_t ByteCount() const override { return total_; }
-
-  private:
-    const std::span<const base::View> pieces_;
-    size_t at_ = 0;
-    size_t used_ = 0;
-    size_t last_ = 0;
-    int64_t total_ = 0;
-};
 
 base::Status unreadable() { return base::invalid("a message that can't be read"); }
 
@@ -188,7 +146,7 @@ void put(v1::AttachReply& out, const replica::Restart& restart) {
 }
 
 /// The field of a LeaderMessage that holds `message`, but for `more` bytes at its end.
-std::string field(int number, const std::string& message, size_t more = 0) {
+std::string field(uint32_t number, const std::string& message, size_t more = 0) {
     std::string out;
     out.reserve(message.size() + 16);
     {
@@ -203,35 +161,18 @@ std::string field(int number, const std::string& message, size_t more = 0) {
 
 // ------------------------------------------------------------------------------- reading messages
 
-/// Reads the fields of a message one after another: `take(tag)` reads one, or says that it is not
-/// known here.
-template <class Take>
-base::Status each_field(CodedInputStream& in, Take take) {
-    while (const uint32_t tag = in.ReadTag()) {
-        ASSIGN_OR_RETURN(const bool known, take(tag));
-        if (!known && !WireFormatLite::SkipField(&in, tag)) return unreadable();
-    }
-    return in.ConsumedEntireMessage() ? base::ok() : unreadable();
-}
-
-/// A message within another one: `read` reads it.
-template <class Read>
-base::Status within(CodedInputStream& in, Read read) {
-    uint32_t size = 0;
-    if (!in.ReadVarint32(&size) || size > INT_MAX) return unreadable();
-    const auto limit = in.PushLimit(static_cast<int>(size));
-    // The limit is the smaller one of this and of what is around it.
-    if (in.BytesUntilLimit() != static_cast<int>(size)) return unreadable();
-    RETURN_IF_ERROR(read());
-    if (in.BytesUntilLimit() != 0) return unreadable();
-    in.PopLimit(limit);
-    return base::ok();
-}
-
-/// It has few fields and no repeated ones, so it can't take much more than its bytes.
-template <class Message>
-base::Status read_message(CodedInputStream& in, Message& out) {
-    return within(in, [&] { return out.MergeFromCodedStream(&in) ? base::ok() : unreadable(); });
+/// Merges the current field into `out`. These messages have no repeated fields, so they can't take
+/// much more memory than their bytes.
+base::Status read_message(const FieldReader& fields, google::protobuf::MessageLite& out) {
+    // A short message that spans pieces is joined on the stack, to avoid an allocation.
+    std::array<std::byte, 128> buffer;
+    const auto& content = fields.content();
+    const bool on_stack =
+        content.first().size() < content.size() && content.size() <= buffer.size();
+    if (on_stack) content.copy(std::span(buffer).first(content.size()));
+    const std::byte* data = on_stack ? buffer.data() : fields.bytes().data();
+    CodedInputStream in(reinterpret_cast<const uint8_t*>(data), static_cast<int>(content.size()));
+    return out.MergeFromCodedStream(&in) && in.ConsumedEntireMessage() ? base::ok() : unreadable();
 }
 
 template <class T>
@@ -247,75 +188,57 @@ struct Scratch {
 };
 
 /// The batches, in place if they lie in one piece.
-base::Status read_batches(CodedInputStream& in, Scratch& scratch, base::View& out) {
-    uint32_t size = 0;
-    if (!in.ReadVarint32(&size) || size > static_cast<uint32_t>(in.BytesUntilLimit()))
-        return unreadable();
-    if (size == 0) return base::ok();
-    const void* data = nullptr;
-    int here = 0;
-    const auto count = static_cast<int>(size);
-    if (!in.GetDirectBufferPointer(&data, &here)) return unreadable();
-    if (here >= count) {
-        out = {static_cast<const std::byte*>(data), size};
-        return in.Skip(count) ? base::ok() : unreadable();
-    }
+base::View read_batches(base::Pieces batches, Scratch& scratch) {
+    if (const auto whole = batches.in_place(batches.size())) return *whole;
     auto& bytes = scratch.bytes;
     bytes.reserve(scratch.message_bytes);  // once: what is in it already stays where it is
     const size_t begin = bytes.size();
-    for (int left = count; left > 0;) {
-        if (!in.GetDirectBufferPointer(&data, &here) || here == 0) return unreadable();
-        const int part = std::min(here, left);
-        const auto* from = static_cast<const std::byte*>(data);
-        bytes.insert(bytes.end(), from, from + part);
-        if (!in.Skip(part)) return unreadable();
-        left -= part;
-    }
-    out = base::View(bytes).subspan(begin);
-    return base::ok();
+    for (; !batches.empty(); batches.skip(batches.first().size()))
+        bytes.insert(bytes.end(), batches.first().begin(), batches.first().end());
+    return base::View(bytes).subspan(begin);
 }
 
-base::Status read_records(CodedInputStream& in, Scratch& scratch, LeaderMessage& message) {
+base::Status read_records(const base::Pieces& content, Scratch& scratch, LeaderMessage& message) {
     RETURN_IF_ERROR(check_count(message.records));
     v1::Partition partition;
     Records out;
     auto& offer = out.offer;
     offer.epoch = 0;  // as proto3 has what is absent
-    const auto number = [&in](auto& to) -> base::Result<bool> {
-        uint64_t value = 0;
-        if (!in.ReadVarint64(&value)) return unreadable();
-        to = static_cast<std::remove_reference_t<decltype(to)>>(value);
-        return true;
-    };
-    constexpr auto kVarint = WireFormatLite::WIRETYPE_VARINT;
-    RETURN_IF_ERROR(within(in, [&] {
-        return each_field(in, [&](uint32_t tag) -> base::Result<bool> {
-            switch (tag) {
-                case bytes_tag(v1::Records::kPartitionFieldNumber):
-                    RETURN_IF_ERROR(read_message(in, partition));
-                    return true;
-                case bytes_tag(v1::Records::kBatchesFieldNumber):
-                    RETURN_IF_ERROR(read_batches(in, scratch, out.batches));
-                    return true;
-                case WireFormatLite::MakeTag(v1::Records::kEpochFieldNumber, kVarint):
-                    return number(offer.epoch);
-                case WireFormatLite::MakeTag(v1::Records::kSessionFieldNumber, kVarint):
-                    return number(offer.session);
-                case WireFormatLite::MakeTag(v1::Records::kFromFieldNumber, kVarint):
-                    return number(offer.from);
-                case WireFormatLite::MakeTag(v1::Records::kHighWatermarkFieldNumber, kVarint):
-                    return number(offer.high_watermark);
-                case WireFormatLite::MakeTag(v1::Records::kStartFieldNumber, kVarint):
-                    return number(offer.start);
-                case WireFormatLite::MakeTag(v1::Records::kCompactedFieldNumber, kVarint):
-                    return number(offer.compacted);
-                case WireFormatLite::MakeTag(v1::Records::kPurgedFieldNumber, kVarint):
-                    return number(offer.purged);
-                default:
-                    return false;
-            }
-        });
-    }));
+    FieldReader fields(content);
+    while (fields.next()) {
+        switch (fields.tag()) {
+            case bytes_tag(v1::Records::kPartitionFieldNumber):
+                RETURN_IF_ERROR(read_message(fields, partition));
+                break;
+            case bytes_tag(v1::Records::kBatchesFieldNumber):
+                out.batches = read_batches(fields.content(), scratch);
+                break;
+            case varint_tag(v1::Records::kEpochFieldNumber):
+                offer.epoch = fields.int32();
+                break;
+            case varint_tag(v1::Records::kSessionFieldNumber):
+                offer.session = fields.value();
+                break;
+            case varint_tag(v1::Records::kFromFieldNumber):
+                offer.from = fields.int64();
+                break;
+            case varint_tag(v1::Records::kHighWatermarkFieldNumber):
+                offer.high_watermark = fields.int64();
+                break;
+            case varint_tag(v1::Records::kStartFieldNumber):
+                offer.start = fields.int64();
+                break;
+            case varint_tag(v1::Records::kCompactedFieldNumber):
+                offer.compacted = fields.int64();
+                break;
+            case varint_tag(v1::Records::kPurgedFieldNumber):
+                offer.purged = fields.int64();
+                break;
+            default:
+                break;
+        }
+    }
+    if (!fields.ok()) return unreadable();
     ASSIGN_OR_RETURN(out.id, taken(partition));
     RETURN_IF_ERROR(check_epoch(offer.epoch));
     RETURN_IF_ERROR(check_offsets({offer.from, offer.high_watermark, offer.start, offer.purged}));
@@ -423,70 +346,54 @@ base::Result<Hello> decode_hello(std::string_view bytes) {
 
 base::Result<FollowerMessage> decode_follower(base::View bytes, base::BrokerId from) {
     if (bytes.size() > kMostFollowerBytes) return base::exhausted("a message that is too large");
-    CodedInputStream in(reinterpret_cast<const uint8_t*>(bytes.data()),
-                        static_cast<int>(bytes.size()));
     FollowerMessage out;
-    RETURN_IF_ERROR(each_field(in, [&](uint32_t tag) -> base::Result<bool> {
-        if (tag == bytes_tag(v1::FollowerMessage::kAttachesFieldNumber)) {
+    FieldReader fields(bytes);
+    while (fields.next()) {
+        if (fields.tag() == bytes_tag(v1::FollowerMessage::kAttachesFieldNumber)) {
             v1::Attach attach;
             RETURN_IF_ERROR(check_count(out.attaches));
-            RETURN_IF_ERROR(read_message(in, attach));
+            RETURN_IF_ERROR(read_message(fields, attach));
             ASSIGN_OR_RETURN(auto one, taken(attach, from));
             out.attaches.push_back(std::move(one));
-            return true;
-        }
-        if (tag == bytes_tag(v1::FollowerMessage::kAcknowledgementsFieldNumber)) {
+        } else if (fields.tag() == bytes_tag(v1::FollowerMessage::kAcknowledgementsFieldNumber)) {
             v1::Acknowledgement ack;
             RETURN_IF_ERROR(check_count(out.acknowledgements));
-            RETURN_IF_ERROR(read_message(in, ack));
+            RETURN_IF_ERROR(read_message(fields, ack));
             ASSIGN_OR_RETURN(auto one, taken(ack, from));
             out.acknowledgements.push_back(std::move(one));
-            return true;
         }
-        return false;
-    }));
+    }
+    if (!fields.ok()) return unreadable();
     return out;
 }
 
 base::Result<LeaderMessage> decode_leader(std::span<const base::View> pieces,
                                           base::Bytes& scratch_bytes) {
-    size_t size = 0;
-    for (const auto& piece : pieces) size += piece.size();
-    if (size > kMostLeaderBytes) return base::exhausted("a message that is too large");
+    const base::Pieces bytes(pieces);
+    if (bytes.size() > kMostLeaderBytes) return base::exhausted("a message that is too large");
     scratch_bytes.clear();
-    Scratch scratch{scratch_bytes, size};
-    Pieces bytes(pieces);
-    CodedInputStream in(&bytes);
-    in.SetTotalBytesLimit(INT_MAX);
-    const auto limit = in.PushLimit(static_cast<int>(size));
+    Scratch scratch{scratch_bytes, bytes.size()};
     LeaderMessage out;
-    RETURN_IF_ERROR(each_field(in, [&](uint32_t tag) -> base::Result<bool> {
-        switch (tag) {
-            case bytes_tag(v1::LeaderMessage::kWelcomeFieldNumber): {
-                v1::Welcome welcome;
-                RETURN_IF_ERROR(read_message(in, welcome));
-                if (welcome.shards() == 0 || welcome.shards() > kMostShards)
-                    return base::invalid("a number of shards that nobody has");
-                out.welcome = Welcome{welcome.version(), welcome.shards()};
-                return true;
-            }
-            case bytes_tag(v1::LeaderMessage::kRepliesFieldNumber): {
-                v1::AttachReply reply;
-                RETURN_IF_ERROR(check_count(out.replies));
-                RETURN_IF_ERROR(read_message(in, reply));
-                ASSIGN_OR_RETURN(auto one, taken(reply));
-                if (one) out.replies.push_back(*std::move(one));
-                else out.unsupported = "an answer of an unknown kind to a replica that attaches";
-                return true;
-            }
-            case bytes_tag(v1::LeaderMessage::kRecordsFieldNumber):
-                RETURN_IF_ERROR(read_records(in, scratch, out));
-                return true;
-            default:
-                return false;
+    FieldReader fields(bytes);
+    while (fields.next()) {
+        if (fields.tag() == bytes_tag(v1::LeaderMessage::kRecordsFieldNumber)) {
+            RETURN_IF_ERROR(read_records(fields.content(), scratch, out));
+        } else if (fields.tag() == bytes_tag(v1::LeaderMessage::kWelcomeFieldNumber)) {
+            v1::Welcome welcome;
+            RETURN_IF_ERROR(read_message(fields, welcome));
+            if (welcome.shards() == 0 || welcome.shards() > kMostShards)
+                return base::invalid("a number of shards that nobody has");
+            out.welcome = Welcome{welcome.version(), welcome.shards()};
+        } else if (fields.tag() == bytes_tag(v1::LeaderMessage::kRepliesFieldNumber)) {
+            v1::AttachReply reply;
+            RETURN_IF_ERROR(check_count(out.replies));
+            RETURN_IF_ERROR(read_message(fields, reply));
+            ASSIGN_OR_RETURN(auto one, taken(reply));
+            if (one) out.replies.push_back(*std::move(one));
+            else out.unsupported = "an answer of an unknown kind to a replica that attaches";
         }
-    }));
-    in.PopLimit(limit);
+    }
+    if (!fields.ok()) return unreadable();
     return out;
 }
 

@@ -5,7 +5,7 @@ function(fuzz_target name)
     moldau_fuzz(fuzz_${name} SOURCES fuzz_${name}.cc ${arg_SOURCES} INSTRUMENT ${arg_INSTRUMENT} DEPS ${arg_DEPS})
 endfunction()
 fuzz_target(broker_request
-    SOURCES broker/rpc/asks.cc broker/peers/fields.cc broker/rpc/replies.cc
+    SOURCES base/protobuf.cc broker/rpc/asks.cc broker/rpc/replies.cc
     DEPS proto records kafka io absl::random_random absl::flat_hash_map spdlog::spdlog)
 fuzz_target(metadata_rows
     SOURCES controller/quorum/log_store.cc controller/quorum/log_write.cc controller/quorum/rows.cc
@@ -19,9 +19,9 @@ fuzz_target(meta_properties
     SOURCES broker/membership/directories.cc io/disk.cc io/memory_disk.cc io/memory_tree.cc io/volatile_bytes.cc
     DEPS metadata io absl::random_random spdlog::spdlog)
 fuzz_target(raft_message
-    SOURCES controller/quorum/wire.cc controller/raft/configuration.cc controller/raft/message.cc
+    SOURCES base/protobuf.cc controller/quorum/wire.cc controller/raft/configuration.cc controller/raft/message.cc
     DEPS quorum)
-fuzz_target(replication_message SOURCES replication/streams/wire.cc DEPS replication_streams)
+fuzz_target(replication_message SOURCES base/protobuf.cc replication/streams/wire.cc DEPS replication_streams)
 
 # Every test run replays the corpus, with any compiler.
 foreach(pair broker_request=broker metadata_rows=quorum group_records=groups identity=identity
