@@ -4,7 +4,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
 endif()
 moldau_library(base
     SOURCES check.cc crc32c.cc file.cc histogram.cc option_text.cc options.cc pieces.cc text_file.cc trusted_time.cc
-            unicode.cc uuid.cc varint.cc ${for_clang}
+            unicode.cc utf8.cc uuid.cc varint.cc ${for_clang}
     APART protobuf.cc  # fuzz targets compile it again
     DEPS absl::status absl::statusor absl::strings absl::any_invocable ${ISAL_LIBRARY})
 
@@ -19,5 +19,5 @@ add_subdirectory(sim)
 
 moldau_test(base_test
     SOURCES backoff_test.cc crc32c_test.cc file_test.cc histogram_test.cc options_test.cc pieces_test.cc
-        protobuf_test.cc throttle_test.cc text_file_test.cc trusted_time_test.cc uuid_test.cc varint_test.cc
+        protobuf_test.cc text_file_test.cc throttle_test.cc trusted_time_test.cc utf8_test.cc uuid_test.cc varint_test.cc
     DEPS base)

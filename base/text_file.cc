@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include "base/unicode.h"
+#include "base/utf8.h"
 
 namespace base {
 

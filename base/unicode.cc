@@ -37,28 +37,6 @@ void append_utf8(std::string& out, uint32_t c) {
     }
 }
 
-bool valid_utf8(std::string_view s) {
-    for (size_t i = 0; i < s.size();) {
-        auto lead = static_cast<uint8_t>(s[i++]);
-        int trailing = lead < 0x80       ? 0
-                       : lead >> 5 == 6  ? 1
-                       : lead >> 4 == 14 ? 2
-                       : lead >> 3 == 30 ? 3
-                                         : -1;
-        if (trailing < 0 || s.size() - i < static_cast<size_t>(trailing)) return false;
-        uint32_t c = trailing == 0 ? lead : lead & (0x3fu >> trailing);
-        for (int k = 0; k < trailing; ++k) {
-            auto next = static_cast<uint8_t>(s[i++]);
-            if (next >> 6 != 2) return false;
-            c = c << 6 | (next & 0x3f);
-        }
-        constexpr uint32_t kMinCodePoint[] = {0, 0x80, 0x800, 0x10000};
-        if (c < kMinCodePoint[trailing] || c > 0x10ffff || (c >= 0xd800 && c <= 0xdfff))
-            return false;
-    }
-    return true;
-}
-
 bool is_utf16(std::string_view file) { return order_of(file).has_value(); }
 
 std::string as_utf8(std::string_view file) {

@@ -6,7 +6,6 @@
 namespace base {
 
 void append_utf8(std::string& out, uint32_t character);
-bool valid_utf8(std::string_view);
 /// Whether as_utf8() reads a file that starts with these bytes as UTF-16.
 bool is_utf16(std::string_view file);
 

@@ -3,7 +3,7 @@
 # Sources shared with the broker, compiled again as position-independent code.
 set(common
     base/check.cc base/crc32c.cc base/file.cc base/pieces.cc base/protobuf.cc base/text_file.cc base/unicode.cc
-    base/varint.cc
+    base/utf8.cc base/varint.cc
     io/transport/connection.cc
     kafka/errors.cc
     kafka/records/batch.cc kafka/records/codec_gzip.cc kafka/records/codec_lz4.cc kafka/records/codec_snappy.cc

@@ -2,6 +2,7 @@
 
 #include "base/text_file.h"
 #include "base/unicode.h"
+#include "base/utf8.h"
 #include "config/server_properties.h"
 
 namespace config {

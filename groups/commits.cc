@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/utf8.h"
 #include "groups/groups.h"
-#include "kafka/utf8.h"
 
 namespace groups {
 
@@ -189,7 +189,7 @@ Effects Groups::write_positions(Now now, const Request& request, RequestId to, E
         for (size_t i = 0; i < topic.partitions.size(); ++i) {
             const auto& p = topic.partitions[i];
             const auto metadata = p.committed_metadata.value_or("");
-            if (kafka::utf16_length(metadata) > metadata_most) {
+            if (base::utf16_length(metadata) > metadata_most) {
                 response.topics[t].partitions[i].error_code = ErrorCode::offset_metadata_too_large;
                 continue;
             }

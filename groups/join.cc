@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/utf8.h"
 #include "groups/group.h"
-#include "kafka/utf8.h"
 
 namespace groups {
 
@@ -96,7 +96,7 @@ void Group::join_new(const kafka::JoinGroupRequest& request, const Caller& calle
     // However long that name is, the id must come back from the client whole.
     constexpr size_t name_most = 1'000;
     const std::string name = request.group_instance_id.value_or(caller.client_id);
-    std::string id = std::string(kafka::utf8_prefix(name, name_most)) + "-" + caller.member_suffix;
+    std::string id = std::string(base::utf8_prefix(name, name_most)) + "-" + caller.member_suffix;
     if (request.group_instance_id) {
         const auto it = static_members_.find(*request.group_instance_id);
         if (it == static_members_.end()) return add_and_rebalance(request, caller, id, turn);

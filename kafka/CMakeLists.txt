@@ -1,6 +1,6 @@
 moldau_library(kafka
     SOURCES
-        codec.cc consumer_protocol.cc errors.cc header.cc negotiation.cc printable.cc rights.cc utf8.cc
+        codec.cc consumer_protocol.cc errors.cc header.cc negotiation.cc printable.cc rights.cc
         messages/cluster.cc messages/data.cc messages/groups.cc messages/offsets.cc messages/transactions.cc
     COLD
         messages/brokers.cc messages/configs.cc messages/placement.cc messages/quorum.cc messages/security.cc
@@ -21,5 +21,5 @@ endforeach()
 moldau_test(kafka_test
     SOURCES
         consumer_protocol_test.cc errors_test.cc golden_test.cc header_test.cc negotiation_test.cc rights_test.cc
-        round_trip_test.cc utf8_test.cc wire_test.cc
+        round_trip_test.cc wire_test.cc
     DEPS kafka kafka_any_message nlohmann_json::nlohmann_json)

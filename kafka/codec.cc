@@ -2,17 +2,17 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 namespace kafka::wire {
 
-std::string_view short_text(std::string_view text) { return utf8_prefix(text, max_string); }
+std::string_view short_text(std::string_view text) { return base::utf8_prefix(text, max_string); }
 
 std::string text_of(base::View bytes) {
     const auto text = base::as_text(bytes);
-    if (valid_utf8(text)) [[likely]]
+    if (base::valid_utf8(text)) [[likely]]
         return std::string(text);
-    return std::string(short_text(to_utf8(text)));
+    return std::string(short_text(base::to_utf8(text)));
 }
 
 base::Status check_version(Versions versions, Version version) {

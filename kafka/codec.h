@@ -63,7 +63,7 @@ using Bits = decltype(bits_of(T{}));
 inline constexpr size_t max_string = 0x7fff;
 /// As much of `text` as a string may hold, cut between two characters.
 std::string_view short_text(std::string_view text);
-/// A string as it was received, which need not be UTF-8: see to_utf8.
+/// A string as it was received, which need not be UTF-8: see base::to_utf8.
 std::string text_of(base::View bytes);
 
 // ------------------------------------------------------------------------------------- writing

@@ -1,13 +1,13 @@
 #include "kafka/printable.h"
 
 #include "absl/strings/escaping.h"
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 namespace kafka {
 
 std::string printable(std::string_view text) {
     constexpr size_t max_bytes = 250;
-    return absl::Utf8SafeCEscape(std::string(utf8_prefix(text, max_bytes)));
+    return absl::Utf8SafeCEscape(std::string(base::utf8_prefix(text, max_bytes)));
 }
 
 }  // namespace kafka

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/time/time.h"
+#include "base/utf8.h"
 #include "kafka/api.h"
-#include "kafka/utf8.h"
 
 namespace broker::audit {
 
@@ -19,7 +19,7 @@ constexpr size_t kRecordOverheadBytes = 300, kDetailOverheadBytes = 8;
 
 void clip_text(std::string& text) {
     if (text.size() <= kMaxTextBytes) return;
-    text = std::string(kafka::utf8_prefix(text, kMaxTextBytes)) + "…";
+    text = std::string(base::utf8_prefix(text, kMaxTextBytes)) + "…";
 }
 
 size_t detail_bytes(const Details::value_type& detail) {

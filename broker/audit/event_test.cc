@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 namespace broker::audit {
 namespace {
@@ -30,7 +30,7 @@ TEST(AuditEvent, IsStoredAsInVersion1) {
 TEST(AuditEvent, ClientTextIsEscaped) {
     const auto json = to_json({.resource = "a\"}\n\xff"}, 0, "id");
     EXPECT_THAT(json, testing::HasSubstr(R"("resource":"a\"}\n)"));
-    EXPECT_TRUE(kafka::valid_utf8(json));
+    EXPECT_TRUE(base::valid_utf8(json));
 }
 
 TEST(AuditEvent, HasABoundedSize) {

@@ -8,10 +8,10 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "base/utf8.h"
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
-#include "kafka/utf8.h"
 
 namespace broker::console {
 
@@ -26,7 +26,7 @@ Json message_json(const ScannedMessage& message) {
     auto headers = Json::array();
     for (const auto& [name, value] : payload.headers) {
         Json header{{"key", name}, {"value", base64_json(value)}};
-        if (!kafka::valid_utf8(name)) header["key_base64"] = absl::Base64Escape(name);
+        if (!base::valid_utf8(name)) header["key_base64"] = absl::Base64Escape(name);
         headers.push_back(std::move(header));
     }
     return {{"offset", message.offset},

@@ -5,9 +5,9 @@
 
 #include "base/endian.h"
 #include "base/protobuf.h"
+#include "base/utf8.h"
 #include "kafka/records/batch.h"
 #include "kafka/records/partitioner.h"
-#include "kafka/utf8.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {
@@ -37,7 +37,7 @@ template <class Message>
 base::Result<TopicName> topic_of(const Message& name, const base::View& id) {
     TopicName out;
     if (name.empty() == id.empty()) return base::invalid("topic or topic_id is required");
-    if (name.size() > kMostNameBytes || !kafka::valid_utf8(name))
+    if (name.size() > kMostNameBytes || !base::valid_utf8(name))
         return base::invalid("invalid topic name");
     if (!id.empty() && id.size() != kUuidBytes) return base::invalid("topic_id must have 16 bytes");
     out.name = std::string(name);
@@ -152,7 +152,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
                 out.forwarded = fields.value() != 0;
                 break;
             case bytes_tag(transactional_id):
-                if (!kafka::valid_utf8(fields.text()))
+                if (!base::valid_utf8(fields.text()))
                     return base::invalid("invalid transactional_id");
                 out.transactional_id = std::string(fields.text());
                 break;
@@ -254,7 +254,7 @@ bool RecordsIn::read_header(base::View bytes) {
                 break;
         }
     }
-    return fields.ok() && kafka::valid_utf8(header.key);
+    return fields.ok() && base::valid_utf8(header.key);
 }
 
 base::Status batch_too_large() {

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "base/protobuf.h"
+#include "base/utf8.h"
 #include "io/disk.h"
 #include "kafka/records/aborted_batches.h"
 #include "kafka/records/batch.h"
 #include "kafka/records/compression.h"
 #include "kafka/records/records.h"
-#include "kafka/utf8.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {
@@ -46,7 +46,7 @@ base::Bytes bytes_of(const Reply& reply) {
 /// Kafka's clients may put any bytes into a header's key; here it is a text.
 std::string text_of(std::string_view key) {
     std::string out(key);
-    if (!kafka::valid_utf8(out))
+    if (!base::valid_utf8(out))
         for (char& c : out)
             if (static_cast<unsigned char>(c) >= 0x80) c = '?';
     return out;

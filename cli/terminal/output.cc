@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/escaping.h"
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 namespace cli {
 namespace {
@@ -33,7 +33,7 @@ std::string line(const std::vector<std::string>& cells, const std::vector<size_t
 }  // namespace
 
 std::string displayable(std::string_view text) {
-    const std::string utf8 = kafka::to_utf8(text);
+    const std::string utf8 = base::to_utf8(text);
     std::string out;
     for (size_t i = 0, size = 1; i < utf8.size(); i += size) {
         const auto byte = [&](size_t at) { return static_cast<unsigned char>(utf8[at]); };

@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/escaping.h"
+#include "base/utf8.h"
 #include "cli/terminal/output.h"
-#include "kafka/utf8.h"
 
 namespace cli {
 namespace {
@@ -13,7 +13,7 @@ using Json = nlohmann::ordered_json;
 
 void put(Json& to, const std::string& name, const std::optional<std::string_view>& bytes) {
     if (!bytes) to[name] = nullptr;
-    else if (kafka::valid_utf8(*bytes)) to[name] = std::string(*bytes);
+    else if (base::valid_utf8(*bytes)) to[name] = std::string(*bytes);
     else to[name + "_base64"] = absl::Base64Escape({bytes->data(), bytes->size()});
 }
 
@@ -87,7 +87,7 @@ std::string record_json(const RecordView& record) {
     Json headers = Json::array();
     for (const RecordView::Header& h : record.headers) {
         Json one{{"name", std::string(h.name)}};
-        if (!kafka::valid_utf8(h.name)) put(one, "name", h.name);
+        if (!base::valid_utf8(h.name)) put(one, "name", h.name);
         put(one, "value", h.value);
         headers.push_back(std::move(one));
     }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 namespace controller {
 
@@ -20,7 +20,7 @@ bool legal(char c) {
 std::optional<std::string> refused_name(std::string_view name) {
     const auto refused = [](const std::string& why) { return "Topic name is invalid: " + why; };
     const auto quoted = [name] {
-        return "'" + std::string(kafka::utf8_prefix(name, kLongest)) + "'";
+        return "'" + std::string(base::utf8_prefix(name, kLongest)) + "'";
     };
     if (name.empty()) return refused("the empty string is not allowed");
     if (name == "." || name == "..") return refused(quoted() + " is not allowed");

@@ -5,8 +5,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "base/utf8.h"
 #include "kafka/printable.h"
-#include "kafka/utf8.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace controller {
@@ -41,7 +41,7 @@ bool is_safe_to_paste(std::string_view text) {
     const bool splits_the_line =
         text.find(';') != std::string_view::npos || text.find(": ") != std::string_view::npos;
     return !text.empty() && text.size() <= max_bytes && !is_list && !splits_the_line &&
-           kafka::valid_utf8(text) && !has_invisible_characters(text);
+           base::valid_utf8(text) && !has_invisible_characters(text);
 }
 
 std::string shell_word(std::string_view text) {

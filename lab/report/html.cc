@@ -1,13 +1,13 @@
 #include "lab/report/html.h"
 
 #include "base/check.h"
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 namespace lab {
 
 Html escaped(std::string_view text) {
     Html out;
-    for (const char c : kafka::to_utf8(text)) {
+    for (const char c : base::to_utf8(text)) {
         if (c == '&') out.markup += "&amp;";
         else if (c == '<') out.markup += "&lt;";
         else if (c == '>') out.markup += "&gt;";

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-namespace kafka {
+namespace base {
 
 /// Whether `text` is UTF-8 (RFC 3629): no overlong forms, no surrogates, nothing above U+10FFFF.
 bool valid_utf8(std::string_view text);
@@ -18,4 +18,4 @@ size_t utf16_length(std::string_view text);
 /// As much of UTF-8 as has at most `bytes` bytes, cut between two characters.
 std::string_view utf8_prefix(std::string_view text, size_t bytes);
 
-}  // namespace kafka
+}  // namespace base

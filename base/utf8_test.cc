@@ -1,11 +1,11 @@
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <utility>
 
-namespace kafka {
+namespace base {
 namespace {
 
 TEST(Utf8, TakesEveryWidthOfCharacter) {
@@ -67,4 +67,4 @@ TEST(Utf8, CutsBetweenCharacters) {
 }
 
 }  // namespace
-}  // namespace kafka
+}  // namespace base

@@ -1,9 +1,9 @@
-#include "kafka/utf8.h"
+#include "base/utf8.h"
 
 #include <cstdint>
 #include <cstring>
 
-namespace kafka {
+namespace base {
 namespace {
 
 /// What stands at one place of a text.
@@ -76,4 +76,4 @@ std::string_view utf8_prefix(std::string_view text, size_t bytes) {
     return text.substr(0, bytes);
 }
 
-}  // namespace kafka
+}  // namespace base
