@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "security/rights/acls.h"
 #include "security/rights/quotas.h"
 
@@ -33,13 +34,9 @@ std::shared_ptr<const Image> Image::empty() {
     return image;
 }
 
-bool Partition::is_offline(base::BrokerId id) const {
-    return std::ranges::find(offline_replicas, id) != offline_replicas.end();
-}
+bool Partition::is_offline(base::BrokerId id) const { return base::contains(offline_replicas, id); }
 
-bool Partition::is_corrupt(base::BrokerId id) const {
-    return std::ranges::find(corrupt_replicas, id) != corrupt_replicas.end();
-}
+bool Partition::is_corrupt(base::BrokerId id) const { return base::contains(corrupt_replicas, id); }
 
 const LogReport* Partition::log_report(base::BrokerId id) const {
     const auto found = std::ranges::find(log_reports, id, &LogReport::broker);

@@ -108,6 +108,7 @@ struct Partition {
         bool operator==(const Recovery&) const = default;
     } last_recovery = {};
 
+    bool is_reassigning() const { return !adding_replicas.empty() || !removing_replicas.empty(); }
     bool is_offline(base::BrokerId) const;
     bool is_corrupt(base::BrokerId) const;
     /// Null if there is none.

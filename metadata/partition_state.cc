@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "config/min_isr.h"
 
 namespace metadata {
@@ -10,16 +11,13 @@ namespace {
 
 constexpr const char* kMinIsr = "min.insync.replicas";
 
-bool is_listed(const std::vector<base::BrokerId>& ids, base::BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
-
 }  // namespace
 
 std::vector<base::BrokerId> last_complete_replicas(const Partition& p) {
     std::vector<base::BrokerId> out;
     for (const auto id : p.replicas)
-        if (is_listed(p.isr, id) || is_listed(p.elr, id) || is_listed(p.last_known_elr, id))
+        if (base::contains(p.isr, id) || base::contains(p.elr, id) ||
+            base::contains(p.last_known_elr, id))
             out.push_back(id);
     return out;
 }
@@ -36,7 +34,7 @@ std::vector<base::BrokerId> awaited_replicas(const Partition& p) {
 bool is_unclean_election(const Partition& before, const Partition& after) {
     if (after.leader == kNoBroker || after.leader == before.leader) return false;
     if (after.last_recovery != before.last_recovery) return !after.last_recovery.safe;
-    return !is_listed(before.isr, after.leader) && !is_listed(before.elr, after.leader);
+    return !base::contains(before.isr, after.leader) && !base::contains(before.elr, after.leader);
 }
 
 PartitionStates::PartitionStates(const Image& image, const config::Configs& static_configs)
@@ -74,8 +72,7 @@ PartitionCounts count_partitions(const Image& image, const config::Configs& stat
             out.under_replicated += state.under_replicated ? 1 : 0;
             out.under_min_isr += state.under_min_isr ? 1 : 0;
             out.at_min_isr += state.at_min_isr ? 1 : 0;
-            const bool moves = !p->adding_replicas.empty() || !p->removing_replicas.empty();
-            out.reassigned += moves ? 1 : 0;
+            out.reassigned += p->is_reassigning() ? 1 : 0;
             out.led_by_stand_in += !state.offline && p->leader != p->replicas.front() ? 1 : 0;
         }
     }

@@ -57,7 +57,7 @@ void add_to_totals(const Partition& p, const PartitionState& state, Totals& out)
     } else if (state.under_replicated) {
         ++out.under_replicated;
     }
-    if (!p.adding_replicas.empty() || !p.removing_replicas.empty()) ++out.moving;
+    if (p.is_reassigning()) ++out.moving;
     if (p.replicas.size() == 1) ++out.single_replica;
     if (!state.offline) ++out.loads[p.leader].leads;
     for (const auto id : p.replicas) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "broker/metrics/partition_changes.h"
 #include "metadata/partition_state.h"
 
@@ -24,9 +25,10 @@ void Changes::compare(const metadata::Image& image, const metadata::Partition& b
     if (active_ && metadata::is_unclean_election(before, after)) ++unclean_elections_;
     if (after.leader != self_) return;
     for (const auto id : before.isr)
-        if (!has(after.isr, id)) ++isr_[{Isr::shrinks, isr_shrink_reason(image, after, id)}];
+        if (!base::contains(after.isr, id))
+            ++isr_[{Isr::shrinks, isr_shrink_reason(image, after, id)}];
     for (const auto id : after.isr)
-        if (!has(before.isr, id))
+        if (!base::contains(before.isr, id))
             ++isr_[{Isr::expands, id == after.leader ? "elected" : "caught_up"}];
 }
 

@@ -1,23 +1,18 @@
 #pragma once
-#include <algorithm>
-#include <vector>
 
+#include "base/contains.h"
 #include "base/ids.h"
 #include "metadata/image.h"
 
 /// Helpers that classify changes of a partition's metadata.
 namespace broker::metrics {
 
-inline bool has(const std::vector<base::BrokerId>& ids, base::BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
-
 /// Infers from the new state why a replica left the ISR: "fenced", "shutdown", "moved", or
 /// "lagging" if the leader removed it.
 inline const char* isr_shrink_reason(const metadata::Image& image, const metadata::Partition& after,
                                      base::BrokerId id) {
     const auto* broker = image.broker(id);
-    if (!has(after.replicas, id)) return "moved";
+    if (!base::contains(after.replicas, id)) return "moved";
     if (broker == nullptr || broker->fenced) return "fenced";
     return broker->in_controlled_shutdown ? "shutdown" : "lagging";
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "metadata/drained.h"
 
 namespace broker::probes {
@@ -51,14 +52,13 @@ Verdict started(Stage stage, std::string_view waits_for, base::InstantMs took_ms
 }
 
 Behind behind(const metadata::Image& image, base::BrokerId self) {
-    const auto has = [self](const std::vector<base::BrokerId>& ids) {
-        return std::ranges::find(ids, self) != ids.end();
-    };
     Behind out;
     for (const auto& [name, topic] : image.topics()) {
         for (const auto& p : topic->partitions) {
             // One that a move adds has not been here before: nobody misses it.
-            if (!has(p->replicas) || has(p->isr) || has(p->adding_replicas)) continue;
+            if (!base::contains(p->replicas, self) || base::contains(p->isr, self) ||
+                base::contains(p->adding_replicas, self))
+                continue;
             if (!image.active(p->leader)) continue;
             if (out.replicas++ == 0) out.first = name + "-" + std::to_string(p->index);
         }

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/contains.h"
 #include "broker/replicas/assignments.h"
 
 namespace broker {
@@ -20,10 +21,6 @@ using replication::streams::Throttles;
 
 constexpr const char* kLeaders = "leader.replication.throttled.replicas";
 constexpr const char* kFollowers = "follower.replication.throttled.replicas";
-
-bool has(const std::vector<BrokerId>& ids, BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
 
 /// The replicas that such an option names.
 class Named {
@@ -83,7 +80,7 @@ Throttles Throttled::made(const metadata::Image& image) const {
             if (p->leader == metadata::kNoBroker) continue;
             Throttles::Of of{.leader = by_leader.contains(p->index, self_), .followers = {}};
             for (const BrokerId replica : p->replicas) {
-                if (replica == p->leader || has(p->isr, replica) ||
+                if (replica == p->leader || base::contains(p->isr, replica) ||
                     !by_follower.contains(p->index, replica))
                     continue;
                 leaders[replica].insert(p->leader);

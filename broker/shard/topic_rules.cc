@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "broker/shard/internal_topics.h"
 
 namespace broker {
@@ -23,17 +24,14 @@ std::optional<kafka::Compression> compression(const config::ConfigView& configs,
     return std::nullopt;  // "producer"
 }
 
-bool has(const std::vector<std::string>& list, const char* element) {
-    return std::find(list.begin(), list.end(), element) != list.end();
-}
-
 }  // namespace
 
 kafka::BatchRules batch_rules(const config::ConfigView& configs, const metadata::Topic& topic) {
     const auto number = [&](const char* option) { return configs.topic_int(topic.name, option); };
     kafka::BatchRules rules;
     rules.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
-    rules.keys_required = has(configs.topic_list(topic.name, "cleanup.policy"), "compact");
+    rules.keys_required =
+        base::contains(configs.topic_list(topic.name, "cleanup.policy"), "compact");
     if (configs.topic_string(topic.name, "message.timestamp.type") == "LogAppendTime")
         rules.timestamp_type = kafka::TimestampType::log_append_time;
     rules.timestamp_before_max_ms = number("message.timestamp.before.max.ms");
@@ -57,8 +55,8 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.log.segment_index_bytes = static_cast<uint32_t>(number("segment.index.bytes"));
     out.log.file_delete_delay_ms = number("file.delete.delay.ms");
     out.log.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
-    out.log.cleanup_delete = has(cleanup, "delete");
-    out.log.cleanup_compact = has(cleanup, "compact");
+    out.log.cleanup_delete = base::contains(cleanup, "delete");
+    out.log.cleanup_compact = base::contains(cleanup, "compact");
     out.log.cleaning = {
         .min_dirty_ratio = configs.topic_double(topic.name, "min.cleanable.dirty.ratio"),
         .min_compaction_lag_ms = number("min.compaction.lag.ms"),

@@ -2,9 +2,12 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/contains.h"
 #include "base/ids.h"
 
 namespace controller {
+
+using base::contains;
 
 /// Brokers as partitions list them: few, and in an order that means something.
 using BrokerIds = std::vector<base::BrokerId>;
@@ -13,10 +16,6 @@ inline BrokerIds broker_ids(const std::vector<int32_t>& ids) {
     BrokerIds out;
     for (int32_t id : ids) out.push_back(base::BrokerId{id});
     return out;
-}
-
-inline bool contains(const BrokerIds& ids, base::BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
 }
 
 /// `ids` in their order, but for those that are also in `gone`.

@@ -59,7 +59,7 @@ struct ReassignContext {
 
 Error alter(const ReassignContext& asked, const metadata::Topic& topic, const Partition& p,
             const std::optional<std::vector<int32_t>>& replicas) {
-    if (!replicas && !is_reassigning(p))
+    if (!replicas && !p.is_reassigning())
         return {ErrorCode::no_reassignment_in_progress,
                 "no reassignment of the partition is in progress"};
     if (replicas) {
@@ -93,7 +93,7 @@ Error alter(const ReassignContext& asked, const metadata::Topic& topic, const Pa
 void list(const metadata::Topic& topic, const std::set<int32_t>* only, ListResponse& response) {
     ListResponse::OngoingTopicReassignment rows{topic.name, {}};
     for (const auto& p : topic.partitions)
-        if (is_reassigning(*p) && (!only || only->contains(p->index)))
+        if (p->is_reassigning() && (!only || only->contains(p->index)))
             rows.partitions.push_back({.partition_index = p->index,
                                        .replicas = plain(p->replicas),
                                        .adding_replicas = plain(p->adding_replicas),
@@ -153,7 +153,7 @@ Records add_internal_replicas(const State& state, size_t most) {
                                      state.image.brokers().size());
         for (const auto& p : topic->partitions) {
             const size_t now = p->replicas.size();
-            if (now >= wanted || is_reassigning(*p) ||
+            if (now >= wanted || p->is_reassigning() ||
                 now + without(able, p->replicas).size() < wanted)
                 continue;
             if (records.size() >= most) return records;

@@ -29,8 +29,4 @@ kafka::ListPartitionReassignmentsResponse list_reassignments(
 /// the others come with the next call.
 Records add_internal_replicas(const State&, size_t most = 1000);
 
-inline bool is_reassigning(const metadata::Partition& p) {
-    return !p.adding_replicas.empty() || !p.removing_replicas.empty();
-}
-
 }  // namespace controller

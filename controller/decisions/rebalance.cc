@@ -24,7 +24,7 @@ struct Share {
 /// Whether its first replica can have it back.
 bool may_go_back(const metadata::Partition& p, const TopicRules& rules, const Alive& alive) {
     const BrokerId first = p.replicas.front();
-    return p.leader != first && !is_reassigning(p) && alive(first) && contains(p.isr, first) &&
+    return p.leader != first && !p.is_reassigning() && alive(first) && contains(p.isr, first) &&
            !rules.drained(first);
 }
 

@@ -111,13 +111,13 @@ void add_offline_replicas(const Partition& old, const Partition& now, const std:
 
 std::optional<Event> reassignment_event(const Partition& old, const Partition& now,
                                         const std::string& label) {
-    if (is_reassigning(now) && (now.adding_replicas != old.adding_replicas ||
-                                now.removing_replicas != old.removing_replicas))
+    if (now.is_reassigning() && (now.adding_replicas != old.adding_replicas ||
+                                 now.removing_replicas != old.removing_replicas))
         return Event{Event::info,
                      fmt::format("{} reassignment started, adding replicas [{}], removing [{}]",
                                  label, base::broker_list(now.adding_replicas),
                                  base::broker_list(now.removing_replicas))};
-    if (is_reassigning(old) && !is_reassigning(now))
+    if (old.is_reassigning() && !now.is_reassigning())
         return Event{Event::info, fmt::format("{} reassignment ended, replicas {}", label,
                                               base::broker_list(now.replicas))};
     return std::nullopt;

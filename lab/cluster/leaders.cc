@@ -3,22 +3,20 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
+#include "base/contains.h"
 
 namespace lab {
 namespace {
-
-bool has(const std::vector<int32_t>& all, int32_t one) {
-    return std::ranges::find(all, one) != all.end();
-}
 
 /// Whether the partition has lost one of these brokers, as its leader or from its ISR.
 bool has_lost(const std::vector<int32_t>& brokers, const PartitionState& before,
               const PartitionState& now) {
     // Leadership may have moved away and back between two polls.
     const int32_t changes = now.leader == before.leader ? 2 : 1;
-    if (now.epoch >= before.epoch + changes && has(brokers, before.leader)) return true;
-    return std::ranges::any_of(
-        brokers, [&](int32_t b) { return has(before.in_sync, b) && !has(now.in_sync, b); });
+    if (now.epoch >= before.epoch + changes && base::contains(brokers, before.leader)) return true;
+    return std::ranges::any_of(brokers, [&](int32_t b) {
+        return base::contains(before.in_sync, b) && !base::contains(now.in_sync, b);
+    });
 }
 
 }  // namespace
@@ -44,8 +42,9 @@ bool all_led(const std::vector<PartitionState>& partitions) {
 
 bool are_out(const std::vector<int32_t>& brokers, const std::vector<PartitionState>& partitions) {
     return std::ranges::all_of(partitions, [&](const PartitionState& p) {
-        return p.leader < 0 ||
-               std::ranges::none_of(brokers, [&](int32_t b) { return has(p.in_sync, b); });
+        return p.leader < 0 || std::ranges::none_of(brokers, [&](int32_t b) {
+                   return base::contains(p.in_sync, b);
+               });
     });
 }
 
@@ -78,7 +77,7 @@ std::map<int32_t, int> leader_counts(const std::vector<PartitionState>& partitio
 }
 
 bool is_majority(const std::vector<int32_t>& some, const std::vector<int32_t>& all) {
-    return 2 * std::ranges::count_if(all, [&](int32_t one) { return has(some, one); }) >
+    return 2 * std::ranges::count_if(all, [&](int32_t one) { return base::contains(some, one); }) >
            std::ssize(all);
 }
 

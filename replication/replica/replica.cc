@@ -3,16 +3,9 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/contains.h"
 
 namespace replica {
-
-namespace {
-
-bool contains(const std::vector<BrokerId>& ids, BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
-
-}  // namespace
 
 Replica::Replica(Self self, Options options, const LocalLog& log, Offset high_watermark)
     : self_(self),
@@ -33,7 +26,7 @@ bool Replica::is_process(BrokerId id, int64_t epoch) const {
 }
 
 std::optional<Cause> Replica::gone(BrokerId id) const {
-    if (!contains(row_.replicas, id)) return Cause::reassigned;
+    if (!base::contains(row_.replicas, id)) return Cause::reassigned;
     const Broker* broker = known(id);
     if (broker == nullptr) return Cause::unregistered;
     if (broker->active) return std::nullopt;
@@ -84,7 +77,7 @@ Effects Replica::assign(const Assignment& to, InstantMs now) {
 void Replica::take_role(Effects& e, InstantMs now) {
     const bool had_none = std::holds_alternative<Idle>(role_);
     step_aside(e);
-    if (row_.leader == kNobody || !contains(row_.replicas, self_.id)) {
+    if (row_.leader == kNobody || !base::contains(row_.replicas, self_.id)) {
         e.role_changed = !had_none;
         return;
     }

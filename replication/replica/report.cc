@@ -2,15 +2,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/contains.h"
 #include "replication/replica/replica.h"
 
 namespace replica {
 
 namespace {
-
-bool lists(const std::vector<BrokerId>& ids, BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
 
 /// The newest epochs that have records below `end`.
 std::vector<metadata::LogReport::Epoch> newest_epochs(const LocalLog& log, Offset end) {
@@ -30,7 +27,7 @@ std::vector<metadata::LogReport::Epoch> newest_epochs(const LocalLog& log, Offse
 std::optional<Report> offline_report(const Assignment& to, Replica::Self self) {
     const auto me = to.brokers.find(self.id);
     if (!to.log_reports || me == to.brokers.end() || me->second.epoch != self.epoch ||
-        !lists(to.row.replicas, self.id) || lists(to.row.offline, self.id))
+        !base::contains(to.row.replicas, self.id) || base::contains(to.row.offline, self.id))
         return std::nullopt;
     return Report{.kind = Report::offline, .broker_epoch = self.epoch, .epoch = to.row.epoch};
 }
@@ -45,23 +42,24 @@ bool Replica::has_future_epoch() const {
 /// `before`: the row that was in force until now.
 void Replica::verify(const Row& before) {
     if (!unverified_) return;
-    const bool in_isr = lists(row_.isr, self_.id);
-    const bool caught_up = following() && in_isr && !lists(before.isr, self_.id);
-    const bool eligible = in_isr || lists(row_.elr, self_.id);
+    const bool in_isr = base::contains(row_.isr, self_.id);
+    const bool caught_up = following() && in_isr && !base::contains(before.isr, self_.id);
+    const bool eligible = in_isr || base::contains(row_.elr, self_.id);
     unverified_ = eligible && !caught_up && row_.replicas.size() > 1;
 }
 
 bool Replica::log_is_complete() const {
-    return !unverified_ && has_role() && lists(row_.isr, self_.id);
+    return !unverified_ && has_role() && base::contains(row_.isr, self_.id);
 }
 
 void Replica::report(Effects& e) const {
-    if (!log_reports_ || !is_process(self_.id, self_.epoch) || !lists(row_.replicas, self_.id))
+    if (!log_reports_ || !is_process(self_.id, self_.epoch) ||
+        !base::contains(row_.replicas, self_.id))
         return;
     Report r{.broker_epoch = self_.epoch, .epoch = row_.epoch, .corrupt = damaged_};
     if (failed_ || has_future_epoch()) {
         r.kind = Report::offline;
-        if (!lists(row_.offline, self_.id)) e.report = r;
+        if (!base::contains(row_.offline, self_.id)) e.report = r;
         return;
     }
     if (unverified_) {
@@ -69,10 +67,10 @@ void Replica::report(Effects& e) const {
         e.report = r;
         return;
     }
-    const bool awaited =
-        row_.leader == kNobody && known(self_.id)->active && !lists(row_.reported, self_.id);
-    const bool outdated =
-        lists(row_.offline, self_.id) || lists(row_.corrupt, self_.id) != damaged_;
+    const bool awaited = row_.leader == kNobody && known(self_.id)->active &&
+                         !base::contains(row_.reported, self_.id);
+    const bool outdated = base::contains(row_.offline, self_.id) ||
+                          base::contains(row_.corrupt, self_.id) != damaged_;
     if (!awaited && !outdated) return;
     // The previous process may have synced more than this one has confirmed so far.
     if (row_.leader == kNobody && own_safe_end() < std::min(recovered_end_, log_.end())) return;

@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "base/contains.h"
+
 namespace replica::sim {
 
 namespace {
-
-bool contains(const std::vector<BrokerId>& ids, BrokerId id) {
-    return std::ranges::find(ids, id) != ids.end();
-}
 
 /// What was committed but deleted where it last was is not known.
 constexpr uint64_t kUnknown = 0;
@@ -33,11 +31,12 @@ void Ghost::decided(const metadata::Partition& before) {
     if (before == now || before.leader_epoch + before.partition_epoch == 0) return;
     check_row(before, now);
     for (auto& [id, node] : nodes_) compare(node);
-    const bool led_before = contains(before.isr, now.leader) || contains(before.elr, now.leader);
+    const bool led_before =
+        base::contains(before.isr, now.leader) || base::contains(before.elr, now.leader);
     if (now.leader != before.leader && now.leader != kNobody) {
         ++elections;
         // A replica that an end of a move makes leader was in the ISR, by the same decision.
-        if (!led_before && !contains(now.isr, now.leader))
+        if (!led_before && !base::contains(now.isr, now.leader))
             fail("3: " + name(now.leader) + " leads from outside the ISR");
         if (now.last_recovery != before.last_recovery)
             lead_by_logs(now.leader, now.last_recovery.safe);
@@ -45,7 +44,7 @@ void Ghost::decided(const metadata::Partition& before) {
             lead_uncleanly(now.leader);
     }
     for (const BrokerId id : now.isr) {
-        if (contains(before.isr, id) || contains(before.elr, id)) continue;
+        if (base::contains(before.isr, id) || base::contains(before.elr, id)) continue;
         if (id == now.leader && now.recovering) continue;
         const Node& node = nodes_.at(id);
         if (!node.damaged && safely(node) < last())
@@ -58,7 +57,7 @@ void Ghost::check_row(const metadata::Partition& before, const metadata::Partiti
     std::set<BrokerId> seen;
     for (const auto* some : {&now.isr, &now.elr})
         for (const BrokerId id : *some)
-            if (!contains(now.replicas, id) || !seen.insert(id).second)
+            if (!base::contains(now.replicas, id) || !seen.insert(id).second)
                 fail("1: ISR and ELR do not fit the replicas");
     if (now.isr.size() >= least && !now.elr.empty()) fail("1: an ELR beside a full ISR");
     for (const BrokerId id : now.isr)
@@ -168,9 +167,9 @@ void Ghost::enrolled(BrokerId id, bool clean) {
     // Of an only replica nobody holds more.
     if (row.replicas.size() == 1 && row.replicas[0] == id && safely(node) < last())
         lose_all_but(safely(node), node);
-    if (!contains(row.replicas, id)) return;
-    if (contains(row.isr, id) || row.leader == id) fail("7: a new process is in the ISR");
-    if (!clean && row.replicas.size() > 1 && contains(row.elr, id))
+    if (!base::contains(row.replicas, id)) return;
+    if (base::contains(row.isr, id) || row.leader == id) fail("7: a new process is in the ISR");
+    if (!clean && row.replicas.size() > 1 && base::contains(row.elr, id))
         fail("7: after an unclean restart " + name(id) + " is in the ELR");
 }
 
@@ -345,7 +344,7 @@ void Ghost::check_node(Node& node) {
         deleted_ = std::max(deleted_, core.low_watermark());
         const auto maximal = core.maximal_isr();
         for (const BrokerId id : row.isr)
-            if (!contains(maximal, id))
+            if (!base::contains(maximal, id))
                 fail("4: " + name(id) + " is in the ISR, and its leader does not know");
     }
     if (node.settled < unclean_epoch_) {  // it does not know yet what was lost
