@@ -13,7 +13,7 @@
 #include "bench/load.h"
 #include "cli/client/kafka_client.h"
 #include "cli/client/secret.h"
-#include "cli/terminal/files.h"
+#include "io/shard.h"
 #include "kafka/messages/sasl_authenticate.h"
 #include "kafka/messages/sasl_handshake.h"
 #include "security/identity/crypto.h"
@@ -33,7 +33,7 @@ cli::Access access_of(const Options& options) {
             const auto found = set.find(name);
             return found == set.end() ? std::nullopt : std::optional(found->second);
         },
-        cli::wall_clock());
+        io::wall_clock());
     if (!access.ok()) fail(base::message(access.status()));
     if (!access->tls) fail("--set security.protocol=SASL_SSL is missing");
     return *std::move(access);

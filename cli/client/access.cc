@@ -8,8 +8,8 @@
 #include "absl/strings/ascii.h"
 #include "base/text_file.h"
 #include "cli/client/properties.h"
-#include "cli/terminal/files.h"
 #include "config/server_properties.h"
+#include "io/shard.h"
 #include "io/tls/options.h"
 #include "security/identity/jaas.h"
 #include "security/identity/scram.h"
@@ -170,7 +170,7 @@ base::Result<Access> read_access(const std::string& file) {
             return std::nullopt;
         return found->second;
     };
-    auto access = parse_access(options, wall_clock());
+    auto access = parse_access(options, io::wall_clock());
     if (!access.ok() && !file.empty())
         return base::invalid(file + ": " + base::message(access.status()));
     return access;

@@ -12,6 +12,7 @@
 #include "cli/client/kafka_client.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
+#include "io/shard.h"
 #include "io/tls/context.h"
 #include "kafka/messages/sasl_authenticate.h"
 #include "kafka/messages/sasl_handshake.h"
@@ -32,7 +33,7 @@ class AccessTest : public testing::Test {
                  ("moldau_access_test_" + std::to_string(getpid())))
                     .string()) {
         std::filesystem::create_directories(path_);
-        EXPECT_TRUE(Authority::open(path_, wall_clock()).ok());
+        EXPECT_TRUE(Authority::open(path_, io::wall_clock()).ok());
     }
     ~AccessTest() override { std::filesystem::remove_all(path_); }
 
@@ -43,7 +44,7 @@ class AccessTest : public testing::Test {
                 if (found == options.end()) return std::nullopt;
                 return found->second;
             },
-            wall_clock());
+            io::wall_clock());
     }
 
     std::string path_;

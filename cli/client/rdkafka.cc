@@ -3,7 +3,7 @@
 #include <array>
 
 #include "cli/client/access.h"
-#include "cli/terminal/files.h"
+#include "io/shard.h"
 #include "io/tls/context.h"
 
 namespace cli {
@@ -14,7 +14,7 @@ namespace {
 base::Status set_oauth_token(rd_kafka_t* client, const std::string& token) {
     constexpr int64_t lifetime_ms = 20'000;
     std::array<char, 512> reason{};
-    if (rd_kafka_oauthbearer_set_token(client, token.c_str(), wall_clock() + lifetime_ms,
+    if (rd_kafka_oauthbearer_set_token(client, token.c_str(), io::wall_clock() + lifetime_ms,
                                        "moldau-cli", nullptr, 0, reason.data(),
                                        reason.size()) != RD_KAFKA_RESP_ERR_NO_ERROR)
         return base::invalid(reason.data());

@@ -5,11 +5,12 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/str_join.h"
 #include "base/text_file.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/command.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
+#include "io/shard.h"
 #include "security/identity/certificate.h"
 #include "security/identity/expiry.h"
 #include "security/identity/subject.h"
@@ -30,7 +31,7 @@ struct CertificateMake {
     base::Status run() const {
         // A name with a slash would be written elsewhere.
         if (name.find('/') != std::string::npos) return base::invalid("'" + name + "' has a slash");
-        const base::TimestampMs now = wall_clock();
+        const base::TimestampMs now = io::wall_clock();
         const std::string path = directory + "/" + name + ".pem";
         identity::Holder holder{name, hosts};
         if (const auto existing = read_identity_file(path, now); existing.ok() && hosts.empty())
@@ -65,13 +66,13 @@ struct KeyFile {
         ASSIGN_OR_RETURN(const auto secret, password());
         ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
         const std::array<identity::KeyText, 1> texts{identity::KeyText{path, std::move(text)}};
-        return identity::read_identity(texts, {secret, secret}, wall_clock());
+        return identity::read_identity(texts, {secret, secret}, io::wall_clock());
     }
     /// The file's trusted certificates, or else the chain of its key.
     base::Result<std::vector<identity::Certificate>> certificates() const {
         ASSIGN_OR_RETURN(const auto secret, password());
         ASSIGN_OR_RETURN(std::string text, base::read_user_file(path));
-        auto trusted = identity::read_trusted({path, std::move(text)}, secret, wall_clock());
+        auto trusted = identity::read_trusted({path, std::move(text)}, secret, io::wall_clock());
         auto key_pair = identity();
         // Read as a trust store, a key store yields only its leaf certificate, not the chain.
         if (!key_pair.ok() || (trusted.ok() && trusted->size() >= key_pair->chain.size()))
@@ -92,10 +93,9 @@ struct CertificateShow {
             const std::string subject = identity::subject_of(*certificate);
             const std::string issuer = identity::to_text(*X509_get_issuer_name(certificate.get()));
             const auto valid = identity::valid_for(*certificate);
-            const int64_t days = (valid.until - wall_clock()) / ms_per_day;
+            const int64_t days = (valid.until - io::wall_clock()) / ms_per_day;
             const auto hosts = identity::hosts_of(*certificate);
-            std::string all;
-            for (const std::string& host : hosts) all += (all.empty() ? "" : ", ") + host;
+            const std::string all = absl::StrJoin(hosts, ", ");
             table.add({subject, issuer, std::to_string(days), all.empty() ? "-" : all});
             const auto spiffe_id = identity::spiffe_id_of(*certificate);
             json.push_back({{"subject", subject},
@@ -135,8 +135,7 @@ struct CertificateCheck {
         for (const std::string& warning : warnings)
             std::fprintf(stderr, "warning: %s\n", warning.c_str());
         if (problems.empty()) return base::ok();
-        std::string all;
-        for (const std::string& problem : problems) all += (all.empty() ? "" : "\n") + problem;
+        const std::string all = absl::StrJoin(problems, "\n");
         return with_exit_code(Exit::unmet, base::precondition(all));
     }
 
@@ -152,7 +151,7 @@ struct CertificateCheck {
 
     std::vector<std::string> warnings_of(const Chain& chain) const {
         std::vector<std::string> out;
-        auto expiry = identity::expiry_warning(identity::expiries_of(chain, {}), wall_clock());
+        auto expiry = identity::expiry_warning(identity::expiries_of(chain, {}), io::wall_clock());
         if (!expiry.empty()) out.push_back(std::move(expiry));
         if (authority.empty())
             out.emplace_back("its authority is not checked: name the nodes' trust store by --ca");
@@ -173,9 +172,10 @@ struct CertificateCheck {
     base::Status check_trust(const Chain& chain) const {
         if (authority.empty()) return base::ok();
         ASSIGN_OR_RETURN(std::string text, base::read_user_file(authority));
-        ASSIGN_OR_RETURN(const auto trusted, identity::read_trusted({authority, std::move(text)},
-                                                                    std::nullopt, wall_clock()));
-        const auto path = identity::Trust(trusted).verify(chain, wall_clock());
+        ASSIGN_OR_RETURN(
+            const auto trusted,
+            identity::read_trusted({authority, std::move(text)}, std::nullopt, io::wall_clock()));
+        const auto path = identity::Trust(trusted).verify(chain, io::wall_clock());
         if (path.ok()) return base::ok();
         return base::precondition("those who trust " + authority +
                                   " refuse it: " + base::message(path.status()));
@@ -199,14 +199,15 @@ struct CertificateRevoke {
         if (!std::filesystem::exists(Authority::key_path(directory)))
             return base::precondition("there is no " + Authority::key_path(directory) +
                                       ": name the authority's directory by --dir");
-        ASSIGN_OR_RETURN(const Authority authority, Authority::open(directory, wall_clock()));
+        ASSIGN_OR_RETURN(const Authority authority, Authority::open(directory, io::wall_clock()));
         std::vector<identity::Certificate> certificates;
         for (const std::string& path : paths) {
             ASSIGN_OR_RETURN(auto chain, (KeyFile{path, ""}.certificates()));
             certificates.push_back(std::move(chain.front()));
         }
         const std::string list = Authority::crl_path(directory);
-        ASSIGN_OR_RETURN(const size_t count, authority.revoke(certificates, list, wall_clock()));
+        ASSIGN_OR_RETURN(const size_t count,
+                         authority.revoke(certificates, list, io::wall_clock()));
         if (common.format == Format::json) print_json({{"crl", list}, {"revoked", count}});
         else std::printf("wrote %s; revoked certificates: %zu\n", list.c_str(), count);
         return base::ok();

@@ -7,10 +7,10 @@
 #include "cli/cluster/offsets.h"
 #include "cli/records/consume_loop.h"
 #include "cli/terminal/command.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
 #include "cli/terminal/signals.h"
+#include "io/shard.h"
 
 namespace cli {
 namespace {
@@ -44,7 +44,7 @@ struct Consume {
 };
 
 base::Result<ReadRange> Consume::parse_range() const {
-    const base::TimestampMs now = wall_clock();
+    const base::TimestampMs now = io::wall_clock();
     ReadRange range;
     range.exit_at_end = exit_at_end;
     range.read_committed = isolation == "read_committed";

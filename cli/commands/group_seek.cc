@@ -4,9 +4,9 @@
 
 #include "cli/cluster/groups.h"
 #include "cli/commands/offset_changes.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "io/shard.h"
 
 namespace cli {
 namespace {
@@ -39,7 +39,7 @@ base::Status reject_unix_time(const OffsetListing& listing, Position position) {
 }
 
 base::Status GroupSeek::run() const {
-    ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, wall_clock()));
+    ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, io::wall_clock()));
     if (topics.empty() && (position.kind == Position::Kind::offset || !change.partitions.empty()))
         return base::invalid(
             "an offset or a partition belongs to a topic\nName it: moldau group seek " + group +

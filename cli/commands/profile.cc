@@ -13,9 +13,9 @@
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/commands/shell.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
+#include "io/shard.h"
 
 namespace cli {
 namespace {
@@ -104,7 +104,7 @@ struct ProfileCreate {
             if (found == properties.end() || found->second.empty()) return std::nullopt;
             return found->second;
         };
-        return parse_access(options, wall_clock()).status();
+        return parse_access(options, io::wall_clock()).status();
     }
 };
 

@@ -3,10 +3,11 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/str_join.h"
 #include "cli/cluster/tokens.h"
 #include "cli/terminal/command.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
+#include "io/shard.h"
 
 namespace cli {
 namespace {
@@ -20,7 +21,7 @@ std::string user_principal(const std::string& name) {
 
 /// The remaining time by this machine's clock, such as "24 h".
 std::string time_left(base::TimestampMs until) {
-    const int64_t ms = until - wall_clock();
+    const int64_t ms = until - io::wall_clock();
     if (ms <= 0) return "expired";
     constexpr std::pair<int64_t, const char*> units[] = {
         {86'400'000, " d"}, {3'600'000, " h"}, {60'000, " min"}};
@@ -94,9 +95,7 @@ struct TokenList {
         Table table(std::move(head));
         for (const DelegationToken& token : tokens) {
             json.push_back(json_of(token, secrets));
-            std::string renewers;
-            for (const std::string& renewer : token.renewers)
-                renewers += (renewers.empty() ? "" : ", ") + renewer;
+            const std::string renewers = absl::StrJoin(token.renewers, ", ");
             std::vector<std::string> row{token.id, token.owner, renewers.empty() ? "-" : renewers,
                                          time_left(token.expires), time_left(token.max_expiry)};
             if (secrets) row.push_back(token.secret);

@@ -4,9 +4,9 @@
 
 #include "cli/cluster/topics.h"
 #include "cli/commands/offset_changes.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "io/shard.h"
 
 namespace cli {
 namespace {
@@ -46,7 +46,7 @@ base::Status TopicTrim::run() const {
 }
 
 base::Result<OffsetListing> TopicTrim::plan() const {
-    ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, wall_clock()));
+    ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, io::wall_clock()));
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     ASSIGN_OR_RETURN(const auto topics, find_topics(client, {topic}));
     ASSIGN_OR_RETURN(const auto limits, client.retry([&] { return topic_limits(client, topic); }));

@@ -7,8 +7,8 @@
 #include "cli/cluster/transactions.h"
 #include "cli/partitions/moves.h"
 #include "cli/terminal/command.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
+#include "io/shard.h"
 #include "kafka/messages/init_producer_id.h"
 #include "kafka/messages/write_txn_markers.h"
 
@@ -25,7 +25,7 @@ constexpr const char* may_be_coordinated =
 /// The time elapsed since `time` by this machine's clock, such as "12 s".
 std::string since_text(base::TimestampMs time) {
     if (time < 0) return "-";
-    return std::to_string(std::max<int64_t>(0, wall_clock() - time) / ms_per_second) + " s";
+    return std::to_string(std::max<int64_t>(0, io::wall_clock() - time) / ms_per_second) + " s";
 }
 
 Json json_of(const OpenTransaction& txn) {
@@ -75,8 +75,8 @@ struct TransactionList {
         ASSIGN_OR_RETURN(const auto partitions, partitions_to_search(client));
         ASSIGN_OR_RETURN(HangingTransactions all, find_hanging(client, partitions));
         const int64_t idle_ms = open_for_ms(hanging_after_seconds);
-        const auto found = idle_for(idle_ms, wall_clock(), std::move(all.found));
-        const auto in_doubt = idle_for(idle_ms, wall_clock(), std::move(all.in_doubt));
+        const auto found = idle_for(idle_ms, io::wall_clock(), std::move(all.found));
+        const auto in_doubt = idle_for(idle_ms, io::wall_clock(), std::move(all.in_doubt));
         Table table({"TOPIC", "P", "PRODUCER", "EPOCH", "START", "LAST WRITE"});
         auto json = Json::array();
         for (const OpenTransaction& txn : found) {

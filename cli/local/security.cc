@@ -9,6 +9,7 @@
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
 #include "config/server_properties.h"
+#include "io/shard.h"
 
 namespace cli::local {
 namespace {
@@ -61,15 +62,15 @@ base::Status Security::enable() const {
     if (!std::filesystem::exists(token_key_path()))
         RETURN_IF_ERROR(write_file(token_key_path(), random_secret() + "\n", secret_mode));
     // The authority comes last, because its key marks the setup as complete.
-    ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, wall_clock()));
-    return authority.ensure_certified({first_user, {}}, admin_path(), wall_clock()).status();
+    ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, io::wall_clock()));
+    return authority.ensure_certified({first_user, {}}, admin_path(), io::wall_clock()).status();
 }
 
 base::Result<std::vector<std::string>> Security::broker_options(const BrokerFolder& folder) const {
-    ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, wall_clock()));
+    ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, io::wall_clock()));
     const identity::Holder holder{node_name, {"localhost", "127.0.0.1", "::1"}};
     RETURN_IF_ERROR(
-        authority.ensure_certified(holder, folder.certificate_path(), wall_clock()).status());
+        authority.ensure_certified(holder, folder.certificate_path(), io::wall_clock()).status());
     return std::vector<std::string>{
         "listener.security.protocol.map=CONTROLLER:SSL,SASL_SSL:SASL_SSL",
         "ssl.keystore.location=" + folder.certificate_path(),

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "cli/terminal/files.h"
+#include "io/shard.h"
 #include "security/identity/certificate.h"
 #include "security/identity/trust.h"
 
@@ -37,7 +37,7 @@ class CertificatesTest : public testing::Test {
 };
 
 TEST_F(CertificatesTest, AreRenewedAfterHalfTheirLifetime) {
-    const base::TimestampMs now = wall_clock();
+    const base::TimestampMs now = io::wall_clock();
     EXPECT_TRUE(certify(now));
     EXPECT_FALSE(certify(now + 300 * day_ms));
     EXPECT_TRUE(certify(now + 400 * day_ms));
@@ -47,7 +47,7 @@ TEST_F(CertificatesTest, AreRenewedAfterHalfTheirLifetime) {
 }
 
 TEST_F(CertificatesTest, HaveTheExpectedValidityPeriod) {
-    const base::TimestampMs now = wall_clock() / 1000 * 1000;
+    const base::TimestampMs now = io::wall_clock() / 1000 * 1000;
     ASSERT_TRUE(certify(now));
     const auto found = read_identity_file(path_ + "/node.pem", now);
     ASSERT_TRUE(found.ok()) << found.status();
@@ -57,7 +57,7 @@ TEST_F(CertificatesTest, HaveTheExpectedValidityPeriod) {
 }
 
 TEST_F(CertificatesTest, AreForTheirHostsAndSignedByTheAuthority) {
-    const base::TimestampMs now = wall_clock();
+    const base::TimestampMs now = io::wall_clock();
     const auto authority = Authority::open(path_, now);
     const std::vector<std::string> hosts{"b1.example", "10.0.0.1", "::1"};
     ASSERT_TRUE(authority->certify({"b1", hosts}, path_ + "/b1.pem", now).ok());

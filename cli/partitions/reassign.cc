@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/str_join.h"
 #include "cli/cluster/describe.h"
 #include "cli/partitions/disks.h"
 #include "kafka/messages/alter_partition_reassignments.h"
@@ -49,12 +50,6 @@ base::Status fill_in(KafkaClient& client, std::vector<Moving>& moves) {
                 {.broker = id, .in_sync = has_broker(p->isr_nodes, id), .bytes = size(m, id)});
     }
     return base::ok();
-}
-
-std::string list(const std::set<std::string>& entries) {
-    std::string out;
-    for (const auto& e : entries) out += (out.empty() ? "" : ",") + e;
-    return out;
 }
 
 }  // namespace
@@ -181,8 +176,8 @@ base::Result<std::vector<Alteration>> set_throttle(KafkaClient& client, const Mo
     for (const auto& [topic, throttled] : throttled_replicas(moves, metadata))
         changes.push_back({ConfigOf::topic,
                            topic,
-                           {{replica_lists[0], list(throttled.leaders)},
-                            {replica_lists[1], list(throttled.followers)}}});
+                           {{replica_lists[0], absl::StrJoin(throttled.leaders, ",")},
+                            {replica_lists[1], absl::StrJoin(throttled.followers, ",")}}});
     const std::string rate = std::to_string(bytes_per_second);
     for (int32_t id : concerned(moves, metadata))
         changes.push_back(

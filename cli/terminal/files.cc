@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <chrono>
 #include <cstdio>
 #include <string_view>
 #include <system_error>
@@ -37,11 +36,6 @@ base::Status write_file(const std::string& path, const std::string& text, mode_t
     if (std::rename(temporary.c_str(), path.c_str()) != 0)
         return base::internal("can't write " + path + ": " + errno_text());
     return base::ok();
-}
-
-base::TimestampMs wall_clock() {
-    using namespace std::chrono;
-    return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
 }
 
 }  // namespace cli

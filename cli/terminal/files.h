@@ -4,7 +4,6 @@
 #include <string>
 
 #include "base/status.h"
-#include "base/time.h"
 
 namespace cli {
 
@@ -12,8 +11,5 @@ namespace cli {
 inline constexpr mode_t secret_mode = 0600;
 /// Replaces a file so that a reader sees the old or the new content. The mode is narrowed by umask.
 base::Status write_file(const std::string& path, const std::string& text, mode_t mode = 0666);
-
-/// The current time by this machine's clock.
-base::TimestampMs wall_clock();
 
 }  // namespace cli

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_join.h"
 #include "base/utf8.h"
 
 namespace cli {
@@ -110,11 +111,7 @@ std::string counted(int64_t count, std::string_view what) {
     return std::to_string(count) + " " + std::string(what) + (count == 1 ? "" : "s");
 }
 
-std::string joined(const std::vector<int32_t>& ids) {
-    std::string out;
-    for (const int32_t id : ids) out += (out.empty() ? "" : ",") + std::to_string(id);
-    return out;
-}
+std::string joined(const std::vector<int32_t>& ids) { return absl::StrJoin(ids, ","); }
 
 void print_error(std::string_view message) {
     std::string out = coloured("error:", Colour::red, STDERR_FILENO) + " ";

@@ -7,6 +7,11 @@ namespace client {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
+base::TimestampMs wall_ms() {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    return std::chrono::duration_cast<milliseconds>(now).count();
+}
+
 base::InstantMs monotonic_ms() {
     return std::chrono::duration_cast<milliseconds>(steady_clock::now().time_since_epoch()).count();
 }

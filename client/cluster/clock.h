@@ -5,6 +5,8 @@
 
 namespace client {
 
+/// The wall clock.
+base::TimestampMs wall_ms();
 /// The monotonic clock.
 base::InstantMs monotonic_ms();
 /// Clamps a duration to between zero and one year, so that max() is safe in arithmetic.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text_file.h"
+#include "client/cluster/clock.h"
 #include "client/cluster/errors.h"
 #include "client/cluster/fork.h"
 #include "client/cluster/request.h"
@@ -41,8 +42,7 @@ std::shared_ptr<grpc::ChannelCredentials> credentials_of(const Tls& tls) {
                              "ca, certificate and key each need a file: brokers refuse clients "
                              "without a certificate"});
     client::note_use_of_grpc();
-    const auto since_epoch = std::chrono::system_clock::now().time_since_epoch();
-    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(since_epoch).count();
+    const auto now = client::wall_ms();
     const identity::KeyText identity_files[] = {read_key_file(tls.certificate),
                                                 read_key_file(tls.key)};
     identity::KeyPasswords passwords;

@@ -49,6 +49,10 @@ moldau::Error error(const std::string& subject, const kafka::Error& cause,
     return {static_cast<int>(cause.code), text};
 }
 
+std::string partition_label(std::string_view topic, int32_t partition) {
+    return std::string(topic) + "-" + std::to_string(partition);
+}
+
 }  // namespace client
 
 namespace moldau {

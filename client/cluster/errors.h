@@ -1,4 +1,5 @@
 #pragma once
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -10,6 +11,9 @@ namespace client {
 /// The remedy when the topic exists but the partition does not.
 inline constexpr std::string_view kChooseAnotherPartition =
     "choose another partition, or give the topic more of them";
+
+/// Names a partition in messages: "orders-3".
+std::string partition_label(std::string_view topic, int32_t partition);
 
 /// Builds an error whose message has the subject that failed, the cause and a remedy. An empty
 /// `remedy` selects the usual one for the error code.

@@ -155,9 +155,9 @@ bool Reader::receive(Source& source, base::InstantMs now) {
     }
     source.leader = reply->leader;
     source.failures = 0;
-    source.fetched = std::make_unique<Fetched>(
-        "partition " + source.topic + "-" + std::to_string(source.partition), *std::move(message),
-        *std::move(reply), source.position);
+    source.fetched =
+        std::make_unique<Fetched>("partition " + partition_label(source.topic, source.partition),
+                                  *std::move(message), *std::move(reply), source.position);
     return true;
 }
 
@@ -174,8 +174,8 @@ void Reader::handle_fetch_error(Source& source, const kafka::Error& cause, base:
     // recreated with fewer partitions, and the group is about to rebalance.
     const bool no_partition = cause.code == kafka::ErrorCode::unknown_topic_or_partition;
     if (no_partition && membership_.subscribed()) return;
-    throw error("partition " + source.topic + "-" + std::to_string(source.partition) +
-                    " at offset " + std::to_string(source.position),
+    throw error("partition " + partition_label(source.topic, source.partition) + " at offset " +
+                    std::to_string(source.position),
                 cause, no_partition ? kChooseAnotherPartition : std::string_view());
 }
 

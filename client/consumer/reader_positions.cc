@@ -20,10 +20,6 @@ constexpr base::InstantMs kMetadataMaxAgeMs = 60'000;
 /// How often a consumer that is not a group member commits unchanged positions again.
 constexpr base::InstantMs kRecommitIntervalMs = 60'000;
 
-std::string partition_label(std::string_view topic, int32_t partition) {
-    return std::string(topic) + "-" + std::to_string(partition);
-}
-
 /// Whether the group is rebalancing, or has done so without this member.
 bool is_rebalance_error(int code) {
     using kafka::ErrorCode;

@@ -19,7 +19,7 @@ const moldau::Record* RecordCursor::next() {
         }
         if (reader_ && !reader_->ok()) {
             const std::string cause(std::exchange(reader_, std::nullopt)->error());
-            throw error("records of " + topic_ + "-" + std::to_string(partition_),
+            throw error("records of " + partition_label(topic_, partition_),
                         {kafka::ErrorCode::corrupt_message, cause});
         }
         if (next_batch_ == batches_.all().size()) return nullptr;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "client/cluster/clock.h"
 #include "client/cluster/errors.h"
 #include "client/cluster/request.h"
 #include "client/wire/methods.h"
@@ -21,11 +22,6 @@ constexpr size_t kMinBatchBytes = 16 << 10;
 constexpr std::chrono::milliseconds kMaxBlockInReport{2000};
 /// After a report has timed out waiting for a topic, other reports fail fast for this long.
 constexpr base::InstantMs kReportLookupBackoffMs = 10'000;
-
-base::TimestampMs wall_ms() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-}
 
 /// Records without a key stick to one partition until its batch is full or sent, and then move to
 /// the next partition that has a leader.

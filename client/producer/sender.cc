@@ -33,7 +33,7 @@ constexpr base::InstantMs kMetadataRefreshMs = 60'000;
 constexpr size_t kPartitionsPerMs = 250;
 
 std::string label(const Partition& partition) {
-    return partition.topic.name + "-" + std::to_string(partition.index);
+    return partition_label(partition.topic.name, partition.index);
 }
 
 moldau::ProducerOptions with_bounded_durations(moldau::ProducerOptions options) {
