@@ -1,11 +1,13 @@
+set(classic classic/describe.cc classic/group.cc classic/join.cc classic/rebalance.cc classic/sync.cc)
+
 moldau_library(groups
-    SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc describe.cc effects.cc group.cc groups.cc
-            join.cc offsets.cc pending_offsets.cc rebalance.cc records.cc sync.cc
+    SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc effects.cc groups.cc offsets.cc
+            pending_offsets.cc records.cc ${classic}
     DEPS base io kafka records coordination spdlog::spdlog)
 
 moldau_test(groups_test
-    SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc group_test.cc
-            many_groups_test.cc pending_offsets_test.cc records_test.cc
+    SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc
+            classic/group_test.cc many_groups_test.cc pending_offsets_test.cc records_test.cc
     DEPS groups
     THREADS)
 
@@ -24,9 +26,7 @@ moldau_run(group_sim sim ${MOLDAU_SEEDS})
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} groups
     commits.cc groups.cc offsets.cc pending_offsets.cc)
 moldau_test(group_mutants_test
-    SOURCES
-        mutants/mutants_test.cc describe.cc effects.cc group.cc join.cc rebalance.cc records.cc sync.cc
-        ${mutated}
+    SOURCES mutants/mutants_test.cc effects.cc records.cc ${classic} ${mutated}
     DEPS group_sim_parts sim_tests kafka spdlog::spdlog
     LABELS sim)
 target_include_directories(group_mutants_test PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/mutated)

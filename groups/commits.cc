@@ -292,7 +292,7 @@ Effects Groups::delete_offsets(Now now, const kafka::OffsetDeleteRequest& reques
     if (request.group_id.empty()) response.error_code = ErrorCode::invalid_group_id;
     else if (group == nullptr) response.error_code = ErrorCode::group_id_not_found;
     // What members of another protocol own can't be seen.
-    else if (group->state() != Group::State::empty && !group->of_consumers())
+    else if (!group->is_empty() && !group->of_consumers())
         response.error_code = ErrorCode::non_empty_group;
     std::vector<OffsetKey> keys;
     if (response.error_code == ErrorCode::none) {
@@ -326,7 +326,7 @@ Effects Groups::delete_group(Now now, const std::string& id, RequestId to) {
     result.group_id = id;
     const auto* group = find(id);
     if (group == nullptr) result.error_code = ErrorCode::group_id_not_found;
-    else if (group->state() != Group::State::empty) result.error_code = ErrorCode::non_empty_group;
+    else if (!group->is_empty()) result.error_code = ErrorCode::non_empty_group;
     if (result.error_code != ErrorCode::none) {
         turn.answer(to, std::move(response));
         return std::move(turn.effects);
@@ -336,32 +336,15 @@ Effects Groups::delete_group(Now now, const std::string& id, RequestId to) {
     return std::move(turn.effects);
 }
 
-std::optional<Offsets::Expiry> Groups::expiry_of(const Group& group) const {
-    auto none = [](const std::string&) { return false; };
-    // Never had a member: each position ages by itself.
-    if (!group.protocol_type()) return Offsets::Expiry{std::nullopt, none};
-    if (group.state() == Group::State::empty) {
-        // Records of before Kafka 2.1 don't say since when.
-        if (group.state_since() < 0) return Offsets::Expiry{std::nullopt, none};
-        return Offsets::Expiry{group.state_since(), none};
-    }
-    if (group.state() == Group::State::stable && group.of_consumers())
-        return Offsets::Expiry{std::nullopt,
-                               [&group](const std::string& t) { return group.subscribed_to(t); }};
-    return std::nullopt;
-}
-
 Effects Groups::expire(Now now, const base::KeyRange& range) {
     Turn turn(now, last_write_);
     for (const auto& id : ids_in(range)) {
         const auto& group = groups_.at(id).group;
-        const auto expiry = expiry_of(group);
+        const auto expiry = group.offset_expiry();
         if (!expiry) continue;
         const auto old = offsets_.expired(id, *expiry, now.wall, config_->retention_ms);
         const bool nothing_left = old.size() == offsets_.keys_of(id).size();
-        const bool unused = nothing_left && group.state() == Group::State::empty &&
-                            group.pending_members() == 0 && !group.writing();
-        if (unused) {
+        if (nothing_left && group.is_unused()) {
             const auto write = bury(old, id, turn);
             waiting_.emplace(write, Waiting{0, {}, id, take(id)});
         } else if (!old.empty()) {

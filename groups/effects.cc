@@ -2,6 +2,8 @@
 
 namespace groups {
 
+using kafka::ErrorCode;
+
 void Turn::answer(RequestId to, Answer::Body body) {
     if (to == 0) return;
     auto& answer = effects.answers.emplace_back();
@@ -17,6 +19,25 @@ WriteId Turn::write(std::vector<Record> records, Producer in_transaction_of) {
 WriteId Turn::write(const Marker& marker) {
     effects.writes.push_back({.id = ++last_write_, .marker = marker});
     return last_write_;
+}
+
+ErrorCode answer_for_failed_write(ErrorCode error) {
+    switch (error) {
+        case ErrorCode::unknown_topic_or_partition:
+        case ErrorCode::not_enough_replicas:
+        case ErrorCode::not_enough_replicas_after_append:
+        case ErrorCode::request_timed_out:
+            return ErrorCode::coordinator_not_available;
+        case ErrorCode::not_leader_or_follower:
+        case ErrorCode::kafka_storage_error:
+            return ErrorCode::not_coordinator;
+        case ErrorCode::message_too_large:
+        case ErrorCode::record_list_too_large:
+        case ErrorCode::invalid_fetch_size:
+            return ErrorCode::unknown_server_error;
+        default:
+            return error;
+    }
 }
 
 }  // namespace groups

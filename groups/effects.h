@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/time.h"
+#include "kafka/errors.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/heartbeat.h"
 #include "kafka/messages/join_group.h"
@@ -30,6 +32,18 @@ using WriteId = uint64_t;
 struct Now {
     base::InstantMs instant = 0;
     base::TimestampMs wall = 0;
+};
+
+/// The alarm of a group that has no deadline.
+inline constexpr base::InstantMs no_alarm = std::numeric_limits<base::InstantMs>::max();
+
+/// Who sent a join, and the unique part of the member id to give out, drawn by the shell.
+struct Caller {
+    RequestId request = 0;
+    int16_t version = 0;
+    std::string client_id;
+    std::string client_host;
+    std::string member_suffix;
 };
 
 /// A record of __consumer_offsets; no value: a tombstone.
@@ -106,5 +120,8 @@ class Turn {
   private:
     WriteId& last_write_;
 };
+
+/// What a request gets when records could not be written: Kafka's table.
+kafka::ErrorCode answer_for_failed_write(kafka::ErrorCode);
 
 }  // namespace groups

@@ -13,7 +13,7 @@
 namespace groups {
 
 using kafka::ErrorCode;
-using State = Group::State;
+using State = classic::Group::State;
 
 /// Groups with a log that is durable when the test says so, and requests told by their number.
 class GroupTest : public testing::Test {
@@ -126,7 +126,7 @@ class GroupTest : public testing::Test {
         const auto v = base::as_bytes(s);
         return {v.begin(), v.end()};
     }
-    const Group& group() { return *groups.find("g"); }
+    const classic::Group& group() { return *groups.find_classic("g"); }
 
     /// Joins them all in one rebalance of a new group and syncs; their member ids.
     std::vector<std::string> stable(const std::vector<Who>& who) {

@@ -15,7 +15,7 @@ void Groups::replay(AnyRecord record, Now now) {
     } else if (auto* group = std::get_if<GroupRecord>(&record)) {
         erase(group->key.group);
         if (!group->value) return keep_group_of_offsets(group->key.group, now);
-        Group restored(group->key.group, *config_, *group->value, now);
+        AnyGroup restored(classic::Group(group->key.group, *config_, *group->value, now));
         const auto it = groups_.emplace(group->key.group, Entry{std::move(restored)}).first;
         set_alarm(it->first, it->second, it->second.group.alarm());
     }
@@ -41,7 +41,7 @@ Effects Groups::loaded(Now now, const base::KeyRange& range) {
     return std::move(turn.effects);
 }
 
-Group& Groups::add(const std::string& id, Now now) {
+AnyGroup& Groups::add(const std::string& id, Now now) {
     const auto it = groups_.find(id);
     if (it != groups_.end()) return it->second.group;
     // A deleted group whose tombstone is on its way: should that fail, its generation must not come
@@ -50,34 +50,44 @@ Group& Groups::add(const std::string& id, Now now) {
     for (const auto& [write, waiting] : waiting_)
         if (waiting.removed && waiting.group == id)
             generation = std::max(generation, waiting.removed->generation());
-    return groups_.emplace(id, Entry{Group(id, *config_, now.wall, generation)})
+    return groups_.emplace(id, Entry{AnyGroup(classic::Group(id, *config_, now.wall, generation))})
         .first->second.group;
 }
 
-const Group* Groups::find(const std::string& id) const {
+const AnyGroup* Groups::find(const std::string& id) const {
     const auto it = groups_.find(id);
     return it == groups_.end() ? nullptr : &it->second.group;
 }
 
+const classic::Group* Groups::find_classic(const std::string& id) const {
+    const auto* group = find(id);
+    return group == nullptr ? nullptr : std::get_if<classic::Group>(&group->kind());
+}
+
+classic::Group* Groups::mutable_classic(const std::string& id) {
+    const auto it = groups_.find(id);
+    return it == groups_.end() ? nullptr : std::get_if<classic::Group>(&it->second.group.kind());
+}
+
 void Groups::set_alarm(const std::string& id, Entry& entry, base::InstantMs alarm) {
     if (entry.alarm == alarm) return;
-    if (entry.alarm != Group::never) alarms_.erase({entry.alarm, id});
-    if (alarm != Group::never) alarms_.emplace(alarm, id);
+    if (entry.alarm != no_alarm) alarms_.erase({entry.alarm, id});
+    if (alarm != no_alarm) alarms_.emplace(alarm, id);
     entry.alarm = alarm;
 }
 
 void Groups::erase(const std::string& id) {
     const auto it = groups_.find(id);
     if (it == groups_.end()) return;
-    set_alarm(id, it->second, Group::never);
+    set_alarm(id, it->second, no_alarm);
     unsettled_.erase(id);
     groups_.erase(it);
 }
 
-std::optional<Group> Groups::take(const std::string& id) {
+std::optional<AnyGroup> Groups::take(const std::string& id) {
     const auto it = groups_.find(id);
     if (it == groups_.end()) return std::nullopt;
-    std::optional<Group> group = std::move(it->second.group);
+    std::optional<AnyGroup> group = std::move(it->second.group);
     erase(id);
     return group;
 }
@@ -90,18 +100,10 @@ void Groups::settle(const std::string& id, Turn& turn) {
     const auto it = groups_.find(id);
     if (it == groups_.end()) return;
     const auto& group = it->second.group;
-    if (only_a_name(group) && !offsets_.any_of(id)) return erase(id);
+    if (group.is_placeholder() && !offsets_.any_of(id)) return erase(id);
     set_alarm(id, it->second, group.alarm());
-    const bool at_rest =
-        group.state() == Group::State::stable || group.state() == Group::State::empty;
-    if (at_rest && !group.writing()) unsettled_.erase(id);
+    if (group.is_settled()) unsettled_.erase(id);
     else unsettled_.insert(id);
-}
-
-bool Groups::only_a_name(const Group& group) {
-    const bool had_members = group.generation() > 0 && group.protocol_type();
-    return group.state() == Group::State::empty && !had_members && group.pending_members() == 0 &&
-           !group.writing();
 }
 
 void Groups::keep_group_of_offsets(const std::string& id, Now now) {
@@ -111,7 +113,8 @@ void Groups::keep_group_of_offsets(const std::string& id, Now now) {
 void Groups::offsets_changed(const std::string& id, Now now) {
     // Whoever follows the log for long must not keep the names of all that ever was.
     const auto* known = find(id);
-    if (known != nullptr && only_a_name(*known) && !known->protocol_type() && !offsets_.any_of(id))
+    if (known != nullptr && known->is_placeholder() && !known->protocol_type() &&
+        !offsets_.any_of(id))
         return erase(id);
     keep_group_of_offsets(id, now);
 }
@@ -136,7 +139,8 @@ Effects Groups::join(Now now, const kafka::JoinGroupRequest& request, const Call
         return refuse(ErrorCode::invalid_session_timeout);
     if (!request.member_id.empty() && !groups_.contains(request.group_id))
         return refuse(ErrorCode::unknown_member_id);
-    add(request.group_id, now).join(request, caller, turn);
+    std::visit([&](classic::Group& group) { group.join(request, caller, turn); },
+               add(request.group_id, now).kind());
     settle(request.group_id, turn);
     return std::move(turn.effects);
 }
@@ -154,24 +158,24 @@ Effects Groups::sync(Now now, const kafka::SyncGroupRequest& request, RequestId 
     // KIP-559: from version 5 on the client says what it believes the group agreed on.
     if (version >= 5 && (!request.protocol_type || !request.protocol_name))
         return refuse(ErrorCode::inconsistent_group_protocol);
-    const auto it = groups_.find(request.group_id);
-    if (it == groups_.end()) return refuse(ErrorCode::unknown_member_id);
-    it->second.group.sync(request, to, turn);
+    auto* group = mutable_classic(request.group_id);
+    if (group == nullptr) return refuse(ErrorCode::unknown_member_id);
+    group->sync(request, to, turn);
     settle(request.group_id, turn);
     return std::move(turn.effects);
 }
 
 Effects Groups::heartbeat(Now now, const kafka::HeartbeatRequest& request, RequestId to) {
     Turn turn(now, last_write_);
-    const auto it = groups_.find(request.group_id);
-    if (request.group_id.empty() || it == groups_.end()) {
+    auto* group = mutable_classic(request.group_id);
+    if (request.group_id.empty() || group == nullptr) {
         kafka::HeartbeatResponse response;
         response.error_code =
             request.group_id.empty() ? ErrorCode::invalid_group_id : ErrorCode::unknown_member_id;
         turn.answer(to, std::move(response));
         return std::move(turn.effects);
     }
-    it->second.group.heartbeat(request, to, turn);
+    group->heartbeat(request, to, turn);
     settle(request.group_id, turn);
     return std::move(turn.effects);
 }
@@ -179,9 +183,9 @@ Effects Groups::heartbeat(Now now, const kafka::HeartbeatRequest& request, Reque
 Effects Groups::leave(Now now, const kafka::LeaveGroupRequest& request, RequestId to,
                       int16_t version) {
     Turn turn(now, last_write_);
-    const auto it = groups_.find(request.group_id);
-    if (it != groups_.end() && !request.group_id.empty()) {
-        it->second.group.leave(request, to, version, turn);
+    auto* group = mutable_classic(request.group_id);
+    if (group != nullptr && !request.group_id.empty()) {
+        group->leave(request, to, version, turn);
         settle(request.group_id, turn);
         return std::move(turn.effects);
     }
@@ -251,7 +255,7 @@ Effects Groups::end(Now now, ErrorCode why) {
 
 kafka::DescribeGroupsResponse::DescribedGroup Groups::describe(const std::string& id,
                                                                int16_t version) const {
-    const auto* group = find(id);
+    const auto* group = find_classic(id);
     if (group != nullptr) return group->describe();
     kafka::DescribeGroupsResponse::DescribedGroup missing;
     missing.group_id = id;
@@ -274,14 +278,14 @@ std::vector<kafka::ListGroupsResponse::ListedGroup> Groups::list(
                                              [&](const std::string& f) { return same(f, value); });
     };
     std::vector<kafka::ListGroupsResponse::ListedGroup> listed;
-    if (!wanted(request.types_filter, "classic")) return listed;
     for (const auto& [id, entry] : base::entries_in(groups_, range)) {
+        if (!wanted(request.types_filter, entry.group.type_name())) continue;
         if (!wanted(request.states_filter, entry.group.state_name())) continue;
         kafka::ListGroupsResponse::ListedGroup one;
         one.group_id = id;
         one.protocol_type = entry.group.protocol_type().value_or("");
         one.group_state = entry.group.state_name();
-        one.group_type = "classic";
+        one.group_type = entry.group.type_name();
         listed.push_back(std::move(one));
     }
     return listed;

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/key_range.h"
+#include "groups/any_group.h"
 #include "groups/config.h"
 #include "groups/effects.h"
-#include "groups/group.h"
 #include "groups/offsets.h"
 #include "groups/records.h"
 #include "kafka/messages/describe_groups.h"
@@ -75,31 +75,33 @@ class Groups {
     Effects overdue(Now, WriteId);
     /// Carries out what is due, or a part of it; nothing is before alarm().
     Effects tick(Now);
-    base::InstantMs alarm() const {
-        return alarms_.empty() ? Group::never : alarms_.begin()->first;
-    }
+    base::InstantMs alarm() const { return alarms_.empty() ? no_alarm : alarms_.begin()->first; }
     /// The coordinator leaves: whatever waits is refused with `why`. Nothing may be called after.
     Effects end(Now, kafka::ErrorCode why);
 
-    const Group* find(const std::string& id) const;
+    const AnyGroup* find(const std::string& id) const;
+    /// Null also if the group is of another kind.
+    const classic::Group* find_classic(const std::string& id) const;
     const Offsets& offsets() const { return offsets_; }
     size_t size() const { return groups_.size(); }
     WriteId last_write() const { return last_write_; }
 
   private:
     struct Entry {
-        Group group;
-        base::InstantMs alarm = Group::never;  // as it stands in alarms_
+        AnyGroup group;
+        base::InstantMs alarm = no_alarm;  // as it stands in alarms_
     };
     struct Waiting {  // for records of its own: commits and deletions
         RequestId request = 0;
         Answer::Body response;
         std::string group;
-        std::optional<Group> removed;  // comes back if its tombstone could not be written
+        std::optional<AnyGroup> removed;  // comes back if its tombstone could not be written
         std::optional<TransactionEnd> end = {};
     };
 
-    Group& add(const std::string& id, Now);
+    /// Creates an empty classic group if there is none of that id.
+    AnyGroup& add(const std::string& id, Now);
+    classic::Group* mutable_classic(const std::string& id);
     /// After an event of a group: notes whose the writes are, when it wants to be woken, and
     /// forgets it if it has never been more than a name.
     void settle(const std::string& id, Turn&);
@@ -107,9 +109,6 @@ class Groups {
     void erase(const std::string& id);
     /// A copy, so that groups may be erased on the way.
     std::vector<std::string> ids_in(const base::KeyRange&) const;
-    /// Whether there is nothing of it but the name: no generation, unless it is that of a deleted
-    /// group; nobody in it or about to be.
-    static bool only_a_name(const Group&);
     /// A group exists as long as it has positions.
     void keep_group_of_offsets(const std::string& id, Now);
     /// The same, and one that was no more than their group goes with the last of them.
@@ -121,10 +120,9 @@ class Groups {
     template <class Request>
     Effects write_positions(Now, const Request&, RequestId, kafka::ErrorCode error, Producer,
                             base::TimestampMs expire_timestamp);
-    std::optional<Offsets::Expiry> expiry_of(const Group&) const;
     /// Tombstones in writes of a bounded size; those of the group last. Returns the last write.
     WriteId bury(const std::vector<OffsetKey>&, const std::optional<std::string>& group, Turn&);
-    std::optional<Group> take(const std::string& id);
+    std::optional<AnyGroup> take(const std::string& id);
 
     const Config* config_;
     std::map<std::string, Entry> groups_;
@@ -132,7 +130,7 @@ class Groups {
     std::set<std::pair<base::InstantMs, std::string>> alarms_;
     std::set<std::string> unsettled_;  // groups in which requests may be parked
     WriteId last_write_ = 0;
-    std::map<WriteId, std::string> owners_;  // writes of a Group
+    std::map<WriteId, std::string> owners_;  // writes of a group
     std::map<WriteId, Waiting> waiting_;     // our own
 };
 

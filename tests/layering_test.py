@@ -41,7 +41,7 @@ def test_includes_that_are_in_order(tmp_path):
         "base/varint.h": "#pragma once\n",
         "storage/log.h": '#include "base/varint.h"\n#include "kafka/records/batch.h"\n'
                          '#include "storage/store/store.h"\n#include <vector>\n',
-        "broker/node.cc": '#include "groups/group.h"\n#include "controller/decisions/topics.h"\n',
+        "broker/node.cc": '#include "groups/classic/group.h"\n#include "controller/decisions/topics.h"\n',
         "bench/crc.cc": '#include "broker/node.h"\n',
     }) == []
 
@@ -53,7 +53,7 @@ def test_includes_that_are_in_order(tmp_path):
     ("kafka/records/a.h", '#include "metadata/image.h"'),
     ("storage/store/a.cc", '#include "broker/node.h"'),
     ("controller/service/a.cc", '#include "replication/replica/replica.h"'),
-    ("groups/a.cc", '  #  include "broker/node.h"'),
+    ("groups/groups.cc", '  #  include "broker/node.h"'),
     ("broker/services.h", '#include "cli/terminal/command.h"'),
     ("broker/services.h", '#include "bench/load.h"'),
     ("broker/services.h", '#include "tests/cluster.h"'),
@@ -108,24 +108,24 @@ def test_where_grpc_may_be_used(tmp_path):
     "void f(S& s) { for (auto& row : s.rows()) { g(row); } }\n",
 ])
 @pytest.mark.parametrize("file", ["controller/decisions/topics.cc", "replication/replica/replica.h",
-                                  "groups/group.cc", "metadata/image.cc", "storage/retention.cc"])
+                                  "groups/classic/group.cc", "metadata/image.cc", "storage/retention.cc"])
 def test_an_impure_core_is_found(tmp_path, file, text):
     assert len(check(tmp_path, {file: text})) == 1
 
 
 def test_a_member_of_an_included_header_is_known(tmp_path):
     found = check(tmp_path, {
-        "groups/group.h": "class Group { absl::flat_hash_map<int, int> members_; };\n",
-        "groups/join.cc": '#include "groups/group.h"\n'
+        "groups/classic/group.h": "class Group { absl::flat_hash_map<int, int> members_; };\n",
+        "groups/classic/join.cc": '#include "groups/classic/group.h"\n'
                           "void Group::f() { for (auto& m : members_) { g(m); } }\n",
     })
-    assert [line.split(": ")[0] for line in found] == ["groups/join.cc:2"]
+    assert [line.split(": ")[0] for line in found] == ["groups/classic/join.cc:2"]
 
 
 def test_shells_and_tests_may_do_what_cores_may_not(tmp_path):
     text = "#include <thread>\nauto t = std::chrono::steady_clock::now();\n"
     assert check(tmp_path, {"broker/node.cc": text, "groups/coordinator.cc": text,
-                            "groups/group_test.cc": text, "storage/segment.cc": text,
+                            "groups/classic/group_test.cc": text, "storage/segment.cc": text,
                             "groups/CMakeLists.txt": "SOURCES group_test.cc"}) == []
 
 

@@ -46,7 +46,7 @@ void add_groups(ShardFigures& to, const groups::Groups& groups) {
         const auto range = groups.next_range(*from);
         for (const auto& listed : groups.list({}, range)) {
             if (to.group_members.size() == ShardFigures::most_groups) break;
-            to.group_members[listed.group_id] = groups.find(listed.group_id)->members().size();
+            to.group_members[listed.group_id] = groups.find(listed.group_id)->member_count();
             ++groups_added;
         }
         from = range.to;

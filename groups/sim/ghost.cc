@@ -111,8 +111,8 @@ Ghost::Broken Ghost::check_offsets(const Groups& groups) const {
 
 Ghost::Broken Ghost::check_groups(const Groups& groups) const {
     for (const auto& [id, value] : groups_) {
-        const auto* group = groups.find(id);
-        if (group == nullptr || group->state() != Group::State::stable || group->writing())
+        const auto* group = groups.find_classic(id);
+        if (group == nullptr || group->state() != classic::Group::State::stable || group->writing())
             continue;
         if (group->generation() != value.generation)
             return id + ": stable in generation " + std::to_string(group->generation()) +
@@ -131,7 +131,7 @@ Ghost::Broken Ghost::check_groups(const Groups& groups) const {
 Ghost::Broken Ghost::check_loaded(const Groups& groups) const {
     if (auto broken = check_offsets(groups)) return broken;
     for (const auto& [id, value] : groups_) {
-        const auto* group = groups.find(id);
+        const auto* group = groups.find_classic(id);
         if (group == nullptr) return id + ": forgotten by the failover";
         auto live = group->metadata(group->assignments());
         live.current_state_timestamp = value.current_state_timestamp;

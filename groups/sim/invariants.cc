@@ -12,7 +12,7 @@ void Simulation::check() {
     // 5: what is seen is what is durable. 6: so are the groups.
     if (auto what = ghost_.check_offsets(*groups_)) broken(*what);
     if (auto what = ghost_.check_groups(*groups_)) broken(*what);
-    const auto* group = groups_->find("g");
+    const auto* group = groups_->find_classic("g");
     if (group == nullptr) {
         generations_.erase("g");
         return;
@@ -24,7 +24,7 @@ void Simulation::check() {
     if (group->generation() > last) ++totals_.generations;
     last = group->generation();
     // Who did not come back is not in the new generation, unless it is static.
-    if (group->state() == Group::State::completing_rebalance)
+    if (group->state() == classic::Group::State::completing_rebalance)
         for (const auto& [id, member] : group->members())
             if (!member.instance_id && joined_[id] != group->generation())
                 broken(id + " is in a generation that it did not join");
@@ -44,22 +44,22 @@ void Simulation::check() {
 
 /// 4, said anew: the current generation and a member of it, or nobody's group at all.
 ErrorCode Simulation::expected_commit(const kafka::OffsetCommitRequest& request) const {
-    const auto* group = groups_->find(request.group_id);
+    const auto* group = groups_->find_classic(request.group_id);
     const auto generation = request.generation_id_or_member_epoch;
     if (group == nullptr) return generation < 0 ? ErrorCode::none : ErrorCode::group_id_not_found;
-    if (generation < 0 && group->state() == Group::State::empty) return ErrorCode::none;
+    if (generation < 0 && group->state() == classic::Group::State::empty) return ErrorCode::none;
     if (!group->members().contains(request.member_id)) return ErrorCode::unknown_member_id;
     if (generation != group->generation()) return ErrorCode::illegal_generation;
-    if (group->state() == Group::State::completing_rebalance)
+    if (group->state() == classic::Group::State::completing_rebalance)
         return ErrorCode::rebalance_in_progress;
     return ErrorCode::none;
 }
 
 /// In a transaction older clients don't say who they are, and a rebalance may be under way.
 ErrorCode Simulation::expected_commit(const kafka::TxnOffsetCommitRequest& request) const {
-    const auto* group = groups_->find(request.group_id);
+    const auto* group = groups_->find_classic(request.group_id);
     const auto generation = request.generation_id_or_member_epoch;
-    const bool nobody = group == nullptr || group->state() == Group::State::empty;
+    const bool nobody = group == nullptr || group->state() == classic::Group::State::empty;
     if (generation < 0 && (nobody || request.member_id.empty())) return ErrorCode::none;
     if (group == nullptr) return ErrorCode::illegal_generation;
     if (!group->members().contains(request.member_id)) return ErrorCode::unknown_member_id;
@@ -110,10 +110,10 @@ void Simulation::check_answer(const Answer& answer, const Call& call) {
             broken("a client was refused for its protocols");
         if (join->error_code != ErrorCode::none) return;
         joined_[join->member_id] = join->generation_id;
-        const auto* group = groups_->find(call.group);
+        const auto* group = groups_->find_classic(call.group);
         if (group == nullptr || !group->members().contains(join->member_id))
             broken("a join was answered to " + join->member_id + ", who is no member");
-        else if (group->state() == Group::State::stable &&
+        else if (group->state() == classic::Group::State::stable &&
                  !ghost_.member(call.group, join->member_id))
             broken(join->member_id + " was let into a stable group but is not in the log");
     }
@@ -128,9 +128,9 @@ void Simulation::expire() {
         bool simple = true;
     };
     auto before = [this](const OffsetKey& key) {
-        const auto* group = groups_->find(key.group);
+        const auto* group = groups_->find_classic(key.group);
         if (group == nullptr) return Before{};
-        return Before{group->state() == Group::State::empty,
+        return Before{group->state() == classic::Group::State::empty,
                       key.topic == "t" && !group->members().empty(), group->state_since(),
                       !group->protocol_type()};
     };
@@ -204,7 +204,7 @@ void Simulation::drop(const Offsets::Which& which) {
 
 /// 2 and 9: with the faults over, all are in one generation and share the partitions.
 void Simulation::check_settled() {
-    const auto* group = groups_->find("g");
+    const auto* group = groups_->find_classic("g");
     std::set<int> covered;
     size_t up = 0;
     for (const auto& c : clients_) {
@@ -212,7 +212,7 @@ void Simulation::check_settled() {
         ++up;
         const auto name = "client " + std::to_string(c->traits().index);
         if (c->state() != Client::State::stable) return broken(name + " has not settled");
-        if (group == nullptr || group->state() != Group::State::stable)
+        if (group == nullptr || group->state() != classic::Group::State::stable)
             return broken("the group has not settled");
         if (c->generation() != group->generation())
             return broken(name + " is in another generation");

@@ -207,11 +207,11 @@ void Simulation::make_durable(uint64_t life) {
 void Simulation::wake() {
     if (!groups_) return;
     const auto at = groups_->alarm();
-    if (at == Group::never || at >= woken_at_) return;
+    if (at == no_alarm || at >= woken_at_) return;
     woken_at_ = at;
     world_.after(std::max<int64_t>(at - world_.now(), 0), [this, at, life = life_] {
         if (life != life_ || !groups_ || woken_at_ != at) return;
-        woken_at_ = Group::never;
+        woken_at_ = no_alarm;
         carry_out(groups_->tick(world_.clocks()));
     });
 }
@@ -224,7 +224,7 @@ void Simulation::crash(bool loses_tail) {
     ++life_;
     groups_.reset();
     calls_.clear();
-    woken_at_ = Group::never;
+    woken_at_ = no_alarm;
     // A batch is whole or not there.
     size_t keep = loses_tail
                       ? static_cast<size_t>(world_.below(static_cast<int64_t>(tail_.size()) + 1))
@@ -252,7 +252,7 @@ void Simulation::load() {
     if (auto what = differs_from_a_fresh_replay()) broken("after loading: " + *what);
     carry_out(groups_->loaded(world_.clocks()));
     for (const auto& value : {"g", "alone"})
-        if (const auto* group = groups_->find(value))
+        if (const auto* group = groups_->find_classic(value))
             for (const auto& [id, member] : group->members())
                 if (member.session_deadline &&
                     *member.session_deadline != world_.now() + member.session_timeout_ms)
@@ -283,7 +283,7 @@ std::optional<std::string> Simulation::differs_from_a_fresh_replay() const {
         return "other positions of transactions";
     if (fresh.size() != groups_->size()) return "other groups";
     for (const auto& one : fresh.list({})) {
-        const auto* group = groups_->find(one.group_id);
+        const auto* group = groups_->find_classic(one.group_id);
         const auto* as_read = fresh.find(one.group_id);
         if (group == nullptr || group->describe() != as_read->describe() ||
             group->generation() != as_read->generation())
@@ -348,8 +348,8 @@ void Simulation::maintain() {
     const auto id = ++last_request_;
     const std::string group = world_.chance(50) ? "alone" : "g";
     calls_.emplace(id, Call{[](const Answer::Body*) {}, group, "", -1, {}});
-    const auto* before = groups_->find(group);
-    const bool empty = before != nullptr && before->state() == Group::State::empty;
+    const auto* before = groups_->find_classic(group);
+    const bool empty = before != nullptr && before->state() == classic::Group::State::empty;
     auto effects = groups_->delete_group(world_.clocks(), group, id);
     if (!effects.writes.empty() && !empty) broken("a group with members was deleted");
     carry_out(std::move(effects));

@@ -107,7 +107,7 @@ class Simulation final : public Network {
     int64_t next_offset_ = 0;
     std::map<base::ProducerId, Transaction> transactions_;
     base::Uuid topic_id_{1, 1};  // of "t", now; other topics have none
-    base::InstantMs woken_at_ = Group::never;
+    base::InstantMs woken_at_ = no_alarm;
     std::map<std::string, int32_t> generations_;  // live, in this life
     std::map<std::string, int32_t> joined_;  // member -> generation it was let into, in this life
     bool quiet_ = false;

@@ -1,8 +1,8 @@
 #include <algorithm>
 
-#include "groups/group.h"
+#include "groups/classic/group.h"
 
-namespace groups {
+namespace groups::classic {
 
 using kafka::ErrorCode;
 
@@ -94,4 +94,4 @@ void Group::answer_syncs(ErrorCode error, Turn& turn) {
     }
 }
 
-}  // namespace groups
+}  // namespace groups::classic

@@ -1,10 +1,10 @@
-#include "groups/group.h"
+#include "groups/classic/group.h"
 
 #include <algorithm>
 
 #include "base/check.h"
 
-namespace groups {
+namespace groups::classic {
 
 using kafka::ErrorCode;
 
@@ -246,7 +246,7 @@ void Group::tick(Turn& turn) {
 }
 
 void Group::reset_alarm() {
-    alarm_ = never;
+    alarm_ = no_alarm;
     if (join_deadline_) wake_by(*join_deadline_);
     if (sync_deadline_) wake_by(*sync_deadline_);
     for (const auto& [id, deadline] : pending_members_) wake_by(deadline);
@@ -285,26 +285,22 @@ void Group::end(ErrorCode why, Turn& turn) {
         refuse_sync(member, why, turn);
     }
     transition(State::dead, turn);
-    alarm_ = never;
+    alarm_ = no_alarm;
 }
 
-ErrorCode answer_for_failed_write(ErrorCode error) {
-    switch (error) {
-        case ErrorCode::unknown_topic_or_partition:
-        case ErrorCode::not_enough_replicas:
-        case ErrorCode::not_enough_replicas_after_append:
-        case ErrorCode::request_timed_out:
-            return ErrorCode::coordinator_not_available;
-        case ErrorCode::not_leader_or_follower:
-        case ErrorCode::kafka_storage_error:
-            return ErrorCode::not_coordinator;
-        case ErrorCode::message_too_large:
-        case ErrorCode::record_list_too_large:
-        case ErrorCode::invalid_fetch_size:
-            return ErrorCode::unknown_server_error;
-        default:
-            return error;
+std::optional<Offsets::Expiry> Group::offset_expiry() const {
+    auto none = [](const std::string&) { return false; };
+    // Without a member ever, each offset expires by its own age.
+    if (!protocol_type_) return Offsets::Expiry{std::nullopt, none};
+    if (is_empty()) {
+        // Records from before Kafka 2.1 have no state timestamp.
+        if (state_since_ < 0) return Offsets::Expiry{std::nullopt, none};
+        return Offsets::Expiry{state_since_, none};
     }
+    if (state_ == State::stable && of_consumers())
+        return Offsets::Expiry{std::nullopt,
+                               [this](const std::string& t) { return subscribed_to(t); }};
+    return std::nullopt;
 }
 
-}  // namespace groups
+}  // namespace groups::classic

@@ -2,9 +2,9 @@
 
 #include "base/check.h"
 #include "base/utf8.h"
-#include "groups/group.h"
+#include "groups/classic/group.h"
 
-namespace groups {
+namespace groups::classic {
 
 using kafka::ErrorCode;
 
@@ -275,4 +275,4 @@ kafka::JoinGroupResponse Group::current_generation(const Member& member, bool wi
     return response;
 }
 
-}  // namespace groups
+}  // namespace groups::classic

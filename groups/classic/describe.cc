@@ -1,9 +1,9 @@
 // A group as others see it: administrators, and the log.
 #include <algorithm>
 
-#include "groups/group.h"
+#include "groups/classic/group.h"
 
-namespace groups {
+namespace groups::classic {
 
 namespace {
 
@@ -66,4 +66,4 @@ GroupMetadataValue Group::metadata(const std::map<std::string, base::Bytes>& ass
     return value;
 }
 
-}  // namespace groups
+}  // namespace groups::classic

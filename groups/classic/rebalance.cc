@@ -1,11 +1,11 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "groups/group.h"
+#include "groups/classic/group.h"
 #include "kafka/consumer_protocol.h"
 #include "spdlog/fmt/fmt.h"
 
-namespace groups {
+namespace groups::classic {
 
 using kafka::ErrorCode;
 
@@ -188,4 +188,4 @@ bool Group::subscribed_to(const std::string& topic) const {
     return !subscribed_topics_ || subscribed_topics_->contains(topic);
 }
 
-}  // namespace groups
+}  // namespace groups::classic

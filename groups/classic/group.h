@@ -1,6 +1,5 @@
 #pragma once
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -11,11 +10,12 @@
 
 #include "groups/config.h"
 #include "groups/effects.h"
+#include "groups/offsets.h"
 #include "groups/records.h"
 #include "kafka/errors.h"
 #include "kafka/messages/describe_groups.h"
 
-namespace groups {
+namespace groups::classic {
 
 using Protocol = kafka::JoinGroupRequest::JoinGroupRequestProtocol;
 
@@ -36,15 +36,6 @@ struct Member {
     std::optional<base::InstantMs> session_deadline;  // none: a parked request keeps it alive
 };
 
-/// Who sent a join, and the unique part of the member id to give out, drawn by the shell.
-struct Caller {
-    RequestId request = 0;
-    int16_t version = 0;
-    std::string client_id;
-    std::string client_host;
-    std::string member_suffix;
-};
-
 /// One group of the classic protocol (KIP-62, 345, 394, 559, 814): who its members are, which
 /// generation holds, who waits for what. Pure: time, requests and outcomes of writes come in;
 /// answers and records go out through the Turn.
@@ -55,7 +46,6 @@ struct Caller {
 class Group {
   public:
     enum class State : uint8_t { empty, preparing_rebalance, completing_rebalance, stable, dead };
-    static constexpr base::InstantMs never = std::numeric_limits<base::InstantMs>::max();
 
     /// `generation`: of an earlier group of this name that the log may still hold.
     Group(std::string id, const Config& config, base::TimestampMs now, int32_t generation = 0)
@@ -85,7 +75,7 @@ class Group {
     void resume(Turn&);
     /// Carries out what is due. Nothing is before alarm().
     void tick(Turn&);
-    /// No later than the earliest deadline; may be early. `never`: nothing waits.
+    /// No later than the earliest deadline; may be early. `no_alarm`: nothing waits.
     base::InstantMs alarm() const { return alarm_; }
     /// What became of a write: none, or the log's error when it is certain that nothing was
     /// written.
@@ -95,7 +85,11 @@ class Group {
 
     const std::string& id() const { return id_; }
     State state() const { return state_; }
+    static std::string_view type_name() { return "classic"; }
     std::string_view state_name() const;
+    bool is_empty() const { return state_ == State::empty; }
+    bool is_unused() const { return is_empty() && pending_members_.empty() && !writing(); }
+    bool is_settled() const { return (is_empty() || state_ == State::stable) && !writing(); }
     int32_t generation() const { return generation_; }
     const std::optional<std::string>& protocol_type() const { return protocol_type_; }
     const std::optional<std::string>& protocol_name() const { return protocol_name_; }
@@ -108,6 +102,7 @@ class Group {
     bool of_consumers() const { return protocol_type_ == "consumer"; }
     /// Topics whose offsets must be kept. Where the subscription can't be read, every topic.
     bool subscribed_to(const std::string& topic) const;
+    std::optional<Offsets::Expiry> offset_expiry() const;
     kafka::DescribeGroupsResponse::DescribedGroup describe() const;
     /// The group as it goes to the log, with these assignments.
     GroupMetadataValue metadata(const std::map<std::string, base::Bytes>& assignments) const;
@@ -214,12 +209,9 @@ class Group {
     int32_t initial_step_ms_ = 0;
     int32_t initial_remaining_ms_ = 0;
     std::optional<base::InstantMs> sync_deadline_;
-    base::InstantMs alarm_ = never;
+    base::InstantMs alarm_ = no_alarm;
     std::map<WriteId, Promise> writes_;
     WriteId newest_write_ = 0;
 };
 
-/// What a request gets when records could not be written: Kafka's table.
-kafka::ErrorCode answer_for_failed_write(kafka::ErrorCode);
-
-}  // namespace groups
+}  // namespace groups::classic
