@@ -1,6 +1,5 @@
 #include "broker/console/console.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "broker/console/acls.h"
@@ -27,55 +26,63 @@ extern const std::string_view api_js, charts_js, cluster_js, configs_js, console
 
 namespace {
 
+using http::Method;
 using rights::Operation;
 using rights::ResourceType;
 
 /// Each request may hold a few megabytes.
 constexpr size_t kMaxConcurrentRequests = 16;
 
-struct File {
-    std::string_view path;
-    const std::string_view& text;
-    const char* type;
-};
 constexpr const char* kScript = "text/javascript; charset=utf-8";
 constexpr const char* kStyle = "text/css; charset=utf-8";
-constexpr File kPage{"/console/", console_html, "text/html; charset=utf-8"};
-constexpr File kFiles[] = {{"/console/api.js", api_js, kScript},
-                           {"/console/charts.js", charts_js, kScript},
-                           {"/console/cluster.js", cluster_js, kScript},
-                           {"/console/configs.js", configs_js, kScript},
-                           {"/console/console.css", console_css, kStyle},
-                           {"/console/console.js", console_js, kScript},
-                           {"/console/decode.js", decode_js, kScript},
-                           {"/console/dom.js", dom_js, kScript},
-                           {"/console/forms.js", forms_js, kScript},
-                           {"/console/groups.js", groups_js, kScript},
-                           {"/console/icon.svg", icon_svg, "image/svg+xml"},
-                           {"/console/look.css", theme_css, kStyle},
-                           {"/console/message.js", message_js, kScript},
-                           {"/console/messages.js", messages_js, kScript},
-                           {"/console/produce.js", produce_js, kScript},
-                           {"/console/reader.js", reader_js, kScript},
-                           {"/console/reset.js", reset_js, kScript},
-                           {"/console/security.js", security_js, kScript},
-                           {"/console/status.js", status_js, kScript},
-                           {"/console/topic_stats.js", topic_stats_js, kScript},
-                           {"/console/topics.js", topics_js, kScript}};
 
-http::Response file_response(const File& file) {
-    return {.body = std::string(file.text), .type = file.type};
+/// A route whose response never changes.
+struct StaticRoute {
+    std::string_view pattern;  // below /console
+    http::Response response;
+    bool is_public = false;
+    Method method = Method::get;
+};
+
+StaticRoute public_file(std::string_view path, std::string_view text, const char* type) {
+    return {path, {.body = std::string(text), .type = type}, true};
+}
+
+const http::Router<StaticRoute>& static_routes() {
+    static const http::Router<StaticRoute> all(
+        "/console",
+        {
+            {"", {.status = 302, .headers = {{"Location", "console/"}}}},
+            {"/", {.body = std::string(console_html), .type = "text/html; charset=utf-8"}},
+            public_file("/api.js", api_js, kScript),
+            public_file("/charts.js", charts_js, kScript),
+            public_file("/cluster.js", cluster_js, kScript),
+            public_file("/configs.js", configs_js, kScript),
+            public_file("/console.css", console_css, kStyle),
+            public_file("/console.js", console_js, kScript),
+            public_file("/decode.js", decode_js, kScript),
+            public_file("/dom.js", dom_js, kScript),
+            public_file("/forms.js", forms_js, kScript),
+            public_file("/groups.js", groups_js, kScript),
+            public_file("/icon.svg", icon_svg, "image/svg+xml"),
+            public_file("/look.css", theme_css, kStyle),
+            public_file("/message.js", message_js, kScript),
+            public_file("/messages.js", messages_js, kScript),
+            public_file("/produce.js", produce_js, kScript),
+            public_file("/reader.js", reader_js, kScript),
+            public_file("/reset.js", reset_js, kScript),
+            public_file("/security.js", security_js, kScript),
+            public_file("/status.js", status_js, kScript),
+            public_file("/topic_stats.js", topic_stats_js, kScript),
+            public_file("/topics.js", topics_js, kScript),
+        });
+    return all;
 }
 
 http::Response wrong_method(const std::string& allowed) {
     auto response = error_response(405, "use " + allowed);
     response.headers.emplace_back("Allow", allowed);
     return response;
-}
-
-const File* file_at(const std::string& path) {
-    const auto found = std::ranges::find(kFiles, path, &File::path);
-    return found == std::end(kFiles) ? nullptr : found;
 }
 
 }  // namespace
@@ -89,21 +96,17 @@ struct Console::Route {
         /// require one.
         login,
     };
-    enum Kind : uint8_t {
-        reads,
-        reads_records,
-        writes,  // by POST, which the server passes on only with console.write
-    };
-    std::string_view path;  // below /console/api/
+    std::string_view pattern;  // below /console/api/
     Requirement requirement;
     void (*handler)(Console&, const RequestContext&, Reply);
-    Kind kind = reads;
+    Method method = Method::get;  // the server accepts other methods only with console.write
+    bool reads_records = false;
 };
 
-const std::vector<Console::Route>& Console::routes() {
+const http::Router<Console::Route>& Console::api() {
     using Self = Console&;
     using Context = const RequestContext&;
-    static const std::vector<Route> all{
+    static const std::vector<Route> routes{
         {"visitor", Route::none,
          [](Self c, Context ctx, Reply r) { c.serve_session(ctx, std::move(r)); }},
         {"overview", Route::cluster,
@@ -124,39 +127,39 @@ const std::vector<Console::Route>& Console::routes() {
          [](Self c, Context ctx, Reply r) {
              c.serve_topic_stats(ctx, topic_readers, std::move(r));
          }},
-        {"create-topic", Route::none, with_body<create_topic>, Route::writes},
-        {"configure-topic", Route::none, with_body<configure_topic>, Route::writes},
-        {"add-partitions", Route::none, with_body<add_partitions>, Route::writes},
+        {"create-topic", Route::none, with_body<create_topic>, Method::post},
+        {"configure-topic", Route::none, with_body<configure_topic>, Method::post},
+        {"add-partitions", Route::none, with_body<add_partitions>, Method::post},
         {"users", Route::login,
          [](Self, Context ctx, Reply r) { list_users(ctx.session, std::move(r)); }},
-        {"set-password", Route::login, with_body<set_password>, Route::writes},
-        {"delete-password", Route::login, with_body<delete_password>, Route::writes},
+        {"set-password", Route::login, with_body<set_password>, Method::post},
+        {"delete-password", Route::login, with_body<delete_password>, Method::post},
         {"acls", Route::login,
          [](Self, Context ctx, Reply r) { list_acls(ctx.session, ctx.query(), std::move(r)); }},
-        {"create-acl", Route::login, with_body<create_acl>, Route::writes},
-        {"delete-acl", Route::login, with_body<delete_acl>, Route::writes},
+        {"create-acl", Route::login, with_body<create_acl>, Method::post},
+        {"delete-acl", Route::login, with_body<delete_acl>, Method::post},
         {"partitions", Route::topic,
          [](Self c, Context ctx, Reply r) { c.serve_partitions(ctx, std::move(r)); }},
         {"offsets", Route::topic,
          [](Self, Context ctx, Reply r) { list_offsets(ctx.session, ctx.query(), std::move(r)); }},
         {"messages", Route::topic,
          [](Self, Context ctx, Reply r) { list_messages(ctx.session, ctx.query(), std::move(r)); },
-         Route::reads_records},
+         Method::get, /*reads_records=*/true},
         {"scan", Route::topic,
          [](Self, Context ctx, Reply r) { scan_messages(ctx.session, ctx.query(), std::move(r)); },
-         Route::reads_records},
+         Method::get, /*reads_records=*/true},
         {"copy", Route::none,
          [](Self, Context ctx, Reply r) {
-             copy_message(ctx.session, *ctx.request.posted, std::move(r));
+             copy_message(ctx.session, ctx.request.body, std::move(r));
          },
-         Route::writes},
+         Method::post},
         {"reset-preview", Route::topic,
          [](Self, Context ctx, Reply r) { preview_reset(ctx.session, ctx.query(), std::move(r)); }},
         {"reset", Route::none,
          [](Self, Context ctx, Reply r) {
-             reset_offsets(ctx.session, *ctx.request.posted, std::move(r));
+             reset_offsets(ctx.session, ctx.request.body, std::move(r));
          },
-         Route::writes},
+         Method::post},
         {"groups", Route::none,
          [](Self, Context ctx, Reply r) { list_groups(ctx.session, ctx.query(), std::move(r)); }},
         {"group", Route::none,
@@ -173,11 +176,10 @@ const std::vector<Console::Route>& Console::routes() {
              describe_controllers(ctx.session, std::move(r));
          }},
         {"produce", Route::none,
-         [](Self, Context ctx, Reply r) {
-             produce(ctx.session, *ctx.request.posted, std::move(r));
-         },
-         Route::writes},
+         [](Self, Context ctx, Reply r) { produce(ctx.session, ctx.request.body, std::move(r)); },
+         Method::post},
     };
+    static const http::Router<Route> all("/console/api/", routes);
     return all;
 }
 
@@ -210,10 +212,13 @@ void Console::set_controller(int32_t id) {
     timeline_.set_controller(id, io::wall_clock());
 }
 
-bool Console::is_public(const std::string& path) const { return file_at(path) != nullptr; }
+bool Console::is_public(const std::string& path) const {
+    const auto* route = static_routes().find(Method::get, path).route;
+    return route != nullptr && route->is_public;
+}
 
 std::optional<std::string> Console::origin_error(const http::Request& request) const {
-    if (request.posted)
+    if (request.method != Method::get && request.method != Method::head)
         if (auto reason = csrf_error(request)) return reason;
     if (authorizer_) return std::nullopt;  // a log-in shows that the user meant this host
     auto known = config::ConfigView(*image_, settings_.id, settings_.static_configs)
@@ -228,39 +233,34 @@ std::optional<std::string> Console::origin_error(const http::Request& request) c
 
 void Console::handle(const http::Request& request, std::shared_ptr<const Principal> principal,
                      Reply reply) {
-    constexpr std::string_view api = "/console/api/";
     // Exactly one of the paths below calls it.
     const auto shared_reply = std::make_shared<Reply>(std::move(reply));
     const auto send = [shared_reply](http::Response response) {
         (*shared_reply)(with_security_headers(std::move(response)));
     };
-    const std::string_view path = request.target.path;
-    if (const auto* file = file_at(request.target.path)) return send(file_response(*file));
-    if (path == "/console") return send({.status = 302, .headers = {{"Location", "console/"}}});
-    if (path == kPage.path) return send(file_response(kPage));
-    const auto& all = routes();
-    const auto route = std::ranges::find_if(all, [&](const Route& candidate) {
-        return path.starts_with(api) && path.substr(api.size()) == candidate.path;
-    });
-    if (route == all.end()) return send(error_response(404, "there is no such page"));
+    if (const auto* route = static_routes().find(request.method, request.target.path).route)
+        return send(route->response);
+    const auto match = api().find(request.method, request.target.path);
+    if (match.route == nullptr && match.allow.empty())
+        return send(error_response(404, "there is no such page"));
     if (const auto reason = origin_error(request)) return send(error_response(403, *reason));
     if (in_flight_ >= kMaxConcurrentRequests)
         return send(error_response(503, "too much is asked for at once; try again"));
     ++in_flight_;
     const RequestContext context{
         request, principal, Session(kafka_, monitor_shards_, image_, {principal, request.peer})};
-    dispatch(context, *route, [this, send](http::Response response) {
+    auto finish = [this, send](http::Response response) {
         --in_flight_;
         if (contact_.stale())
             response.headers.emplace_back("Moldau-Stale",
                                           contact_.controller < 0 ? "no-controller" : "no-session");
         send(std::move(response));
-    });
+    };
+    if (match.route == nullptr) return finish(wrong_method(match.allow));
+    dispatch(context, *match.route, std::move(finish));
 }
 
 void Console::dispatch(const RequestContext& context, const Route& route, Reply reply) {
-    if ((route.kind == Route::writes) != context.request.posted.has_value())
-        return reply(wrong_method(route.kind == Route::writes ? "POST" : "GET"));
     if (route.requirement == Route::login && !authorizer_)
         return reply(error_response(403,
                                     "users and ACLs are managed here only by users who log in, "
@@ -273,7 +273,7 @@ void Console::dispatch(const RequestContext& context, const Route& route, Reply 
     if (route.requirement == Route::topic && topic != context.query().end() &&
         !topic_visibility(context)(topic->second))
         return reply(error_response(403, principal + " may not describe such a topic"));
-    if (route.kind != Route::reads)
+    if (route.method != Method::get || route.reads_records)
         if (const auto reason = message_access_error(context))
             return reply(error_response(403, *reason));
     route.handler(*this, context, std::move(reply));

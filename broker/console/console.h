@@ -44,11 +44,11 @@ class Console final : public ConsoleHandler {
         const Query& query() const { return request.target.query; }
     };
     struct Route;
-    static const std::vector<Route>& routes();
+    static const http::Router<Route>& api();
     /// Adapts a function of the posted body to a route handler.
     template <void (*change)(const Session&, const std::string& posted, Reply)>
     static void with_body(Console&, const RequestContext& context, Reply reply) {
-        change(context.session, *context.request.posted, std::move(reply));
+        change(context.session, context.request.body, std::move(reply));
     }
 
     std::optional<std::string> origin_error(const http::Request&) const;

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "broker/metrics/changes.h"
@@ -14,9 +15,6 @@
 #include "io/http/server.h"
 
 namespace broker {
-
-/// The paths that take a POST, if console.write allows it.
-inline constexpr char kConsoleWrites[] = "/console/api/";
 
 /// What a monitor knows, and what it answers. On its thread.
 class Monitor::Core {
@@ -35,6 +33,8 @@ class Monitor::Core {
     void close_console();
     void let_go();
 
+    /// See http::Server::Options::has_route.
+    bool has_route(http::Method, std::string_view path) const;
     void answer(const http::Request&, http::Server::Reply);
 
   private:
@@ -50,8 +50,7 @@ class Monitor::Core {
 
     // routes.cc
     struct Route;
-    static const std::vector<Route>& routes();
-    void answer_admitted(const http::Target&, Reply);
+    static const http::Router<Route>& router();
     void console(const http::Request&, Reply);
     void index(const http::Target&, Reply);
     void live(const http::Target&, Reply);

@@ -45,7 +45,9 @@ base::Result<std::unique_ptr<Monitor>> Monitor::start(const Settings& settings,
     auto core = std::make_unique<Core>(settings, access, *shards);
     const auto& at = *settings.http;
     http::Server::Options options;
-    if (console_writes(settings)) options.posts_to = kConsoleWrites;
+    options.has_route = [&core = *core](http::Method method, std::string_view path) {
+        return core.has_route(method, path);
+    };
     if (uses_tls(at.protocol))
         options.tls = [keys = access.keys(HttpSettings::kListener)] { return keys->context(); };
     auto server = http::Server::start(

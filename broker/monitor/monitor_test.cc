@@ -73,6 +73,16 @@ TEST_F(MonitorTest, AnswersBeforeThereIsAnything) {
     EXPECT_THAT(get("/metrics"), HasSubstr("moldau_broker_state{state=\"starting\"} 1"));
 }
 
+TEST_F(MonitorTest, ListsItsRoutesAndRejectsOtherPaths) {
+    const auto index = get("/");
+    EXPECT_THAT(index, HasSubstr("\r\n\r\n/console  the web console"));
+    EXPECT_THAT(index, HasSubstr("\n/v1/brokers/ID/can-restart  200 if"));
+    EXPECT_THAT(get("/v1/brokers/1/can-restart"), HasSubstr("may have outdated metadata"));
+    EXPECT_THAT(get("/console/"), HasSubstr("have a console once they serve"));
+    for (const std::string path : {"/consoles", "/livez/", "/v1/brokers//can-restart"})
+        EXPECT_THAT(get(path), HasSubstr("there is no " + path + ";"));
+}
+
 TEST_F(MonitorTest, SaysThatALoopHangs) {
     decide();
     EXPECT_THAT(get("/livez"), HasSubstr("200 OK"));

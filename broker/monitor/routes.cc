@@ -1,6 +1,7 @@
 // What a monitor answers, by path.
 #include <charconv>
 
+#include "absl/strings/str_replace.h"
 #include "broker/metrics/table.h"
 #include "broker/monitor/cluster_json.h"
 #include "broker/monitor/core.h"
@@ -15,8 +16,13 @@ using http::Target;
 
 namespace {
 
-constexpr std::string_view kBrokers = "/v1/brokers/", kCanRestart = "/can-restart";
-constexpr std::string_view kConsole = "/console";
+Response not_found(const Target& target) {
+    return {404, "there is no " + target.path + "; / lists what there is\n"};
+}
+
+Response method_not_allowed(const std::string& allow) {
+    return {.status = 405, .body = "use " + allow + "\n", .headers = {{"Allow", allow}}};
+}
 
 Response response(const probes::Verdict& verdict, const Target& target) {
     return {verdict.ok() ? 200 : 503, verdict.text(target.query.contains("verbose"))};
@@ -26,13 +32,11 @@ Response json(int status, std::string body) {
     return {status, std::move(body), "application/json"};
 }
 
-/// The broker of "/v1/brokers/3/can-restart"; -1 if it is no number.
-base::BrokerId broker_in(std::string_view path) {
-    path.remove_prefix(kBrokers.size());
-    path.remove_suffix(kCanRestart.size());
+/// Returns -1 if the text is not a number.
+base::BrokerId parse_broker_id(std::string_view text) {
     int32_t id = -1;
-    const auto [end, error] = std::from_chars(path.data(), path.data() + path.size(), id);
-    const bool whole = error == std::errc{} && end == path.data() + path.size();
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
+    const bool whole = error == std::errc{} && end == text.data() + text.size();
     return {whole ? id : -1};
 }
 
@@ -46,33 +50,54 @@ size_t failed_dirs(const replication::Partitions& partitions) {
 }  // namespace
 
 struct Monitor::Core::Route {
-    std::string path;
-    void (Core::*answer)(const Target&, Reply);
-    std::string help;
+    http::Method method;
+    std::string_view pattern;
+    /// Null for the console, which has its own routes and authorization.
+    void (Core::*handler)(const Target&, Reply);
+    std::string_view help = {};  // if empty, the index omits the route
 };
 
-const std::vector<Monitor::Core::Route>& Monitor::Core::routes() {
-    static const std::vector<Route> all{
-        {"/livez", &Core::live, "200 unless the process should be restarted"},
-        {"/startedz", &Core::started,
-         "200 once it has started; /livez covers a start that takes long"},
-        {"/readyz", &Core::ready, "200 if it serves; after a start, once its replicas are in sync"},
-        {"/metrics", &Core::tell_metrics, "for Prometheus"},
-        {"/v1/cluster", &Core::cluster, "cluster health and brokers"},
-        {"/v1/partitions", &Core::partitions, "?topic= &state= &limit= &after="},
-    };
+const http::Router<Monitor::Core::Route>& Monitor::Core::router() {
+    using enum http::Method;
+    static const http::Router<Route> all(
+        "", {
+                {get, "/", &Core::index},
+                {get, "/console", nullptr, "the web console: brokers, topics, messages and groups"},
+                {get, "/console/{path...}", nullptr},
+                {post, "/console/api/{path...}", nullptr},
+                {get, "/livez", &Core::live, "200 unless the process should be restarted"},
+                {get, "/startedz", &Core::started,
+                 "200 once it has started; /livez covers a start that takes long"},
+                {get, "/readyz", &Core::ready,
+                 "200 if it serves; after a start, once its replicas are in sync"},
+                {get, "/metrics", &Core::tell_metrics, "for Prometheus"},
+                {get, "/v1/cluster", &Core::cluster, "cluster health and brokers"},
+                {get, "/v1/partitions", &Core::partitions, "?topic= &state= &limit= &after="},
+                {get, "/v1/brokers/{ID...}/can-restart", &Core::can_restart,
+                 "200 if that broker can be taken down, or 409 with what blocks it"},
+            });
     return all;
 }
 
+bool Monitor::Core::has_route(http::Method method, std::string_view path) const {
+    const auto* route = router().find(method, path).route;
+    // This is what enforces console.write.
+    return route != nullptr && (route->handler != nullptr || console_writes(settings_));
+}
+
 void Monitor::Core::answer(const http::Request& request, Reply reply) {
-    const auto& path = request.target.path;
-    if (path == kConsole || path.starts_with(std::string(kConsole) + "/"))
+    auto match = router().find(request.method, request.target.path);
+    if (match.route != nullptr && match.route->handler == nullptr)
         return console(request, std::move(reply));
-    auth_.admit(request, [this, target = request.target,
-                          reply = std::move(reply)](std::optional<Response> refusal) mutable {
-        if (refusal) reply(*std::move(refusal));
-        else answer_admitted(target, std::move(reply));
-    });
+    auto dispatch = [this, match = std::move(match), target = request.target,
+                     reply = std::move(reply)](std::optional<Response> refusal) mutable {
+        if (refusal) return reply(*std::move(refusal));
+        if (match.route == nullptr)
+            return reply(match.allow.empty() ? not_found(target) : method_not_allowed(match.allow));
+        target.parameters = std::move(match.parameters);
+        (this->*match.route->handler)(target, std::move(reply));
+    };
+    auth_.admit(request, std::move(dispatch));
 }
 
 /// Who may see what there is decided by the console itself.
@@ -93,22 +118,13 @@ void Monitor::Core::console(const http::Request& request, Reply reply) {
     });
 }
 
-void Monitor::Core::answer_admitted(const Target& target, Reply reply) {
-    for (const auto& route : routes())
-        if (target.path == route.path) return (this->*route.answer)(target, std::move(reply));
-    if (target.path == "/") return index(target, std::move(reply));
-    if (target.path.starts_with(kBrokers) && target.path.ends_with(kCanRestart) &&
-        target.path.size() > kBrokers.size() + kCanRestart.size())
-        return can_restart(target, std::move(reply));
-    reply({404, "there is no " + target.path + "; / lists what there is\n"});
-}
-
 void Monitor::Core::index(const Target&, Reply reply) {
-    std::string out =
-        std::string(kConsole) + "  the web console: brokers, topics, messages and groups\n";
-    for (const auto& route : routes()) out += route.path + "  " + route.help + "\n";
-    out += std::string(kBrokers) + "ID" + std::string(kCanRestart) +
-           "  200 if that broker can be taken down, or 409 with what blocks it\n";
+    std::string out;
+    for (const auto& route : router().routes()) {
+        if (route.help.empty()) continue;
+        out += absl::StrReplaceAll(std::string(route.pattern), {{"{", ""}, {"...", ""}, {"}", ""}});
+        out.append("  ").append(route.help).append("\n");
+    }
     reply({200, out});
 }
 
@@ -190,7 +206,9 @@ void Monitor::Core::partitions(const Target& target, Reply reply) {
 }
 
 void Monitor::Core::can_restart(const Target& target, Reply reply) {
-    const auto id = broker_in(target.path);
+    const auto& id_text = target.parameters.at("ID");
+    if (id_text.empty()) return reply(not_found(target));
+    const auto id = parse_broker_id(id_text);
     // What was true when it last heard of the cluster says nothing of now.
     if (stage_ != probes::Stage::serving || !node().hears_controller)
         return reply({503, "this node may have outdated metadata; ask another one\n"});

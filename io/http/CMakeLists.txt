@@ -1,9 +1,9 @@
 moldau_library(http
     COLD
-        server.cc target.cc
+        router.cc server.cc target.cc
     DEPS base identity io tls Boost::headers)
 
 moldau_test(http_test
-    SOURCES server_test.cc target_test.cc ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc
+    SOURCES router_test.cc server_test.cc target_test.cc ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc
     DEPS http
     THREADS)

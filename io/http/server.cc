@@ -43,6 +43,27 @@ Response refusal(const boost::system::error_code& error) {
     return {400, "this is no HTTP request: " + error.message() + "\n"};
 }
 
+std::optional<Method> method_of(beast::verb verb) {
+    switch (verb) {
+        case beast::verb::get:
+            return Method::get;
+        case beast::verb::head:
+            return Method::head;
+        case beast::verb::post:
+            return Method::post;
+        case beast::verb::put:
+            return Method::put;
+        case beast::verb::delete_:
+            return Method::del;
+        default:
+            return std::nullopt;
+    }
+}
+
+bool is_read(std::optional<Method> method) {
+    return method == Method::get || method == Method::head;
+}
+
 }  // namespace
 
 /// All that are open, on the shard.
@@ -130,10 +151,11 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     /// Every other body stays unread.
     bool takes_body() const {
         const auto& request = parser_->get();
-        const auto path = request.target();
-        const auto& prefix = all_->options.posts_to;
-        return request.method() == beast::verb::post && !parser_->chunked() && !prefix.empty() &&
-               std::string_view(path.data(), path.size()).starts_with(prefix);
+        const auto method = method_of(request.method());
+        const auto& has_route = all_->options.has_route;
+        if (!method || is_read(method) || parser_->chunked() || !has_route) return false;
+        const std::string_view target(request.target().data(), request.target().size());
+        return has_route(*method, target.substr(0, target.find_first_of("?#")));
     }
 
     void begin(bool stays) {
@@ -144,29 +166,29 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
     void handle() {
         const auto& request = parser_->get();
-        const bool get = request.method() == beast::verb::get;
-        head_only_ = request.method() == beast::verb::head;
-        const bool post = takes_body();
-        const bool body =
-            !post && (parser_->chunked() || parser_->content_length().value_or(0) > 0);
-        const bool fits = (get || head_only_ || post) && !body;
-        begin(fits && request.keep_alive());
-        if (!get && !head_only_ && !post) return answer({405, "only GET and HEAD are served\n"});
-        if (body) return answer({413, "no body is taken\n"});
+        const auto method = method_of(request.method());
+        head_only_ = method == Method::head;
+        const bool accepted = is_read(method) || takes_body();
+        const bool stray_body =
+            is_read(method) && (parser_->chunked() || parser_->content_length().value_or(0) > 0);
+        begin(accepted && !stray_body && request.keep_alive());
+        if (!method || !accepted) return answer({405, "only GET and HEAD are served\n"});
+        if (stray_body) return answer({413, "no body is taken\n"});
         auto target = parse_target({request.target().data(), request.target().size()});
         if (!target) return answer({400, "the path is none\n"});
         const auto header = [&request](auto name) {
             const auto value = request[name];
             return std::string(value.data(), value.size());
         };
-        const Request asked{.target = *std::move(target),
+        const Request asked{.method = *method,
+                            .target = *std::move(target),
                             .authorization = header(beast::field::authorization),
                             .certificate = of_client_.get(),
                             .peer = stream_->peer(),
                             .host = header(beast::field::host),
                             .origin = header(beast::field::origin),
                             .requested_with = header("X-Requested-With"),
-                            .posted = post ? std::optional(request.body()) : std::nullopt};
+                            .body = request.body()};
         all_->handler(asked, [self = shared_from_this()](Response response) {
             self->answer(std::move(response));
         });

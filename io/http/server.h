@@ -6,11 +6,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/function.h"
 #include "base/status.h"
+#include "io/http/router.h"
 #include "io/http/target.h"
 #include "io/tls/context.h"
 
@@ -30,6 +32,7 @@ struct Response {
 };
 
 struct Request {
+    Method method = Method::get;
     Target target;
     std::string authorization;          // as the header has it; empty: there is none
     const X509* certificate = nullptr;  // that the client has proved to own
@@ -37,12 +40,12 @@ struct Request {
     // As the headers of these names have it; empty: there is none.
     std::string host;
     std::string origin;
-    std::string requested_with;         // X-Requested-With
-    std::optional<std::string> posted;  // the body of a POST
+    std::string requested_with;  // X-Requested-With
+    std::string body;            // of a POST, PUT or DELETE
 };
 
-/// Answers GET and HEAD over HTTP/1.1, or HTTPS, for probes and whoever watches, and POST below
-/// one path: little at a time. What is anything else is refused: 400, 405, 413, 431.
+/// A small HTTP/1.1 and HTTPS server. Passes GET and HEAD to its handler, and POST, PUT and DELETE
+/// where `Options::has_route` accepts them. Rejects other requests with 400, 405, 413 or 431.
 class Server {
   public:
     struct Options {
@@ -50,9 +53,9 @@ class Server {
         /// been idle for longest, or a busy one if it has more than the newcomer's address.
         size_t most_connections = 64;
         uint32_t most_header_bytes = 8 << 10;
-        /// The prefix of the paths that take a POST, with a body of so many bytes; empty: none
-        /// does.
-        std::string posts_to = {};
+        /// Whether to accept a POST, PUT or DELETE and read its body. Runs on the shard, and
+        /// receives the path before it is decoded. If unset, none is accepted.
+        std::function<bool(Method, std::string_view path)> has_route = nullptr;
         uint32_t most_body_bytes = 1 << 20;
         /// From an answer, or the connection's begin, until the next request is there.
         std::chrono::milliseconds idle_limit{60'000};

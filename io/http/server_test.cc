@@ -35,8 +35,10 @@ class HttpServerTest : public testing::Test {
                     return reply({200, request.certificate != nullptr
                                            ? identity::subject_of(*request.certificate)
                                            : request.authorization});
-                if (request.posted)
-                    return reply({200, *request.posted + " from " + request.origin + " to " +
+                if (target.path == "/item")
+                    return reply({200, std::string(name(request.method)) + " " + request.body});
+                if (request.method == Method::post)
+                    return reply({200, request.body + " from " + request.origin + " to " +
                                            request.host + " by " + request.requested_with});
                 if (target.path == "/")
                     return reply({.body = "hello\n", .headers = {{"X-A", "b"}}});
@@ -106,7 +108,8 @@ TEST_F(HttpServerTest, RefusesWhatIsNoGet) {
 }
 
 TEST_F(HttpServerTest, TakesPostsBelowOnePath) {
-    start({.posts_to = "/pu", .most_body_bytes = 10});
+    start({.has_route = [](Method, std::string_view path) { return path.starts_with("/pu"); },
+           .most_body_bytes = 10});
     const std::string head =
         "POST /put HTTP/1.1\r\nHost: a:1\r\nOrigin: http://a:1\r\nX-Requested-With: me\r\n";
     auto client = this->client();
@@ -118,6 +121,18 @@ TEST_F(HttpServerTest, TakesPostsBelowOnePath) {
     EXPECT_THAT(answer(head + "Content-Length: 11\r\n\r\n12345678901"), HasSubstr(" 413 "));
     EXPECT_THAT(answer(head + "Transfer-Encoding: chunked\r\n\r\n0\r\n\r\n"), HasSubstr(" 405 "));
     EXPECT_THAT(answer("POST / HTTP/1.1\r\nContent-Length: 3\r\n\r\nabc"), HasSubstr(" 405 "));
+}
+
+TEST_F(HttpServerTest, AcceptsPutAndDeleteOnlyWhereARouteHasThem) {
+    start({.has_route = [](Method method, std::string_view path) {
+        return method != Method::post && path == "/item";
+    }});
+    const std::string rest = " HTTP/1.0\r\nContent-Length: 3\r\n\r\nabc";
+    EXPECT_EQ(body_of(answer("PUT /item?a=b" + rest)), "PUT abc");
+    EXPECT_EQ(body_of(answer("DELETE /item" + rest)), "DELETE abc");
+    EXPECT_EQ(body_of(answer("DELETE /item HTTP/1.0\r\n\r\n")), "DELETE ");
+    for (const char* line : {"POST /item", "PATCH /item", "PUT /other", "DELETE /other"})
+        EXPECT_THAT(answer(line + rest), HasSubstr(" 405 ")) << line;
 }
 
 TEST_F(HttpServerTest, AnswersLaterToo) {

@@ -6,10 +6,14 @@
 
 namespace http {
 
+/// The values of the parameters in a route's pattern, by name.
+using PathParameters = std::map<std::string, std::string>;
+
 /// What a request asks for, decoded: "/v1/partitions?topic=a%20b".
 struct Target {
     std::string path;
     std::map<std::string, std::string> query;  // of a name that stands twice the last value
+    PathParameters parameters = {};            // empty until the request is routed
 
     bool operator==(const Target&) const = default;
 };
