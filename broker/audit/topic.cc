@@ -6,8 +6,8 @@
 #include <string>
 
 #include "broker/audit/event.h"
-#include "broker/shard/internal_topics.h"
 #include "config/view.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::audit {
 
@@ -38,7 +38,8 @@ std::map<std::string, std::string> required_configs(const config::ConfigView& vi
 
 template <class Resource>
 std::optional<kafka::Error> fixed_if_audit_topic(const Resource& resource) {
-    if (resource.resource_type != kTopicConfigResource || resource.resource_name != audit_topic)
+    if (resource.resource_type != kTopicConfigResource ||
+        resource.resource_name != metadata::audit_topic)
         return std::nullopt;
     return kafka::Error{kafka::ErrorCode::policy_violation,
                         "clients can't change the configs of the audit topic: set "
@@ -60,22 +61,23 @@ kafka::CreateTopicsRequest create_topic_request(const Settings& settings,
     kafka::CreateTopicsRequest request;
     request.timeout_ms = 5'000;
     auto& topic = request.topics.emplace_back();
-    topic.name = audit_topic;
+    topic.name = metadata::audit_topic;
     topic.num_partitions = kCategories;
     // The controller adds replicas as brokers join.
     topic.replication_factor = static_cast<int16_t>(std::min<int64_t>(
-        view.broker_int("offsets.topic.replication.factor"), std::ssize(image.brokers())));
+        view.broker_int(metadata::topic_policy(metadata::audit_topic).replication_factor_option),
+        std::ssize(image.brokers())));
     for (const auto& [name, value] : required_configs(view)) topic.configs.push_back({name, value});
     return request;
 }
 
 std::optional<kafka::IncrementalAlterConfigsRequest> update_configs_request(
     const Settings& settings, const metadata::Image& image) {
-    const auto& current = image.topic_configs(audit_topic);
+    const auto& current = image.topic_configs(metadata::audit_topic);
     kafka::IncrementalAlterConfigsRequest request;
     auto& resource = request.resources.emplace_back();
     resource.resource_type = kTopicConfigResource;
-    resource.resource_name = audit_topic;
+    resource.resource_name = metadata::audit_topic;
     for (const auto& [name, value] :
          required_configs({image, settings.id, settings.static_configs}))
         if (const auto found = current.find(name); found == current.end() || found->second != value)

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/shard/internal_topics.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::console {
 
@@ -83,7 +83,7 @@ Charts::Lag Charts::lag_of(const Sample::Group& group, const HighWatermarks& hig
 /// Returns the total of all groups.
 std::optional<int64_t> Charts::add_lag(const Sample& sample, const metadata::Image& image,
                                        base::InstantMs now) {
-    const auto offsets = image.topic(offsets_topic);
+    const auto offsets = image.topic(metadata::offsets_topic);
     if (!offsets) return 0;
     std::optional<int64_t> total = 0;
     std::set<base::PartitionIndex> current;

@@ -8,10 +8,10 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/parameters.h"
 #include "broker/console/text_search.h"
-#include "broker/shard/internal_topics.h"
 #include "kafka/consumer_assignment.h"
 #include "kafka/messages/list_groups.h"
 #include "kafka/messages/offset_fetch.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::console {
 
@@ -46,7 +46,7 @@ Json page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const std::str
 
 /// No broker lists the groups of a leaderless offsets partition, or reports an error for them.
 bool has_offline_coordinator(const metadata::Image& image) {
-    const auto topic = image.topic(offsets_topic);
+    const auto topic = image.topic(metadata::offsets_topic);
     if (!topic) return false;
     for (const auto& partition : topic->partitions)
         if (partition->leader == metadata::kNoBroker) return true;
@@ -149,7 +149,8 @@ void load_group(const Session& session, const std::string& name, GroupLoaded don
         request, kafka::DescribeGroupsRequest::api.versions.to, &described_group,
         [session, done = std::move(done)](base::Result<GroupState> group) mutable {
             // The first group creates the topic, so without it there is no coordinator to wait for.
-            if (absl::IsUnavailable(group.status()) && !session.image().topic(offsets_topic))
+            if (absl::IsUnavailable(group.status()) &&
+                !session.image().topic(metadata::offsets_topic))
                 return done(group_status(kafka::ErrorCode::group_id_not_found));
             if (!group.ok()) return done(group.status());
             load_commits(session, *std::move(group), std::move(done));

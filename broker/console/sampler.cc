@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "broker/services.h"
-#include "broker/shard/internal_topics.h"
 #include "broker/shard/local.h"
 #include "groups/coordinators.h"
+#include "metadata/internal_topics.h"
 #include "replication/partitions.h"
 
 namespace broker::console {
@@ -39,7 +39,7 @@ Sample sample_shard(const Services& services, const Local& local) {
     Sample sample{.bytes_in = local.counters.all().bytes_in,
                   .bytes_out = local.counters.all().bytes_out,
                   .produce_us = local.counters.requests()[produce_row]};
-    if (!local.image->topic(offsets_topic)) return sample;
+    if (!local.image->topic(metadata::offsets_topic)) return sample;
     size_t budget = kMaxSampledOffsets;
     services.groups.each_replayed(local.shard, [&](int32_t index, const groups::Groups& groups) {
         const size_t count = groups.offsets().durable().size();

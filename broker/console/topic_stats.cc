@@ -9,12 +9,12 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/requests/resolve.h"
-#include "broker/shard/internal_topics.h"
 #include "kafka/consumer_assignment.h"
 #include "kafka/messages/describe_groups.h"
 #include "kafka/messages/describe_log_dirs.h"
 #include "kafka/messages/list_groups.h"
 #include "kafka/messages/offset_fetch.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::console {
 
@@ -86,7 +86,7 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
     /// Batches the groups by coordinator, because an OffsetFetch goes to only one.
     void plan(const kafka::ListGroupsResponse& listed) {
         complete_ = listed.error_code == kafka::ErrorCode::none;
-        const auto offsets = session_.image().topic(offsets_topic);
+        const auto offsets = session_.image().topic(metadata::offsets_topic);
         if (!offsets) return;
         for (const auto& partition : offsets->partitions)
             if (partition->leader == metadata::kNoBroker) complete_ = false;
@@ -95,7 +95,7 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
         for (size_t i = 0; i < std::min(listed.groups.size(), max_groups); ++i) {
             const auto& group = listed.groups[i];
             const auto index =
-                coordinating_partition(session_.image(), offsets_topic, group.group_id);
+                coordinating_partition(session_.image(), metadata::offsets_topic, group.group_id);
             auto& batch = open[offsets->partition(index)->leader];
             batch.push_back(group);
             if (batch.size() == batch_size) batches_.push_back(std::exchange(batch, {}));

@@ -6,7 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "broker/console/text_search.h"
-#include "broker/shard/internal_topics.h"
+#include "metadata/internal_topics.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -73,7 +73,8 @@ base::Result<TopicPage> select_topics(const metadata::Image& image,
             continue;
         if (!search.found_in(topic.name) || !is_visible(topic.name)) continue;
         if (filter.unhealthy && TopicHealth(states, topic).ok()) continue;
-        if (filter.hide_internal && internal_topic(topic.name)) ++page.hidden;
+        if (filter.hide_internal && metadata::topic_policy(topic.name).listed_as_internal)
+            ++page.hidden;
         else if (page.topics.size() == filter.limit) page.more = true;
         else page.topics.push_back(at->value);
     }
@@ -90,7 +91,7 @@ http::Response topics(const metadata::Image& image, const config::Configs& stati
         for (const auto& partition : topic->partitions)
             replicas = std::max(replicas, partition->replicas.size());
         rows.push_back({{"topic", topic->name},
-                        {"internal", internal_topic(topic->name)},
+                        {"internal", metadata::topic_policy(topic->name).listed_as_internal},
                         {"partitions", topic->partitions.size()},
                         {"replicas", replicas},
                         {"offline", health.offline},

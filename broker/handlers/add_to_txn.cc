@@ -9,6 +9,7 @@
 #include "broker/requests/resolve.h"
 #include "kafka/messages/add_offsets_to_txn.h"
 #include "kafka/messages/add_partitions_to_txn.h"
+#include "metadata/internal_topics.h"
 #include "transactions/coordinators.h"
 
 namespace broker::handlers {
@@ -49,8 +50,9 @@ std::map<std::string, ErrorCode> authorize_topics(const Call& call, const Topics
     std::map<std::string, ErrorCode> out;
     if (call.version >= first_leader_version) return out;
     for (const auto& topic : topics)
-        out[topic.name] = internal_topic(topic.name) ? ErrorCode::topic_authorization_failed
-                                                     : authorize(call, to_write, topic.name);
+        out[topic.name] = !metadata::clients_may_write(topic.name)
+                              ? ErrorCode::topic_authorization_failed
+                              : authorize(call, to_write, topic.name);
     return out;
 }
 
@@ -169,11 +171,12 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
         return;
     auto add_partition = [call, request = std::move(request), reply = std::move(reply)]() mutable {
         const auto index =
-            coordinating_partition(*call->local.image, offsets_topic, request.group_id);
+            coordinating_partition(*call->local.image, metadata::offsets_topic, request.group_id);
         if (index < 0) return reply({.error_code = ErrorCode::coordinator_not_available});
-        transactions::AddPartitions add{.transactional_id = std::move(request.transactional_id),
-                                        .producer = {request.producer_id, request.producer_epoch},
-                                        .partitions = {{std::string(offsets_topic), index}}};
+        transactions::AddPartitions add{
+            .transactional_id = std::move(request.transactional_id),
+            .producer = {request.producer_id, request.producer_epoch},
+            .partitions = {{std::string(metadata::offsets_topic), index}}};
         auto& coordinators = call->services.transactions;
         coordinators.add(call->local.shard, std::move(add),
                          [call, reply = std::move(reply)](const transactions::Response& a) mutable {
@@ -184,9 +187,9 @@ void add_offsets_to_txn(CallPtr call, kafka::AddOffsetsToTxnRequest request,
                          });
     };
     // The offsets topic is missing if no group has looked up its coordinator yet.
-    if (call->local.image->topic(offsets_topic)) return add_partition();
+    if (call->local.image->topic(metadata::offsets_topic)) return add_partition();
     auto_create_topics(
-        call, {std::string(offsets_topic)},
+        call, {std::string(metadata::offsets_topic)},
         [add_partition = std::move(add_partition)](const auto&) mutable { add_partition(); });
 }
 

@@ -7,27 +7,28 @@
 #include "broker/requests/auditing.h"
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/resolve.h"
+#include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {
 
 namespace {
 
-/// Applies the broker options with this prefix. Unless the replication factor is set explicitly, it
-/// is capped at the number of brokers.
+/// Unless the replication factor is set explicitly, it is capped at the number of brokers.
 void configure_internal_topic(kafka::CreateTopicsRequest::CreatableTopic& topic,
-                              const std::string& prefix, const Call& call) {
+                              const metadata::TopicPolicy& policy, const Call& call) {
     const auto view = configs(call);
-    topic.num_partitions = static_cast<int32_t>(view.broker_int(prefix + "num.partitions"));
-    const std::string replication = prefix + "replication.factor";
-    int64_t replicas = view.broker_int(replication);
-    if (!view.broker_set(replication)) {
+    topic.num_partitions = static_cast<int32_t>(view.broker_int(policy.partitions_option));
+    int64_t replicas = view.broker_int(policy.replication_factor_option);
+    if (!view.broker_set(policy.replication_factor_option)) {
         const auto brokers = static_cast<int64_t>(call.local.image->brokers().size());
         replicas = std::min(replicas, std::max<int64_t>(brokers, 1));
     }
     topic.replication_factor = static_cast<int16_t>(replicas);
-    topic.configs = {{"cleanup.policy", "compact"},
-                     {"segment.bytes", std::to_string(view.broker_int(prefix + "segment.bytes"))}};
+    for (const auto& [name, value, option] : policy.configs)
+        topic.configs.push_back({std::string(name), option.empty()
+                                                        ? std::string(value)
+                                                        : std::to_string(view.broker_int(option))});
 }
 
 kafka::CreateTopicsRequest::CreatableTopic creatable_topic(const Call& call,
@@ -36,16 +37,9 @@ kafka::CreateTopicsRequest::CreatableTopic creatable_topic(const Call& call,
     topic.name = name;
     topic.num_partitions = -1;
     topic.replication_factor = -1;
-    if (name == offsets_topic) {
-        configure_internal_topic(topic, "offsets.topic.", call);
-        topic.configs.push_back({"compression.type", "producer"});
-    } else if (name == transactions_topic) {
-        configure_internal_topic(topic, "transaction.state.log.", call);
-        const auto min_isr = configs(call).broker_int("transaction.state.log.min.isr");
-        topic.configs.push_back({"compression.type", "uncompressed"});
-        topic.configs.push_back({"min.insync.replicas", std::to_string(min_isr)});
-        topic.configs.push_back({"unclean.leader.election.enable", "false"});
-    }
+    if (const auto& policy = metadata::topic_policy(name);
+        policy.creation == metadata::TopicPolicy::Creation::on_first_use)
+        configure_internal_topic(topic, policy, call);
     return topic;
 }
 
@@ -72,7 +66,9 @@ void request_auto_creation(const CallPtr& call, const std::set<std::string>& nam
     kafka::CreateTopicsRequest request;
     for (const auto& name : names) request.topics.push_back(creatable_topic(*call, name));
     request.timeout_ms = 5'000;
-    const bool for_client = !std::ranges::all_of(names, internal_topic);
+    const bool for_client = std::ranges::any_of(names, [](const std::string& name) {
+        return metadata::topic_policy(name).creation == metadata::TopicPolicy::Creation::by_client;
+    });
     handlers::ask_controller(
         call, std::move(request),
         [call, for_client,

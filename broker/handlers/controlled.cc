@@ -9,6 +9,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "io/shard.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::handlers {
 
@@ -137,7 +138,7 @@ std::optional<kafka::Error> BrokerCheck::why_refused(const kafka::Right& right,
     if (auto why = broker::authorization_error(call_, right, name)) return why;
     // The partition count of __consumer_offsets decides where each group's offsets are stored.
     if (right.on != ResourceType::topic || right.operation == Operation::alter_configs ||
-        !internal_topic(name))
+        metadata::topic_policy(name).clients_may_manage)
         return std::nullopt;
     return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
                         "internal topics are managed by the cluster itself"};

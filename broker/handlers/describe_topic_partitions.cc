@@ -8,6 +8,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "controller/decisions/names.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::handlers {
 
@@ -70,7 +71,7 @@ void describe_topic_partitions(CallPtr call, DescribeTopicPartitionsRequest requ
             continue;
         }
         out.topic_id = topic->id;
-        out.is_internal = internal_topic(name);
+        out.is_internal = metadata::topic_policy(name).listed_as_internal;
         out.topic_authorized_operations =
             authorized_operations(*call, rights::ResourceType::topic, name);
         const bool resumed = request.cursor && request.cursor->topic_name == name;

@@ -11,6 +11,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "metadata/features.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::handlers {
 
@@ -24,7 +25,7 @@ enum KeyType : int8_t { group = 0, transaction = 1, share_group = 2 };
 
 /// Whose partitions' leaders coordinate keys of this type.
 std::string_view topic_of(int8_t key_type) {
-    return key_type == transaction ? transactions_topic : offsets_topic;
+    return key_type == transaction ? metadata::transactions_topic : metadata::offsets_topic;
 }
 
 FindCoordinatorResponse::Coordinator no_coordinator(const std::string& key, ErrorCode code,

@@ -11,6 +11,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "controller/decisions/names.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::handlers {
 
@@ -36,7 +37,7 @@ MetadataResponse::MetadataResponseTopic describe(const Call& call, const metadat
     MetadataResponse::MetadataResponseTopic out;
     out.name = topic.name;
     out.topic_id = topic.id;
-    out.is_internal = internal_topic(topic.name);
+    out.is_internal = metadata::topic_policy(topic.name).listed_as_internal;
     if (with_operations)
         out.topic_authorized_operations =
             authorized_operations(call, rights::ResourceType::topic, topic.name);
@@ -134,9 +135,11 @@ MetadataResponse tell(const Call& call, const MetadataRequest& request, const Fa
     return response;
 }
 
-/// An internal topic of a feature that is not there.
+/// Whether the topic is one that a Metadata request never creates.
 bool is_reserved(const std::string& topic) {
-    return internal_topic(topic) && topic != offsets_topic && topic != transactions_topic;
+    using enum metadata::TopicPolicy::Creation;
+    const auto creation = metadata::topic_policy(topic).creation;
+    return creation != by_client && creation != on_first_use;
 }
 
 /// Topics by name that don't exist and may be made. Those that this client may not make fail.

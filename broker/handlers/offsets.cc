@@ -14,6 +14,7 @@
 #include "kafka/messages/offset_delete.h"
 #include "kafka/messages/txn_offset_commit.h"
 #include "metadata/features.h"
+#include "metadata/internal_topics.h"
 #include "replication/partitions.h"
 
 namespace broker::handlers {
@@ -102,7 +103,7 @@ VerificationRequest verification_for(const Call& call, const kafka::TxnOffsetCom
                                      const base::TopicPartition& partition) {
     constexpr kafka::Version knows_abortable = 4, adds_its_partition = 5;
     return {.partition = partition,
-            .topic = std::string(offsets_topic),
+            .topic = std::string(metadata::offsets_topic),
             .transactional_id = request.transactional_id,
             .producer = {request.producer_id, request.producer_epoch},
             .client_version = call.version >= adds_its_partition ? int16_t{2} : int16_t{0},
@@ -136,9 +137,10 @@ void txn_offset_commit(CallPtr call, kafka::TxnOffsetCommitRequest request,
     auto rejected = remove_rejected<Response>(*call, topic_right, call->version >= 6, request);
     if (request.topics.empty()) return reply(rejected);
     auto& services = call->services;
-    const auto coordinator = resolve(image, *call->local.newest, {.name = offsets_topic},
-                                     coordinating_partition(image, offsets_topic, request.group_id),
-                                     services.settings.id);
+    const auto coordinator =
+        resolve(image, *call->local.newest, {.name = metadata::offsets_topic},
+                coordinating_partition(image, metadata::offsets_topic, request.group_id),
+                services.settings.id);
     auto done = with_rejected(call, request, std::move(rejected), std::move(reply));
     if (coordinator.error != ErrorCode::none)
         return done(groups::refuse(request, ErrorCode::not_coordinator));

@@ -9,8 +9,8 @@
 #include "broker/requests/quotas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "broker/shard/internal_topics.h"
 #include "kafka/records/batch.h"
+#include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::handlers {
@@ -175,7 +175,8 @@ class Produce : public std::enable_shared_from_this<Produce> {
                         int32_t partition) const {
         const auto known = call_->local.image->topic(topic.topic_id);
         const std::string& name = known ? known->name : topic.name;
-        if (why.code == ErrorCode::invalid_topic_exception && name == audit_topic)
+        if (why.code == ErrorCode::invalid_topic_exception &&
+            metadata::written_by_audit_trail(name))
             audit_refused_forgery(*call_);
         spdlog::debug("[{}-{}] produce of client {} at {} rejected: {} {}", name, partition,
                       call_->client_id, call_->client_host, kafka::name(why.code), why.message);

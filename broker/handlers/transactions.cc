@@ -6,9 +6,9 @@
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
-#include "broker/shard/internal_topics.h"
 #include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/list_transactions.h"
+#include "metadata/internal_topics.h"
 #include "re2/re2.h"
 #include "transactions/coordinators.h"
 
@@ -92,7 +92,7 @@ void describe_transactions(CallPtr call, kafka::DescribeTransactionsRequest requ
     auto refused = remove_denied(*call, to_describe, request.transactional_ids,
                                  &Response::TransactionState::transactional_id);
     reply = with_denied_rows(std::move(refused), &Response::transaction_states, std::move(reply));
-    if (!call->local.image->topic(transactions_topic)) {
+    if (!call->local.image->topic(metadata::transactions_topic)) {
         Response none;
         for (auto& id : request.transactional_ids) {
             auto& out = none.transaction_states.emplace_back();

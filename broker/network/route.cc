@@ -33,6 +33,7 @@
 #include "kafka/messages/txn_offset_commit.h"
 #include "kafka/messages/write_txn_markers.h"
 #include "kafka/records/batch.h"
+#include "metadata/internal_topics.h"
 
 namespace broker {
 
@@ -107,10 +108,10 @@ Elsewhere coordinator_of(const Call& call, std::string_view internal, const std:
     return row == nullptr ? std::nullopt : unless_here(call, row->leader);
 }
 Elsewhere coordinator(const Call& call, const std::string& group) {
-    return coordinator_of(call, offsets_topic, group);
+    return coordinator_of(call, metadata::offsets_topic, group);
 }
 Elsewhere transaction_coordinator(const Call& call, const std::string& transactional_id) {
-    return coordinator_of(call, transactions_topic, transactional_id);
+    return coordinator_of(call, metadata::transactions_topic, transactional_id);
 }
 
 /// Whoever is in sync has all that is committed, and may give it to consumers that know KIP-392.

@@ -4,13 +4,13 @@
 #include <atomic>
 
 #include "broker/replicas/assignments.h"
-#include "broker/shard/internal_topics.h"
 #include "broker/shard/local.h"
 #include "broker/shard/topic_rules.h"
 #include "config/view.h"
 #include "groups/coordinators.h"
 #include "io/shard.h"
 #include "metadata/config_notes.h"
+#include "metadata/internal_topics.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 #include "transactions/coordinators.h"
@@ -340,8 +340,9 @@ void MetadataFollower::remove(const metadata::Topic& topic, base::PartitionIndex
         partitions_.remove(
             id, [this, id](const base::Status&) { home_.post([this, id] { removed(id); }); });
     };
-    if (topic.name == offsets_topic) groups_.remove(index, std::move(discard));
-    else if (topic.name == transactions_topic) transactions_.remove(index, std::move(discard));
+    if (topic.name == metadata::offsets_topic) groups_.remove(index, std::move(discard));
+    else if (topic.name == metadata::transactions_topic)
+        transactions_.remove(index, std::move(discard));
     else discard();
 }
 
@@ -362,14 +363,14 @@ void MetadataFollower::reconfigure(const metadata::Image& image, const metadata:
 
 void MetadataFollower::tell_coordinators(const metadata::Topic& topic,
                                          const std::set<base::PartitionIndex>& changed) {
-    if (topic.name == offsets_topic) coordinate(groups_, topic, changed);
-    else if (topic.name == transactions_topic) coordinate(transactions_, topic, changed);
+    if (topic.name == metadata::offsets_topic) coordinate(groups_, topic, changed);
+    else if (topic.name == metadata::transactions_topic) coordinate(transactions_, topic, changed);
 }
 
 /// How many partitions an internal topic has was decided when it was made.
 void MetadataFollower::note_partitions(const metadata::Topic& topic) const {
-    const bool of_groups = topic.name == offsets_topic;
-    if (!of_groups && topic.name != transactions_topic) return;
+    const bool of_groups = topic.name == metadata::offsets_topic;
+    if (!of_groups && topic.name != metadata::transactions_topic) return;
     const std::string_view option =
         of_groups ? "offsets.topic.num.partitions" : "transaction.state.log.num.partitions";
     const auto configured = static_cast<size_t>(of_groups ? settings_.offsets_partitions

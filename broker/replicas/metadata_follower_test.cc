@@ -3,12 +3,12 @@
 #include <gtest/gtest.h>
 
 #include "broker/replicas/testing.h"
-#include "broker/shard/internal_topics.h"
 #include "broker/shard/local.h"
 #include "groups/coordinators.h"
 #include "io/fake_shards.h"
 #include "io/memory_disk.h"
 #include "kafka/records/builder.h"
+#include "metadata/internal_topics.h"
 #include "metadata/records.h"
 #include "replication/partitions.h"
 #include "storage/store/memory_store.h"
@@ -324,7 +324,7 @@ TEST_F(MetadataFollowerTest, OnlyAnImageThatKnowsThisProcessDeletes) {
 }
 
 TEST_F(MetadataFollowerTest, GroupsAreServedWhileTheirPartitionIsLedHere) {
-    decide({metadata::topic_record(std::string(offsets_topic), topic),
+    decide({metadata::topic_record(std::string(metadata::offsets_topic), topic),
             metadata::partition_record(topic, row({2, 1}))});
     shards.settle();
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::not_coordinator);
@@ -344,13 +344,13 @@ TEST_F(MetadataFollowerTest, GroupsAreServedWhileTheirPartitionIsLedHere) {
 }
 
 TEST_F(MetadataFollowerTest, GroupsAreServedByATopicThatTakesTheOldOnesPlaceAtOnce) {
-    decide({metadata::topic_record(std::string(offsets_topic), topic),
+    decide({metadata::topic_record(std::string(metadata::offsets_topic), topic),
             metadata::partition_record(topic, row({1}))});
     shards.settle();
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::unknown_member_id);
     const base::TopicId anew{1, 3};
     decide({metadata::remove_topic_record(topic),
-            metadata::topic_record(std::string(offsets_topic), anew),
+            metadata::topic_record(std::string(metadata::offsets_topic), anew),
             metadata::partition_record(anew, row({1}))});
     shards.settle();
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::unknown_member_id);
@@ -364,7 +364,7 @@ TEST_F(MetadataFollowerTest, GroupsAreServedByATopicThatTakesTheOldOnesPlaceAtOn
 TEST_F(MetadataFollowerTest, GroupsAreServedByAsManyPartitionsAsTheTopicHas) {
     constexpr base::PartitionIndex of_g = 103 % 3;
     std::vector<metadata::v1::Record> records{
-        metadata::topic_record(std::string(offsets_topic), topic)};
+        metadata::topic_record(std::string(metadata::offsets_topic), topic)};
     for (base::PartitionIndex index = 0; index < 3; ++index) {
         auto partition = row({index == of_g ? 1 : 2});
         partition.index = index;
@@ -377,7 +377,7 @@ TEST_F(MetadataFollowerTest, GroupsAreServedByAsManyPartitionsAsTheTopicHas) {
 }
 
 TEST_F(MetadataFollowerTest, TransactionsAreServedWhileTheirPartitionIsLedHere) {
-    decide({metadata::topic_record(std::string(transactions_topic), topic),
+    decide({metadata::topic_record(std::string(metadata::transactions_topic), topic),
             metadata::partition_record(topic, row({2, 1}))});
     shards.settle();
     EXPECT_EQ(end_transaction(), kafka::ErrorCode::not_coordinator);

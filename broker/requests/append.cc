@@ -10,6 +10,7 @@
 #include "io/shard.h"
 #include "kafka/records/batch.h"
 #include "metadata/features.h"
+#include "metadata/internal_topics.h"
 #include "replication/partitions.h"
 
 namespace broker {
@@ -67,10 +68,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         if (found.error != ErrorCode::none) return reject(found.error, {});
         if (request.acks < -1 || request.acks > 1)
             return reject(ErrorCode::invalid_required_acks, "acks must be -1, 0 or 1");
-        if (internal_topic(found.topic->name) &&
-            !(request.may_write_audit && found.topic->name == audit_topic))
-            return reject(ErrorCode::invalid_topic_exception,
-                          "clients can't write to internal topics");
+        if (const auto error = internal_topic_error(found.topic->name, request.may_write_audit))
+            return reject(error->code, error->message);
         if (batch_.front().data() == nullptr)
             return reject(ErrorCode::invalid_record, "no record batch");
         if (has_header() && header().transactional()) {
@@ -258,6 +257,14 @@ void append(Services& services, Local& local, const AppendRequest& request,
             base::Function<void(AppendOutcome)> done) {
     std::make_shared<AppendOperation>(services, local, batch, std::move(keep), std::move(done))
         ->run(request);
+}
+
+std::optional<kafka::Error> internal_topic_error(std::string_view topic, bool from_audit_trail) {
+    if (metadata::clients_may_write(topic) ||
+        (from_audit_trail && metadata::written_by_audit_trail(topic)))
+        return std::nullopt;
+    return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
+                        "clients can't write to internal topics"};
 }
 
 }  // namespace broker

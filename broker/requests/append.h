@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/bytes.h"
@@ -62,5 +63,8 @@ struct AppendOutcome {
 /// now or later.
 void append(Services&, Local&, const AppendRequest&, const kafka::BatchBytes& batch,
             std::shared_ptr<const void> keep, base::Function<void(AppendOutcome)> done);
+
+/// Returns INVALID_TOPIC_EXCEPTION if the topic is internal and closed to this writer.
+std::optional<kafka::Error> internal_topic_error(std::string_view topic, bool from_audit_trail);
 
 }  // namespace broker

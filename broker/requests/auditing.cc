@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "broker/audit/changes.h"
 #include "broker/audit/trail.h"
-#include "broker/shard/internal_topics.h"
+#include "metadata/internal_topics.h"
 
 namespace broker {
 
@@ -42,7 +42,7 @@ void audit_refused_forgery(const Call& call) {
                        {.client = audit_client(call),
                         .operation = std::string(kafka::api_of(kafka::ApiKey::produce).name),
                         .resource_type = "topic",
-                        .resource = std::string(audit_topic),
+                        .resource = std::string(metadata::audit_topic),
                         .outcome = audit::Outcome::denied,
                         .error = kafka::ErrorCode::invalid_topic_exception});
 }

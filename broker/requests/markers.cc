@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "broker/requests/transaction_gate.h"
-#include "broker/shard/internal_topics.h"
 #include "groups/coordinators.h"
+#include "metadata/internal_topics.h"
 #include "replication/partitions.h"
 
 namespace broker {
@@ -29,7 +29,7 @@ class PartitionMarkerWriter final : public MarkerWriter {
         auto respond = [&from, done = std::move(done)](ErrorCode error) mutable {
             from.run([error, done = std::move(done)]() mutable { done(error); });
         };
-        const bool is_offsets_topic = topic == offsets_topic;
+        const bool is_offsets_topic = topic == metadata::offsets_topic;
         home.run([this, &home, marker, is_offsets_topic, respond = std::move(respond)]() mutable {
             if (const auto error = admit(marker); error != ErrorCode::none) return respond(error);
             if (is_offsets_topic)

@@ -6,7 +6,6 @@
 
 #include "base/ids.h"
 #include "broker/requests/call.h"
-#include "broker/shard/internal_topics.h"
 #include "kafka/errors.h"
 #include "metadata/image.h"
 

@@ -5,6 +5,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/settings.h"
 #include "config/view.h"
+#include "metadata/internal_topics.h"
 #include "replication/partitions.h"
 #include "transactions/coordinators.h"
 
@@ -18,7 +19,7 @@ namespace {
 /// Returns that partition of __transaction_state, or null if it does not exist.
 const metadata::Partition* transaction_state_partition(const metadata::Image& image,
                                                        int32_t index) {
-    const auto topic = image.topic(transactions_topic);
+    const auto topic = image.topic(metadata::transactions_topic);
     return topic ? topic->partition(index) : nullptr;
 }
 
@@ -69,7 +70,8 @@ void TransactionLinks::call_coordinator(
     io::Shard& from, const VerificationRequest& request, milliseconds timeout,
     base::Function<void(TransactionGate::CoordinatorResult)> done) {
     const auto& newest = *locals_[from.index()]->newest;
-    const auto index = coordinating_partition(newest, transactions_topic, request.transactional_id);
+    const auto index =
+        coordinating_partition(newest, metadata::transactions_topic, request.transactional_id);
     const auto* state_partition = transaction_state_partition(newest, index);
     if (state_partition == nullptr || state_partition->leader.value < 0)
         return done({.error = ErrorCode::coordinator_not_available});
@@ -108,8 +110,8 @@ void TransactionLinks::handle_partition_request(
                                             .partitions = {request.partition},
                                             .client_version = request.client_version};
     auto& local = *locals_[from.index()];
-    const auto index =
-        coordinating_partition(*local.newest, transactions_topic, request.transactional_id);
+    const auto index = coordinating_partition(*local.newest, metadata::transactions_topic,
+                                              request.transactional_id);
     auto respond = [this, index, &local, done = std::move(done)](ErrorCode error) mutable {
         // Read the marker number now: the transaction's own markers come later, with higher
         // numbers. If it has just ended, its markers are rejected once and sent again.

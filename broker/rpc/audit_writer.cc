@@ -15,6 +15,7 @@
 #include "io/run_on.h"
 #include "io/transport/convert.h"
 #include "metadata/features.h"
+#include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::rpc {
@@ -76,7 +77,7 @@ void AuditWriter::write(audit::Category category) {
     if (stopped_ || state_of(category).in_flight) return;
     auto batch = trail_.next_batch(category);
     if (!batch) return;
-    const auto topic = local_.image->topic(audit_topic);
+    const auto topic = local_.image->topic(metadata::audit_topic);
     if (!topic) {
         create_topic();
         return record_result(category, creation_error_);
@@ -97,7 +98,7 @@ void AuditWriter::write(audit::Category category) {
     if (partition.leader != call_->services.settings.id)
         return forward(partition.leader, {topic->id, partition.index}, std::move(batch->bytes),
                        done);
-    AppendRequest request{.topic = {audit_topic, {}, false},
+    AppendRequest request{.topic = {metadata::audit_topic, {}, false},
                           .partition = partition.index,
                           .timeout = kAuditWriteTimeout};
     request.may_write_audit = true;
@@ -151,14 +152,14 @@ void AuditWriter::create_topic() {
             for (const auto& topic : response.topics)
                 if (topic.error_code != kafka::ErrorCode::none)
                     creation_error_ = {topic.error_code, topic.error_message.value_or("")};
-            if (local_.image->topic(audit_topic)) write_all();
+            if (local_.image->topic(metadata::audit_topic)) write_all();
         },
         std::nullopt, false);
 }
 
 void AuditWriter::update_configs() {
     if (configs_updated_ || controller_busy_ || !metadata::audit_served(*local_.image) ||
-        !local_.image->topic(audit_topic))
+        !local_.image->topic(metadata::audit_topic))
         return;
     auto request = audit::update_configs_request(call_->services.settings, *local_.image);
     configs_updated_ = !request;
@@ -172,7 +173,7 @@ void AuditWriter::update_configs() {
                 if (kafka::retriable(row.error_code)) continue;
                 configs_updated_ = true;
                 spdlog::info("[{}] configs updated from this broker's audit options: {}",
-                             audit_topic, kafka::name(row.error_code));
+                             metadata::audit_topic, kafka::name(row.error_code));
             }
         },
         std::nullopt, false);

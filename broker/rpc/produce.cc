@@ -18,6 +18,7 @@
 #include "io/transport/convert.h"
 #include "io/transport/security.h"
 #include "kafka/records/batch.h"
+#include "metadata/internal_topics.h"
 
 namespace broker::rpc {
 
@@ -143,20 +144,19 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
         kafka::right(ApiKey::produce, rights::Operation::write, rights::ResourceType::topic);
     constexpr auto to_write_as_id = kafka::right(ApiKey::produce, rights::Operation::write,
                                                  rights::ResourceType::transactional_id);
-    const bool to_audit = (topic == nullptr ? ask_.topic.name : topic->name) == audit_topic;
+    const std::string& name = topic == nullptr ? ask_.topic.name : topic->name;
+    const bool to_audit = metadata::written_by_audit_trail(name);
     if (to_audit && from_audit_writer()) return std::nullopt;
     if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (!ask_.transactional_id.empty())
         if (auto why = broker::authorization_error(*call_, to_write_as_id, ask_.transactional_id))
             return why;
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
-    auto why = broker::authorization_error(*call_, to_write,
-                                           topic == nullptr ? ask_.topic.name : topic->name);
+    auto why = broker::authorization_error(*call_, to_write, name);
     // Here, because the leader would take the forwarded call for one of this broker's own.
     if (why || !to_audit) return why;
     audit_refused_forgery(*call_);
-    return kafka::Error{ErrorCode::invalid_topic_exception,
-                        "clients can't write to internal topics"};
+    return internal_topic_error(name, /*from_audit_trail=*/false);
 }
 
 /// A listener that accepts connections without TLS can't tell nodes from clients.

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/contains.h"
-#include "broker/shard/internal_topics.h"
+#include "metadata/internal_topics.h"
 
 namespace broker {
 
@@ -65,7 +65,7 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.log.message_timestamp_after_append =
         configs.topic_string(topic.name, "message.timestamp.type") == "LogAppendTime";
     out.log.producer_id_expiration_ms = configs.broker_int("producer.id.expiration.ms");
-    out.options.uses_reserve = internal_topic(topic.name) && topic.name != audit_topic;
+    out.options.uses_reserve = metadata::topic_policy(topic.name).uses_disk_reserve;
     out.options.write_caching = configs.topic_bool(topic.name, "write.caching");
     out.options.lag_max_ms = configs.broker_int("replica.lag.time.max.ms");
     return out;

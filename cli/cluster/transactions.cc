@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "kafka/messages/describe_producers.h"
+#include "metadata/internal_topics.h"
 
 namespace cli {
 namespace {
@@ -65,7 +66,7 @@ using Coordinators = std::map<base::PartitionIndex, std::pair<int32_t, int32_t>>
 
 base::Result<Coordinators> coordinators_of(KafkaClient& client) {
     Coordinators out;
-    const auto topic = client.topic("__transaction_state");
+    const auto topic = client.topic(std::string(metadata::transactions_topic));
     if (absl::IsNotFound(topic.status())) return out;
     RETURN_IF_ERROR(topic.status());
     for (const auto& p : topic->partitions) out[p.partition_index] = {p.leader_id, p.leader_epoch};

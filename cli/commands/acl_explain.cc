@@ -5,12 +5,12 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_join.h"
-#include "broker/shard/internal_topics.h"
 #include "cli/cluster/acls.h"
 #include "cli/cluster/describe.h"
 #include "cli/commands/acl_common.h"
 #include "cli/terminal/output.h"
 #include "controller/service/denial.h"
+#include "metadata/internal_topics.h"
 #include "security/rights/address.h"
 #include "security/rights/authorizer.h"
 
@@ -34,7 +34,8 @@ struct AclExplain {
             return base::invalid("--host " + host +
                                  " is a range\nGive the address of one client, such as 10.0.0.7.");
         const rights::Pattern& resource = patterns.front();
-        if (resource.type == rights::ResourceType::topic && broker::internal_topic(resource.name) &&
+        if (resource.type == rights::ResourceType::topic &&
+            !metadata::clients_may_write(resource.name) &&
             rights::operation(operation) == rights::Operation::write)
             return with_exit_code(Exit::unmet,
                                   base::precondition("no client may write to the internal topic " +

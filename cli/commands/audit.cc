@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "absl/strings/match.h"
-#include "broker/shard/internal_topics.h"
 #include "cli/client/kafka_client.h"
 #include "cli/client/rdkafka.h"
 #include "cli/cluster/offsets.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "io/shard.h"
+#include "metadata/internal_topics.h"
 
 namespace cli {
 namespace {
@@ -34,7 +34,7 @@ class AuditReader {
   public:
     AuditReader(const Audit& options, rd_kafka_t* consumer)
         : options_(options),
-          topic_(rd_kafka_topic_new(consumer, broker::audit_topic.data(), nullptr)) {}
+          topic_(rd_kafka_topic_new(consumer, metadata::audit_topic.data(), nullptr)) {}
     ~AuditReader() {
         for (const auto& cursor : cursors_) rd_kafka_consume_stop(topic_.get(), cursor.partition);
     }
@@ -161,7 +161,7 @@ base::Status Audit::run() {
     if (!address.empty() && !filter.addresses)
         return base::invalid("--address " + address +
                              " is no IP address\nGive one such as 10.0.0.7, or 10.0.0.0/8.");
-    const std::string name(broker::audit_topic);
+    const std::string name(metadata::audit_topic);
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     const auto topic = client.topic(name);
     if (absl::IsNotFound(topic.status()))

@@ -11,6 +11,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 #include "kafka/consumer_assignment.h"
+#include "metadata/internal_topics.h"
 
 namespace cli {
 namespace {
@@ -117,7 +118,8 @@ void warn_of_unlisted_groups(KafkaClient& client) {
     // Listing all topics needs no right, and a denial would appear in the audit trail.
     auto metadata = client.metadata(std::nullopt);
     if (!metadata.ok()) return;
-    std::erase_if(metadata->topics, [](const Topic& t) { return t.name != "__consumer_offsets"; });
+    std::erase_if(metadata->topics,
+                  [](const Topic& t) { return t.name != metadata::offsets_topic; });
     if (const PartitionErrors offline = offline_partitions(metadata->topics); !offline.empty())
         print_warning("groups may be missing: " + errors_text(offline));
 }

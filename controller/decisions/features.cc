@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "metadata/internal_topics.h"
 #include "metadata/records.h"
 #include "security/rights/acls.h"
 #include "security/rights/quotas.h"
@@ -30,7 +31,7 @@ Error refused(std::string why) { return {ErrorCode::invalid_update_version, std:
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
     if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
-        state.image.topic("__moldau_audit"))
+        state.image.topic(metadata::audit_topic))
         return "the cluster has an audit trail, which" + at + " neither writes nor protects";
     if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
         std::ranges::any_of(state.image.acls()->matching({}), rights::names_range_or_group))

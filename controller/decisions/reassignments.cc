@@ -9,6 +9,7 @@
 #include "controller/decisions/elections.h"
 #include "controller/decisions/placement.h"
 #include "metadata/drained.h"
+#include "metadata/internal_topics.h"
 
 namespace controller {
 
@@ -133,22 +134,16 @@ Decision<ReassignResponse> alter_reassignments(const State& state, const Reassig
 }
 
 Records add_internal_replicas(const State& state, size_t most) {
-    struct Internal {
-        std::string_view topic, replication_factor;
-    };
-    constexpr Internal all[] = {
-        {"__consumer_offsets", "offsets.topic.replication.factor"},
-        {"__moldau_audit", "offsets.topic.replication.factor"},
-        {"__transaction_state", "transaction.state.log.replication.factor"}};
     const Alive alive = [&](BrokerId id) { return state.image.active(id); };
     Ids able;
     for (const auto& [id, broker] : state.image.brokers())
         if (alive(id) && !metadata::drained(state.image, id)) able.push_back(id);
     Records records;
     std::optional<Placement> placement;  // looks at every partition there is
-    for (const auto& [name, option] : all) {
-        const auto topic = state.image.topic(name);
-        if (!topic) continue;
+    for (const auto& policy : metadata::internal_topics) {
+        const auto option = policy.replication_factor_option;
+        const auto topic = state.image.topic(policy.name);
+        if (!topic || option.empty()) continue;
         const auto wanted = std::min(static_cast<size_t>(state.configs().broker_int(option)),
                                      state.image.brokers().size());
         for (const auto& p : topic->partitions) {

@@ -1,0 +1,97 @@
+#pragma once
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace metadata {
+
+inline constexpr std::string_view offsets_topic = "__consumer_offsets";
+inline constexpr std::string_view transactions_topic = "__transaction_state";
+inline constexpr std::string_view audit_topic = "__moldau_audit";
+
+/// How a topic is created, and what clients may do with it, whatever their ACLs allow. The defaults
+/// are those of an internal topic.
+struct TopicPolicy {
+    enum class Creation : uint8_t {
+        by_client,
+        on_first_use,    // when a request names or needs it
+        by_audit_trail,  // with the partitions and configs of broker/audit/topic.cc
+        never,           // the name is reserved
+    };
+    enum class Writer : uint8_t { client, coordinator, audit_trail };
+    struct Config {
+        std::string_view name;
+        std::string_view value = {};
+        std::string_view option = {};  // if set, the integer broker option that has the value
+    };
+
+    std::string_view name = {};
+    Creation creation = Creation::never;
+    /// The broker options and topic configs that it is created with. The controller adds replicas
+    /// up to the replication factor as brokers join.
+    std::string_view partitions_option = {};
+    std::string_view replication_factor_option = {};
+    std::span<const Config> configs = {};
+
+    Writer writer = Writer::coordinator;
+    bool clients_may_trim = false;    // DeleteRecords
+    bool clients_may_manage = false;  // CreateTopics, CreatePartitions and DeleteTopics
+    bool listed_as_internal = true;
+    bool uses_disk_reserve = true;  // accepts writes when a disk is too full for other topics
+};
+
+inline constexpr TopicPolicy::Config offsets_topic_configs[] = {
+    {"cleanup.policy", "compact"},
+    {.name = "segment.bytes", .option = "offsets.topic.segment.bytes"},
+    {"compression.type", "producer"},
+};
+inline constexpr TopicPolicy::Config transactions_topic_configs[] = {
+    {"cleanup.policy", "compact"},
+    {.name = "segment.bytes", .option = "transaction.state.log.segment.bytes"},
+    {"compression.type", "uncompressed"},
+    {.name = "min.insync.replicas", .option = "transaction.state.log.min.isr"},
+    {"unclean.leader.election.enable", "false"},
+};
+
+inline constexpr TopicPolicy internal_topics[] = {
+    {.name = offsets_topic,
+     .creation = TopicPolicy::Creation::on_first_use,
+     .partitions_option = "offsets.topic.num.partitions",
+     .replication_factor_option = "offsets.topic.replication.factor",
+     .configs = offsets_topic_configs},
+    {.name = audit_topic,
+     .creation = TopicPolicy::Creation::by_audit_trail,
+     .replication_factor_option = "offsets.topic.replication.factor",
+     .writer = TopicPolicy::Writer::audit_trail,
+     .uses_disk_reserve = false},
+    {.name = transactions_topic,
+     .creation = TopicPolicy::Creation::on_first_use,
+     .partitions_option = "transaction.state.log.num.partitions",
+     .replication_factor_option = "transaction.state.log.replication.factor",
+     .configs = transactions_topic_configs},
+    {.name = "__share_group_state"},
+};
+
+inline constexpr TopicPolicy ordinary_topic{.creation = TopicPolicy::Creation::by_client,
+                                            .writer = TopicPolicy::Writer::client,
+                                            .clients_may_trim = true,
+                                            .clients_may_manage = true,
+                                            .listed_as_internal = false,
+                                            .uses_disk_reserve = false};
+
+/// Returns the topic's row of `internal_topics`, or `ordinary_topic`.
+constexpr const TopicPolicy& topic_policy(std::string_view name) {
+    for (const auto& topic : internal_topics)
+        if (topic.name == name) return topic;
+    return ordinary_topic;
+}
+
+constexpr bool clients_may_write(std::string_view topic) {
+    return topic_policy(topic).writer == TopicPolicy::Writer::client;
+}
+
+constexpr bool written_by_audit_trail(std::string_view topic) {
+    return topic_policy(topic).writer == TopicPolicy::Writer::audit_trail;
+}
+
+}  // namespace metadata
