@@ -11,7 +11,7 @@
 
 #include "base/check.h"
 #include "broker/peers/byte_flow.h"
-#include "io/transport/alive.h"
+#include "io/transport/call_tracker.h"
 #include "io/transport/channel.h"
 #include "io/transport/convert.h"
 #include "io/transport/security.h"
@@ -44,7 +44,7 @@ struct Dialler::State {
     std::set<Call*> calls;
     std::set<int32_t> cut;
     bool closed = false;
-    transport::Alive alive;  // every call
+    transport::CallTracker in_flight;
 };
 
 /// The hold keeps gRPC from OnDone, after which nothing may be begun, until a read has told the
@@ -54,7 +54,7 @@ class Dialler::Call final : public ByteFlow,
   public:
     Call(io::Shard& home, State& state, std::shared_ptr<Line> line, int32_t to)
         : ByteFlow(home),
-          alive_(state.alive.token()),
+          alive_(state.in_flight.enter()),
           state_(state),
           line_(std::move(line)),
           stub_(line_->channel),
@@ -152,9 +152,9 @@ void Dialler::stop() {
         state->closed = true;
         state->lines.clear();
         for (auto* call : std::set(state->calls)) call->give_up();
-        state->alive.drop();
+        state->in_flight.close();
     });
-    state_->alive.wait();
+    state_->in_flight.wait();
 }
 
 }  // namespace broker::rpc

@@ -19,7 +19,7 @@ Peers::Peers(io::Shard& home, PeerOptions options, PeerEvents events)
                         [this](const raft::Member& from, const std::string& what) {
                             events_.on_unsupported(from, what);
                         }});
-    inbound_->keep(alive_.token());
+    inbound_->keep(in_flight_.enter());
 }
 
 Peers::~Peers() { stop(); }
@@ -37,7 +37,7 @@ void Peers::update_links() {
         auto& link = links_[member];
         if (link == nullptr || link->address() != address)
             link = std::make_unique<Outbound>(home_, options_, events_, member, address,
-                                              cut_.contains(member.id), alive_.token());
+                                              cut_.contains(member.id), in_flight_.enter());
     }
 }
 
@@ -90,9 +90,9 @@ void Peers::stop() {
         closed_ = true;
         links_.clear();
         inbound_->close();
-        alive_.drop();
+        in_flight_.close();
     });
-    alive_.wait();
+    in_flight_.wait();
 }
 
 }  // namespace quorum

@@ -15,7 +15,7 @@
 #include "controller/quorum/roster.h"
 #include "controller/raft/message.h"
 #include "io/shard.h"
-#include "io/transport/alive.h"
+#include "io/transport/call_tracker.h"
 
 namespace grpc {
 class Service;
@@ -124,7 +124,7 @@ class Peers {
     io::Shard& home_;
     const PeerOptions options_;
     PeerEvents events_;
-    transport::Alive alive_;  // every stream
+    transport::CallTracker in_flight_;
     Roster roster_;
     std::set<int32_t> cut_;
     std::map<raft::Member, std::unique_ptr<Outbound>> links_;

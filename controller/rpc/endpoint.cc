@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "controller/rpc/wire.h"
-#include "io/transport/alive.h"
+#include "io/transport/call_tracker.h"
 #include "io/transport/convert.h"
 #include "proto/controller.grpc.pb.h"
 
@@ -50,7 +50,7 @@ struct Endpoint::State {
     std::set<Work*> works;
     size_t bytes = 0;  // of their requests
     bool closed = false;
-    transport::Alive alive;  // every call in work
+    transport::CallTracker in_flight;
 };
 
 /// One call. gRPC calls OnDone only after our Finish, so until then `this` is valid; both are the
@@ -72,7 +72,7 @@ class Endpoint::Work final : public grpc::ServerUnaryReactor {
     void arrive(base::Result<Ask> ask,
                 base::Function<void(Ask, base::Function<void(Answer)>)>& handler) {
         if (auto refused = admit(ask.status()); !refused.ok()) return finish(refused);
-        alive_ = state_->alive.token();
+        alive_ = state_->in_flight.enter();
         from_ = sender(*ask);
         lost_ = state_->cut.contains(from_);
         state_->works.insert(this);
@@ -197,9 +197,9 @@ void Endpoint::stop() {
     state_->home.post([state = state_] {
         state->closed = true;
         for (auto* work : std::set(state->works)) work->finish(stopping());
-        state->alive.drop();
+        state->in_flight.close();
     });
-    state_->alive.wait();
+    state_->in_flight.wait();
 }
 
 }  // namespace controller::rpc

@@ -5,6 +5,6 @@ moldau_library(transport
     DEPS base identity io proto_services gRPC::grpc++ gRPC::grpc gRPC::gpr spdlog::spdlog)
 
 moldau_test(transport_test
-    SOURCES protocol_test.cc rules_test.cc security_test.cc
+    SOURCES call_tracker_test.cc protocol_test.cc rules_test.cc security_test.cc
     DEPS transport
     THREADS)

@@ -13,7 +13,7 @@
 #include "base/backoff.h"
 #include "base/check.h"
 #include "base/time.h"
-#include "io/transport/alive.h"
+#include "io/transport/call_tracker.h"
 #include "io/transport/channel.h"
 #include "io/transport/convert.h"
 #include "io/transport/security.h"
@@ -91,7 +91,7 @@ struct Caller::State {
     std::set<Out*> outs;
     std::set<int32_t> cut;
     bool closed = false;
-    Alive alive;  // every call that is out
+    CallTracker in_flight;
 };
 
 /// One call that is out. It owns itself until gRPC has ended it, or its time is over if it is lost.
@@ -100,7 +100,7 @@ class Caller::State::Out {
   public:
     Out(State& state, std::string address, int32_t to, std::chrono::milliseconds timeout, Each each,
         Done done)
-        : alive_(state.alive.token()),
+        : alive_(state.in_flight.enter()),
           state_(state),
           address_(std::move(address)),
           to_(to),
@@ -254,7 +254,7 @@ void Caller::State::close() {
     closed = true;
     for (auto* out : std::set(outs)) out->leave();
     lines.clear();
-    alive.drop();
+    in_flight.close();
 }
 
 Caller::Caller(io::Shard& home, CallerOptions options)
@@ -283,7 +283,7 @@ void Caller::stop() {
     CHECK(!home_.here()) << "stop() called on the shard";
     if (std::exchange(stopped_, true)) return;
     home_.post([state = state_.get()] { state->close(); });
-    state_->alive.wait();
+    state_->in_flight.wait();
 }
 
 }  // namespace transport

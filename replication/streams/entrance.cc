@@ -152,10 +152,10 @@ class FollowerCall final : public FollowerStream, public Reactor {
 class Entrance::Service final
     : public v1::Replication::WithRawCallbackMethod_Follow<v1::Replication::Service> {
   public:
-    explicit Service(transport::Door& door) : door_(door) {}
+    explicit Service(transport::CallTracker& in_flight) : in_flight_(in_flight) {}
 
     Reactor* Follow(grpc::CallbackServerContext* context) override {
-        auto inside = door_.enter();
+        auto inside = in_flight_.enter();
         if (inside == nullptr)
             return new Refusal(base::unavailable("the broker is starting or stopping"));
         auto hello = read_hello(*context);
@@ -171,12 +171,12 @@ class Entrance::Service final
     }
 
   private:
-    transport::Door& door_;
+    transport::CallTracker& in_flight_;
     io::Shards* shards_ = nullptr;
     std::vector<Followers*> followers_;
 };
 
-Entrance::Entrance(transport::Door& door) : service_(std::make_unique<Service>(door)) {}
+Entrance::Entrance(transport::CallTracker& in_flight) : service_(std::make_unique<Service>(in_flight)) {}
 Entrance::~Entrance() = default;
 
 grpc::Service& Entrance::service() { return *service_; }

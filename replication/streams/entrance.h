@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "io/shard.h"
-#include "io/transport/door.h"
+#include "io/transport/call_tracker.h"
 #include "replication/streams/followers.h"
 
 namespace grpc {
@@ -13,15 +13,15 @@ class Service;
 namespace replication::streams {
 
 /// Where followers come in: the gRPC service, which gives each stream to the shard that it asks
-/// for. Refuses with UNAVAILABLE while the door is shut.
+/// for. Refuses with UNAVAILABLE while the tracker is closed.
 class Entrance {
   public:
-    /// The door outlives it.
-    explicit Entrance(transport::Door&);
+    /// The tracker outlives it.
+    explicit Entrance(transport::CallTracker&);
     ~Entrance();
 
     grpc::Service& service();
-    /// Before the door is opened. They outlive whoever is inside.
+    /// Before the tracker is opened. They outlive every call.
     void lead_to(io::Shards&, std::vector<Followers*> by_shard);
 
   private:

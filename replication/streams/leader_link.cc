@@ -128,11 +128,11 @@ class LeaderLink::Call final : public grpc::ClientBidiReactor<grpc::ByteBuffer, 
     base::Status failure_;
 };
 
-LeaderLink::LeaderLink(io::Shard& home, const Options& options, const transport::Door& door, To to,
+LeaderLink::LeaderLink(io::Shard& home, const Options& options, const transport::CallTracker& in_flight, To to,
                        Events events)
     : home_(home),
       options_(options),
-      door_(door),
+      in_flight_(in_flight),
       to_(to),
       events_(std::move(events)),
       random_(static_cast<unsigned>(options.self.value * 31 + to.leader.value)),
@@ -189,7 +189,7 @@ void LeaderLink::break_off() { call_->cancel(cut_off()); }
 
 void LeaderLink::dial() {
     if (cut_ || address_.empty() || outbox_.empty()) return;
-    auto inside = door_.enter();
+    auto inside = in_flight_.enter();
     if (inside == nullptr) return;
     state_ = State::dialling;
     heard_of_ = false;

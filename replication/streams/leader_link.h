@@ -12,7 +12,7 @@
 #include "base/status.h"
 #include "base/time.h"
 #include "io/shard.h"
-#include "io/transport/door.h"
+#include "io/transport/call_tracker.h"
 #include "replication/streams/options.h"
 #include "replication/streams/outbox.h"
 #include "replication/streams/wire.h"
@@ -34,8 +34,8 @@ class LeaderLink {
         base::BrokerId leader;
         uint32_t shard = 0;
     };
-    /// `options` and `door` outlive it.
-    LeaderLink(io::Shard& home, const Options& options, const transport::Door& door, To, Events);
+    /// `options` and `in_flight` outlive it.
+    LeaderLink(io::Shard& home, const Options& options, const transport::CallTracker& in_flight, To, Events);
     ~LeaderLink();
 
     void attach(const base::TopicPartition&, const replica::Attach&);
@@ -63,7 +63,7 @@ class LeaderLink {
 
     io::Shard& home_;
     const Options& options_;
-    const transport::Door& door_;
+    const transport::CallTracker& in_flight_;
     const To to_;
     Events events_;
     std::string address_;

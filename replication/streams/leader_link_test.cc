@@ -79,14 +79,13 @@ TEST(LeaderLinkTest, WhatIsSaidWhileAStreamEndsIsLostWithIt) {
     const auto shards = io::Shards::start(1, 1);
     auto& home = shards->at(0);
     const Options options{.cluster_id = "test", .self = {2}, .feed = {}};
-    transport::Door door;
-    door.open();
+    transport::CallTracker in_flight;
     const auto partition = TestBroker::partition(0);
     std::vector<base::TopicPartition> lost;
 
     auto link = io::run_on(home, [&] {
         auto made = std::make_unique<LeaderLink>(
-            home, options, door, LeaderLink::To{{1}, 0},
+            home, options, in_flight, LeaderLink::To{{1}, 0},
             LeaderLink::Events{.on_welcome = [](const Welcome&) {},
                                .on_message = [](const LeaderMessage&) {},
                                .on_lost =
@@ -116,8 +115,8 @@ TEST(LeaderLinkTest, WhatIsSaidWhileAStreamEndsIsLostWithIt) {
     }
     EXPECT_TRUE(soon([&] { return leader.heard(); }));
     io::run_on(home, [&] { link.reset(); });
-    door.shut();
-    door.wait();
+    in_flight.close();
+    in_flight.wait();
     (*server)->stop();
     shards->stop();
 }

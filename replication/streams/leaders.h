@@ -10,7 +10,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "base/ids.h"
 #include "io/shard.h"
-#include "io/transport/door.h"
+#include "io/transport/call_tracker.h"
 #include "replication/partitions.h"
 #include "replication/streams/leader_link.h"
 #include "replication/streams/options.h"
@@ -20,7 +20,7 @@ namespace replication::streams {
 /// One shard's streams to the leaders of its partitions. On that shard only.
 class Leaders {
   public:
-    Leaders(io::Shards&, io::Shard& home, Partitions&, const Options&, const transport::Door&);
+    Leaders(io::Shards&, io::Shard& home, Partitions&, const Options&, const transport::CallTracker&);
 
     void send(const base::TopicPartition&, base::BrokerId to, const replica::Attach&);
     void send(const base::TopicPartition&, base::BrokerId to, const replica::Acknowledgement&);
@@ -47,7 +47,7 @@ class Leaders {
     io::Shard& home_;
     Partitions& partitions_;
     const Options& options_;
-    const transport::Door& door_;
+    const transport::CallTracker& in_flight_;
     std::map<base::BrokerId, std::string> addresses_;
     std::set<int32_t> cut_;
     std::map<base::BrokerId, uint32_t> shards_of_;  // as they said last

@@ -21,10 +21,10 @@ using base::TopicPartition;
 class Streams::Local final : public Exchange {
   public:
     Local(io::Shards& shards, io::Shard& shard, Partitions& partitions, streams::Quotas& quotas,
-          const streams::Options& options, const transport::Door& door)
+          const streams::Options& options, const transport::CallTracker& in_flight)
         : home(shard),
           followers(shards, shard, partitions, quotas, options),
-          leaders(shards, shard, partitions, options, door) {}
+          leaders(shards, shard, partitions, options, in_flight) {}
 
     void opened(const TopicPartition& id) override { followers.opened(id); }
     void closed(const TopicPartition& id) override {
@@ -54,7 +54,7 @@ class Streams::Local final : public Exchange {
 };
 
 Streams::Streams()
-    : entrance_(std::make_unique<streams::Entrance>(door_)),
+    : entrance_(std::make_unique<streams::Entrance>(in_flight_)),
       quotas_(std::make_unique<streams::Quotas>()) {}
 
 Streams::~Streams() { stop(); }
@@ -68,11 +68,11 @@ void Streams::start(io::Shards& shards, Partitions& partitions, streams::Options
     std::vector<streams::Followers*> followers;
     for (size_t i = 0; i < shards.count(); ++i) {
         locals_.push_back(
-            std::make_unique<Local>(shards, shards.at(i), partitions, *quotas_, options_, door_));
+            std::make_unique<Local>(shards, shards.at(i), partitions, *quotas_, options_, in_flight_));
         followers.push_back(&locals_.back()->followers);
     }
     entrance_->lead_to(shards, std::move(followers));
-    door_.open();
+    in_flight_.open();
 }
 
 std::vector<Exchange*> Streams::exchanges() {
@@ -108,13 +108,13 @@ void Streams::set_throttles(const streams::Throttles& to) {
 void Streams::stop() {
     if (shards_ == nullptr) return;
     shards_ = nullptr;
-    door_.shut();
+    in_flight_.close();
     for (const auto& local : locals_)
         io::run_on(local->home, [&l = *local] {
             l.followers.close();
             l.leaders.close();
         });
-    door_.wait();
+    in_flight_.wait();
 }
 
 }  // namespace replication

@@ -8,7 +8,7 @@
 
 #include "base/ids.h"
 #include "io/shard.h"
-#include "io/transport/door.h"
+#include "io/transport/call_tracker.h"
 #include "replication/exchange.h"
 #include "replication/partitions.h"
 #include "replication/streams/options.h"
@@ -56,7 +56,7 @@ class Streams {
   private:
     class Local;
 
-    transport::Door door_;
+    transport::CallTracker in_flight_{transport::CallTracker::Start::closed};
     std::unique_ptr<streams::Entrance> entrance_;
     io::Shards* shards_ = nullptr;
     streams::Options options_;
