@@ -1,72 +1,59 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
-#include <memory>
-#include <random>
 #include <string>
 
 #include "base/status.h"
-#include "base/time.h"
 #include "controller/quorum/peers.h"
 #include "controller/quorum/send_queue.h"
 #include "controller/raft/message.h"
 #include "io/shard.h"
-
-namespace grpc {
-class Channel;
-}
+#include "io/transport/call_tracker.h"
+#include "io/transport/reconnecting_stream.h"
 
 namespace quorum {
 
-/// This node's stream to one other member: dialled, kept, and dialled again when it breaks. On the
-/// home shard only. `options` and `events` outlive it; an event may end it.
-class Outbound {
+/// This node's stream to one other member, which reconnects whenever it breaks. Used on the home
+/// shard only. `options` and `events` outlive it; an event may destroy it.
+class Outbound final : private transport::ReconnectingStream::Owner {
   public:
-    /// `alive` is kept until the last call is gone, which is after this is.
+    /// `token` is held until the last call has finished, which may be after this is destroyed.
     Outbound(io::Shard& home, const PeerOptions& options, PeerEvents& events, raft::Member to,
-             std::string address, bool cut, std::shared_ptr<void> alive);
-    ~Outbound();
+             std::string address, bool cut, transport::CallTracker::Token token);
 
     void send(raft::Message);
-    /// The peer is known to be up: a pause before the next attempt ends now, and none follows
-    /// the attempt or the stream that is under way.
+    /// The peer is known to be up: ends the current backoff, or skips the one after the current
+    /// attempt or stream.
     void wake();
-    /// Cut off, nobody answers: an open stream is lost in the time that its probes take, and no
-    /// attempt comes to an end before its time-out. No event comes at once.
+    /// Simulates a network partition: an open stream is lost when its keepalive would fail, and
+    /// every attempt times out. Raises no event synchronously.
     void set_cut(bool cut);
 
     const std::string& address() const { return address_; }
     Peers::State state() const;
 
   private:
-    class Call;
+    class WelcomeReader;
 
-    void dial();
-    std::shared_ptr<grpc::Channel> connect() const;
-    void opened();
-    void write();
-    void ended(const base::Status&);
+    void dial() override;
+    void write() override;
+    void on_closed(const base::Status&) override;
+    void on_welcome();
     void fail(Trouble, const base::Status&);
-    std::chrono::milliseconds next_pause(Trouble);
+    void fail_after(std::chrono::milliseconds, Trouble);
+    std::chrono::milliseconds next_delay(Trouble);
 
-    io::Shard& home_;
     const PeerOptions& options_;
     PeerEvents& events_;
     const raft::Member to_;
     const std::string address_;
-    const std::shared_ptr<void> alive_;
+    const transport::CallTracker::Token token_;
 
     SendQueue queue_;
-    Call* call_ = nullptr;  // is being dialled or open; nullptr: a pause
     bool cut_;
-    bool open_ = false;
-    bool timed_out_ = false;
-    bool woken_ = false;  // since the last dial, which may have been too early
-    base::InstantMs opened_at_ = 0;
-    uint64_t dropped_ = 0;              // while nobody is there to send to
-    int attempts_ = 0;                  // in vain, one after another
-    std::unique_ptr<io::Timer> timer_;  // of the handshake, the pause, or what the cut allows
-    std::minstd_rand random_;
+    bool woken_ = false;    // since the last attempt began, which may have been too early
+    uint64_t dropped_ = 0;  // messages sent between attempts
+    transport::ReconnectingStream stream_;
 };
 
 }  // namespace quorum

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "io/transport/convert.h"
+#include "io/transport/write_turn.h"
 #include "proto/replication.grpc.pb.h"
 #include "replication/streams/buffers.h"
 #include "replication/streams/follower_stream.h"
 #include "replication/streams/wire.h"
-#include "replication/streams/write_turn.h"
 
 namespace replication::streams {
 
@@ -142,7 +142,7 @@ class FollowerCall final : public FollowerStream, public Reactor {
     grpc::ByteBuffer in_;
     Received received_;
     grpc::ByteBuffer out_;
-    WriteTurn turn_;
+    transport::WriteTurn turn_;
     bool woken_ = false;
     bool over_ = false;
     grpc::Status status_;
@@ -176,7 +176,8 @@ class Entrance::Service final
     std::vector<Followers*> followers_;
 };
 
-Entrance::Entrance(transport::CallTracker& in_flight) : service_(std::make_unique<Service>(in_flight)) {}
+Entrance::Entrance(transport::CallTracker& in_flight)
+    : service_(std::make_unique<Service>(in_flight)) {}
 Entrance::~Entrance() = default;
 
 grpc::Service& Entrance::service() { return *service_; }

@@ -1,33 +1,30 @@
 #pragma once
-#include <chrono>
 #include <cstdint>
 #include <memory>
-#include <optional>
-#include <random>
 #include <string>
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
 #include "base/function.h"
 #include "base/status.h"
-#include "base/time.h"
 #include "io/shard.h"
 #include "io/transport/call_tracker.h"
+#include "io/transport/reconnecting_stream.h"
 #include "replication/streams/options.h"
 #include "replication/streams/outbox.h"
 #include "replication/streams/wire.h"
 
 namespace replication::streams {
 
-/// This shard's stream to one shard of a leader: dialled when there is something to ask there,
-/// kept, and dialled again when it breaks as long as there is. On the home shard only.
-class LeaderLink {
+/// This shard's stream to one shard of a leader. It connects, and reconnects, whenever there is
+/// something to send. Used on the home shard only.
+class LeaderLink final : private transport::ReconnectingStream::Owner {
   public:
     struct Events {
-        /// It stands. Calls take_attaches() for what belongs elsewhere.
+        /// The stream is open. Calls take_attaches() to move those that belong to another shard.
         base::Function<void(const Welcome&)> on_welcome;
         base::Function<void(const LeaderMessage&)> on_message;
-        /// It broke. What was asked on it is lost, and with it what may have come.
+        /// The stream broke. These partitions were attached on it, and must attach again.
         base::Function<void(const std::vector<base::TopicPartition>&)> on_lost;
     };
     struct To {
@@ -35,31 +32,30 @@ class LeaderLink {
         uint32_t shard = 0;
     };
     /// `options` and `in_flight` outlive it.
-    LeaderLink(io::Shard& home, const Options& options, const transport::CallTracker& in_flight, To, Events);
-    ~LeaderLink();
+    LeaderLink(io::Shard& home, const Options& options, const transport::CallTracker& in_flight, To,
+               Events);
 
     void attach(const base::TopicPartition&, const replica::Attach&);
-    /// Dropped unless the partition has asked on this stream.
+    /// Dropped unless the partition is attached on this stream.
     void acknowledge(const base::TopicPartition&, const replica::Acknowledgement&);
     void drop(const base::TopicPartition&);
     std::vector<Of<replica::Attach>> take_attaches() { return outbox_.take_attaches(); }
 
-    /// HOST:PORT; empty: not known, nothing is dialled. Breaks with where it led to before.
+    /// HOST:PORT; empty if unknown. A change ends the stream to the old address.
     void set_address(const std::string&);
+    /// Simulates a network partition: an open stream is lost when its keepalive would fail.
     void set_cut(bool);
 
   private:
-    class Call;
-    enum class State { idle, dialling, open };
+    class MessageReader;
 
-    void dial();
-    void wake();
-    void write();
-    void welcomed(const Welcome&);
-    void received(const base::Result<LeaderMessage>&);
-    void ended(const base::Status&);
-    void break_off();
-    std::chrono::milliseconds next_pause(const base::Status&);
+    void dial() override;
+    void write() override;
+    void on_closed(const base::Status&) override;
+    void on_message(const base::Result<LeaderMessage>&);
+    void on_welcome(const Welcome&);
+    void schedule_write();
+    void restart();
 
     io::Shard& home_;
     const Options& options_;
@@ -69,20 +65,15 @@ class LeaderLink {
     std::string address_;
     bool cut_ = false;
 
-    State state_ = State::idle;
-    Call* call_ = nullptr;  // is being dialled or open
     Outbox outbox_;
-    absl::flat_hash_set<base::TopicPartition> asked_;  // on this stream
-    bool woken_ = false;
-    bool heard_of_ = false;  // the leader, since the last dial began
-    bool losing_ = false;    // tells what was lost
-    base::InstantMs opened_at_ = 0;
-    int attempts_ = 0;                  // in vain, one after another
-    std::string told_;                  // of the last trouble, so that it is told once
-    bool told_unsupported_ = false;     // on this stream
-    std::unique_ptr<io::Timer> timer_;  // of the handshake, the pause, or what the cut allows
-    std::minstd_rand random_;
+    absl::flat_hash_set<base::TopicPartition> attached_;  // on this stream
+    bool write_scheduled_ = false;
+    bool leader_seen_ = false;  // known to be up since the current attempt began
+    bool in_on_lost_ = false;
+    std::string last_error_;           // so that a repeated error is logged once
+    bool logged_unsupported_ = false;  // on this stream
     std::shared_ptr<LeaderLink*> alive_;
+    transport::ReconnectingStream stream_;
 };
 
 }  // namespace replication::streams

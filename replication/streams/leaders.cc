@@ -4,7 +4,11 @@ namespace replication::streams {
 
 Leaders::Leaders(io::Shards& shards, io::Shard& home, Partitions& partitions,
                  const Options& options, const transport::CallTracker& in_flight)
-    : shards_(shards), home_(home), partitions_(partitions), options_(options), in_flight_(in_flight) {}
+    : shards_(shards),
+      home_(home),
+      partitions_(partitions),
+      options_(options),
+      in_flight_(in_flight) {}
 
 std::string Leaders::address_of(base::BrokerId broker) const {
     const auto found = addresses_.find(broker);

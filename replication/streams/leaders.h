@@ -20,7 +20,8 @@ namespace replication::streams {
 /// One shard's streams to the leaders of its partitions. On that shard only.
 class Leaders {
   public:
-    Leaders(io::Shards&, io::Shard& home, Partitions&, const Options&, const transport::CallTracker&);
+    Leaders(io::Shards&, io::Shard& home, Partitions&, const Options&,
+            const transport::CallTracker&);
 
     void send(const base::TopicPartition&, base::BrokerId to, const replica::Attach&);
     void send(const base::TopicPartition&, base::BrokerId to, const replica::Acknowledgement&);

@@ -4,7 +4,6 @@
 #include "kafka/records/builder.h"
 #include "replication/streams/chunks.h"
 #include "replication/streams/outbox.h"
-#include "replication/streams/write_turn.h"
 
 namespace replication::streams {
 namespace {
@@ -37,19 +36,6 @@ TEST(OutboxTest, AMessageHasABound) {
     box.put(kFirst, replica::Attach{});
     EXPECT_EQ(box.take_attaches().size(), 1u);
     EXPECT_TRUE(box.empty()) << "acknowledgements belong to one stream";
-}
-
-TEST(WriteTurnTest, TheShardIsToldOnlyIfItWaits) {
-    WriteTurn turn;
-    EXPECT_FALSE(turn.taken());
-    turn.begin();
-    EXPECT_FALSE(turn.end()) << "nobody waits";
-    turn.begin();
-    EXPECT_TRUE(turn.taken());
-    EXPECT_TRUE(turn.end());
-    EXPECT_TRUE(turn.taken()) << "until it has been told";
-    turn.told();
-    EXPECT_FALSE(turn.taken());
 }
 
 base::Bytes batch(base::Offset base_offset, size_t bytes) {

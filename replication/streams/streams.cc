@@ -67,8 +67,8 @@ void Streams::start(io::Shards& shards, Partitions& partitions, streams::Options
     options_ = std::move(options);
     std::vector<streams::Followers*> followers;
     for (size_t i = 0; i < shards.count(); ++i) {
-        locals_.push_back(
-            std::make_unique<Local>(shards, shards.at(i), partitions, *quotas_, options_, in_flight_));
+        locals_.push_back(std::make_unique<Local>(shards, shards.at(i), partitions, *quotas_,
+                                                  options_, in_flight_));
         followers.push_back(&locals_.back()->followers);
     }
     entrance_->lead_to(shards, std::move(followers));

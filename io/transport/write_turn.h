@@ -1,7 +1,7 @@
 #pragma once
 #include <atomic>
 
-namespace replication::streams {
+namespace transport {
 
 /// gRPC takes one write at a time, and tells its end on a thread of its own. The shard is woken for
 /// that only if something waits for it: most messages are alone.
@@ -25,4 +25,4 @@ class WriteTurn {
     std::atomic<State> state_{none};
 };
 
-}  // namespace replication::streams
+}  // namespace transport
