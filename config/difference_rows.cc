@@ -18,7 +18,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "of a group or with acks=0",
      .why = "The client [leaves a frozen leader](decisions/"
             "0012-connections-end-to-refresh-metadata.md) in seconds instead of a minute",
-     .test = "tests/cluster/test_lost_leaders.py::test_librdkafka_leaves_a_frozen_leader"},
+     .test =
+         "tests/cluster/replication/test_lost_leaders.py::test_librdkafka_leaves_a_frozen_leader"},
     {.name = "close-stalled-transaction",
      .id = Difference::close_stalled_transaction,
      .clients = Clients::librdkafka,
@@ -33,21 +34,21 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "A new leader answers [error 19](replication.md#producers-that-come-to-a-new-leader) "
              "to a batch that may have overtaken an earlier one",
      .why = "librdkafka would report a lost batch as delivered, or write batches twice",
-     .test = "tests/cluster/test_idempotence.py::"
+     .test = "tests/cluster/transactions/test_idempotence.py::"
              "test_a_new_leader_takes_no_later_batch_before_the_first"},
     {.name = "reject-behind-rejected",
      .id = Difference::reject_behind_rejected,
      .what = "Batches sent behind one that was rejected with a retriable error get that error, "
              "not error 45",
      .why = "The retry of the first batch could be taken for a duplicate and be lost",
-     .test = "tests/cluster/test_idempotence.py::"
+     .test = "tests/cluster/transactions/test_idempotence.py::"
              "test_what_was_sent_behind_a_refused_batch_is_refused_like_it"},
     {.name = "close-before-shutdown",
      .id = Difference::close_before_shutdown,
      .what = "A stopping broker closes its connections once their requests are answered, then "
              "serves new ones for up to a second",
      .why = "No response is cut off, and clients learn the new leaders before they are refused",
-     .test = "tests/cluster/test_clean_stop.py::"
+     .test = "tests/cluster/replication/test_clean_stop.py::"
              "test_who_connects_again_while_a_broker_stops_is_told_who_leads"},
     {.name = "isolated-leader",
      .id = Difference::isolated_leader,
@@ -56,7 +57,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "the controller, ListOffsets waits during the first three seconds",
      .why = "It [may have been replaced](replication.md#a-leader-that-was-deposed-without-knowing-"
             "it): acks=1 records would be lost, and consumers would reset their positions",
-     .test = "tests/cluster/test_deposed_leaders.py::test_what_others_have_is_not_past_the_end"},
+     .test = "tests/cluster/replication/"
+             "test_deposed_leaders.py::test_what_others_have_is_not_past_the_end"},
     {.name = "wait-for-election",
      .id = Difference::wait_for_election,
      .what = "Metadata and FindCoordinator wait up to half a second rather than name a broker "
@@ -76,7 +78,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "second for newer metadata, and one that auto-creates a topic up to five, before it "
              "gets error 3",
      .why = "A topic can be used at every broker as soon as it is created",
-     .test = "tests/cluster/test_new_topics.py::test_a_new_topic_is_known_everywhere"},
+     .test = "tests/cluster/controller/test_new_topics.py::test_a_new_topic_is_known_everywhere"},
     {.name = "concurrent-requests",
      .id = Difference::concurrent_requests,
      .what = "A connection's requests run [side by side](decisions/0007-requests-side-by-side.md) "
@@ -88,7 +90,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "brokers) what another must answer. A quota then delays only the requests for the "
              "broker that charges it",
      .why = "One load balancer is enough",
-     .test = "tests/cluster/test_single_endpoint.py::test_kafka_python_writes_and_reads",
+     .test = "tests/cluster/protocol/test_single_endpoint.py::test_kafka_python_writes_and_reads",
      .option = "off by default"},
     {.name = "commit-outcomes",
      .what = "With EndTxn 5, committing an empty transaction succeeds, and a commit that lost "
@@ -107,7 +109,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "negative-fetch-size",
      .what = "A negative `max_bytes` of a Fetch is error 42",
      .why = "It is a client's bug",
-     .test = "tests/cluster/test_bad_requests.py::test_negative_limits_of_a_fetch"},
+     .test = "tests/cluster/protocol/test_bad_requests.py::test_negative_limits_of_a_fetch"},
     // ----------------------------------------------------------------------------- durability
     {.name = "synced-acks",
      .what = "[acks=all means on disk](durability.md#acksall-means-on-disk), and records are "
@@ -125,7 +127,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "[every replica](decisions/0019-deletes-wait-for-every-replica.md) has compacted "
              "them, so erasure is late while a broker is away",
      .why = "A returning replica would bring deleted keys back",
-     .test = "tests/cluster/test_compaction.py::"
+     .test = "tests/cluster/storage/test_compaction.py::"
              "test_the_last_value_of_each_key_stays_and_deletes_stay_deleted"},
     {.name = "compacted-transactions",
      .what = "Compaction turns committed batches into plain ones, and removes their commit marker "
@@ -166,7 +168,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "`metadata.version` counts Moldau's own levels, which `kafka-features.sh` shows as "
              "`UNKNOWN 1` and so on",
      .why = "The metadata log has its own format",
-     .test = "tests/cluster/test_features.py::test_levels_are_shown_raised_and_lowered"},
+     .test = "tests/cluster/controller/test_features.py::test_levels_are_shown_raised_and_lowered"},
     {.name = "state-limits",
      .what = "Groups, transactional ids and delegation tokens are limited in number and size",
      .why = "Clients can't exhaust a broker's memory",
@@ -176,7 +178,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Above `max.connections` a connection is refused instead of queued. Overrides take "
              "addresses, not host names",
      .why = "The client moves to another broker at once",
-     .test = "tests/cluster/test_connection_limits.py::test_a_flood_of_connections"},
+     .test = "tests/cluster/protocol/test_connection_limits.py::test_a_flood_of_connections"},
     {.name = "fetch-quota",
      .what = "A consumer over its quota gets its records first, then the pause. "
              "`request_percentage` counts until a request waits for a disk or another broker",
@@ -195,7 +197,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "issuer-down-at-start",
      .what = "A broker starts although it can't fetch the keys for OAUTHBEARER, and keeps trying",
      .why = "After a power cut the issuer may come up last",
-     .test = "tests/cluster/test_oauth.py::test_an_issuer_that_is_down_at_the_start"},
+     .test = "tests/cluster/security/test_oauth.py::test_an_issuer_that_is_down_at_the_start"},
     {.name = "revoked-credentials",
      .what = "Deleting a user or a delegation token closes its connections",
      .why = "Access ends at once",

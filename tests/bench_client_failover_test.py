@@ -1,11 +1,8 @@
-"""bench/client_failover.py compares each client with librdkafka."""
+"""bench/clients/client_failover.py compares each client with librdkafka."""
 
-import pathlib
-import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
 
-from client_failover import section, slower
+from bench.clients.client_failover import section, slower
 
 
 def runs(*outages):

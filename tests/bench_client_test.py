@@ -1,13 +1,8 @@
-"""bench/client.py writes its section of docs/benchmarks.md."""
+"""bench/clients/client.py writes its section of docs/benchmarks.md."""
 
-import pathlib
-import sys
-
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "bench"))
-
-from client_report import rows, section, table  # noqa: E402  (from the folder added above)
-from report import CLIENT, with_part  # noqa: E402
+from bench.clients.client_report import rows, section, table
+from bench.common.report import CLIENT, with_part
+from tests.harness.paths import ROOT
 
 RESULT = {
     "machine": {"cores": 2, "cpu": "some", "memory_gb": 8, "kernel": "6"}, "quick": False, "notes": ["A note."],

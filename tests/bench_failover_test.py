@@ -1,12 +1,8 @@
-"""bench/failover.py writes its section of docs/lab.md."""
+"""bench/replication/failover.py writes its section of docs/lab.md."""
 
-import pathlib
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "bench"))
 
-from failover_report import section, table, with_section  # noqa: E402  (from the folder added above)
+from bench.replication.failover_report import section, table, with_section
 
 
 def run(outage, recovered=1.0, lost=0):

@@ -1,15 +1,11 @@
-"""bench/partitions.py writes its section of docs/benchmarks.md, and measures only after earlier clusters are gone."""
+"""The partitions benchmark writes its section of the docs, and waits until earlier clusters are removed."""
 
 import os
-import pathlib
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "bench"))
-
-from nodes import Nodes  # noqa: E402  (from the folder added above)
-from partitions_report import CACHED, KAFKA_CACHED, ROWS, SYNCED, line, section, table  # noqa: E402
-from report import MANY_PARTITIONS, with_part  # noqa: E402
+from bench.common.report import MANY_PARTITIONS, with_part
+from bench.storage.partitions_report import CACHED, KAFKA_CACHED, ROWS, SYNCED, line, section, table
+from tests.harness.nodes import Nodes
+from tests.harness.paths import ROOT
 
 
 def latency(partitions, p99, cpu=0.5, acknowledged=1.0):

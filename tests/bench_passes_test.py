@@ -1,12 +1,7 @@
-"""bench/cleaning.py finds the duration of compaction in a broker's log."""
+"""bench/storage/cleaning.py finds the duration of compaction in a broker's log."""
 
-import pathlib
-import sys
-
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "bench"))
-
-from cleaning import passes  # noqa: E402  (from the folder added above)
+from bench.storage.cleaning import passes
+from tests.harness.paths import ROOT
 
 
 def test_moldaus_messages_are_found_as_the_docs_have_them():

@@ -2,8 +2,9 @@
 
 import pathlib
 
-import code_wording
 import pytest
+
+from tests import code_wording
 
 OLDER_FILES = {
     "base/old.h": "// Whoever asks is told.\nint most_bytes(int patience);\nstruct Old { int told; };\n",

@@ -2,14 +2,11 @@
 
 import pathlib
 import platform
-import sys
 import zipfile
 
 import pytest
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parent / "clients"))
-
-import registries  # noqa: E402
+from tests.support import registries
 
 
 def proxy_with_toolchain(folder: pathlib.Path) -> str:

@@ -2,14 +2,12 @@
 
 import pathlib
 import re
-import sys
 
 import pytest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
+from tests import layering
 
-import layering
+HERE = pathlib.Path(__file__).resolve().parent
 
 
 def test_the_tree_keeps_to_its_layers():
@@ -55,7 +53,7 @@ def test_includes_that_are_in_order(tmp_path):
     ("controller/service/a.cc", '#include "replication/replica/replica.h"'),
     ("groups/groups.cc", '  #  include "broker/node.h"'),
     ("broker/services.h", '#include "cli/terminal/command.h"'),
-    ("broker/services.h", '#include "bench/load.h"'),
+    ("broker/services.h", '#include "bench/load/load.h"'),
     ("broker/services.h", '#include "tests/cluster.h"'),
 ])
 def test_an_include_that_goes_up_is_found(tmp_path, file, line):

@@ -3,17 +3,13 @@
 import concurrent.futures
 import contextlib
 import itertools
-import pathlib
-import sys
 import tracemalloc
 
+import moldau
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
-
-import moldau  # noqa: E402
-import python_producer_fixtures  # noqa: E402
-from python_client_fakes import Leader, Lost  # noqa: E402
+from tests import python_producer_fixtures
+from tests.python_client_fakes import Leader, Lost
 
 connect = python_producer_fixtures.connect
 

@@ -1,28 +1,24 @@
 """The building blocks of the Python client. The producer and consumer have their own tests, and
-tests/cluster/test_python_client.py runs against a real cluster."""
+tests/cluster/grpc/test_python_client.py runs against a real cluster."""
 
 import collections
 import contextlib
-import pathlib
 import random
 import re
 import subprocess
-import sys
 
 import grpc
+import moldau
 import pytest
 from google.protobuf import descriptor_pb2
+from moldau import batch, crc32c, errors, partitioner
+from moldau.addresses import Addresses
+from moldau.backoff import Backoff
+from moldau.cluster import Cluster
+from moldau.messages import METHODS
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "python"))
-
-import moldau  # noqa: E402
-from moldau import batch, crc32c, errors, partitioner  # noqa: E402
-from moldau.addresses import Addresses  # noqa: E402
-from moldau.backoff import Backoff  # noqa: E402
-from moldau.cluster import Cluster  # noqa: E402
-from moldau.messages import METHODS  # noqa: E402
-from python_client_fakes import Lost, Topic, records_in, run  # noqa: E402
+from tests.harness.paths import ROOT
+from tests.python_client_fakes import Lost, Topic, records_in, run
 
 # Self-signed, and valid for 100 years.
 CERTIFICATE = """-----BEGIN CERTIFICATE-----

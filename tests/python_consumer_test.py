@@ -1,18 +1,13 @@
 """The Python client's consumer, against fake brokers."""
 
 import concurrent.futures
-import pathlib
-import sys
 import threading
 
 import grpc
+import moldau
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "python"))
-
-import moldau  # noqa: E402
-from python_client_fakes import Group, Lost  # noqa: E402
+from tests.python_client_fakes import Group, Lost
 
 
 @pytest.fixture

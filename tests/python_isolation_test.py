@@ -1,13 +1,8 @@
 """How the Python client finds the addresses of a broker that is cut off or frozen."""
 
-import pathlib
-import sys
 
 import pytest
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
-
-from moldau.addresses import Addresses  # noqa: E402
+from moldau.addresses import Addresses
 
 ALL = {0: "zero:1", 1: "one:1", 2: "two:1"}
 

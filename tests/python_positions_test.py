@@ -3,8 +3,9 @@
 import types
 
 import pytest
-import python_consumer_test
-from python_client_fakes import Group, Lost
+
+from tests import python_consumer_test
+from tests.python_client_fakes import Group, Lost
 
 read = python_consumer_test.read
 

@@ -1,16 +1,11 @@
 """Fixtures for the tests of the Python client's producer."""
 
-import pathlib
-import sys
 import types
 
 import grpc
+import moldau
 import pytest
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
-
-import moldau  # noqa: E402
-from moldau.backoff import Backoff  # noqa: E402
+from moldau.backoff import Backoff
 
 
 @pytest.fixture

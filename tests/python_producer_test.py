@@ -1,20 +1,16 @@
 """The Python client's producer: ordering, retries, failures and topic metadata."""
 
 import concurrent.futures
-import pathlib
-import sys
 import threading
 
+import moldau
 import pytest
+from moldau import errors
+from moldau.backoff import Backoff
+from moldau.messages import METHODS
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
-
-import moldau  # noqa: E402
-import python_producer_fixtures  # noqa: E402
-from moldau import errors  # noqa: E402
-from moldau.backoff import Backoff  # noqa: E402
-from moldau.messages import METHODS  # noqa: E402
-from python_client_fakes import Leader, Lost  # noqa: E402
+from tests import python_producer_fixtures
+from tests.python_client_fakes import Leader, Lost
 
 clock = python_producer_fixtures.clock
 connect = python_producer_fixtures.connect

@@ -2,17 +2,14 @@
 
 import array
 import json
-import pathlib
 import re
 import sys
 
+import moldau
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
-
-import moldau  # noqa: E402
-import python_producer_fixtures  # noqa: E402
-from python_client_fakes import Leader  # noqa: E402
+from tests import python_producer_fixtures
+from tests.python_client_fakes import Leader
 
 connect = python_producer_fixtures.connect
 

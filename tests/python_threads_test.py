@@ -6,8 +6,9 @@ import sys
 import threading
 
 import pytest
-import python_producer_fixtures
-from python_client_fakes import Leader, run
+
+from tests import python_producer_fixtures
+from tests.python_client_fakes import Leader, run
 
 connect = python_producer_fixtures.connect
 

@@ -3,7 +3,8 @@
 import pathlib
 
 import pytest
-import wording
+
+from tests import wording
 
 HERE = pathlib.Path(__file__).resolve().parent
 

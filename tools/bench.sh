@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# ./dev bench [NAME [OPTION...]]: the Google Benchmark programs of build/release, then bench/run.py,
-# bench/controller.py, bench/cluster.py, bench/partitions.py, bench/transactions.py, bench/compaction.py,
-# bench/scale.py, bench/security.py, bench/client.py, bench/python_producer.py, bench/client_failover.py and
-# bench/failover.py, which take the options.
+# ./dev bench [NAME [OPTION...]]: the Google Benchmark programs of build/release, then the modules of bench/ that are
+# listed below, which take the options. A module's NAME is its last part.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 wanted=${1:-}
@@ -15,16 +13,12 @@ for program in build/release/*_bench; do
     "$program"
     ran=1
 done
-if [[ -f bench/run.py && ( -z $wanted || $wanted == run ) ]]; then
-    printf '==> [%3ds] bench/run.py\n' "$SECONDS"
-    /usr/bin/python3 bench/run.py
-    ran=1
-fi
-for name in controller cluster partitions transactions compaction scale security client python_producer \
-    client_failover failover; do
-    [[ -z $wanted || $wanted == "$name" ]] || continue
-    printf '==> [%3ds] bench/%s.py\n' "$SECONDS" "$name"
-    /usr/bin/python3 "bench/$name.py" "${@:2}"
+for module in broker.run controller.controller replication.cluster storage.partitions transactions.transactions \
+    storage.compaction broker.scale security.security clients.client clients.python_producer \
+    clients.client_failover replication.failover; do
+    [[ -z $wanted || $wanted == "${module#*.}" ]] || continue
+    printf '==> [%3ds] bench.%s\n' "$SECONDS" "$module"
+    /usr/bin/python3 -m "bench.$module" "${@:2}"
     ran=1
 done
 if ((!ran)); then

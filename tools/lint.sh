@@ -38,10 +38,11 @@ for path in sys.argv[1:]:
 PYTHON
 
 mapfile -t programs < <(checked '*.py')
-mapfile -t typed < <(checked '*.py' ':!tests')
+mapfile -t typed < <(checked '*.py' ':!tests' && checked 'tests/harness/*.py')
 note "ruff on ${#programs[@]} files, mypy on ${#typed[@]}"
-PYTHONPATH=tests/clients PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 - <<'PYTHON'
-import pathlib, registries
+PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 - <<'PYTHON'
+import pathlib
+from tests.support import registries
 registries.python_environment(pathlib.Path("build/lint"), pathlib.Path("tools/lint-requirements.txt"))
 PYTHON
 if ((${#programs[@]})); then
@@ -54,7 +55,7 @@ fi
 
 mapfile -t go_files < <(checked '*.go')
 note "gofmt on ${#go_files[@]} files"
-go_bin=$(PYTHONPATH=tests/clients /usr/bin/python3 -B -c 'import registries; print(registries.go_toolchain())')
+go_bin=$(/usr/bin/python3 -B -c 'from tests.support import registries; print(registries.go_toolchain())')
 if ! unformatted=$("$go_bin/gofmt" -d "${go_files[@]}") || [[ -n $unformatted ]]; then
     printf '%s\n' "$unformatted"
     failed=1

@@ -1,26 +1,21 @@
-#!/usr/bin/env python3
 """Captures the README's pictures in docs/pictures/: a lab report, and the console while a broker is down.
 
-    tools/pictures.py
+    python3 -m tools.pictures
 
 Both come from real runs, which take a minute. Needs build/release/moldau, the packages that ./dev test installs, and
 Debian's fonts-inter.
 """
 
 import base64
-import os
 import pathlib
-import sys
 import tempfile
 from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(1, str(ROOT / "tests" / "cluster"))
-os.environ.setdefault("FIRST_TEST_PORT", "9092")  # the default port, if it is free
-
-from browser import Browser  # noqa: E402  (from the folder added above)
-from conftest import OK, Cluster, moldau  # noqa: E402
-from ports import http_port  # noqa: E402
+from tests.harness.command import OK, moldau
+from tests.harness.local import Cluster
+from tests.harness.paths import ROOT
+from tests.harness.ports import free_port, http_port
+from tests.support.browser import Browser
 
 PICTURES = ROOT / "docs" / "pictures"
 WIDTH = 1000  # keeps the text legible when GitHub scales the picture down
@@ -54,7 +49,7 @@ def capture_report(folder: pathlib.Path) -> None:
 
 
 def capture_console(folder: pathlib.Path) -> None:
-    cluster = Cluster(folder, brokers=3)
+    cluster = Cluster(folder, brokers=3, port=free_port(3, start=9092))  # the usual port, if it is free
     try:
         cluster.start()
         for topic in ("orders", "payments"):

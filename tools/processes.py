@@ -21,7 +21,8 @@ GROUPS = ("clients", "deploy", "programs", "twin", "released", "cli")
 WORKERS = min((os.cpu_count() or 1) + 1, 5)
 FIRST_PORT, PORTS = 21610, 80
 # The slowest files of the cli group. They run first, so that no worker is left with one at the end.
-LONGEST = ("chaos", "three_brokers", "bad_disk", "replication", "lost_leaders", "descriptors")
+LONGEST = ("lab/test_chaos", "controller/test_three_brokers", "storage/test_bad_disk", "replication/test_replication",
+           "replication/test_lost_leaders", "storage/test_descriptors")
 
 
 class Result(NamedTuple):
@@ -70,7 +71,7 @@ def clients(first_port: int) -> Result:
 
 
 def clients_of(broker: str, first_port: int) -> Result:
-    printed = run([TESTS / "clients/run.py", "--broker", broker], first_port)
+    printed = run(["-m", "tests.clients.run", "--broker", broker], first_port)
     failed = [f"client {name} ({broker})" for name in re.findall(r"^failed: (.*)", printed, re.MULTILINE)]
     skipped = [f"client {name}" for name in re.findall(r"^skipped: (.*)", printed, re.MULTILINE)]
     closing = re.search(r"^(\d+) passed, \d+ failed, \d+ skipped\n\Z", printed, re.MULTILINE)
@@ -81,8 +82,8 @@ def clients_of(broker: str, first_port: int) -> Result:
 
 
 def cli_files() -> list[pathlib.Path]:
-    longest = [TESTS / f"cluster/test_{name}.py" for name in LONGEST]
-    return [*longest, *sorted({*TESTS.glob("cluster/test_*.py")} - {*longest})]
+    longest = [TESTS / f"cluster/{name}.py" for name in LONGEST]
+    return [*longest, *sorted({*TESTS.glob("cluster/**/test_*.py")} - {*longest})]
 
 
 def runs(group: str) -> Iterator[Callable[..., Result]]:

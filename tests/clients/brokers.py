@@ -8,7 +8,8 @@ import subprocess
 import threading
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.harness.paths import ROOT
+
 JAVA_LIB = ROOT / "build" / "clients" / "java" / "lib"
 
 

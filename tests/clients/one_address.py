@@ -1,7 +1,7 @@
 """Three brokers that clients reach by one address, through a load balancer."""
 
-from balancer import Balancer
-from brokers import Moldau
+from tests.clients.brokers import Moldau
+from tests.support.balancer import Balancer
 
 
 class BehindOneAddress(Moldau):

@@ -1,7 +1,7 @@
-#!/usr/bin/env python3
 """Runs real Kafka clients against a broker, one suite after the other.
 
-    run.py [--broker moldau|one-address|secured|kafka] [--port P] [--list] [CLIENT...] [CLIENT:CASE...]
+    python3 -m tests.clients.run [--broker moldau|one-address|secured|kafka] [--port P] [--list]
+                                 [CLIENT...] [CLIENT:CASE...]
 
 With MOLDAU_TEST_BOOTSTRAP=host:port the suites run against that broker, and none is started.
 --broker one-address starts three brokers that clients reach by one address (single.endpoint).
@@ -20,24 +20,26 @@ import sys
 import tempfile
 import time
 
+from tests.clients import brokers, one_address
+from tests.harness import ports
+from tests.harness.paths import ROOT
+from tests.support.registries import Skip, go_program, install_step, mark, node_modules, python_environment, up_to_date
+
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-import brokers
-import one_address
-import ports
-from registries import Skip, go_program, install_step, mark, node_modules, python_environment, up_to_date
-
-BUILD = brokers.ROOT / "build" / "clients"
+BUILD = ROOT / "build" / "clients"
 SUITE_SECONDS = 600
+
+
+def suite_module(folder):
+    """The interpreter's arguments that run a suite, from the root of the repository."""
+    return ["-m", f"tests.clients.{folder}.suite"]
 
 
 class DebianPython:
     """A suite that needs only /usr/bin/python3 and the Debian packages of tools/packages.txt."""
 
     def __init__(self, folder, needs):
-        self.suite = HERE / folder / "suite.py"
+        self.suite = suite_module(folder)
         self.needs = needs
 
     def install(self):
@@ -50,7 +52,7 @@ class DebianPython:
             raise RuntimeError(f"{self.needs} is missing: ./dev test installs Debian's package")
 
     def command(self):
-        return ["/usr/bin/python3", str(self.suite)]
+        return ["/usr/bin/python3", *self.suite]
 
     environment = {}
 
@@ -59,7 +61,7 @@ class VenvPython:
     """A suite with a virtual environment of its own, from the folder's requirements.txt."""
 
     def __init__(self, folder):
-        self.suite = HERE / folder / "suite.py"
+        self.suite = suite_module(folder)
         self.requirements = HERE / folder / "requirements.txt"
         self.venv = BUILD / folder
 
@@ -67,7 +69,7 @@ class VenvPython:
         python_environment(self.venv, self.requirements)
 
     def command(self):
-        return [str(self.venv / "bin/python"), str(self.suite)]
+        return [str(self.venv / "bin/python"), *self.suite]
 
     environment = {}
 
@@ -116,7 +118,7 @@ class Go:
         self.environment["MOLDAU_TEST_DRIVER"] = str(go_program(HERE / "go" / "driver"))
 
     def command(self) -> list[str]:
-        return ["/usr/bin/python3", str(HERE / "go" / "suite.py")]
+        return ["/usr/bin/python3", *suite_module("go")]
 
 
 CLIENTS = {
@@ -133,7 +135,7 @@ CLIENTS = {
     # Nothing here runs for long enough to be worth a better compiler.
     "java-4.3.1": Java(["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp",
                         f"{Java.folder}/classes:{Java.folder}/lib/*", "moldau.Suite"]),
-    "kafka-tools-4.3.1": Java(["/usr/bin/python3", str(HERE / "kafka_tools" / "suite.py")]),
+    "kafka-tools-4.3.1": Java(["/usr/bin/python3", *suite_module("kafka_tools")]),
 }
 
 
@@ -171,7 +173,7 @@ def run_suite(count, client, kind, bootstrap, cases, log):
     before = count.passed + len(count.failed)
     environment = {**os.environ, **kind.environment, "PYTHONUNBUFFERED": "1",
                    "PYTHONDONTWRITEBYTECODE": "1", "MOLDAU_TEST_RUN": f"{int(time.time()):x}"}
-    with subprocess.Popen([*kind.command(), bootstrap, *cases], stdout=subprocess.PIPE,
+    with subprocess.Popen([*kind.command(), bootstrap, *cases], cwd=ROOT, stdout=subprocess.PIPE,
                           stderr=log, text=True, env=environment) as suite:
         with brokers.Deadline(suite, SUITE_SECONDS):
             for line in suite.stdout:

@@ -5,12 +5,9 @@ import contextlib
 import os
 import pathlib
 import ssl
-import sys
 import tempfile
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
-
-from login import Login  # noqa: E402  (from the folder added above)
+from tests.support.login import Login
 
 PROPERTIES = os.environ.get("MOLDAU_TEST_SECURITY")
 LOGIN = Login(PROPERTIES) if PROPERTIES else None

@@ -4,7 +4,7 @@ api.producer(transactional_id=...) is ready to begin(), and has send_offsets(con
 offset}), commit() and abort(); api.consumer(committed=True) reads committed records only.
 """
 
-from scenarios import expect, make_topic, read, until
+from tests.clients.scenarios import expect, make_topic, read, until
 
 QUIET_SECONDS = 1.0  # how long a consumer polls to confirm that nothing arrives
 

@@ -13,7 +13,7 @@ def pytest_addoption(parser):
 
 def claim(turns, file):
     try:
-        (turns / file.name).touch(exist_ok=False)
+        (turns / f"{file.parent.name}-{file.name}").touch(exist_ok=False)
     except FileExistsError:
         return False
     return True
@@ -21,7 +21,7 @@ def claim(turns, file):
 
 def pytest_runtestloop(session):
     turns = session.config.getoption("turns")
-    if not turns or session.testsfailed:
+    if not turns or session.testsfailed or session.config.option.collectonly:
         return None  # use pytest's own loop, which also reports collection errors
     files = {}
     for item in session.items:

@@ -4,19 +4,17 @@ import functools
 import os
 import pathlib
 import subprocess
-import sys
 import zipfile
 
 import pytest
 import yaml
 
+from tests.harness.paths import ROOT
+from tests.support import registries
+
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
 DEPLOY = ROOT / "deploy"
 BUILD = ROOT / "build" / "deploy"
-sys.path.insert(1, str(HERE.parent / "clients"))
-
-import registries  # noqa: E402
 
 
 def from_registry(install, *arguments):

@@ -1,4 +1,4 @@
-"""A Prometheus for tests. tests/cluster must be on the path."""
+"""A Prometheus for tests."""
 
 import json
 import math
@@ -10,8 +10,9 @@ import urllib.request
 from typing import Any
 
 import yaml
-from conftest import free_port
-from manifests import DEPLOY
+
+from tests.deploy.manifests import DEPLOY
+from tests.harness.ports import free_port
 
 
 class Prometheus:

@@ -3,16 +3,14 @@
 import contextlib
 import json
 import signal
-import sys
 
 import pytest
-from manifests import DEPLOY, HERE, ROOT, python_program
-from podman import podman_or_skip
 
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-from conftest import BINARY, wait_until  # noqa: E402
-from ready_scenarios import READY, REFUSED, short  # noqa: E402
+from tests.deploy.manifests import DEPLOY, python_program
+from tests.deploy.podman import podman_or_skip
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import wait_until
+from tests.support.ready_scenarios import READY, REFUSED, short
 
 MOST_IMAGE_BYTES = 120 << 20
 COMPOSE = DEPLOY / "docker/compose.yaml"

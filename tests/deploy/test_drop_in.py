@@ -4,17 +4,16 @@ import contextlib
 import pathlib
 import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
 
 import pytest
-from manifests import BUILD, HERE, ROOT, from_registry
-from podman import Podman, podman_or_skip
 
-sys.path[1:1] = [str(HERE.parent / "cluster"), str(HERE.parent / "programs")]
-
-import java  # noqa: E402
-from conftest import BINARY, moldau, wait_until  # noqa: E402
+from tests.deploy.manifests import BUILD, HERE, from_registry
+from tests.deploy.podman import Podman, podman_or_skip
+from tests.harness.command import moldau
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import wait_until
+from tests.programs import java
 
 LIST_TOPICS = "--bootstrap-server localhost:9092 --list"
 

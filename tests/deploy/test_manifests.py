@@ -3,15 +3,13 @@ gives what kustomize gives."""
 
 import copy
 import re
-import sys
 
 import pytest
 import yaml
-from manifests import DEPLOY, HERE, ROOT, helm, kustomize, objects, output, python_program, tool
 
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-from conftest import moldau
+from tests.deploy.manifests import DEPLOY, helm, kustomize, objects, output, python_program, tool
+from tests.harness.command import moldau
+from tests.harness.paths import ROOT
 
 OVERLAYS = sorted(path.parent for path in DEPLOY.glob("kustomize/overlays/*/kustomization.yaml"))
 COMPONENTS = sorted(path.parent for path in DEPLOY.glob("kustomize/components/*/kustomization.yaml"))

@@ -5,16 +5,16 @@ import pathlib
 import re
 import signal
 import subprocess
-import sys
 
 import pytest
 import yaml
-from manifests import DEPLOY, HERE, ROOT, output
 
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-from conftest import BINARY, Cluster, environment, wait_until  # noqa: E402
-from prometheus import Prometheus  # noqa: E402
+from tests.deploy.manifests import DEPLOY, HERE, output
+from tests.deploy.prometheus import Prometheus
+from tests.harness.command import environment
+from tests.harness.local import Cluster
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import wait_until
 
 MONITORING = DEPLOY / "monitoring"
 ALERTS = yaml.safe_load((MONITORING / "alerts.yaml").read_text(encoding="utf-8"))
@@ -127,7 +127,7 @@ def test_every_metric_of_the_alerts_is_there(watched):
     text = " ".join(rule["expr"] for rule in ALERTS["groups"][0]["rules"])
     metrics = set(re.findall(r"\b(?:kafka|moldau)_\w+", text))
     assert len(metrics) > 10
-    # Those of certificates need TLS: tests/cluster/test_certificates.py checks them.
+    # Those of certificates need TLS: tests/cluster/security/test_certificates.py checks them.
     metrics = {metric for metric in metrics if not metric.startswith("moldau_certificate_")}
     assert not {metric for metric in metrics if not watched.values(metric)}
 

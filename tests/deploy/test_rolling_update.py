@@ -1,17 +1,15 @@
 """The manifests' own probes and preStop take a cluster through an update without harm."""
 
 import json
-import sys
 
 import pytest
-from kubelet import NETWORK, StatefulSet
-from manifests import DEPLOY, HERE, ROOT, kustomize, objects
-from min_isr import Watcher
-from podman import podman_or_skip
 
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-from conftest import BINARY, wait_until  # noqa: E402
+from tests.deploy.kubelet import NETWORK, StatefulSet
+from tests.deploy.manifests import DEPLOY, kustomize, objects
+from tests.deploy.min_isr import Watcher
+from tests.deploy.podman import podman_or_skip
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import wait_until
 
 BOOTSTRAP = "moldau-0.moldau-nodes:9092,moldau-1.moldau-nodes:9092,moldau-2.moldau-nodes:9092"
 

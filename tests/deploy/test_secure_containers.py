@@ -1,16 +1,14 @@
 """The three containers of compose.secure.yaml, set up as described in docs/runbooks/containers.md."""
 
 import ssl
-import sys
 import urllib.request
 
 import pytest
-from manifests import DEPLOY, HERE, ROOT, output, python_program
-from podman import podman_or_skip
 
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-from conftest import BINARY, wait_until  # noqa: E402
+from tests.deploy.manifests import DEPLOY, output, python_program
+from tests.deploy.podman import podman_or_skip
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import wait_until
 
 BOOTSTRAP = "localhost:9092,localhost:9093,localhost:9094"
 CLIENT = """security.protocol=SASL_SSL

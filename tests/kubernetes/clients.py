@@ -4,9 +4,11 @@ import contextlib
 import json
 import urllib.request
 
-from deployed import BINARY, PODS, moldau, output, wait_until
-from min_isr import Watcher
-from workload import Workload
+from tests.deploy.min_isr import Watcher
+from tests.harness.paths import BINARY
+from tests.harness.waiting import wait_until
+from tests.kubernetes.deployed import PODS, moldau, output
+from tests.support.workload import Workload
 
 
 def bootstrap(port=9092):

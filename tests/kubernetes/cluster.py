@@ -1,4 +1,4 @@
-"""cluster.py FOLDER MOLDAU COMMAND...: runs a command beside a Kubernetes cluster of three machines.
+"""tests.kubernetes.cluster FOLDER MOLDAU COMMAND...: runs a command beside a Kubernetes cluster of three machines.
 
 run.sh starts it, in namespaces of its own: what it starts ends with them, and all that is left lies in
 FOLDER, which must not be there yet. KUBECONFIG is set for the command, which is in the machines' network and
@@ -11,15 +11,11 @@ import subprocess
 import sys
 import time
 
-import machines
-import volumes
-from machines import HERE, run
-from servers import Servers
-
-sys.path.insert(1, str(HERE.parent / "deploy"))
-
-from first_process import look_names_up_by  # noqa: E402
-from podman import CONFIG  # noqa: E402
+from tests.deploy.first_process import look_names_up_by
+from tests.deploy.podman import CONFIG
+from tests.kubernetes import machines, volumes
+from tests.kubernetes.machines import HERE, run
+from tests.kubernetes.servers import Servers
 
 MACHINES = range(3)
 PATIENCE_SECONDS = 120  # until they are known, and again until they are ready

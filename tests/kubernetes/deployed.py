@@ -2,19 +2,13 @@
 
 import contextlib
 import json
-import pathlib
 import shlex
 import subprocess
-import sys
 import time
 
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-for folder in ("cluster", "deploy"):
-    sys.path.insert(1, str(ROOT / "tests" / folder))
-
-from conftest import BINARY, wait_until  # noqa: E402, F401
+from tests.harness.paths import ROOT
 
 DEPLOY = ROOT / "deploy"
 BASE = DEPLOY / "kustomize/base"
@@ -86,13 +80,13 @@ def removed_in_the_end():
     try:
         yield
     except Exception:
-        tell()
+        print_state()
         raise
     finally:
         remove()
 
 
-def tell():
+def print_state():
     """What there is, and what pods said last, for who reads of a failure."""
     def show(*command):
         said = kubectl("--request-timeout=20s", *command, code=None)

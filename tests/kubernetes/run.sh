@@ -63,4 +63,4 @@ step "starting it"
 # Bash, as the first process, takes in who loses their parents.
 MOLDAU=$moldau PATH=$programs/bin:$PATH setpriv --pdeathsig KILL \
     unshare --net --mount --pid --fork --mount-proc --kill-child \
-    bash -c '/usr/bin/python3 -B "$@"; exit $?' bash tests/kubernetes/cluster.py "$state" "$moldau" "$@"
+    bash -c '/usr/bin/python3 -B "$@"; exit $?' bash -m tests.kubernetes.cluster "$state" "$moldau" "$@"

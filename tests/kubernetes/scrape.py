@@ -7,8 +7,8 @@ import pathlib
 from collections.abc import Iterator
 from typing import Any
 
-from deployed import kubectl
-from prometheus import Prometheus
+from tests.deploy.prometheus import Prometheus
+from tests.kubernetes.deployed import kubectl
 
 
 def job_of(monitor: dict[str, Any], folder: pathlib.Path) -> dict[str, Any]:

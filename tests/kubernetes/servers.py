@@ -4,7 +4,7 @@ import json
 import subprocess
 import time
 
-from machines import PODS, SERVERS, run
+from tests.kubernetes.machines import PODS, SERVERS, run
 
 SERVICES = "10.96.0.0/16"
 

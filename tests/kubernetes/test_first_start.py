@@ -4,10 +4,9 @@ import contextlib
 import subprocess
 
 import pytest
-from deployed import DEPLOY, PODS, deploy, kubectl, moldau, pod, removed_in_the_end
 from kafka import KafkaConsumer, KafkaProducer
 
-pytest_plugins = "on_failure"
+from tests.kubernetes.deployed import DEPLOY, PODS, deploy, kubectl, moldau, pod, removed_in_the_end
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -3,8 +3,10 @@
 import json
 
 import pytest
-from clients import clients, lab, watcher
-from deployed import (
+
+from tests.harness.waiting import wait_until
+from tests.kubernetes.clients import clients, lab, watcher
+from tests.kubernetes.deployed import (
     BASE,
     PODS,
     deploy,
@@ -13,12 +15,9 @@ from deployed import (
     pod,
     removed_in_the_end,
     roll_out,
-    wait_until,
     wait_until_ready,
 )
-from ready_scenarios import READY, REFUSED
-
-pytest_plugins = "on_failure"
+from tests.support.ready_scenarios import READY, REFUSED
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -7,10 +7,13 @@ import ssl
 import urllib.request
 
 import pytest
-from clients import bootstrap, clients, watcher
-from deployed import (
+
+from tests.deploy.manifests import objects
+from tests.harness.paths import BINARY
+from tests.harness.waiting import wait_until
+from tests.kubernetes.clients import bootstrap, clients, watcher
+from tests.kubernetes.deployed import (
     BASE,
-    BINARY,
     PODS,
     deploy,
     kubectl,
@@ -20,12 +23,8 @@ from deployed import (
     pod,
     removed_in_the_end,
     roll_out,
-    wait_until,
 )
-from manifests import objects
-from scrape import schemes_that_are_up, scraping
-
-pytest_plugins = "on_failure"
+from tests.kubernetes.scrape import schemes_that_are_up, scraping
 
 PORT = 9093
 HOSTS = ["moldau.moldau", "*.moldau-nodes.moldau.svc", *(f"{name}.moldau-nodes" for name in PODS), "localhost",

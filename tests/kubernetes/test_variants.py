@@ -3,10 +3,10 @@
 import json
 
 import pytest
-from clients import lab
-from deployed import BINARY, DEPLOY, PODS, deploy, kubectl, moldau, output, overlay, pod, remove, roll_out
 
-pytest_plugins = "on_failure"
+from tests.harness.paths import BINARY
+from tests.kubernetes.clients import lab
+from tests.kubernetes.deployed import DEPLOY, PODS, deploy, kubectl, moldau, output, overlay, pod, remove, roll_out
 
 
 @pytest.fixture(autouse=True)

@@ -1,19 +1,14 @@
 """Runs applications of ./dev twin beside a program. Their leader and coordinator is a broker that no fault hits."""
 
 import contextlib
-import sys
 from collections.abc import Iterator
 
-import java
-import session
-
-sys.path.append(str(java.ROOT / "tests" / "twin"))
-
-from cells import CONSUMERS, COUNTS, HEALTHY, PRODUCERS  # noqa: E402
-from clusters import VICTIM, Cluster  # noqa: E402
-from events import Event, cells_of  # noqa: E402
-from libraries import LIBRARIES  # noqa: E402
-from trial import Pace, Trial  # noqa: E402
+from tests.programs import session
+from tests.twin.cells import CONSUMERS, COUNTS, HEALTHY, PRODUCERS
+from tests.twin.clusters import VICTIM, Cluster
+from tests.twin.events import Event, cells_of
+from tests.twin.libraries import LIBRARIES
+from tests.twin.trial import Pace, Trial
 
 CLIENTS = ("kafka-go", "sarama", "kafkajs")
 PACE = Pace(fault_seconds=0, hung_seconds=60, waits_for_bystanders=False)

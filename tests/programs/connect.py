@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """./dev program connect: Kafka Connect copies numbers, exactly once, while workers and brokers are killed.
 
-    connect.py --minutes 10        exit code 0: each number appears once, in order; 1: otherwise
+    ./dev program connect --minutes 10        exit code 0: each number appears once, in order; 1: otherwise
 
 One of two workers in exactly-once mode runs the source connector. Every ten seconds that worker or a broker,
 alternately, is killed (-9) and restarted.
@@ -15,7 +15,7 @@ import time
 import urllib.error
 import urllib.request
 
-import session
+from tests.programs import session
 
 NUMBERS_PER_SECOND = 400
 TOPIC = "numbers"

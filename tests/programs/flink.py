@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """./dev program flink: Flink copies orders, exactly once, while brokers are killed and frozen.
 
-    flink.py --minutes 10        exit code 0: each order has one result; 1: problems were found and printed
+    ./dev program flink --minutes 10        exit code 0: each order has one result; 1: problems were found and printed
 
 Two jobs (flink_job/) read orders with a KafkaSource and write them with an exactly-once KafkaSink. In the job with
 operator chaining, the producer that wrote a transaction commits it. In the other job a second producer commits it, with
@@ -19,12 +18,19 @@ import sys
 import time
 from collections.abc import Callable
 
-import bystanders
-import java
-import session
-from order_topics import LOOK_SECONDS, PARTITIONS, PATIENCE_SECONDS, Orders, Results, final_results, named
+from tests.harness.paths import ROOT
+from tests.programs import bystanders, java, session
+from tests.programs.order_topics import (
+    LOOK_SECONDS,
+    PARTITIONS,
+    PATIENCE_SECONDS,
+    Orders,
+    Results,
+    final_results,
+    named,
+)
 
-BUILD = java.ROOT / "build" / "flink"
+BUILD = ROOT / "build" / "flink"
 JVM = [*java.JVM, "-Xmx512m", "--add-opens=java.base/java.lang=ALL-UNNAMED",
        "--add-opens=java.base/java.util=ALL-UNNAMED",
        # Each checkpoint creates new producers, and each of them would log its configuration.

@@ -3,15 +3,12 @@
 import pathlib
 import shutil
 import subprocess
-import sys
 from collections.abc import Sequence
 
+from tests.harness.paths import ROOT
+from tests.support.registries import install_step, mark, up_to_date
+
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
-sys.path.insert(1, str(HERE.parent / "clients"))
-
-from registries import install_step, mark, up_to_date  # noqa: E402
-
 BUILD = ROOT / "build" / "programs"
 # A small heap and a fast start, because the tests share two cores with the brokers.
 JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-Xmx256m",

@@ -5,8 +5,8 @@ import time
 from collections.abc import Collection
 
 import confluent_kafka
-import session
-import verdict
+
+from tests.programs import session, verdict
 
 PARTITIONS = 3
 BURST, BURST_SECONDS = 10, 0.1  # orders per client in a burst, and the interval between bursts

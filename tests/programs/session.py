@@ -6,20 +6,18 @@ import pathlib
 import random
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Collection
 
 import confluent_kafka
-import java
 
-sys.path.insert(1, str(java.ROOT / "bench"))
-
-from asking import NONE, TOPIC_EXISTS, until  # noqa: E402
-from brokers import ApacheKafka  # noqa: E402
-from kills import healthy, taken_over  # noqa: E402
-from nodes import ALL, Kafka, Moldau, Nodes  # noqa: E402
+from bench.common.brokers import ApacheKafka
+from tests.harness.nodes import ALL, Kafka, Moldau, Nodes
+from tests.harness.paths import ROOT
+from tests.programs import java
+from tests.support.kills import healthy, taken_over
+from tests.support.node_client import NONE, TOPIC_EXISTS, until
 
 DOWNTIME_SECONDS = 1.0
 END_SECONDS = 300  # a timeout that is ample even on a busy machine
@@ -49,9 +47,9 @@ def parser(description: str) -> argparse.ArgumentParser:
 
 def cluster(options: argparse.Namespace, folder: pathlib.Path) -> Nodes:
     if options.broker == "moldau":
-        program = os.environ.get("MOLDAU", java.ROOT / "build/release/moldau")
+        program = os.environ.get("MOLDAU", ROOT / "build/release/moldau")
         return Moldau(program, folder / "brokers", options.port)
-    libraries = java.ROOT / "build" / "release" / "bench" / "kafka" / "lib"
+    libraries = ROOT / "build" / "release" / "bench" / "kafka" / "lib"
     ApacheKafka.install(libraries)
     return Kafka(libraries, folder / "brokers", options.port)
 

@@ -7,11 +7,12 @@ import threading
 import time
 from collections.abc import Callable
 
-import java
-from registries import node_modules, python_environment
+from tests.harness.paths import ROOT
+from tests.programs import java
+from tests.support.registries import node_modules, python_environment
 
 SOURCES = java.HERE.parent / "clients"
-INSTALLED = java.ROOT / "build" / "clients"
+INSTALLED = ROOT / "build" / "clients"
 LOOPS = java.HERE / "orders"
 COMMANDS = {
     "java": java.command("moldau.Orders"),

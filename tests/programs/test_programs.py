@@ -1,22 +1,16 @@
 """Short runs of exactly-once programs that keep their state in the cluster, while a broker or worker is killed."""
 
 import os
-import pathlib
 import random
 import subprocess
 import sys
 
-import flink
-import java
 import pytest
-import supervisor
-import verdict
-from registries import Skip
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(1, str(HERE.parent / "cluster"))
-
-from conftest import free_port  # noqa: E402
+from tests.harness.paths import ROOT
+from tests.harness.ports import free_port
+from tests.programs import flink, java, supervisor, verdict
+from tests.support.registries import Skip
 
 SEED = int(os.environ.get("MOLDAU_SEED", random.randrange(1 << 31)))
 
@@ -35,23 +29,23 @@ def programs():
 
 def run(tmp_path, program, *arguments):
     process = subprocess.run(
-        [sys.executable, HERE / program, "--seed", str(SEED), "--port", str(free_port(8)), "--keep",
-         tmp_path / "program", *arguments], capture_output=True, text=True, check=False, timeout=900)
+        [sys.executable, "-m", f"tests.programs.{program}", "--seed", str(SEED), "--port", str(free_port(8)), "--keep",
+         tmp_path / "program", *arguments], cwd=ROOT, capture_output=True, text=True, check=False, timeout=900)
     assert process.returncode == 0, f"MOLDAU_SEED={SEED}\n{process.stdout}\n{process.stderr}"
     return process.stdout
 
 
 def test_streams_counts_each_word_once(programs, tmp_path):
-    assert "killing broker" in run(tmp_path, "word_count.py", "--minutes", "0.2", "--kill-every", "7", "--kills", "1")
+    assert "killing broker" in run(tmp_path, "word_count", "--minutes", "0.2", "--kill-every", "7", "--kills", "1")
 
 
 def test_connect_copies_each_number_once(programs, tmp_path):
-    assert "killing worker" in run(tmp_path, "connect.py", "--minutes", "0.1", "--kill-every", "3", "--kills", "1")
+    assert "killing worker" in run(tmp_path, "connect", "--minutes", "0.1", "--kill-every", "3", "--kills", "1")
 
 
 def test_flink_commits_each_order_once_with_and_without_chaining(tmp_path):
     install_or_skip(flink.install)
-    out = run(tmp_path, "flink.py", "--minutes", "0", "--kill-every", "2", "--frozen-for", "0")
+    out = run(tmp_path, "flink", "--minutes", "0", "--kill-every", "2", "--frozen-for", "0")
     assert "killing broker" in out and "freezing broker" in out
     log = (tmp_path / "program" / "flink.log").read_text(encoding="utf-8")
     for job in flink.JOBS:
@@ -60,7 +54,7 @@ def test_flink_commits_each_order_once_with_and_without_chaining(tmp_path):
 
 def test_clients_process_each_order_once(tmp_path):
     install_or_skip(supervisor.install)
-    out = run(tmp_path, "transactions.py", "--minutes", "0.2", "--kill-every", "4", "--kills", "1")
+    out = run(tmp_path, "transactions", "--minutes", "0.2", "--kill-every", "4", "--kills", "1")
     assert "killing broker" in out
     for client in supervisor.COMMANDS:
         assert f"{client}: " in out

@@ -15,9 +15,16 @@ Every ten seconds one of three brokers, chosen by the seed, is killed (-9) and r
 import sys
 import time
 
-import session
-import supervisor
-from order_topics import LOOK_SECONDS, PARTITIONS, PATIENCE_SECONDS, Orders, Results, final_results, named
+from tests.programs import session, supervisor
+from tests.programs.order_topics import (
+    LOOK_SECONDS,
+    PARTITIONS,
+    PATIENCE_SECONDS,
+    Orders,
+    Results,
+    final_results,
+    named,
+)
 
 ATTEMPTS = 3
 MAX_PROBLEMS_SHOWN = 20

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """./dev program word-count: Kafka Streams counts words, exactly once, while brokers are killed.
 
-    word_count.py --minutes 10        exit code 0: every count is correct; 1: problems were found and printed
+    ./dev program word-count --minutes 10        exit code 0: every count is correct; 1: problems were found and printed
 
 Every ten seconds one of three brokers, chosen by the seed, is killed (-9) and restarted.
 """
@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-import session
+from tests.programs import session
 
 LINES_PER_SECOND = 200
 POLL_SECONDS = 0.5

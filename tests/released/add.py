@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Adds a release to those that every later version is tested against:
 
-    tests/released/add.py NAME      # on the release's commit; the binary is $MOLDAU or build/release/moldau
+    python3 -m tests.released.add NAME      # on the release's commit; the binary is $MOLDAU or build/release/moldau
 
 makes the folder NAME: lists of what users and other versions rely on (lists.py), and data directories
 (samples.py). Both are never written again.
@@ -11,11 +10,10 @@ import pathlib
 import sys
 import tempfile
 
-import answers
-import interface
-import samples
-from harness import HERE, Cluster, free_port
-from lists import List, write
+from tests.harness.local import Cluster
+from tests.harness.ports import free_port
+from tests.released import answers, interface, samples
+from tests.released.lists import HERE, List, write
 
 
 def lists(scratch: pathlib.Path) -> dict[str, tuple[str, List]]:

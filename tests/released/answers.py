@@ -4,10 +4,12 @@ import json
 import re
 from typing import Any
 
-import sample_access
-import sample_transactions
-from harness import Cluster, get, moldau, wait_until
-from lists import List
+from tests.harness.command import moldau
+from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
+from tests.released import sample_access, sample_transactions
+from tests.released.lists import List
+from tests.support.web import get
 
 # (command, arguments), one after the other in a cluster of three with a broker that is gone.
 COMMANDS = [

@@ -12,8 +12,12 @@ from google.protobuf.descriptor_pb2 import (
     FileDescriptorSet,
     ServiceDescriptorProto,
 )
-from harness import APIS, ROOT, Body, Cluster, moldau
-from lists import ANY, OPTIONAL, List
+
+from tests.harness.command import moldau
+from tests.harness.local import Cluster
+from tests.harness.paths import ROOT
+from tests.released.lists import ANY, OPTIONAL, List
+from tests.support.wire import APIS, Body
 
 
 def kafka_apis(cluster: Cluster) -> List:

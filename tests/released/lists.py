@@ -11,6 +11,7 @@ import re
 
 List = dict[str, list[str]]
 
+HERE = pathlib.Path(__file__).resolve().parent  # has a folder for each release
 ANY = "any"  # every value is accepted
 OPTIONAL = "optional"
 RANGE = re.compile(r"(-?\d+)\.\.(-?\d+)")

@@ -3,7 +3,10 @@
 from typing import Any
 
 import confluent_kafka
-from harness import PATIENCE_SECONDS, Cluster, controller_port
+
+from tests.harness.local import Cluster
+from tests.harness.ports import controller_port
+from tests.harness.waiting import TIMEOUT_SECONDS
 
 OPTIONS = ("--set=authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
            "--set=super.users=User:ANONYMOUS")
@@ -42,4 +45,4 @@ def check_logins(cluster: Cluster, options: tuple[str, ...]) -> None:
         client = confluent_kafka.Producer({
             "bootstrap.servers": f"127.0.0.1:{cluster.port + 1}", "security.protocol": "SASL_PLAINTEXT",
             "sasl.mechanism": mechanism, "sasl.username": user, "sasl.password": password(user)})
-        assert sorted(client.list_topics(timeout=PATIENCE_SECONDS).topics) == VISIBLE_TOPICS[user]
+        assert sorted(client.list_topics(timeout=TIMEOUT_SECONDS).topics) == VISIBLE_TOPICS[user]

@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from harness import Cluster, wait_until
+from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
 
 TOPIC = "prices"
 OPTIONS = ("--set=log.cleaner.backoff.ms=100",)

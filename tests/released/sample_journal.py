@@ -3,7 +3,8 @@
 import itertools
 import pathlib
 
-from harness import Cluster, wait_until
+from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
 
 TOPIC, BUSY_TOPIC = "ticks", "busy"
 VALUES = [f"tick {number}" for number in range(10)]

@@ -3,7 +3,11 @@
 from typing import Any
 
 import confluent_kafka
-from harness import PATIENCE_SECONDS, Cluster, read_topic, transactional_producer, wait_until
+
+from tests.cluster.transactions.test_transactions import producer as transactional_producer
+from tests.cluster.transactions.test_transactions import read as read_topic
+from tests.harness.local import Cluster
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 
 TOPIC, TRANSACTIONAL_ID = "invoices", "invoicing"
 TIMEOUT_MS = 900_000
@@ -17,7 +21,7 @@ def producer_id(cluster: Cluster) -> int:
 def send(producer: confluent_kafka.Producer, value: str) -> None:
     producer.begin_transaction()
     producer.produce(TOPIC, value)
-    assert producer.flush(PATIENCE_SECONDS) == 0
+    assert producer.flush(TIMEOUT_SECONDS) == 0
 
 
 def write(cluster: Cluster) -> dict[str, Any]:
@@ -25,9 +29,9 @@ def write(cluster: Cluster) -> dict[str, Any]:
     producer = transactional_producer(cluster, TRANSACTIONAL_ID, **{"transaction.timeout.ms": TIMEOUT_MS})
     for number in range(2):
         send(producer, f"committed {number}")
-        producer.commit_transaction(PATIENCE_SECONDS)
+        producer.commit_transaction(TIMEOUT_SECONDS)
         send(producer, f"aborted {number}")
-        producer.abort_transaction(PATIENCE_SECONDS)
+        producer.abort_transaction(TIMEOUT_SECONDS)
     send(producer, "open")
     return {"producer_id": producer_id(cluster), "committed": read_topic(cluster, TOPIC),
             "all": read_topic(cluster, TOPIC, "read_uncommitted")}
@@ -40,6 +44,6 @@ def check(cluster: Cluster, written: dict[str, Any]) -> None:
     assert producer_id(cluster) == written["producer_id"]
     producer = transactional_producer(cluster, TRANSACTIONAL_ID)
     send(producer, "new")
-    producer.commit_transaction(PATIENCE_SECONDS)
+    producer.commit_transaction(TIMEOUT_SECONDS)
     wait_until(lambda: "new" in read_topic(cluster, TOPIC), "the open transaction has ended")
     assert read_topic(cluster, TOPIC) == sorted([*written["committed"], "new"])

@@ -8,20 +8,13 @@ import pathlib
 import tarfile
 from typing import Any
 
-import sample_access
-import sample_compaction
-import sample_journal
-import sample_transactions
-from harness import (
-    Body,
-    Cluster,
-    Connection,
-    Metrics,
-    batch,
-    leaders,
-    produce,
-    wait_until,
-)
+from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
+from tests.released import sample_access, sample_compaction, sample_journal, sample_transactions
+from tests.support.batches import batch
+from tests.support.calls import leaders, produce
+from tests.support.web import Metrics
+from tests.support.wire import Body, Connection
 
 ENDS = ("stopped", "killed")
 TOPICS = ("orders", "payments", "ledger")

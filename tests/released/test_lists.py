@@ -1,9 +1,9 @@
 """What a release has, every later version has too."""
 
 import pytest
-from add import lists
-from harness import HERE
-from lists import lost, read
+
+from tests.released.add import lists
+from tests.released.lists import HERE, lost, read
 
 WHAT_TO_DO = """
 Users and nodes of that release rely on it, so keep it working and add what is new beside it: a field with a

@@ -3,13 +3,14 @@
 import base64
 
 import pytest
-import sample_access
-import sample_compaction
-import sample_journal
-import sample_transactions
-import samples
-from harness import HERE, OK, Metrics, produce, wait_until
-from samples import leader, tell, unpack
+
+from tests.harness.command import OK
+from tests.harness.waiting import wait_until
+from tests.released import sample_access, sample_compaction, sample_journal, sample_transactions, samples
+from tests.released.lists import HERE
+from tests.released.samples import leader, tell, unpack
+from tests.support.calls import produce
+from tests.support.web import Metrics
 
 OPTIONS = ("--set=offsets.retention.minutes=2147483647",  # what was committed is as old as the release
            *samples.OPTIONS)

@@ -25,11 +25,8 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from itertools import pairwise
 
-import paths  # noqa: F401
-
-# isort: split
-import java
-from cells import AFFECTED, BULK, CONSUMERS, NEW_CONSUMERS, Cell, Seen, senders
+from tests.programs import java
+from tests.twin.cells import AFFECTED, BULK, CONSUMERS, NEW_CONSUMERS, Cell, Seen, senders
 
 BULK_RECORD_BYTES = 15_000  # one to a batch
 STORED_SECONDS = 3  # enough for a record with acks=0 to become readable

@@ -8,24 +8,21 @@ import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeVar
 
-import paths
-
-# isort: split
-import links
-import nodes
-from asking import NONE, TOPIC_EXISTS, Node, until
-from batches import batch, record
-from brokers import ApacheKafka
-from kills import others
-from registries import install_step
-from wire import Body
+from bench.common.brokers import ApacheKafka
+from tests.harness import links, nodes
+from tests.harness.paths import ROOT
+from tests.support.batches import batch, record
+from tests.support.kills import others
+from tests.support.node_client import NONE, TOPIC_EXISTS, Node, until
+from tests.support.registries import install_step
+from tests.support.wire import Body
 
 BROKERS = nodes.ALL
 BOOTSTRAP, VICTIM, CONTROLLER = 0, 2, 3
 NODES = (*BROKERS, CONTROLLER)
 SETUP_SECONDS = 180
 RETRY_SECONDS = 0.1
-KAFKA_JARS = paths.ROOT / "build/release/bench/kafka/lib"
+KAFKA_JARS = ROOT / "build/release/bench/kafka/lib"
 T = TypeVar("T")
 
 PROPERTIES = """node.id={node}

@@ -4,11 +4,11 @@ import time
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-from applications import FEEDER
-from cells import AFFECTED, BULK, CONSUMERS, HEALTHY, NEW_CONSUMERS, PRODUCERS, Cell
-from clusters import CONTROLLER, VICTIM
-from libraries import LIBRARIES
-from trial import Trial
+from tests.twin.applications import FEEDER
+from tests.twin.cells import AFFECTED, BULK, CONSUMERS, HEALTHY, NEW_CONSUMERS, PRODUCERS, Cell
+from tests.twin.clusters import CONTROLLER, VICTIM
+from tests.twin.libraries import LIBRARIES
+from tests.twin.trial import Trial
 
 DEFAULT_ROLES = (*PRODUCERS, *CONSUMERS)
 LATE_ROLES = (*NEW_CONSUMERS, BULK)

@@ -4,14 +4,12 @@ import functools
 from collections.abc import Callable
 from typing import NamedTuple
 
-import paths
+from tests.harness.paths import ROOT
+from tests.programs import java
+from tests.support import registries
 
-# isort: split
-import java
-import registries
-
-SOURCES = paths.HERE / "clients"
-REQUIREMENTS = paths.ROOT / "tests/clients"
+SOURCES = ROOT / "tests/twin/clients"
+REQUIREMENTS = ROOT / "tests/clients"
 INSTALLED = registries.BUILD / "clients"
 
 

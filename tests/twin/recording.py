@@ -2,7 +2,7 @@
 
 import pathlib
 
-from cells import COUNTS, Cell, Results, Seen
+from tests.twin.cells import COUNTS, Cell, Results, Seen
 
 PATH = pathlib.Path(__file__).resolve().parent / "kafka.txt"
 ROW = "{:<15} {:<12} {:<8} {:<13} {:<7} {:>6} {:>4} {:>7} {:>10} {:>5} {}"

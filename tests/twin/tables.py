@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from cells import COUNTS, UNKNOWN, Cell, Seen, Verdict
+from tests.twin.cells import COUNTS, UNKNOWN, Cell, Seen, Verdict
 
 LEGEND = """Each cell has the longest pause in seconds, on Moldau/on Kafka, and what else the application saw:
 e errors, l lost records, d doubled records, r rebalances, H hung, C crashed.

@@ -4,17 +4,16 @@ import json
 import subprocess
 import sys
 
-import paths
 import pytest
 
-# isort: split
-import recording
-from applications import History, Times
-from cells import AFFECTED, COUNTS, HEALTHY, STATES, UNKNOWN, Cell, Seen, judge, parse_exemptions
-from conftest import free_port
-from events import EVENTS, SHORT_EVENTS, cells_of
-from libraries import LIBRARIES
-from registries import Skip
+from tests.harness.paths import ROOT
+from tests.harness.ports import free_port
+from tests.support.registries import Skip
+from tests.twin import recording
+from tests.twin.applications import History, Times
+from tests.twin.cells import AFFECTED, COUNTS, HEALTHY, STATES, UNKNOWN, Cell, Seen, judge, parse_exemptions
+from tests.twin.events import EVENTS, SHORT_EVENTS, cells_of
+from tests.twin.libraries import LIBRARIES
 
 QUIET = Seen("running", pause=0.5)
 TABLE = """<!-- twin -->
@@ -39,9 +38,9 @@ def clients():
 
 @pytest.mark.parametrize("event", SHORT_EVENTS)
 def test_no_application_fares_worse_than_on_kafka(clients, tmp_path, event):
-    process = subprocess.run([sys.executable, paths.HERE / "twin.py", "--short", "--event", event, "--output", "json",
+    process = subprocess.run([sys.executable, "-m", "tests.twin.twin", "--short", "--event", event, "--output", "json",
                               "--port", str(free_port(4)), "--keep", tmp_path / "twin"],
-                             capture_output=True, text=True, check=False, timeout=900)
+                             cwd=ROOT, capture_output=True, text=True, check=False, timeout=900)
     assert process.stdout, process.stderr
     cells = json.loads(process.stdout)
     assert [cell for cell in cells if cell["outcome"] not in ("ok", "named")] == [], process.stderr
@@ -105,7 +104,7 @@ def test_a_vague_exemption_is_refused(row):
 
 
 def test_documented_exemptions_name_cells_and_measures_that_exist():
-    for exemption in parse_exemptions((paths.ROOT / "docs/compatibility.md").read_text(encoding="utf-8")):
+    for exemption in parse_exemptions((ROOT / "docs/compatibility.md").read_text(encoding="utf-8")):
         assert exemption.measures <= {*COUNTS, "pause", *STATES[1:]}
         for named, existing in zip(exemption.cells, zip(*all_cells(EVENTS), strict=True), strict=True):
             assert named <= set(existing)

@@ -10,13 +10,10 @@ import time
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-import paths  # noqa: F401
-
-# isort: split
-import session
-from applications import FEEDER, Client, History, Logs, Times
-from cells import AFFECTED, HEALTHY, UNKNOWN, Cell, Results, Seen
-from clusters import BOOTSTRAP, BROKERS, NODES, VICTIM, Cluster
+from tests.programs import session
+from tests.twin.applications import FEEDER, Client, History, Logs, Times
+from tests.twin.cells import AFFECTED, HEALTHY, UNKNOWN, Cell, Results, Seen
+from tests.twin.clusters import BOOTSTRAP, BROKERS, NODES, VICTIM, Cluster
 
 # The first replica leads, and coordinates the groups and transactions of that traffic.
 REPLICAS = {AFFECTED: (VICTIM, 0, 1), HEALTHY: (BOOTSTRAP, 1)}

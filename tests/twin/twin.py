@@ -14,18 +14,14 @@ import tempfile
 import time
 from collections.abc import Mapping, Sequence
 
-import paths
-
-# isort: split
-import clusters
-import links
-import recording
-import tables
-from cells import UNKNOWN, Cell, Results, Seen, judge, parse_exemptions
-from events import EVENTS, SHORT_EVENTS, Event, cells_of
-from libraries import LIBRARIES
-from registries import Skip
-from trial import Pace, Trial
+from tests.harness import links
+from tests.harness.paths import ROOT
+from tests.support.registries import Skip
+from tests.twin import clusters, recording, tables
+from tests.twin.cells import UNKNOWN, Cell, Results, Seen, judge, parse_exemptions
+from tests.twin.events import EVENTS, SHORT_EVENTS, Event, cells_of
+from tests.twin.libraries import LIBRARIES
+from tests.twin.trial import Pace, Trial
 
 # Kafka fences a broker after 9 s. Fault, recovery and hung_seconds together exceed the usual request timeout of 30 s.
 FULL = Pace(fault_seconds=15, hung_seconds=12, waits_for_bystanders=False)
@@ -48,7 +44,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--short", action="store_true",
                         help="what ./dev test runs: Moldau alone, three events, and no pause is compared")
     parser.add_argument("--program", type=pathlib.Path, metavar="FILE", help="a moldau that is built already",
-                        default=os.environ.get("MOLDAU", paths.ROOT / "build/release/moldau"))
+                        default=os.environ.get("MOLDAU", ROOT / "build/release/moldau"))
     parser.add_argument("--output", "-o", choices=["table", "json"], default="table")
     parser.add_argument("--port", type=int, default=22390, help="the first of four")
     parser.add_argument("--keep", type=pathlib.Path, metavar="FOLDER",
@@ -114,7 +110,7 @@ class Run:
     def compare(self, name: str, event: Event) -> dict[Cell, tables.Comparison]:
         results = {"kafka": recording.read()}
         results |= {system: self.trial(name, event, system) for system in self.options.systems}
-        exemptions = parse_exemptions((paths.ROOT / "docs/compatibility.md").read_text(encoding="utf-8"))
+        exemptions = parse_exemptions((ROOT / "docs/compatibility.md").read_text(encoding="utf-8"))
         comparisons = {}
         for cell, moldau in results["moldau"].items():
             kafka = results["kafka"].get(cell, Seen(note="not recorded: run ./dev twin --only kafka"))

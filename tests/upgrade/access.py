@@ -4,9 +4,8 @@ import pathlib
 import re
 from typing import Any
 
-from conftest import OK, Answer, moldau
-
-from lab import ALL, PATIENCE_SECONDS, Broken, Lab, wait_for
+from tests.harness.command import OK, CommandResult, moldau
+from tests.upgrade.lab import ALL, PATIENCE_SECONDS, Broken, Lab, wait_for
 
 PASSWORD = "a secret"
 DELETED = "founder"  # in initial.users, which stays as it is
@@ -68,7 +67,7 @@ class Access:
             raise Broken(f"broker {broker} neither accepts nor refuses {user}: {result}")
         return bool(result.code == OK)
 
-    def _list_topics(self, user: str, broker: int) -> Answer:
+    def _list_topics(self, user: str, broker: int) -> CommandResult:
         return moldau("topic", "list", "-b", self.lab.cluster.address(broker), "--command-config", self._settings(user))
 
     def _settings(self, user: str) -> pathlib.Path:

@@ -2,7 +2,7 @@
 
 import time
 
-from lab import ALL, TOPICS, Invalid, wait_for
+from tests.upgrade.lab import ALL, TOPICS, Invalid, wait_for
 
 EFFECT_SECONDS = 30  # within which a fault must be seen
 

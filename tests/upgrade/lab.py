@@ -3,14 +3,12 @@
 import contextlib
 import json
 import pathlib
-import sys
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-
-from conftest import BINARY, OK, Cluster, moldau  # noqa: E402
-from workload import Workload  # noqa: E402
+from tests.harness.command import OK, moldau
+from tests.harness.local import Cluster
+from tests.harness.paths import BINARY
+from tests.support.workload import Workload
 
 ALL = [0, 1, 2]
 PATIENCE_SECONDS = 120

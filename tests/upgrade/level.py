@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from wire import Answer, Body, Connection
+from tests.support.wire import Answer, Body, Connection
 
 FEATURE = "metadata.version"
 

@@ -3,7 +3,7 @@
 import pathlib
 import subprocess
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.harness.paths import ROOT
 
 
 class Unavailable(Exception):

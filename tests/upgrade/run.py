@@ -1,9 +1,8 @@
-#!/usr/bin/env python3
 """./dev upgrade: three brokers of an older version become today's, one by one, under load.
 
-    run.py 74dc65d                  from a commit or tag, which is built first
-    run.py --program FILE           from a program that is there
-    run.py 5539d943 --secure        with TLS, SCRAM users, ACLs and quotas, which the first release lacks
+    ./dev upgrade 74dc65d                  from a commit or tag, which is built first
+    ./dev upgrade --program FILE           from a program that is there
+    ./dev upgrade 5539d943 --secure        with TLS, SCRAM users, ACLs and quotas, which the first release lacks
 
 Between two steps both versions serve side by side, lead each other's partitions and controllers, and
 are killed; one broker goes back to the older version and forward again; in the end the metadata level is
@@ -16,12 +15,9 @@ import pathlib
 import sys
 import time
 
-import faults
-import level
-import release
-import session
-
-from lab import ALL, BINARY, PATIENCE_SECONDS, Broken, Invalid
+from tests.harness.paths import BINARY
+from tests.upgrade import faults, level, release, session
+from tests.upgrade.lab import ALL, PATIENCE_SECONDS, Broken, Invalid
 
 FIRST_RELEASE = "74dc65d"
 

@@ -12,10 +12,9 @@ import time
 import traceback
 from typing import Any
 
-import faults
-from access import Access
-
-from lab import ALL, PATIENCE_SECONDS, Broken, Invalid, Lab
+from tests.upgrade import faults
+from tests.upgrade.access import Access
+from tests.upgrade.lab import ALL, PATIENCE_SECONDS, Broken, Invalid, Lab
 
 GOOD, BAD, INVALID = 0, 1, 2
 

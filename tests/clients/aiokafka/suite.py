@@ -1,20 +1,15 @@
 """aiokafka: its event loop runs in a thread of its own, and the scenarios call into it."""
 
 import asyncio
-import pathlib
-import sys
 import threading
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
 import aiokafka
-import scenarios
-import security
-import transactions
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 from aiokafka.admin import AIOKafkaAdminClient, NewPartitions, NewTopic, RecordsToDelete
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
-from scenarios import Record
+
+from tests.clients import scenarios, security, transactions
+from tests.clients.scenarios import Record
 
 LOOP = asyncio.new_event_loop()
 threading.Thread(target=LOOP.run_forever, daemon=True).start()

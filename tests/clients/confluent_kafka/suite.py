@@ -1,17 +1,13 @@
 """confluent-kafka, over librdkafka: the newest wheel, and Debian's over Debian's librdkafka."""
 
-import pathlib
-import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import confluent_kafka
-import scenarios
-import security
-import transactions
 from confluent_kafka import OFFSET_BEGINNING, OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
-from scenarios import Record
+
+from tests.clients import scenarios, security, transactions
+from tests.clients.scenarios import Record
 
 if not confluent_kafka.version()[0].startswith("1."):
     from confluent_kafka.admin import AlterConfigOpType, ConfigEntry

@@ -7,20 +7,13 @@ import base64
 import functools
 import json
 import os
-import pathlib
 import subprocess
-import sys
 import time
 from collections.abc import Iterable
 from typing import Any
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
-import scenarios
-from scenarios import Record, Run, expect, make_topic, read, until
-
-import security
-import transactions
+from tests.clients import scenarios, security, transactions
+from tests.clients.scenarios import Record, Run, expect, make_topic, read, until
 
 LIBRARY = os.environ["MOLDAU_TEST_LIBRARY"]
 LATEST, EARLIEST = -1, -2

@@ -5,16 +5,12 @@ import subprocess
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
-import brokers
 import kafka
-import scenarios
-import security
-import transactions
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTopic
-from scenarios import Record
+
+from tests.clients import brokers, scenarios, security, transactions
+from tests.clients.scenarios import Record
 
 V2 = kafka.__version__.startswith("2.0.")
 SECURITY = security.of_kafka_python()

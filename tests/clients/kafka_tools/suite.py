@@ -1,20 +1,16 @@
 """Kafka's own command-line tools, run by their main classes from the jars of java/pom.xml."""
 
 import os
-import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
 import confluent_kafka
-import scenarios
-import security
-from brokers import JAVA_LIB
-from scenarios import expect, until
+
+from tests.clients import scenarios, security
+from tests.clients.brokers import JAVA_LIB
+from tests.clients.scenarios import expect, until
 
 TOOLS = {
     "topics": "org.apache.kafka.tools.TopicCommand",

@@ -1,17 +1,11 @@
 """kcat, Debian's, over Debian's librdkafka: each case is a few command lines and their output."""
 
-import pathlib
 import re
 import subprocess
-import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
-import scenarios
-import security
-from scenarios import expect, until
-
+from tests.clients import scenarios, security
+from tests.clients.scenarios import expect, until
 
 UNCOMMITTED = "-Xisolation.level=read_uncommitted"
 SECURITY = [f"-X{name}={value}" for name, value in security.of_librdkafka().items()]

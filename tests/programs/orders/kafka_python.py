@@ -9,10 +9,9 @@ import itertools
 import signal
 import sys
 
+from kafka import KafkaConsumer, KafkaProducer
 from kafka.errors import KafkaError
 from kafka.structs import OffsetAndMetadata
-
-from kafka import KafkaConsumer, KafkaProducer
 
 MAX_ORDERS = 100  # per transaction
 

@@ -2,10 +2,9 @@
 
 import sys
 
+import kafka
 import roles
 from roles import Role
-
-import kafka
 
 POLL_MS = 1000
 

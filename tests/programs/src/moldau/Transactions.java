@@ -15,7 +15,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A transactional load for bench/transactions.py.
+ * A transactional load for bench/transactions/transactions.py.
  *
  * <p>transactions BOOTSTRAP TOPIC PRODUCERS RATE COMMIT_MS: each producer runs on its own thread. RATE is the total of
  * transactions per second, or 0 for no limit. COMMIT_MS is how long a transaction sends records; 0 means one record per

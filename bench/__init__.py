@@ -1,0 +1,1 @@
+"""Benchmarks, by subject. ./dev bench runs them."""

@@ -1,0 +1,1 @@
+"""Throughput and latency of one broker, and the stalls of its event loops."""

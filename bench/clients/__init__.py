@@ -1,0 +1,1 @@
+"""Moldau's C++ and Python clients."""

@@ -1,0 +1,1 @@
+"""Arguments, loads and reporting that the benchmarks share."""

@@ -1,0 +1,39 @@
+"""The arguments that benchmarks have in common."""
+
+import argparse
+import pathlib
+import shutil
+import signal
+import sys
+from collections.abc import Sequence
+
+from tests.harness.paths import ROOT
+
+
+def of_all(description: str | None) -> argparse.ArgumentParser:
+    out = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    out.add_argument("--quick", action="store_true", help="a look, not a measurement")
+    out.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "release")
+    out.add_argument("--docs", action="store_true", help="write its part of the docs, and bench/results")
+    out.add_argument("--note", action="append", default=[], help="a line for the docs")
+    return out
+
+
+def parser(description: str | None, parts: Sequence[str]) -> argparse.ArgumentParser:
+    """The parser for benchmarks that compare Moldau with Apache Kafka."""
+    out = of_all(description)
+    out.add_argument("--only", action="append", choices=parts, help="this part, repeatable")
+    out.add_argument("--side", choices=["moldau", "kafka"], help="only one of the two")
+    return out
+
+
+def read(argument_parser: argparse.ArgumentParser) -> argparse.Namespace:
+    """Parses the arguments. From then on, SIGTERM stops the program and its servers cleanly."""
+    options = argument_parser.parse_args()
+    options.build = options.build.resolve()
+    if "rounds" in options:
+        options.rounds = options.rounds or (1 if options.quick else 3)
+    if "side" in options and options.side != "moldau" and not (shutil.which("java") and shutil.which("mvn")):
+        sys.exit("bench: Apache Kafka needs java and mvn (Debian: openjdk-17-jre-headless, maven)")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    return options

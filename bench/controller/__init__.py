@@ -1,0 +1,1 @@
+"""Failover and scale of the controllers."""

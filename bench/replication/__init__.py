@@ -1,0 +1,1 @@
+"""The cost of replication, and recovery from faults."""

@@ -1,0 +1,1 @@
+"""The cost of TLS, authentication, ACLs and quotas."""

@@ -1,0 +1,1 @@
+"""Many partitions, and log compaction."""

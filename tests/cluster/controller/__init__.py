@@ -1,0 +1,1 @@
+"""The controller quorum and cluster metadata."""

@@ -1,0 +1,49 @@
+"""`cluster features` shows and changes the feature levels."""
+
+from tests.harness.command import ERROR, USAGE
+
+NAME = "metadata.version"
+TRANSACTIONS = "transaction.version"
+
+
+def levels(cluster):
+    """The level of each feature, and the newest that the broker supports."""
+    out = {}
+    for feature in cluster("cluster", "features", "-o", "json").json["features"]:
+        (supported,) = feature["supported"]
+        assert supported["broker"] == 0
+        out[feature["feature"]] = feature["level"], supported["most"]
+    return out
+
+
+def test_levels_are_shown_raised_and_lowered(cluster):
+    cluster.start()
+    now, newest = levels(cluster)[NAME]
+    assert now == newest, "a new cluster begins with the newest"
+    assert f"{NAME}     {newest}" in cluster("cluster", "features").out
+    assert "nothing to change" in cluster("cluster", "features", "upgrade").out
+
+    cluster("cluster", "features", "downgrade", "--feature", f"{NAME}={newest - 1}")
+    assert levels(cluster)[NAME] == (newest - 1, newest)
+    told = cluster("cluster", "features", "upgrade", "-f", f"{NAME}={newest}", "--dry-run", "-o", "json").json
+    assert told == {"changed": [{"feature": NAME, "from": newest - 1, "to": newest}], "dry_run": True}
+    assert levels(cluster)[NAME][0] == newest - 1
+    answer = cluster("cluster", "features", "upgrade", "-f", f"{NAME}={newest}")
+    assert answer.out == f"{NAME} changed from {newest - 1} to {newest}\n"
+    assert levels(cluster)[NAME][0] == newest
+
+    answer = cluster("cluster", "features", "upgrade", "-f", f"{NAME}={newest + 1}", code=ERROR)
+    assert f"node 0 supports {NAME} 1 to {newest}, not {newest + 1}" in answer.err
+    cluster("cluster", "features", "upgrade", "-f", NAME, code=USAGE)
+    cluster("cluster", "features", "downgrade", code=USAGE)
+
+
+def test_the_transaction_version_goes_with_the_metadata_version(cluster):
+    cluster.start()
+    assert levels(cluster)[TRANSACTIONS] == (2, 2)
+    cluster("cluster", "features", "downgrade", "--feature", f"{NAME}=2")
+    assert levels(cluster)[TRANSACTIONS] == (0, 2)
+    answer = cluster("cluster", "features", "upgrade", "-f", f"{TRANSACTIONS}=2", code=ERROR)
+    assert f"{TRANSACTIONS} 2 needs {NAME} 3" in answer.err
+    cluster("cluster", "features", "upgrade")
+    assert levels(cluster) == {NAME: (8, 8), TRANSACTIONS: (2, 2)}

@@ -1,0 +1,69 @@
+"""./dev docs: runs, in order, the commands of the user pages and of the runbooks that need only one machine."""
+
+import pytest
+
+from tests.cluster.docs.pages import ORDERS, cluster, given, run, steps_of, waiting_for
+from tests.harness.paths import ROOT
+
+WITH_ACLS = cluster("--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                    "--set super.users=User:ANONYMOUS")
+# Each page, with the set-up that it assumes.
+PAGES = {
+    "local-cluster": [],
+    "command-line": [*WITH_ACLS, *ORDERS],
+    "records": [*cluster(), *ORDERS],
+    "client": [*cluster(), *ORDERS],
+    "python": [*cluster(), *ORDERS],
+    "console": [*cluster(), *ORDERS],
+    "monitoring": [*cluster(), *ORDERS],
+    "lab": [*cluster(), *ORDERS],
+    "runbooks/alerts": cluster(),
+    "runbooks/authority": given("moldau certificate make moldau-node --dir old --host moldau-0"),
+    "runbooks/compaction": cluster(),
+    "runbooks/debugging": [*cluster(), *ORDERS],
+    "runbooks/disks": [*cluster(), *ORDERS],
+    "runbooks/partitions": [*cluster("--brokers 5"), *ORDERS],
+    "runbooks/restart": [*cluster("--brokers 4"), *ORDERS],
+    "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],
+}
+# For each example, a command that succeeds once the example has worked.
+RESULTS = {
+    "analytics": "sqlite3 views.db 'SELECT page FROM counts' | grep /home",
+    "compensation": "printed booked",
+    "idempotent": "sqlite3 accounts.db 'SELECT * FROM accounts' | grep 450",
+    "log_send": "moldau consume logs --exit | grep error",
+    "log_store": "sqlite3 logs.db 'SELECT line FROM lines' | grep error",
+    "media": "cmp film.mp4 received/film.mp4",
+    "recommendations": "printed teapot",
+    "retries": "moldau group list | grep events-hook",
+    "services": """printed '{"item": "tea"}'""",
+}
+# The services that two of the examples call.
+WEB_SERVER = """python3 - <<'PROGRAM'  # until Ctrl-C
+from http.server import BaseHTTPRequestHandler, HTTPServer
+class Handler(BaseHTTPRequestHandler):
+    def do_PUT(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.send_response(200)
+        self.end_headers()
+    do_GET = do_POST = do_PUT
+HTTPServer(("localhost", 8000), Handler).serve_forever()
+PROGRAM"""
+
+
+@pytest.mark.parametrize("page", PAGES)
+def test_page(tmp_path, page):
+    run([*PAGES[page], *steps_of(f"docs/{page}.md")], tmp_path)
+
+
+def test_all_examples_after_the_readme(tmp_path):
+    assert sorted(RESULTS) == sorted(path.stem for path in ROOT.glob("examples/kafka/*.py"))
+    steps = [*cluster(), *steps_of("README.md"), *steps_of("docs/examples.md"),
+             *given("cp -r examples/kafka copy && cd copy", "head -c 3M /dev/urandom >film.mp4", WEB_SERVER,
+                    "eventually 'curl localhost:8000'")]
+    for name, result in RESULTS.items():
+        example_steps = steps_of(f"examples/kafka/{name}.py")
+        # A reader queries a database only after the program has had time to fill it.
+        queries = [step for step in example_steps if step.text.startswith("sqlite3")]
+        steps += [*(step for step in example_steps if step not in queries), *waiting_for(result), *queries]
+    run(steps, tmp_path)

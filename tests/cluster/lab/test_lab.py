@@ -1,0 +1,204 @@
+"""`moldau lab run`: the built-in scenarios, shortened, and faults that it must detect."""
+
+import json
+import os
+import signal
+import subprocess
+import threading
+import time
+
+import pytest
+
+from tests.harness.command import ERROR, OK, USAGE, environment, moldau
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
+from tests.support.ready_scenarios import READY, short
+
+BROKEN, MISSED = 1, 3
+
+
+@pytest.fixture
+def lab(tmp_path):
+    """A function that runs a scenario and returns the command's result and the report. No process may survive."""
+    temporary = tmp_path / "tmp"
+    temporary.mkdir()
+
+    def run(text, *options, **env):
+        scenario = tmp_path / "scenario.lab"
+        scenario.write_text(text, encoding="utf-8")
+        result = moldau("lab", "run", "--scenario", scenario, "--report", tmp_path / "report", *options,
+                        env={"TMPDIR": str(temporary), **env})
+        print(result.out, result.err)
+        path = tmp_path / "report/report.json"
+        return result, json.loads(path.read_text(encoding="utf-8")) if path.exists() else None
+    yield run
+    assert not processes_in(temporary)
+
+
+def processes_in(pattern):
+    """The processes whose command line matches the pattern, usually a folder."""
+    found = subprocess.run(["pgrep", "-f", "--", str(pattern)], capture_output=True, text=True, check=False)
+    return found.stdout.split()
+
+
+def serving_in(folder):
+    """The pids of the brokers in the folder, or None until all three run."""
+    found = processes_in(f"serve --config {folder}/.*server.properties")
+    return [int(pid) for pid in found] if len(found) == 3 else None
+
+
+@pytest.mark.parametrize("path", READY, ids=lambda path: path.stem)
+def test_nothing_is_lost(lab, tmp_path, path):
+    result, report = lab(short(path), "--rate", 300)
+    assert result.code == OK, result
+    assert report["verdict"] == "kept"
+    assert (tmp_path / "report/report.html").stat().st_size > 1000
+    assert not list((tmp_path / "tmp").iterdir())
+
+
+def test_a_silent_broker_is_replaced_and_returns(lab):
+    result, report = lab("imitations\nload 1s\nsilence the leader\nwait until it shows\nwait until led\nstart it\n"
+                         "wait until led\nheal\nwait until in sync\nexpect lost = 0\n", "--rate", 300)
+    assert result.code == OK, result
+    assert any("every partition had a leader" in step["detail"] for step in report["steps"])
+
+
+def test_nothing_is_lost_with_moldaus_own_client(lab):
+    result, report = lab("secure\ntransactions\nload 1s\nkill the leader\nload 1s\nheal\n"
+                         "wait until in sync, at most 60s\nload 1s\nexpect lost = 0\n",
+                         "--client", "native", "--rate", 300)
+    assert result.code == OK, result
+    assert report["verdict"] == "kept"
+    assert "--client native" in report["command"]
+
+
+def test_nothing_is_lost_with_the_python_client(lab):
+    result, report = lab("secure\nload 2s\nkill the leader\nload 1s\nheal\nwait until in sync\nwait until flowing\n"
+                         "expect acknowledged > 0\n", "--client", "python", "--rate", 200,
+                         PATH="/usr/bin:/bin", PYTHONPATH=str(ROOT / "python"))
+    assert result.code == OK, result
+    assert "--client python" in report["command"]
+
+
+def test_the_python_client_needs_its_package(lab):
+    result, report = lab("brokers 1\nreplicas 1\nmin isr 1\nload 1s\n", "--client", "python",
+                         PATH="/usr/bin:/bin", PYTHONPATH="")
+    assert result.code != OK and report is None
+    assert "No module named" in result.err and "Install Moldau's Python client" in result.err
+
+
+def test_moldaus_own_client_rejects_acks_1(lab):
+    result, report = lab("acks 1\nload 1s\n", "--client", "native")
+    assert result.code == USAGE and report is None
+    assert "acks 1" in result.err
+
+
+def test_acks_1_loses_records_in_a_power_loss(lab):
+    result, report = lab("acks 1\nload 2s\nlose power of all\nheal\nload 1s\n")
+    assert result.code == BROKEN, result
+    assert "lost" in {entry["anomaly"] for entry in report["anomalies"]}
+    assert [entry["setting"] for entry in report["risky_settings"]] == ["acks=1"]
+    assert "lost, which acks=1 allows" in result.out and "Use acks=all" in result.out
+    assert report["setup"]["topic_configs"]["write.caching"] == "false"
+
+
+def test_a_broker_that_crashes_by_itself_is_found(lab, tmp_path):
+    def crash():
+        wait_until(lambda: list((tmp_path / "tmp").glob("*/clients.history")), "the load begins")
+        brokers = wait_until(lambda: serving_in(tmp_path / "tmp"), "brokers run")
+        time.sleep(1)
+        os.kill(brokers[0], signal.SIGSEGV)
+    saboteur = threading.Thread(target=crash)
+    saboteur.start()
+    result, report = lab("load 10s\nkill the controller\nheal\n")
+    saboteur.join()
+    assert result.code == BROKEN, result
+    found, = report["anomalies"]
+    assert "ended by itself, by signal 11" in found["detail"]
+
+
+def test_a_scenario_that_is_repeated_begins_with_all_brokers(lab):
+    result, report = lab("load 1s\nkill the leader\nload 1s\n", "--minutes", 0.1)
+    assert result.code == OK, result
+    kinds = [step["kind"] for step in report["steps"] if step["kind"] != "load"]
+    assert kinds and kinds == ["fault", "heal"] * (len(kinds) // 2)
+
+
+def test_an_expectation_is_missed(lab):
+    result, report = lab("load 1s\nexpect acknowledged > 1000000\n")
+    assert result.code == MISSED, result
+    assert report["verdict"] == "missed"
+
+
+def test_the_verdict_counts_though_the_report_can_not_be_written(lab, tmp_path):
+    def replace_report_folder():
+        wait_until(lambda: list((tmp_path / "tmp").glob("*/clients.history")), "the load begins")
+        (tmp_path / "report").rmdir()
+        (tmp_path / "report").touch()
+    saboteur = threading.Thread(target=replace_report_folder)
+    saboteur.start()
+    result, report = lab("load 5s\nexpect acknowledged > 1000000\n")
+    saboteur.join()
+    assert result.code == MISSED and report is None
+    assert "was missed" in result.out
+
+
+def test_a_history_that_can_not_be_read_is_no_broken_promise(lab, tmp_path):
+    def damage():
+        history, = wait_until(lambda: [path for path in (tmp_path / "tmp").glob("*/clients.history")
+                                       if path.stat().st_size], "events are written")
+        with history.open("ab") as file:
+            file.write(b"\0\1?")
+    saboteur = threading.Thread(target=damage)
+    saboteur.start()
+    result, report = lab("load 5s\n", "--rate", 5000)
+    saboteur.join()
+    assert result.code == USAGE and report is None
+    assert "what should be an event is none" in result.err
+
+
+def test_a_full_disk_of_the_lab_is_no_broken_promise_of_a_broker(lab, tmp_path):
+    kept = tmp_path / "kept"
+    kept.mkdir()
+    (kept / "replicas-0").symlink_to("/dev/full")  # the hashes of broker 0's logs are written there
+    result, report = lab("load 1s\n", "--keep", kept)
+    assert result.code == USAGE and report is None
+    assert "the run says nothing: can't write the history: No space left on device" in result.err
+
+
+def test_a_scenario_with_a_mistake_is_refused(lab):
+    result, report = lab("load 1s\nkil the leader\n")
+    assert result.code == USAGE and report is None
+    assert "line 2" in result.err and "kill" in result.err
+
+
+def test_a_load_ends_though_its_cluster_is_gone(cluster, tmp_path):
+    cluster.start()
+    cluster("topic", "create", "many", "--partitions", 30)
+    with subprocess.Popen([BINARY, "lab", "load", "-b", cluster.address(), "--topics", "many", "--members", "0",
+                           "--history", tmp_path / "seen", "--seconds", "600", "--patience-seconds", "1"],
+                          env=environment(), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as load:
+        load.stdout.readline()
+        cluster.local("kill", 0)
+        load.terminate()
+        assert load.wait(timeout=TIMEOUT_SECONDS) == ERROR
+
+
+def test_a_signal_ends_the_run_cleanly_with_a_partial_report(tmp_path):
+    """The signal also stops the transformers, which otherwise continue until they have read everything."""
+    temporary = tmp_path / "tmp"
+    temporary.mkdir()
+    scenario = tmp_path / "test.lab"
+    scenario.write_text("transactions\nload 10m\n", encoding="ascii")
+    with subprocess.Popen([BINARY, "lab", "run", "--scenario", scenario, "--report", tmp_path / "report"],
+                          env={**environment(), "TMPDIR": str(temporary)}) as running:
+        min_bytes = 20_000  # more than the partition names alone
+        wait_until(lambda: [path for path in temporary.glob("*/clients.history") if path.stat().st_size > min_bytes],
+                   "values are sent")
+        running.terminate()
+        assert running.wait(timeout=60) == USAGE
+    assert not processes_in(temporary)
+    assert not list(temporary.iterdir())
+    report = json.loads((tmp_path / "report/report.json").read_text(encoding="utf-8"))
+    assert (report["verdict"], report["why"]) == ("invalid", "it was interrupted")
+    assert sum(partition["sent"] for partition in report["partitions"]) > 0

@@ -1,0 +1,1 @@
+"""The Kafka protocol: bad input, old versions, limits and quotas."""

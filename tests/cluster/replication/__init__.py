@@ -1,0 +1,1 @@
+"""Replication through stops, crashes and reassignments."""

@@ -1,0 +1,1 @@
+"""Logs on disk: damage, compaction and syncs."""

@@ -1,0 +1,60 @@
+"""A broker under a low limit of open files: what finds no descriptor is refused, and goes on later."""
+
+import pathlib
+import resource
+
+from tests.harness.waiting import wait_until
+from tests.support import calls
+from tests.support.batches import batch
+
+LIMIT = 192
+PARTITIONS = 200
+
+
+def under(soft, hard):
+    return ["sh", "-c", f'ulimit -Sn {soft} && ulimit -Hn {hard} && exec "$@"', "sh"]
+
+
+def limits(pid):
+    for line in pathlib.Path(f"/proc/{pid}/limits").read_text(encoding="ascii").splitlines():
+        if line.startswith("Max open files"):
+            return [int(word) for word in line.split()[3:5]]
+    raise AssertionError("no such limit")
+
+
+def open_files(pid):
+    return len(list(pathlib.Path(f"/proc/{pid}/fd").iterdir()))
+
+
+def produce(cluster, partition):
+    with cluster.connect() as client:
+        return calls.produce(client, "t", batch(b"v"), partition)[0] == 0
+
+
+def set_soft(pid, soft):
+    resource.prlimit(pid, resource.RLIMIT_NOFILE, (soft, 2 * LIMIT))
+
+
+def test_too_few_descriptors(cluster):
+    cluster.start(under=under(LIMIT, 2 * LIMIT))
+    pid = cluster.broker()["pid"]
+    assert limits(pid) == [2 * LIMIT, 2 * LIMIT]
+    assert f"the limit of open files, {2 * LIMIT}, is low" in cluster.log()
+    assert f"max.connections is {LIMIT} instead of 10000" in cluster.log()
+    cluster("topic", "create", "t", "--partitions", PARTITIONS)
+    set_soft(pid, LIMIT)
+    taken = next(p for p in range(PARTITIONS) if not produce(cluster, p))
+    assert 20 < taken < LIMIT
+    assert open_files(pid) < LIMIT - LIMIT // 16
+    assert produce(cluster, 0)
+    assert "too many files and connections are open" in cluster.log()
+    set_soft(pid, 2 * LIMIT)
+    wait_until(lambda: produce(cluster, PARTITIONS - 1), "it takes records again")
+    assert "stops" not in cluster.log() and "is read-only until" not in cluster.log()
+    # A start under a lower limit serves what it can open, and loses nothing of the rest.
+    cluster.local("stop")
+    cluster.start(under=under(LIMIT, LIMIT))
+    wait_until(lambda: "is offline" in cluster.log(), "a log finds no descriptor")
+    cluster.local("stop")
+    cluster.start()
+    assert len(cluster.consume("t")) == taken + 2

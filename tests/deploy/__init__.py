@@ -1,0 +1,1 @@
+"""Tests of the image, manifests, alerts and dashboards in deploy/."""

@@ -1,0 +1,1 @@
+"""Starts, awaits and stops the brokers of all tests and benchmarks."""

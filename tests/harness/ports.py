@@ -1,0 +1,41 @@
+"""Free ports on this machine, and the ports that go with a broker's Kafka port."""
+
+import os
+import socket
+
+# Test runs that share a machine get disjoint ranges from tools/processes.py.
+FIRST_PORT = int(os.environ.get("FIRST_TEST_PORT", "21610"))
+PORT_COUNT = 80
+
+
+def is_free(port: int) -> bool:
+    with socket.socket() as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            probe.bind(("127.0.0.1", port))
+        except OSError:
+            return False
+        return True
+
+
+def free_port(count: int = 1, start: int = FIRST_PORT) -> int:
+    """The first of `count` consecutive free ports whose controller and HTTP ports are free too."""
+    for first in range(start, start + PORT_COUNT):
+        if all(is_free(port) and is_free(controller_port(port)) and is_free(http_port(port))
+               for port in range(first, first + count)):
+            return first
+    raise RuntimeError("no port is free")
+
+
+def controller_port(port: int) -> int:
+    """The gRPC port that `moldau local` gives the broker with this Kafka port."""
+    return _offset(port, 10_000)
+
+
+def http_port(port: int) -> int:
+    """The port on which that broker serves health, metrics and the console."""
+    return _offset(port, 552)
+
+
+def _offset(port: int, distance: int) -> int:
+    return port + distance if port < 32_768 - distance else port - distance

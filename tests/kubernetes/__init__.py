@@ -1,0 +1,1 @@
+"""Tests of the manifests on a real Kubernetes cluster."""

@@ -1,0 +1,1 @@
+"""Exactly-once programs that run while brokers are killed."""

@@ -1,0 +1,1 @@
+"""Compatibility with the interfaces and data of earlier releases."""

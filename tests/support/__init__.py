@@ -1,0 +1,1 @@
+"""Test clients and helpers that several suites and benchmarks share."""

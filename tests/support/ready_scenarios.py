@@ -1,0 +1,25 @@
+"""The built-in scenarios of the failover lab."""
+
+import os
+import re
+
+from tests.harness.paths import ROOT
+
+READY = sorted((ROOT / "lab/scenario/ready").glob("*.lab"))
+WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
+# The lab's error for each scenario that it can't run in containers or pods.
+REFUSED = {"disk-full": "fill-disk is not possible here, because",
+           "power-loss": "lose-power is not possible here, because",
+           "power-loss-one-stays-dark": "lose-power is not possible here, because",
+           "slow-disk": "slow-disk is not possible here, because",
+           "zone-outage": "no broker is in zone b; none has a rack"}
+
+
+def short(path):
+    """Shortens the scenario's load, unless MOLDAU_WHOLE_SCENARIOS is set. The short form drops the expectations on
+    gaps, which a busy machine can miss."""
+    text = path.read_text(encoding="utf-8")
+    if WHOLE:
+        return text
+    text = re.sub(r"^load .*$", "load 1s", text, flags=re.MULTILINE)
+    return re.sub(r"^expect .*gap.*$", "", text, flags=re.MULTILINE)

@@ -1,0 +1,1 @@
+"""The same applications and faults on Moldau and on Apache Kafka."""
