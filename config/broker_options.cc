@@ -45,8 +45,8 @@ std::vector<Option> identity() {
             .or_else("node.id"),
         list("process.roles", "broker,controller",
              "What this node does: serve clients (broker), manage the cluster's metadata "
-             "(controller), or both. Where it is not set, a node that controller.quorum.voters "
-             "leaves out is a broker only.")
+             "(controller), or both. If not set, a node that is not in controller.quorum.voters is "
+             "only a broker.")
             .one_of({"broker", "controller"}),
         string(
             "broker.rack", std::nullopt,
@@ -70,11 +70,11 @@ std::vector<Option> identity() {
               "are rejected; internal topics and deletion still work. 0: none.")
             .at_least(0)
             .own(),
-        string("log.sync.method", "journal",
-               "How records get onto the disk of a log directory. journal: where partitions sync "
-               "often, by one fdatasync of a journal for all that wait, which takes 64 MiB of "
-               "space. partition: always by one fdatasync for each partition. filesystem: by one "
-               "syncfs for all that wait.")
+        string(
+            "log.sync.method", "journal",
+            "How the records of a log directory are synced. journal: when partitions sync often, "
+            "they share one fdatasync of a journal, which takes 64 MiB of space. partition: always "
+            "one fdatasync per partition. filesystem: one syncfs for all waiting partitions.")
             .one_of({"partition", "filesystem", "journal"})
             .own(),
         int64("log.scrub.bytes.per.second", 10 << 20,
@@ -89,8 +89,8 @@ std::vector<Option> identity() {
             .own(),
         int64("log.set.aside.bytes", int64_t{1} << 30,
               "Maximum size, in each log directory, of the records that followers set aside before "
-              "they truncate them. Of a truncation that does not fit, the newest batches are kept. "
-              "0: nothing is set aside.")
+              "they truncate them. If a truncation does not fit, its newest batches are kept. 0: "
+              "nothing is set aside.")
             .at_least(0)
             .in(cluster)
             .own(),
@@ -119,9 +119,9 @@ std::vector<Option> identity() {
             .at_least(1)
             .own(),
         boolean("broker.drained", false,
-                "Whether this broker leads only partitions without another in-sync replica; it "
-                "keeps following the others. Reset by the next start of the broker, where it can't "
-                "be set: see moldau broker drain.")
+                "Whether this broker leads only partitions that have no other in-sync replica; it "
+                "keeps following the others. It can't be set at start, and the next start resets "
+                "it. See moldau broker drain.")
             .in(broker)
             .own(),
     };
@@ -131,39 +131,39 @@ std::vector<Option> network() {
     return {
         list("listeners", "PLAINTEXT://:9092,CONTROLLER://:19092",
              "Addresses to listen on, as NAME://host:port. Without a host: all addresses. The "
-             "controller listener speaks gRPC, with the other nodes and with native clients: a "
-             "node of a cluster of several needs it, a single node may leave it out, and a "
-             "controller-only node has no other listener. Not set: all addresses, at the ports "
-             "that advertised.listeners and this node's entry in controller.quorum.voters have."),
+             "controller listener serves other nodes and native clients over gRPC. It is required "
+             "in a cluster of several nodes, optional on a standalone node, and the only listener "
+             "of a controller-only node. Not set: all addresses, at the ports in "
+             "advertised.listeners and in this node's entry in controller.quorum.voters."),
         list("advertised.listeners", std::nullopt,
-             "Addresses that clients are told to connect to. Not set: those of listeners, with the "
-             "name of the host where they have none."),
+             "Addresses that clients connect to. Not set: those in listeners, with this machine's "
+             "host name where they have no host."),
         disabled_differences(),
         list("librdkafka.software.names", "rdkafka,confluent-kafka,karafka,clickhouse",
              "A client counts as librdkafka if the software name or version in its ApiVersions "
-             "request contains one of these, in any case. Add a wrapper that sets its own "
+             "request contains one of these, ignoring case. Add a wrapper that sets its own "
              "client.software.name.")
             .own(),
         string("single.endpoint", "",
                "One address for all brokers, as host:port: that of a load balancer or a tunnel in "
-               "front of them. Clients are told it instead of advertised.listeners, and every "
-               "broker takes any request, passing on what another one must answer. The same on "
-               "every broker. Empty: clients connect to each broker.")
+               "front of them. It is advertised instead of advertised.listeners, and every broker "
+               "accepts any request and forwards it if necessary. Must be the same on every "
+               "broker. Empty: clients connect to each broker.")
             .own(),
-        string(
-            "listener.security.protocol.map",
-            "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
-            "What each listener speaks: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The controller "
-            "listener is SSL, where nodes prove themselves by certificates, or PLAINTEXT."),
+        string("listener.security.protocol.map",
+               "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
+               "The protocol of each listener: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The "
+               "controller listener is either SSL, on which nodes authenticate by certificate, or "
+               "PLAINTEXT."),
         list("controller.listener.names", "CONTROLLER",
-             "The name, in listeners, of the controller listener: where the nodes of the cluster "
-             "reach this one, brokers too, and clients that speak gRPC, not Kafka's protocol. Of "
-             "several names the first that listeners has is used."),
+             "The name of the controller listener in listeners. It serves the other nodes, "
+             "including brokers, and gRPC clients. If there are several names, the first that is "
+             "in listeners is used."),
         boolean("controller.listener.ssl.migration.enable", false,
-                "For the time in which the nodes of a running cluster change to TLS, one by one: "
-                "the controller listener takes connections with TLS and without, and this node "
-                "connects to others as listener.security.protocol.map says. As long as it is on, "
-                "anybody who reaches the listener can do everything.")
+                "For switching a running cluster to TLS node by node: the controller listener "
+                "accepts connections with and without TLS, and this node connects to others as "
+                "listener.security.protocol.map says. While it is on, anyone who reaches the "
+                "listener can do everything.")
             .own(),
         string("controller.listener.node.identities", std::nullopt,
                "The certificates of the cluster's nodes, separated by semicolons: whole subjects, "
@@ -199,34 +199,34 @@ std::vector<Option> network() {
             .at_least(1)
             .own(),
         int32("max.connections", 10'000,
-              "Most open connections; capped at half of the limit of open files.")
+              "Maximum number of open connections; capped at half of the open file limit.")
             .at_least(0)
             .in(cluster),
-        int32("max.connections.per.ip", 10'000, "Most open connections from one address.")
+        int32("max.connections.per.ip", 10'000,
+              "Maximum number of open connections from one address.")
             .at_least(0)
             .in(cluster),
         string("max.connections.per.ip.overrides", "",
-               "What single addresses have instead of max.connections.per.ip, as address:count, "
-               "separated by commas: 10.0.0.7:50,[::1]:100. Names of hosts are ignored.")
+               "Per-address overrides of max.connections.per.ip, as address:count, separated by "
+               "commas: 10.0.0.7:50,[::1]:100. Host names are ignored.")
             .in(cluster),
         int32("max.connection.creation.rate", kNoLimit,
-              "New connections a second, at most. Who comes faster has to wait, for up to 10 s, "
-              "and is refused beyond that. 0: no limit.")
+              "Maximum new connections per second. Connections above this rate are delayed for up "
+              "to 10 s, and refused beyond that. 0: no limit.")
             .at_least(0)
             .in(cluster),
         int64(
             "queued.max.request.bytes", 512 << 20,
-            "Memory for client requests that are being received or processed. Those above 16 KiB "
-            "wait until it has room for the whole request; one that stalls for 5 s while others "
-            "wait (1 s more for each 16 MiB to come) is dropped with its connection. Requests "
-            "forwarded by other brokers and responses that aren't sent from files may take half as "
-            "much each.")
+            "Memory for client requests that are being received or processed. A request above 16 "
+            "KiB waits until all of it fits. If it stalls for 5 s while others wait (plus 1 s for "
+            "each 16 MiB still to come), its connection is closed. Requests forwarded by other "
+            "brokers, and responses that aren't sent from files, may each use half as much.")
             .at_least(1 << 20),
-        int32("queued.max.requests", 500, "Most requests in flight on one connection.")
+        int32("queued.max.requests", 500, "Maximum number of requests in flight on one connection.")
             .at_least(1)
             .without_effect("a connection may have 128 requests in flight"),
         int32("num.network.threads", 0,
-              "Event loops, one thread each; each owns its connections and partitions. 0: one a "
+              "Event loops, one thread each; each owns its connections and partitions. 0: one per "
               "core, or fewer under a CPU limit.")
             .between(int64_t{0}, int64_t{1024})
             .in(cluster),
@@ -241,45 +241,44 @@ std::vector<Option> network() {
             .at_least(1)
             .without_effect("num.io.threads recover logs")
             .in(cluster),
-        int32("fetch.max.bytes", 57'671'680, "Most bytes in the response to one fetch.")
-            .at_least(1024),
-        int32("max.incremental.fetch.session.cache.slots", 1000, "Most fetch sessions kept.")
+        int32("fetch.max.bytes", 57'671'680, "Maximum bytes in a fetch response.").at_least(1024),
+        int32("max.incremental.fetch.session.cache.slots", 1000,
+              "Maximum number of cached fetch sessions.")
             .at_least(0),
         int32("max.request.partition.size.limit", 2000,
-              "Most partitions in one DescribeTopicPartitions response.")
+              "Maximum number of partitions in one DescribeTopicPartitions response.")
             .at_least(1),
         int64("request.timeout.ms", 30'000, "Timeout of requests between brokers.")
             .at_least(1)
             .without_effect("a broker waits for the controller as long as its client does"),
         string("local.faults.file", "",
-               "For tests: a file of pairs of nodes, `A B` on a line, whose network is cut. "
-               "Changes take effect at once; moldau local cut writes it. Empty: none.")
+               "For tests: a file that lists pairs of nodes whose network is cut, one `A B` per "
+               "line. Changes take effect immediately; moldau local cut writes it. Empty: none.")
             .own(),
         string("http.listener", ":9644",
-               "Where health and metrics are served over HTTP, as host:port; without a host: at "
-               "all addresses. https://host:port: by TLS, with the keys of "
-               "listener.name.http.ssl.keystore.location or ssl.keystore.location. Empty: not "
-               "served. If the default address is in use, the node starts without it.")
+               "Address for health, metrics and the console, as host:port; without a host, all "
+               "addresses. https://host:port enables TLS, with the keys of "
+               "listener.name.http.ssl.keystore.location or ssl.keystore.location. Empty: no HTTP. "
+               "If the default address is in use, the node starts without it.")
             .own(),
         boolean("http.metrics.open", true,
-                "Whether everybody may read /metrics where authorizer.class.name is set. If not, "
-                "that needs a log-in, as all else but the probes does.")
+                "Whether anyone may read /metrics when authorizer.class.name is set. Otherwise it "
+                "needs authentication, like everything except the probes.")
             .own(),
         boolean("console.write", false,
                 "Whether the console, at /console of http.listener, can change things: produce "
                 "records, create and configure topics, reset offsets, and manage users and ACLs. "
-                "Each change needs the rights that it needs on the Kafka port.")
+                "Each change needs the same permissions as on the Kafka port.")
             .own(),
         boolean("console.messages", false,
-                "Whether everybody who reaches http.listener can read messages in the console of a "
+                "Whether anyone who reaches http.listener can read messages in the console of a "
                 "cluster without authorizer.class.name, and make changes with console.write. "
-                "If not, "
-                "only who is at the broker's own machine can.")
+                "Otherwise only browsers on the broker's own machine can.")
             .own(),
         list("console.hosts", "",
-             "Names by which browsers may open the console of a cluster without "
-             "authorizer.class.name, beside addresses, names without a dot, and those of the "
-             "brokers. Others may be a foreign site's that leads here.")
+             "Additional host names under which browsers may open the console of a cluster without "
+             "authorizer.class.name. IP addresses, names without a dot and the brokers' own names "
+             "are always allowed; other names are rejected to prevent DNS rebinding.")
             .own(),
         int64("ready.timeout.ms", 600'000,
               "After a start, /readyz waits at most this long for the broker's replicas to be back "
@@ -292,17 +291,18 @@ std::vector<Option> network() {
 std::vector<Option> topics() {
     return {
         boolean("auto.create.topics.enable", true,
-                "Whether a topic is created when a client that allows it first requests it."),
+                "Whether a missing topic is created when a client requests it and allows "
+                "auto-creation."),
         boolean("delete.topic.enable", true, "Whether topics can be deleted."),
         int32("num.partitions", 1, "Partitions of a new topic, unless the request says otherwise.")
             .at_least(1),
         int32("default.replication.factor", 1,
-              "Replicas of a new topic, unless the request says otherwise. Where it is not set: 3 "
-              "once the cluster has three brokers.")
+              "Replicas of a new topic, unless the request says otherwise. If not set, it is 3 "
+              "once the cluster has three brokers, and 1 before that.")
             .between(int64_t{1}, int64_t{INT16_MAX}),
         int32("min.insync.replicas", 1,
-              "With fewer in-sync replicas, a produce with acks=all is rejected. Where it is not "
-              "set: 2 once the cluster has three brokers.")
+              "With fewer in-sync replicas, a produce with acks=all is rejected. If not set, it is "
+              "2 once the cluster has three brokers, and 1 before that.")
             .at_least(1)
             .in(cluster),
         boolean("unclean.leader.election.enable", false,
@@ -325,8 +325,8 @@ std::vector<Option> topics() {
               "Interval at which the controller checks for leaders other than the preferred ones.")
             .at_least(1),
         int32("leader.imbalance.per.broker.percentage", 10,
-              "Share of the partitions with a broker as preferred leader that others may lead "
-              "before the controller elects it.")
+              "Percentage of a broker's preferred partitions that others may lead before the "
+              "controller moves leadership back.")
             .at_least(0),
     };
 }
@@ -336,7 +336,7 @@ std::vector<Option> logs() {
         list("log.cleanup.policy", "delete", "Default of cleanup.policy.")
             .one_of({"compact", "delete"})
             .in(cluster),
-        int64("log.retention.ms", std::nullopt, "Default of retention.ms. -1: kept however old.")
+        int64("log.retention.ms", std::nullopt, "Default of retention.ms. -1: no limit.")
             .at_least(-1)
             .in(cluster)
             .or_else("log.retention.minutes", kMsPerMinute)
@@ -419,9 +419,8 @@ std::vector<Option> logs() {
             .at_least(1)
             .in(cluster),
         int64("leader.replication.throttled.rate", kForever,
-              "Bytes per second that this broker sends as leader of the partitions in "
-              "leader.replication.throttled.replicas, to all followers that are not in sync "
-              "together.")
+              "Total bytes per second that this broker sends to out-of-sync followers, as leader "
+              "of the partitions in leader.replication.throttled.replicas.")
             .at_least(0)
             .in(cluster),
         int64("follower.replication.throttled.rate", kForever,
@@ -448,14 +447,12 @@ std::vector<Option> compaction() {
             .between(0.0, 1.0)
             .in(cluster),
         int64("log.cleaner.backoff.ms", 15'000,
-              "How long a broker waits before it looks for logs to compact again, when there was "
-              "none.")
+              "How long the cleaner sleeps when there is no log to compact.")
             .at_least(0)
             .in(cluster),
-        int64(
-            "log.cleaner.dedupe.buffer.size", int64_t{56} << 20,
-            "Most memory for the keys of the log that is being compacted, 13 bytes for each; a log "
-            "with more new keys takes several passes.")
+        int64("log.cleaner.dedupe.buffer.size", int64_t{56} << 20,
+              "Maximum memory for the keys of the log that is being compacted, at 13 bytes per "
+              "key. A log with more new keys takes several passes.")
             .in(cluster),
         float64("log.cleaner.io.max.bytes.per.second", "1.7976931348623157E308",
                 "Bytes per second that compaction reads and writes.")

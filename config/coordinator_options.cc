@@ -10,12 +10,13 @@ std::vector<base::Option> coordinator_options() {
         int32("group.initial.rebalance.delay.ms", 3000,
               "How long the first rebalance of an empty group waits for more members.")
             .at_least(0),
-        int32("group.min.session.timeout.ms", 6000, "The shortest session a member may ask for.")
+        int32("group.min.session.timeout.ms", 6000,
+              "Minimum session timeout that a member may request.")
             .at_least(1),
         int32("group.max.session.timeout.ms", 1'800'000,
-              "The longest session a member may ask for.")
+              "Maximum session timeout that a member may request.")
             .at_least(1),
-        int32("group.max.size", INT32_MAX, "Most members of one group.").at_least(1),
+        int32("group.max.size", INT32_MAX, "Maximum number of members in a group.").at_least(1),
         int32("offset.metadata.max.bytes", 4096, "Largest metadata text of a committed offset.")
             .at_least(0),
         int32("offsets.retention.minutes", 10'080,
@@ -30,9 +31,8 @@ std::vector<base::Option> coordinator_options() {
               "Partitions of __consumer_offsets. Without effect once the topic exists.")
             .at_least(1),
         int16("offsets.topic.replication.factor", 3,
-              "Replicas of __consumer_offsets and __moldau_audit. Unless this is set, a cluster of "
-              "fewer brokers has "
-              "one on each. The topic gets more once there are brokers for them.")
+              "Replicas of __consumer_offsets and __moldau_audit. Unless this is set, a smaller "
+              "cluster has one replica on each broker, and gains more as brokers join.")
             .at_least(1),
         int32("offsets.topic.segment.bytes", 104'857'600, "Segment size of __consumer_offsets.")
             .at_least(1),
@@ -40,7 +40,7 @@ std::vector<base::Option> coordinator_options() {
               "An unused transactional id expires after this time.")
             .at_least(1),
         int32("transaction.max.timeout.ms", 900'000,
-              "The longest transaction a producer may ask for.")
+              "Maximum transaction timeout that a producer may request.")
             .at_least(1),
         int32("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10'000,
               "Interval between checks for transactions that have timed out. Until the next check "
@@ -50,16 +50,16 @@ std::vector<base::Option> coordinator_options() {
               "Interval between checks for expired transactional ids.")
             .at_least(1),
         boolean("transaction.partition.verification.enable", true,
-                "Whether the leader of a partition verifies that a transaction of an older client "
-                "includes the partition before it accepts records of it. Without this, a "
-                "transaction may stay open in a partition, and hold back its consumers.")
+                "Whether a leader verifies that an older client has added the partition to its "
+                "transaction before it accepts the records. Without this, a transaction may hang "
+                "in a partition and block its consumers.")
             .in(base::OptionScope::cluster),
         int32("transaction.state.log.num.partitions", 50,
               "Partitions of __transaction_state. Without effect once the topic exists.")
             .at_least(1),
         int16("transaction.state.log.replication.factor", 3,
-              "Replicas of __transaction_state. Unless this is set, a cluster of fewer brokers has "
-              "one on each. The topic gets more once there are brokers for them.")
+              "Replicas of __transaction_state. Unless this is set, a smaller cluster has one "
+              "replica on each broker, and gains more as brokers join.")
             .at_least(1),
         int32("transaction.state.log.min.isr", 2, "min.insync.replicas of __transaction_state.")
             .at_least(1),

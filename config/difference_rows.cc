@@ -14,8 +14,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .id = Difference::refresh_on_lost_leader,
      .clients = Clients::librdkafka,
      .what = "When a leader is fenced, the other brokers close the connections that named it or "
-             "use its topics, and answer their last produces with error 6. Never a connection "
-             "of a group or with acks=0",
+             "use its topics, and fail their last produces with NOT_LEADER_OR_FOLLOWER. "
+             "Connections with group requests or acks=0 are never closed",
      .why = "The client [leaves a frozen leader](decisions/"
             "0012-connections-end-to-refresh-metadata.md) in seconds instead of a minute",
      .test =
@@ -31,30 +31,31 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "order-at-new-leader",
      .id = Difference::order_at_new_leader,
      .clients = Clients::librdkafka_and_moldau,
-     .what = "A new leader answers [error 19](replication.md#producers-that-come-to-a-new-leader) "
-             "to a batch that may have overtaken an earlier one",
+     .what = "A new leader returns "
+             "[NOT_ENOUGH_REPLICAS](replication.md#producers-that-come-to-a-new-leader) for a "
+             "batch that may have overtaken an earlier one",
      .why = "librdkafka would report a lost batch as delivered, or write batches twice",
      .test = "tests/cluster/transactions/test_idempotence.py::"
              "test_a_new_leader_takes_no_later_batch_before_the_first"},
     {.name = "reject-behind-rejected",
      .id = Difference::reject_behind_rejected,
-     .what = "Batches sent behind one that was rejected with a retriable error get that error, "
-             "not error 45",
-     .why = "The retry of the first batch could be taken for a duplicate and be lost",
+     .what = "Batches sent after one that was rejected with a retriable error get that error, not "
+             "OUT_OF_ORDER_SEQUENCE_NUMBER",
+     .why = "The retry of the first batch could be mistaken for a duplicate and be lost",
      .test = "tests/cluster/transactions/test_idempotence.py::"
              "test_what_was_sent_behind_a_refused_batch_is_refused_like_it"},
     {.name = "close-before-shutdown",
      .id = Difference::close_before_shutdown,
-     .what = "A stopping broker closes its connections once their requests are answered, then "
+     .what = "A stopping broker closes its connections once their requests have completed, then "
              "serves new ones for up to a second",
      .why = "No response is cut off, and clients learn the new leaders before they are refused",
      .test = "tests/cluster/replication/test_clean_stop.py::"
              "test_who_connects_again_while_a_broker_stops_is_told_who_leads"},
     {.name = "isolated-leader",
      .id = Difference::isolated_leader,
-     .what = "A leader that reaches neither a controller nor all its in-sync followers answers "
-             "error 6, names no leader, and closes the connection that asked. When it loses only "
-             "the controller, ListOffsets waits during the first three seconds",
+     .what = "A leader that reaches neither a controller nor all its in-sync followers returns "
+             "NOT_LEADER_OR_FOLLOWER, names no leader, and closes the client's connection. When it "
+             "loses only the controller, ListOffsets waits during the first three seconds",
      .why = "It [may have been replaced](replication.md#a-leader-that-was-deposed-without-knowing-"
             "it): acks=1 records would be lost, and consumers would reset their positions",
      .test = "tests/cluster/replication/"
@@ -68,7 +69,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "wait-for-coordinator",
      .id = Difference::wait_for_coordinator,
      .what = "A transaction coordinator holds requests for up to half a second while it loads "
-             "(error 14), and up to a second while the previous transaction ends (error 51)",
+             "(COORDINATOR_LOAD_IN_PROGRESS), and up to a second while the previous transaction "
+             "ends (CONCURRENT_TRANSACTIONS)",
      .why = "Clients back off for longer, and kafkajs does not retry a commit",
      .test = "transactions/coordinator_test.cc::ARequestForABusyIdCompletesOnceTheIdIsFree"},
     // ------------------------------------------------------------------------------- requests
@@ -76,49 +78,52 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .id = Difference::wait_for_new_topic,
      .what = "While a controller is reachable, a request for an unknown topic waits up to half a "
              "second for newer metadata, and one that auto-creates a topic up to five, before it "
-             "gets error 3",
+             "gets UNKNOWN_TOPIC_OR_PARTITION",
      .why = "A topic can be used at every broker as soon as it is created",
      .test = "tests/cluster/controller/test_new_topics.py::test_a_new_topic_is_known_everywhere"},
     {.name = "concurrent-requests",
      .id = Difference::concurrent_requests,
-     .what = "A connection's requests run [side by side](decisions/0007-requests-side-by-side.md) "
-             "where their order of effects is kept; responses stay in order",
+     .what = "A connection's requests run [concurrently](decisions/0007-requests-side-by-side.md) "
+             "where that preserves the order of their effects; responses stay in order",
      .why = "Pipelined produces share one sync and one round of replication",
      .test = "tests/node/pipeline_test.cc::AWaitingFetchHoldsUpTheAnswersAfterItButNotTheWork"},
     {.name = "one-address",
-     .what = "With `single.endpoint`, every broker [forwards](configuration.md#one-address-for-all-"
-             "brokers) what another must answer. A quota then delays only the requests for the "
-             "broker that charges it",
+     .what = "With `single.endpoint`, every broker "
+             "[forwards](configuration.md#one-address-for-all-brokers) the requests that another "
+             "must handle. A quota then delays only the requests for the broker that charges it",
      .why = "One load balancer is enough",
      .test = "tests/cluster/protocol/test_single_endpoint.py::test_kafka_python_writes_and_reads",
      .option = "off by default"},
     {.name = "commit-outcomes",
-     .what = "With EndTxn 5, committing an empty transaction succeeds, and a commit that lost "
-             "against a timeout is error 90. Kafka 4.4 answers error 48 to both",
+     .what =
+         "With EndTxn 5, committing an empty transaction succeeds, and a commit that loses a race "
+         "with a timeout gets PRODUCER_FENCED. Kafka 4.4 returns INVALID_TXN_STATE for both",
      .why = "They follow Kafka's later fixes, such as KAFKA-20785",
      .test = "transactions/decisions_test.cc::AnEndWithAnEpochBump"},
     {.name = "invalid-new-topic",
-     .what = "Metadata answers error 17 instead of 3 for a topic that can't be auto-created "
-             "because its name is reserved or collides with another",
+     .what =
+         "Metadata returns INVALID_TOPIC_EXCEPTION instead of UNKNOWN_TOPIC_OR_PARTITION for a "
+         "topic that can't be auto-created because its name is reserved or collides with another",
      .why = "The client fails at once instead of retrying until its timeout",
      .test = "controller/decisions/topics_test.cc::CollideInDotsAndUnderscores"},
     {.name = "repeated-topic",
-     .what = "A topic or resource that a request names several times is answered once",
+     .what = "A topic or resource that a request names several times appears once in the response",
      .why = "A small request could ask for a huge response",
      .test = "tests/node/topics_test.cc::ATopicThatIsAskedForManyTimesIsToldOnce"},
     {.name = "negative-fetch-size",
-     .what = "A negative `max_bytes` of a Fetch is error 42",
+     .what = "A negative `max_bytes` in a Fetch gets INVALID_REQUEST",
      .why = "It is a client's bug",
      .test = "tests/cluster/protocol/test_bad_requests.py::test_negative_limits_of_a_fetch"},
     // ----------------------------------------------------------------------------- durability
     {.name = "synced-acks",
-     .what = "[acks=all means on disk](durability.md#acksall-means-on-disk), and records are "
-             "readable once they are. ListOffsets waits for a running sync of a sole replica",
+     .what =
+         "[acks=all means on disk](durability.md#acksall-means-on-disk), and records become "
+         "readable once they are on disk. ListOffsets waits for a running sync of a sole replica",
      .why = "Acknowledged records survive the power loss of all nodes",
      .test = "tests/node/produce_test.cc::WhatIsAcknowledgedCountsAtOnce",
      .option = "`write.caching=true`"},
     {.name = "disk-reserve",
-     .what = "Produce gets error 56 before a disk is full",
+     .what = "Produce gets KAFKA_STORAGE_ERROR before a disk is full",
      .why = "Groups, deletion and retention keep working",
      .test = "tests/node/disk_test.cc::ProduceIsRefusedBeforeTheDiskIsFullAndTheRestGoesOn",
      .option = "`storage.reserve.bytes=0`"},
@@ -132,13 +137,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "compacted-transactions",
      .what = "Compaction turns committed batches into plain ones, and removes their commit marker "
              "although records of the transaction remain",
-     .why = "Replicas compact at different times, and none may be left with a transaction without "
-            "an end",
+     .why = "Replicas compact at different times, and none may be left with a transaction that "
+            "never ends",
      .test =
          "storage/cleaner/pass_transactions_test.cc::RecordsOfSeveralSegmentsOutliveTheirMarker"},
     {.name = "delete-records-waits",
-     .what = "DeleteRecords waits for all replicas that may lead next, and gets error 7 below "
-             "`min.insync.replicas`",
+     .what = "DeleteRecords waits for all replicas that may lead next, and gets REQUEST_TIMED_OUT "
+             "below `min.insync.replicas`",
      .why = "A new leader would serve the deleted records",
      .test = "replication/partition_peers_test.cc::ADeletionIsAnsweredOnceWhoMayLeadNextHasMadeIt"},
     {.name = "offsets-by-topic-id",
@@ -148,13 +153,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .test = "groups/coordinator_test.cc::ADeletionSparesPositionsOfTheTopicsSuccessor"},
     // ------------------------------------------------------------------------- administration
     {.name = "internal-topics",
-     .what = "Creating, growing or deleting an internal topic is error 17",
+     .what = "Creating, growing or deleting an internal topic gets INVALID_TOPIC_EXCEPTION",
      .why = "Its partition count decides where each group and transaction is stored",
      .test = "tests/node/topics_test.cc::ClientsCantMakeGrowOrDeleteWhatIsInternal"},
     {.name = "dynamic-options",
-     .what = "Listeners and their keys can't be changed by AlterConfigs (error 42), and unknown "
-             "names are error 40. [Options](options.md) of absent features have no effect, or are "
-             "rejected if they would switch the feature on",
+     .what = "Listeners and their keys can't be changed by AlterConfigs (INVALID_REQUEST), and "
+             "unknown names get INVALID_CONFIG. [Options](options.md) of absent features have no "
+             "effect, or are rejected if they would switch the feature on",
      .why = "There are no plug-ins, and renewed key files are reloaded automatically",
      .test = "controller/decisions/configs_test.cc::RefusesEachForItsReason"},
     {.name = "described-configs",
@@ -162,7 +167,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "where Kafka has null, as for `log.retention.ms`. Some synonyms, types and limits are "
              "[Moldau's own](options.md): it accepts a `segment.bytes` below 1 MiB, and "
              "`min.insync.replicas` for one broker",
-     .why = "What a release has accepted stays accepted",
+     .why = "Values that a release has accepted stay valid",
      .test = "metadata/config_test.cc::ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName"},
     {.name = "metadata-version",
      .what = "`metadata.version` counts Moldau's own levels, which `kafka-features.sh` shows as "
@@ -191,7 +196,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .test = "security/identity/jwt_test.cc::RejectsUnsignedTokens"},
     {.name = "token-clock-skew",
      .what = "A token that has expired by less than `sasl.oauthbearer.clock.skew.seconds` gives a "
-             "session for the rest of that time, not one that is over at once",
+             "session for the rest of that time, instead of one that ends immediately",
      .why = "Clients keep working while the broker's clock is ahead of the issuer's",
      .test = "security/identity/jwt_test.cc::ASessionLastsThroughTheClockSkew"},
     {.name = "issuer-down-at-start",
@@ -203,11 +208,10 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "Access ends at once",
      .test = "tests/node/delegation_token_test.cc::SurvivesARestartButNotExpiry"},
     {.name = "acl-checks",
-     .what =
-         "The controller checks a request by the `super.users` of the client's broker, which has "
-         "checked it too. ACLs compare addresses by value, and `Group:` principals apply to the "
-         "groups of an OAUTHBEARER token",
-     .why = "Rights hold beside controllers of older releases, and need no plug-in",
+     .what = "The controller authorizes a request with the `super.users` of the client's broker, "
+             "which has also checked it. ACLs compare addresses by value, and `Group:` principals "
+             "apply to the groups of an OAUTHBEARER token",
+     .why = "ACLs stay enforced with controllers of older releases, and need no plug-in",
      .test = "controller/service/service_test.cc::TheBrokersSettingsApply"},
     {.name = "key-file-types",
      .what = "Key files are recognized by their content, whatever `ssl.keystore.type` says",

@@ -62,9 +62,9 @@ std::string fallback(const Option& o) {
 
 void list_idle_options(std::string& out) {
     out +=
-        "## Kafka's options without effect\n\nKafka's tools set more options of brokers at run "
-        "time. These are accepted and shown, so that the\ntools work, and change nothing.\n\n| "
-        "Option | Because |\n|---|---|\n";
+        "## Kafka's options without effect\n\nKafka's tools also set the following broker options "
+        "at run time. They are accepted and shown so\nthat the tools work, but have no "
+        "effect.\n\n| Option | Because |\n|---|---|\n";
     for (const auto& o : idle_options().all()) {
         if (o.scope == base::OptionScope::fixed) continue;
         out += "| `" + o.name + "` | " + o.no_effect;
@@ -78,10 +78,9 @@ void list_idle_options(std::string& out) {
 
 void list_group_options(std::string& out) {
     out +=
-        "## Group options\n\n"
-        "Kafka's tools set options of groups, too. They are kept and shown, and change nothing: "
-        "only the\nclassic group protocol is served yet.\n\n"
-        "| Option | Type | Default |\n|---|---|---|\n";
+        "## Group options\n\nKafka's tools also set group options. These are stored and shown, but "
+        "have no effect: only the\nclassic group protocol is supported so far.\n\n| Option | Type "
+        "| Default |\n|---|---|---|\n";
     for (const auto& o : group_options().all()) {
         const auto text = text_of(o);
         out += "| `" + o.name + "` | " + text.type + " | " + text.fallback + " |\n";
@@ -121,26 +120,19 @@ OptionText text_of(const Option& o) {
 
 std::string options_markdown() {
     std::string out =
-        "# Options\n\n"
-        "Generated from the option tables by `moldau config docs`; a test compares them. Names "
-        "and\n"
-        "meanings are Kafka's where Kafka has the option.\n\n"
-        "A broker reads its options at start. Later sources take precedence: the default,\n"
-        "`server.properties`, the environment (`KAFKA_LOG_DIRS` or `MOLDAU_LOG_DIRS` for "
-        "`log.dirs`;\n"
-        "`__` stands for `_`, `___` for `-`), `--set key=value`. What is set at run time takes\n"
-        "precedence over all of them, first for one broker, then for all. An unknown name is "
-        "refused.\n\n"
-        "A value that only another version could read, as after a downgrade, is shown as it is "
-        "stored\n"
-        "and named in the log. The next one in that order holds in its place; but with an "
-        "unreadable\n"
-        "`retention.ms`, `retention.bytes` or `cleanup.policy` a topic keeps its records.\n\n"
-        "So that all nodes can have the same configuration, the values of some options may leave "
-        "a\n"
-        "part to the host: `{host}` is its name, `{pod}` that without its domain, `{ordinal}` the\n"
-        "number at its end (2 of `moldau-2`), and `{31090+ordinal}` a sum with it.\n\n"
-        "## Topic options\n\n";
+        "# Options\n\nGenerated from the option tables by `moldau config docs`; a test compares "
+        "them. Names and\nmeanings are Kafka's where Kafka has the option.\n\nA broker reads its "
+        "options at start. Later sources take precedence: the default,\n`server.properties`, the "
+        "environment (`KAFKA_LOG_DIRS` or `MOLDAU_LOG_DIRS` for `log.dirs`;\n`__` stands for `_`, "
+        "`___` for `-`), `--set key=value`. Dynamic configs take precedence\nover all of these: a "
+        "broker's own first, then the cluster's. An unknown name is rejected.\n\nA stored value "
+        "that this version can't parse, as after a downgrade, is logged and shown\nunchanged. The "
+        "next source in that order applies instead, except that with an "
+        "unreadable\n`retention.ms`, `retention.bytes` or `cleanup.policy` a topic keeps its "
+        "records.\n\nSome options accept placeholders, so that all nodes can share one "
+        "configuration: `{host}` is\nthe host name, `{pod}` the name without its domain, "
+        "`{ordinal}` the number at its end (2 for\n`moldau-2`), and `{31090+ordinal}` a sum with "
+        "that number.\n\n## Topic options\n\n";
     for (const auto& o : topic_options().all()) describe(out, o);
     out += "## Broker options\n\n";
     for (const auto& o : broker_options().all()) describe(out, o);

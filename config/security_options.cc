@@ -30,7 +30,7 @@ std::vector<Option> key_options() {
         password("ssl.keystore.password",
                  "Password of ssl.keystore.location, which PKCS12 and JKS need."),
         password("ssl.key.password",
-                 "Password of the private key, where it has another one than its file."),
+                 "Password of the private key, if it differs from that of the key store."),
         password("ssl.keystore.key", "The private key itself, as PEM, instead of a file."),
         password("ssl.keystore.certificate.chain",
                  "The certificate of ssl.keystore.key, and those that sign it, as PEM."),
@@ -44,15 +44,14 @@ std::vector<Option> key_options() {
             .own(),
         string("ssl.ca.location", std::nullopt,
                "File with the certificates of authorities, as PEM: ca.crt of a Kubernetes secret. "
-               "Another way to say ssl.truststore.location.")
+               "An alternative to ssl.truststore.location.")
             .own(),
         string("ssl.truststore.location", std::nullopt,
-               "File with the certificates of authorities, as PEM, PKCS12 or JKS: who connects "
-               "with a certificate must have it from one of them. Not set: those that the system "
-               "trusts."),
-        password("ssl.truststore.password",
-                 "Password of ssl.truststore.location. Not set: the file is not checked for "
-                 "changes."),
+               "File with the certificates of trusted authorities, as PEM, PKCS12 or JKS. A peer's "
+               "certificate must be issued by one of them. Not set: the system's authorities."),
+        password(
+            "ssl.truststore.password",
+            "Password of ssl.truststore.location. Not set: the file's integrity is not verified."),
         password("ssl.truststore.certificates",
                  "The certificates of authorities themselves, as PEM, instead of a file."),
         string("ssl.crl.location", std::nullopt,
@@ -70,29 +69,29 @@ std::vector<Option> key_options() {
 std::vector<Option> tls_options() {
     return {
         string("ssl.client.auth", "none",
-               "Whether clients show a certificate. Of a SASL_SSL listener only its own "
-               "listener.name.NAME.ssl.client.auth counts.")
+               "Whether clients must present a certificate. A SASL_SSL listener uses only its own "
+               "listener.name.NAME.ssl.client.auth.")
             .one_of({"required", "requested", "none"})
             .in(broker),
         list("ssl.enabled.protocols", "TLSv1.2,TLSv1.3",
-             "Versions of TLS that are spoken: TLSv1.2, TLSv1.3. Older ones beside them are "
-             "ignored.")
+             "Enabled TLS versions: TLSv1.2, TLSv1.3. Older versions in the list are ignored.")
             .in(broker),
         list("ssl.cipher.suites", "",
-             "Cipher suites that are spoken, by Java's names. Empty: all that OpenSSL holds safe.")
+             "Enabled cipher suites, by their Java names. Empty: all that OpenSSL considers safe.")
             .in(broker),
         string("ssl.endpoint.identification.algorithm", "https",
-               "Whether a node that connects to another one checks that its certificate has the "
-               "name of its host: https; empty: not.")
+               "https: a node that connects to another verifies the host name in its certificate. "
+               "Empty: no such check.")
             .in(broker),
         string("ssl.principal.mapping.rules", "DEFAULT",
-               "Which user a client's certificate makes it: DEFAULT, the whole subject, or "
-               "RULE:regex/replacement/, then maybe L or U for its letters. Separated by commas; "
-               "the first rule that fits holds, and without one the client is refused."),
+               "Rules that map a client's certificate to a user name, separated by commas: DEFAULT "
+               "(the whole subject), or RULE:regex/replacement/ with an optional L or U for lower "
+               "or upper case. The first matching rule applies; if none matches, the client is "
+               "rejected."),
         list("ssl.principal.source", "subject",
-             "Which name of a client's certificate ssl.principal.mapping.rules is applied to: its "
-             "subject, its SPIFFE id, or its first DNS name or email address. Of several, the "
-             "first that the certificate has; with none of them the client is refused.")
+             "The name in a client's certificate to which ssl.principal.mapping.rules applies: its "
+             "subject, its SPIFFE id, or its first DNS name or email address. The first listed "
+             "name that the certificate has is used; if it has none, the client is rejected.")
             .one_of({"subject", "spiffe", "dns", "email"})
             .own(),
     };
@@ -106,13 +105,12 @@ std::vector<Option> sasl_options() {
             .one_of({"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN", "OAUTHBEARER", "GSSAPI"})
             .in(broker),
         password("sasl.jaas.config",
-                 "The users of PLAIN, for one listener, as "
-                 "listener.name.NAME.plain.sasl.jaas.config: "
+                 "As listener.name.NAME.plain.sasl.jaas.config, the PLAIN users of one listener: "
                  "org.apache.kafka.common.security.plain.PlainLoginModule required "
-                 "user_ANN=\"PASSWORD\"; with as many users as there are. As "
+                 "user_ANN=\"PASSWORD\"; with one entry per user. As "
                  "listener.name.NAME.oauthbearer.sasl.jaas.config, its ssl.truststore.* and "
-                 "ssl.keystore.* options are used to fetch the issuer's keys by https. Of other "
-                 "mechanisms, and without a listener, it is ignored."),
+                 "ssl.keystore.* options are used to fetch the issuer's keys over https. It is "
+                 "ignored for other mechanisms, and without a listener."),
         boolean("sasl.plain.cluster.users.enable", false,
                 "Whether PLAIN also accepts the cluster's SCRAM users, beside those in "
                 "sasl.jaas.config. Only for SASL_SSL listeners.")
@@ -122,12 +120,11 @@ std::vector<Option> sasl_options() {
             .at_least(1)
             .without_effect("it is 64 KiB"),
         int64("connections.max.reauth.ms", 0,
-              "Clients have to log in again after this time. 0: only when what they logged in "
-              "with ends, as a token does.")
+              "Clients must re-authenticate after this time. 0: only when their credential, such "
+              "as a token, expires.")
             .at_least(0),
         int32("connection.failed.authentication.delay.ms", 100,
-              "How long a connection stays open after a failed log-in, so that guessing takes "
-              "time.")
+              "How long a connection stays open after a failed log-in, to slow down guessing.")
             .at_least(0)
             .without_effect("it is 100 ms"),
         password("initial.users",
@@ -144,27 +141,27 @@ std::vector<Option> sasl_options() {
 std::vector<Option> oauth_options() {
     return {
         string("sasl.oauthbearer.jwks.endpoint.url", std::nullopt,
-               "Where the keys are that verify the tokens of OAUTHBEARER, as JWKS: https://, "
-               "http:// or file:. Needed, as unsigned tokens are never accepted."),
+               "URL of the JWKS that verifies OAUTHBEARER tokens: https://, http:// or file:. "
+               "Required, because unsigned tokens are never accepted."),
         int64("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3'600'000,
-              "Interval in which the keys are read again.")
+              "Interval between refreshes of the issuer's keys.")
             .at_least(1),
         int64("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100,
-              "How long to wait before the keys are asked for again after a failure. It "
-              "doubles with each further failure.")
+              "Initial backoff after a failure to fetch the issuer's keys. It doubles with each "
+              "further failure.")
             .at_least(0),
         int64("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10'000,
-              "The longest such wait. Tokens with an unknown key cause at most one request in this "
-              "time.")
+              "Maximum backoff between attempts to fetch the issuer's keys. Tokens with an unknown "
+              "key cause at most one request in this time.")
             .at_least(0),
         int32("sasl.oauthbearer.clock.skew.seconds", 30,
-              "How far the clock of who issues tokens may be off.")
+              "Allowed clock skew between the token issuer and this broker.")
             .at_least(0),
         list("sasl.oauthbearer.expected.audience", std::nullopt,
-             "Audiences, one of which a token must be for. Not set: only tokens without an "
+             "Accepted audiences; a token must name one of them. Not set: only tokens without an "
              "audience are accepted."),
         string("sasl.oauthbearer.expected.issuer", std::nullopt,
-               "Who must have issued a token. Not set: anybody whose key is known."),
+               "The required issuer of tokens. Not set: any issuer whose key is known."),
         string("sasl.oauthbearer.sub.claim.name", "sub", "The claim with the user's name."),
         string("sasl.oauthbearer.scope.claim.name", "scope", "The claim with the scope."),
         string("sasl.oauthbearer.groups.claim.name", std::nullopt,
@@ -178,21 +175,19 @@ std::vector<Option> oauth_options() {
 std::vector<Option> token_options() {
     constexpr int64_t day_ms = 86'400'000;
     return {
-        password(
-            "delegation.token.secret.key",
-            "What the secrets of delegation tokens are made with, the same on all nodes. After "
-            "a change the tokens made before are invalid. Not set: there are no delegation "
-            "tokens."),
+        password("delegation.token.secret.key",
+                 "The key from which the secrets of delegation tokens are derived, the same on all "
+                 "nodes. Changing it invalidates existing tokens. Not set: delegation tokens are "
+                 "disabled."),
         int64("delegation.token.max.lifetime.ms", 7 * day_ms,
-              "Age at which a delegation token expires for good.")
+              "Maximum lifetime of a delegation token, including renewals.")
             .at_least(1),
         int64("delegation.token.expiry.time.ms", day_ms,
               "Time after which a delegation token expires, unless it is renewed.")
             .at_least(1),
-        int64(
-            "delegation.token.expiry.check.interval.ms", 3'600'000,
-            "Interval in which expired delegation tokens are removed. They are refused as soon as "
-            "they expire.")
+        int64("delegation.token.expiry.check.interval.ms", 3'600'000,
+              "Interval between removals of expired delegation tokens. They are rejected as soon "
+              "as they expire.")
             .at_least(1),
     };
 }
@@ -205,7 +200,7 @@ std::vector<Option> authorization_options() {
         string("super.users", "",
                "Users that may do everything, separated by semicolons: User:admin;User:CN=ops."),
         boolean("allow.everyone.if.no.acl.found", false,
-                "Whether everybody may use what no ACL applies to."),
+                "Whether anyone may access a resource that has no ACL."),
         string("audit.enable", "auto",
                "Whether this broker records changes, denials and log-ins in the topic "
                "__moldau_audit. auto: if it has an authorizer.")
@@ -215,10 +210,11 @@ std::vector<Option> authorization_options() {
             .at_least(-1)
             .own(),
         int64("audit.retention.bytes", 268'435'456,
-              "How much is kept of each of the four partitions of __moldau_audit.")
+              "Bytes retained in each of the four partitions of __moldau_audit.")
             .at_least(1 << 20)
             .own(),
-        int32("quota.window.num", 11, "Samples that the use of a client's quota is measured over.")
+        int32("quota.window.num", 11,
+              "Number of samples over which a client's quota usage is measured.")
             .at_least(1),
         int32("quota.window.size.seconds", 1, "Length of each sample.").at_least(1),
     };

@@ -20,7 +20,7 @@ std::vector<Option> retention() {
             .one_of({"compact", "delete"})
             .or_else("log.cleanup.policy"),
         int64("retention.ms", 604'800'000,
-              "Segments whose newest record is older are deleted. -1: kept however old.")
+              "A segment is deleted once its newest record is older than this. -1: no limit.")
             .at_least(-1)
             .or_else("log.retention.ms"),
         int64(
@@ -37,7 +37,7 @@ std::vector<Option> retention() {
             .at_least(0)
             .or_else("log.cleaner.min.compaction.lag.ms"),
         int64("max.compaction.lag.ms", kUnlimited,
-              "A record is eligible for compaction at this age at the latest.")
+              "Maximum time that a record remains ineligible for compaction.")
             .at_least(1)
             .or_else("log.cleaner.max.compaction.lag.ms"),
         float64("min.cleanable.dirty.ratio", "0.5",
@@ -97,7 +97,8 @@ std::vector<Option> records() {
                "Compression codec for stored batches; producer: as the producer sent them.")
             .one_of({"uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"})
             .or_else("compression.type"),
-        int32("compression.gzip.level", -1, "Level for compression.type=gzip. -1: the codec's own.")
+        int32("compression.gzip.level", -1,
+              "Level for compression.type=gzip. -1: the codec's default.")
             .between(int64_t{-1}, int64_t{9})
             .not_zero()
             .or_else("compression.gzip.level"),
@@ -127,8 +128,8 @@ std::vector<Option> safety() {
     return {
         int32("min.insync.replicas", 1,
               "With fewer in-sync replicas, a produce with acks=all is rejected, and the high "
-              "watermark does not advance. Where it is not set: 2 once the cluster has three "
-              "brokers. Never more than the topic has replicas.")
+              "watermark does not advance. If not set, it is 2 once the cluster has three brokers, "
+              "and 1 before that. Capped at the topic's replication factor.")
             .at_least(1)
             .or_else("min.insync.replicas"),
         boolean("unclean.leader.election.enable", false,
@@ -166,25 +167,27 @@ std::vector<Option> not_served() {
               "With tiered storage, how much stays on the broker. -2: as retention.bytes.")
             .at_least(-2)
             .without_effect(tiers),
-        boolean("remote.log.copy.disable", false, "Copy nothing more to tiered storage.")
+        boolean("remote.log.copy.disable", false, "Stop copying segments to tiered storage.")
             .without_effect(tiers),
         boolean("remote.log.delete.on.disable", false,
-                "Delete what is in tiered storage when remote.storage.enable is switched off.")
+                "Delete the data in tiered storage when remote.storage.enable is switched off.")
             .without_effect(tiers),
         int64("remote.copy.lag.ms", 0, "How long a closed segment waits to be copied.")
             .at_least(-1)
             .without_effect(tiers),
-        int64("remote.copy.lag.bytes", 0, "How much is closed before a segment is copied.")
+        int64("remote.copy.lag.bytes", 0,
+              "Bytes of closed segments that accumulate before a segment is copied.")
             .at_least(-1)
             .without_effect(tiers),
         int32("max.decompressed.message.bytes", 2'147'483'639,
-              "The largest record once it is decompressed.")
+              "Maximum size of a decompressed record.")
             .at_least(1)
             .without_effect("decompression has a fixed bound"),
         boolean("errors.deadletterqueue.group.enable", false,
                 "Whether share groups may write their dead letters to this topic.")
             .without_effect("share groups are not served"),
-        int32("internal.segment.bytes", std::nullopt, "segment.bytes of Kafka's own tests.")
+        int32("internal.segment.bytes", std::nullopt,
+              "Replaces segment.bytes in Kafka's own tests.")
             .without_effect("segment.bytes may be as small as a test needs it"),
     };
 }

@@ -38,17 +38,15 @@ void describe(std::string& out, const Metric& metric) {
 
 std::string metrics_markdown() {
     std::string out =
-        "# Metrics\n\n"
-        "Generated from the table of metrics by `moldau metrics docs`; a test compares them.\n\n"
-        "Every node tells them at `/metrics` of its `http.listener` (port 9644), in Prometheus' "
-        "text\nformat. Where Kafka has the same figure, the name is that which its JMX exporter "
-        "gives it, in\nlower case, so that dashboards made for Kafka work. A series is there once "
-        "there is something\nto tell: that of a topic once it was written to, that of a request "
-        "once it was asked.\n";
+        "# Metrics\n\nGenerated from the table of metrics by `moldau metrics docs`; a test "
+        "compares them.\n\nEvery node serves them at `/metrics` on its `http.listener` (port "
+        "9644), in the Prometheus text\nformat. Where Kafka has the same metric, the name is the "
+        "one from its JMX exporter, in lower\ncase, so that Kafka dashboards work. A series "
+        "appears once it has data: a topic's after the\nfirst write, a request type's after the "
+        "first request.\n";
     for (const auto& section : table()) {
         add(out, {"\n## ", section.title,
-                  "\n\n| Metric | Kind | Unit | What it tells |\n"
-                  "|---|---|---|---|\n"});
+                  "\n\n| Metric | Kind | Unit | Description |\n|---|---|---|---|\n"});
         for (const auto& metric : section.metrics) describe(out, metric);
     }
     return out;

@@ -33,8 +33,8 @@ Section of_certificates() {
                  Kind::gauge,
                  "0 or 1",
                  {"listener", "kind", "subject", "serial"},
-                 "Whether it has less than 30 days and less than a fifth of its life left. Of a "
-                 "revocation list: whether its next update is past.",
+                 "Whether a certificate has less than 30 days and less than a fifth of its "
+                 "lifetime left, or a revocation list is past its next update.",
                  [](const Scrape& s, Samples& to) {
                      add_each_expiry(s, to, [&s](const identity::Expiry& one) {
                          return s.wall_clock >= one.due_ms ? 1 : 0;
@@ -44,8 +44,8 @@ Section of_certificates() {
                  Kind::gauge,
                  "0 or 1",
                  {"listener"},
-                 "Whether the files of its keys or its revocation list have changed, and the old "
-                 "ones are still in use.",
+                 "Whether a listener's key files or revocation list have changed, but the old ones "
+                 "are still in use.",
                  [](const Scrape& s, Samples& to) {
                      for (const CertificateStatus& one : s.certificates)
                          to.add(one.keys_rejected.empty() && one.crl_rejected.empty() ? 0 : 1,

@@ -44,8 +44,8 @@ Section of_clients() {
         "Clients and their requests",
         {
             {"kafka_server_brokertopicmetrics_bytesin_total", Kind::counter, "bytes", topic,
-             "Bytes of record batches from producers, as they were sent. Here and in the next six, "
-             "the series without a label is the sum of all topics.",
+             "Bytes of record batches from producers, as they were sent. In all "
+             "brokertopicmetrics, the series without a label is the sum over all topics.",
              [](const Scrape& s, Samples& to) { tell_traffic(s, to, &Traffic::bytes_in); }},
             {"kafka_server_brokertopicmetrics_bytesout_total", Kind::counter, "bytes", topic,
              "Bytes of record batches sent to consumers.",
@@ -65,11 +65,13 @@ Section of_clients() {
              "leader.",
              [](const Scrape& s, Samples& to) { tell_traffic(s, to, &Traffic::failed_produces); }},
             {"kafka_server_brokertopicmetrics_failedfetchrequests_total", Kind::counter, "requests",
-             topic, "Failed fetches, with the same exception.",
+             topic,
+             "Failed fetches, except those that the client sent to a broker that is not the "
+             "leader.",
              [](const Scrape& s, Samples& to) { tell_traffic(s, to, &Traffic::failed_fetches); }},
             {"kafka_network_requestmetrics_requests_total", Kind::counter, "requests", request,
-             "Requests that were answered, by their name in the protocol. Fetches count as "
-             "FetchConsumer too.",
+             "Completed requests, by their name in the protocol. Fetches count as FetchConsumer "
+             "too.",
              [](const Scrape& s, Samples& to) {
                  each_request(s, true, [&](const std::string& name, size_t row) {
                      to.add(s.requests_us[row].count(), {name});
@@ -85,7 +87,7 @@ Section of_clients() {
                  });
              }},
             {"moldau_request_seconds", Kind::histogram, "seconds", request,
-             "The same as a histogram.",
+             "Time from a request's arrival to its response, including waits.",
              [](const Scrape& s, Samples& to) {
                  each_request(s, false, [&](const std::string& name, size_t row) {
                      to.add(s.requests_us[row], kMicrosecond, {name});
@@ -101,7 +103,8 @@ Section of_clients() {
              Kind::gauge,
              "",
              {},
-             "The same: requests are handled by the loops that read them.",
+             "Equal to the network processors' idle share: the same event loops read and handle "
+             "requests.",
              tell_idle},
             {"moldau_event_loop_lag_seconds",
              Kind::gauge,
@@ -116,8 +119,8 @@ Section of_clients() {
              Kind::gauge,
              "event loops",
              {},
-             "Event loops that did not handle this probe in time. Their metrics have their earlier "
-             "values.",
+             "Event loops that did not handle this probe in time. Their metrics keep their "
+             "previous values.",
              [](const Scrape& s, Samples& to) { to.add(s.silent_loops); }},
             {"moldau_memory_budget_bytes",
              Kind::gauge,
@@ -132,7 +135,7 @@ Section of_clients() {
              Kind::gauge,
              "bytes",
              {"budget"},
-             "What of that is used.",
+             "Memory in use from each budget.",
              [](const Scrape& s, Samples& to) {
                  for (const auto& one : s.memory) to.add(one.used, {one.budget});
              }},

@@ -35,7 +35,8 @@ Section of_controllers() {
              Kind::gauge,
              "controllers",
              {},
-             "1 on the active controller. This and the next seven are 0 elsewhere.",
+             "1 on the active controller. On other nodes, this and the cluster-wide counts of "
+             "partitions, topics and brokers are 0.",
              [](const Scrape& s, Samples& to) { tell_if_active(s, to, 1); }},
             {"kafka_controller_kafkacontroller_offlinepartitionscount",
              Kind::gauge,
@@ -108,8 +109,8 @@ Section of_controllers() {
              Kind::counter,
              "seconds",
              {"topic"},
-             "For how long partitions had no leader, added up, of topics where that has happened. "
-             "Counted by the active controller.",
+             "Total time that a topic's partitions had no leader, for topics where that has "
+             "happened. Counted by the active controller.",
              [](const Scrape& s, Samples& to) {
                  for (const auto& [topic, seconds] : s.changes->unavailable_seconds(s.now))
                      to.add(seconds, {topic});

@@ -33,7 +33,8 @@ Section of_groups() {
                  Kind::gauge,
                  "members",
                  {"consumergroup"},
-                 "Members of a group that this broker coordinates, as all groups here.",
+                 "Members of a group. Group metrics cover only the groups that this broker "
+                 "coordinates.",
                  [](const Scrape& s, Samples& to) {
                      for (const auto& shard : s.shards)
                          for (const auto& [group, members] : shard->group_members)

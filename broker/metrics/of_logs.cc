@@ -49,8 +49,8 @@ Section of_logs() {
                  tell_led(s, to, &PartitionFigures::high_watermark);
              }},
             {"kafka_cluster_partition_laststableoffsetlag", Kind::gauge, "records", partition,
-             "Records of a partition led here that consumers of committed records wait for: from "
-             "the last stable offset to the high watermark.",
+             "Records between the last stable offset and the high watermark of a partition led "
+             "here, which read_committed consumers can't read yet.",
              [](const Scrape& s, Samples& to) {
                  tell_led(s, to, &PartitionFigures::last_stable_offset_lag);
              }},
@@ -72,14 +72,14 @@ Section of_logs() {
              Kind::gauge,
              "percent",
              {},
-             "Of all compacted logs, the largest share that was written since the last compaction "
+             "The largest share of any compacted log that was written since its last compaction "
              "and can be compacted now.",
              [](const Scrape& s, Samples& to) { to.add(s.cleaning.dirty_percent); }},
             {"kafka_log_logcleanermanager_time_since_last_run_seconds",
              Kind::gauge,
              "seconds",
              {},
-             "How long ago this broker last looked for logs to compact.",
+             "Time since this broker last checked for logs to compact.",
              [](const Scrape& s, Samples& to) {
                  to.add(static_cast<double>(s.cleaning.since_last_run) / 1000);
              }},
@@ -113,7 +113,7 @@ Section of_logs() {
              Kind::gauge,
              "bytes",
              {"dir"},
-             "Size of that disk.",
+             "Size of the disk of a log directory.",
              [](const Scrape& s, Samples& to) { tell_disks(s, to, &DiskFigures::total_bytes); }},
         }};
 }

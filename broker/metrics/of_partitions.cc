@@ -72,7 +72,7 @@ Section of_partitions() {
              Kind::gauge,
              "partitions",
              {},
-             "Partitions led here that would have too few with one replica less in sync.",
+             "Partitions led here whose ISR is exactly at min.insync.replicas.",
              [](const Scrape& s, Samples& to) { to.add(s.led_counts.at_min_isr); }},
             {"kafka_server_replicamanager_reassigningpartitions",
              Kind::gauge,
@@ -96,16 +96,14 @@ Section of_partitions() {
              Kind::counter,
              "replicas",
              {"change", "reason"},
-             "The same by reason: a replica leaves (change=shrink) as its broker is fenced, in "
-             "shutdown or lagging, or the replica was moved; one comes (expand) as it has "
-             "caught_up, "
-             "or was elected.",
+             "ISR changes by reason. change=shrink: fenced, shutdown, lagging or moved. "
+             "change=expand: caught_up or elected.",
              tell_isr_changes},
             {"kafka_cluster_partition_underminisr", Kind::gauge, "", partition,
              "1 for a partition led here with too few replicas in sync for acks=all, or else 0.",
              [](const Scrape& s, Samples& to) { tell_led(s, to, &PartitionState::under_min_isr); }},
             {"kafka_cluster_partition_atminisr", Kind::gauge, "", partition,
-             "1 for a partition led here that would have too few with one less, or else 0.",
+             "1 for a partition led here whose ISR is exactly at min.insync.replicas, or else 0.",
              [](const Scrape& s, Samples& to) { tell_led(s, to, &PartitionState::at_min_isr); }},
             {"moldau_follower_lag_records",
              Kind::gauge,

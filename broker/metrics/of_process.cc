@@ -18,75 +18,73 @@ double longest_turn_seconds(const Scrape& s, std::chrono::nanoseconds io::TurnTi
 }  // namespace
 
 Section of_process() {
-    return {
-        "This process",
-        {
-            {"moldau_build_info",
-             Kind::gauge,
-             "",
-             {"version"},
-             "1, with what runs here.",
-             [](const Scrape&, Samples& to) { to.add(1, {MOLDAU_VERSION}); }},
-            {"moldau_broker_state",
-             Kind::gauge,
-             "",
-             {"state"},
-             "1 for the present one of: starting, recovering (it opens its logs), joining (it "
-             "waits "
-             "to be taken into service), serving, draining (others lead where they can), stopping; "
-             "0 for the others.",
-             [](const Scrape& s, Samples& to) {
-                 for (const char* state : states) to.add(s.state == state ? 1 : 0, {state});
-             }},
-            {"moldau_longest_turn_seconds",
-             Kind::gauge,
-             "seconds",
-             {},
-             "Longest time for which one piece of work held up the event loop of a shard, in the "
-             "last one to two minutes. 0 if below a millisecond.",
-             [](const Scrape& s, Samples& to) {
-                 to.add(longest_turn_seconds(s, &io::TurnTime::elapsed));
-             }},
-            {"moldau_longest_turn_cpu_seconds",
-             Kind::gauge,
-             "seconds",
-             {},
-             "The same in processor time. If it is much lower, the shard waited for a processor or "
-             "a disk.",
-             [](const Scrape& s, Samples& to) {
-                 to.add(longest_turn_seconds(s, &io::TurnTime::cpu));
-             }},
-            {"process_cpu_seconds_total",
-             Kind::counter,
-             "seconds",
-             {},
-             "Processor time.",
-             [](const Scrape& s, Samples& to) { to.add(s.process.cpu_seconds); }},
-            {"process_resident_memory_bytes",
-             Kind::gauge,
-             "bytes",
-             {},
-             "Memory in use.",
-             [](const Scrape& s, Samples& to) { to.add(s.process.resident_bytes); }},
-            {"process_open_fds",
-             Kind::gauge,
-             "descriptors",
-             {},
-             "Files and connections open.",
-             [](const Scrape& s, Samples& to) { to.add(s.process.descriptors); }},
-            {"process_max_fds",
-             Kind::gauge,
-             "descriptors",
-             {},
-             "How many may be.",
-             [](const Scrape&, Samples& to) { to.add(io::descriptor_limit()); }},
-            {"process_start_time_seconds",
-             Kind::gauge,
-             "seconds",
-             {},
-             "When it was started, since 1970-01-01 UTC.",
-             [](const Scrape& s, Samples& to) { to.add(s.process.started); }},
-        }};
+    return {"This process",
+            {
+                {"moldau_build_info",
+                 Kind::gauge,
+                 "",
+                 {"version"},
+                 "Always 1; the label is the running version.",
+                 [](const Scrape&, Samples& to) { to.add(1, {MOLDAU_VERSION}); }},
+                {"moldau_broker_state",
+                 Kind::gauge,
+                 "",
+                 {"state"},
+                 "1 for the current state, 0 for the others: starting, recovering (opening its "
+                 "logs), joining (waiting to be unfenced), serving, draining (moving its "
+                 "leaderships), stopping.",
+                 [](const Scrape& s, Samples& to) {
+                     for (const char* state : states) to.add(s.state == state ? 1 : 0, {state});
+                 }},
+                {"moldau_longest_turn_seconds",
+                 Kind::gauge,
+                 "seconds",
+                 {},
+                 "Longest time for which one task blocked a shard's event loop, in the last one to "
+                 "two minutes. 0 if below a millisecond.",
+                 [](const Scrape& s, Samples& to) {
+                     to.add(longest_turn_seconds(s, &io::TurnTime::elapsed));
+                 }},
+                {"moldau_longest_turn_cpu_seconds",
+                 Kind::gauge,
+                 "seconds",
+                 {},
+                 "CPU time of the longest task. If it is much lower than "
+                 "moldau_longest_turn_seconds, the shard waited for a CPU or a disk.",
+                 [](const Scrape& s, Samples& to) {
+                     to.add(longest_turn_seconds(s, &io::TurnTime::cpu));
+                 }},
+                {"process_cpu_seconds_total",
+                 Kind::counter,
+                 "seconds",
+                 {},
+                 "Processor time.",
+                 [](const Scrape& s, Samples& to) { to.add(s.process.cpu_seconds); }},
+                {"process_resident_memory_bytes",
+                 Kind::gauge,
+                 "bytes",
+                 {},
+                 "Memory in use.",
+                 [](const Scrape& s, Samples& to) { to.add(s.process.resident_bytes); }},
+                {"process_open_fds",
+                 Kind::gauge,
+                 "descriptors",
+                 {},
+                 "Open files and connections.",
+                 [](const Scrape& s, Samples& to) { to.add(s.process.descriptors); }},
+                {"process_max_fds",
+                 Kind::gauge,
+                 "descriptors",
+                 {},
+                 "Limit on open files and connections.",
+                 [](const Scrape&, Samples& to) { to.add(io::descriptor_limit()); }},
+                {"process_start_time_seconds",
+                 Kind::gauge,
+                 "seconds",
+                 {},
+                 "Start time of the process, since 1970-01-01 UTC.",
+                 [](const Scrape& s, Samples& to) { to.add(s.process.started); }},
+            }};
 }
 
 }  // namespace broker::metrics

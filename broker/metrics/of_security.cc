@@ -50,9 +50,8 @@ Section of_security() {
                  Kind::counter,
                  "decisions",
                  {"result"},
-                 "Decisions on what a client has asked for by name: \"allowed\" and \"denied\". "
-                 "The log "
-                 "tells of those that were denied.",
+                 "Authorization decisions on resources that clients request by name: \"allowed\" "
+                 "and \"denied\". Denials are also logged.",
                  [](const Scrape& s, Samples& to) {
                      to.add(s.authorizations.allowed, {"allowed"});
                      to.add(s.authorizations.denied, {"denied"});
@@ -61,8 +60,8 @@ Section of_security() {
                  Kind::counter,
                  "events",
                  {"category", "result"},
-                 "Events of the audit trail: \"recorded\" in a record of their own, \"folded\" "
-                 "into that of an equal event, or \"dropped\".",
+                 "Audit events: \"recorded\" in their own record, \"folded\" into the record of an "
+                 "identical event, or \"dropped\".",
                  add_audit_events},
                 {"moldau_audit_queued_bytes",
                  Kind::gauge,
@@ -83,9 +82,8 @@ Section of_security() {
                  Kind::counter,
                  "requests",
                  {"quota"},
-                 "Requests whose clients had to pause, as they were over that quota; under "
-                 "\"connection_creation_rate\" connections that had to wait, also for "
-                 "max.connection.creation.rate.",
+                 "Requests that were throttled by that quota. Under \"connection_creation_rate\": "
+                 "delayed connections, including those over max.connection.creation.rate.",
                  [](const Scrape& s, Samples& to) {
                      add_throttling(s, to, [](const Throttling& t) { return t.times; });
                  }},
@@ -93,7 +91,7 @@ Section of_security() {
                  Kind::counter,
                  "seconds",
                  {"quota"},
-                 "The time that they had to pause.",
+                 "Total time for which that quota throttled clients.",
                  [](const Scrape& s, Samples& to) {
                      add_throttling(s, to, [](const Throttling& t) {
                          return static_cast<double>(t.ms) / 1000;

@@ -41,15 +41,15 @@ Section of_transactions() {
              Kind::gauge,
              "ids",
              {},
-             "Transactional ids that this broker coordinates, as all transactions here but late "
-             "ones.",
+             "Transactional ids that this broker coordinates. Except for late transactions, the "
+             "other transaction metrics cover the same ids.",
              [](const Scrape& s, Samples& to) { to.add(sum(s, &TransactionFigures::ids)); }},
             {"moldau_transactional_ids_used_ratio",
              Kind::gauge,
              "",
              {},
-             "Share of the room for transactional ids that is used in the fullest partition of "
-             "__transaction_state. From 1 on, new ids are refused.",
+             "Used share of the capacity for transactional ids, in the fullest partition of "
+             "__transaction_state. At 1, new ids are rejected.",
              [](const Scrape& s, Samples& to) {
                  double used = 0;
                  for (const auto& shard : s.shards) used = std::max(used, shard->transactions.used);
@@ -74,8 +74,8 @@ Section of_transactions() {
              Kind::gauge,
              "seconds",
              {},
-             "Time by which an open transaction exceeds its timeout, at most. Consumers with "
-             "read_committed don't get past it.",
+             "Longest time by which an open transaction exceeds its timeout. It blocks "
+             "read_committed consumers.",
              [](const Scrape& s, Samples& to) {
                  int64_t longest_ms = 0;
                  for (const auto& shard : s.shards)
@@ -99,7 +99,7 @@ Section of_transactions() {
              Kind::gauge,
              "seconds",
              {},
-             "For how long a transaction has been late, at most; 0 if there is none.",
+             "Longest time for which a transaction has been late; 0 if there is none.",
              [](const Scrape& s, Samples& to) {
                  const auto late = late_ms(s);
                  const auto longest_ms = std::ranges::max_element(late);
