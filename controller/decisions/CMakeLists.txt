@@ -1,8 +1,10 @@
 moldau_library(decisions
     SOURCES
         acls.cc brokers.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
-        liveness.cc log_election.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
+        liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
         reassignments.cc rebalance.cc scram_users.cc security.cc tokens.cc topics.cc
+    # election_mutants_test links a mutated copy instead.
+    APART log_election.cc
     DEPS base identity proto kafka metadata rights)
 
 moldau_test(controller_test

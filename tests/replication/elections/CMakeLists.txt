@@ -1,6 +1,6 @@
 # The same simulation, with faults in the controller's election by logs. The mutated copy replaces the library's, which
 # is a separate object file.
-moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/controller controller log_election.cc)
+moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/controller/decisions controller log_election.cc)
 moldau_test(election_mutants_test
     SOURCES ../mutants/mutants_test.cc ${mutated}
     DEPS replica replica_sim_parts sim_tests
