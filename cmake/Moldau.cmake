@@ -15,6 +15,18 @@ target_compile_options(moldau_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param
 target_compile_definitions(moldau_options INTERFACE FMT_SHARED)
 target_link_options(moldau_options INTERFACE -fuse-ld=mold)
 
+# Compiling a large unit takes up to 3 GiB. More jobs than processors only compete for their caches.
+cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+cmake_host_system_information(RESULT jobs QUERY NUMBER_OF_LOGICAL_CORES)
+math(EXPR jobs_by_memory "(${memory_mib} + 1024) / 3072")
+if(jobs_by_memory LESS 1)
+    set(jobs 1)
+elseif(jobs_by_memory LESS jobs)
+    set(jobs ${jobs_by_memory})
+endif()
+set_property(GLOBAL PROPERTY JOB_POOLS compile=${jobs})
+set(CMAKE_JOB_POOL_COMPILE compile)
+
 set(MOLDAU_SANITIZE "" CACHE STRING "address or thread: build everything with that sanitizer")
 if(MOLDAU_SANITIZE STREQUAL "address")
     # Of what is undefined, that which the address sanitizer doesn't find by itself: the checks of each
@@ -88,7 +100,7 @@ set(MOLDAU_COLD_OPTIONS "")
 set(MOLDAU_ALL_COLD "")
 if(MOLDAU_SANITIZE)
     set(MOLDAU_COLD_OPTIONS -O0)
-    set(MOLDAU_ALL_COLD broker broker_core cli controller_wire coordination kafka lab_load proto quorum
+    set(MOLDAU_ALL_COLD broker broker_core cli controller_wire coordination kafka lab_load proto
         replication_streams rights transport)
 elseif(CMAKE_BUILD_TYPE STREQUAL "Release")
     set(MOLDAU_COLD_OPTIONS -Og)

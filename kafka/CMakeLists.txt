@@ -3,8 +3,8 @@ moldau_library(kafka
         codec.cc consumer_protocol.cc errors.cc header.cc negotiation.cc printable.cc rights.cc
         messages/cluster.cc messages/data.cc messages/groups.cc messages/offsets.cc messages/transactions.cc
     COLD
-        messages/brokers.cc messages/configs.cc messages/placement.cc messages/quorum.cc messages/security.cc
-        messages/topics.cc
+        messages/admin.cc messages/brokers.cc messages/configs.cc messages/placement.cc messages/quorum.cc
+        messages/security.cc messages/topics.cc
     DEPS base rights absl::strings)
 
 # Instantiates the templates of every message, which is slow, so the test programs share it.

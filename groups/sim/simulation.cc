@@ -284,7 +284,7 @@ std::optional<std::string> Simulation::differs_from_a_fresh_replay() const {
     if (fresh.size() != groups_->size()) return "other groups";
     for (const auto& one : fresh.list({})) {
         const auto* group = groups_->find_classic(one.group_id);
-        const auto* as_read = fresh.find(one.group_id);
+        const auto* as_read = fresh.find_classic(one.group_id);
         if (group == nullptr || group->describe() != as_read->describe() ||
             group->generation() != as_read->generation())
             return one.group_id + ": not as a fresh replay has it";

@@ -1,5 +1,4 @@
 #include "kafka/codec.h"
-#include "kafka/messages/delete_records.h"
 #include "kafka/messages/fetch.h"
 #include "kafka/messages/init_producer_id.h"
 #include "kafka/messages/list_offsets.h"
@@ -16,8 +15,6 @@ MOLDAU_WIRE(ListOffsetsRequest);
 MOLDAU_WIRE(ListOffsetsResponse);
 MOLDAU_WIRE(OffsetForLeaderEpochRequest);
 MOLDAU_WIRE(OffsetForLeaderEpochResponse);
-MOLDAU_WIRE(DeleteRecordsRequest);
-MOLDAU_WIRE(DeleteRecordsResponse);
 MOLDAU_WIRE(InitProducerIdRequest);
 MOLDAU_WIRE(InitProducerIdResponse);
 

@@ -1,10 +1,7 @@
 #include "kafka/codec.h"
 #include "kafka/messages/add_offsets_to_txn.h"
 #include "kafka/messages/add_partitions_to_txn.h"
-#include "kafka/messages/describe_producers.h"
-#include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/end_txn.h"
-#include "kafka/messages/list_transactions.h"
 #include "kafka/messages/txn_offset_commit.h"
 #include "kafka/messages/write_txn_markers.h"
 
@@ -20,11 +17,5 @@ MOLDAU_WIRE(WriteTxnMarkersRequest);
 MOLDAU_WIRE(WriteTxnMarkersResponse);
 MOLDAU_WIRE(TxnOffsetCommitRequest);
 MOLDAU_WIRE(TxnOffsetCommitResponse);
-MOLDAU_WIRE(DescribeProducersRequest);
-MOLDAU_WIRE(DescribeProducersResponse);
-MOLDAU_WIRE(DescribeTransactionsRequest);
-MOLDAU_WIRE(DescribeTransactionsResponse);
-MOLDAU_WIRE(ListTransactionsRequest);
-MOLDAU_WIRE(ListTransactionsResponse);
 
 }  // namespace kafka
