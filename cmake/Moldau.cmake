@@ -199,6 +199,15 @@ function(moldau_link_optimized_first program)
     set_target_properties(${program} PROPERTIES LINK_LIBRARIES "${optimized};${direct}")
 endfunction()
 
+# moldau_generates(HEADER): adds a generated header to moldau_generated, which is all that clang-tidy needs built.
+add_custom_target(moldau_generated)
+function(moldau_generates header)
+    file(RELATIVE_PATH name ${CMAKE_BINARY_DIR} ${header})
+    string(MAKE_C_IDENTIFIER ${name} name)
+    add_custom_target(${name} DEPENDS ${header})
+    add_dependencies(moldau_generated ${name})
+endfunction()
+
 # moldau_embed(OUT NAMESPACE FILE...): a .cc, for SOURCES, that has the text of each file as a std::string_view:
 # theme.css is NAMESPACE::theme_css. Its user declares it: extern const std::string_view theme_css;
 function(moldau_embed out namespace)
@@ -294,5 +303,6 @@ function(moldau_plant_faults out core namespace)
         DEPENDS ${mutate} mutants/mutants.txt ${originals}
         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
         COMMENT "Planting faults in a copy of ${core}")
+    moldau_generates(${mutated}/mutants.inc)
     set(${out} ${copies} PARENT_SCOPE)
 endfunction()

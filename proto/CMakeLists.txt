@@ -12,6 +12,7 @@ function(generate out)
         DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}.proto ${CMAKE_CURRENT_SOURCE_DIR}/raft.proto
         WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
         VERBATIM)
+    moldau_generates(${generated}/proto/${out}.h)
     set_source_files_properties(${generated}/proto/${out}.cc PROPERTIES COMPILE_OPTIONS -w)
 endfunction()
 

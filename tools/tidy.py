@@ -48,9 +48,7 @@ def changed_files(linted: set[pathlib.Path]) -> set[pathlib.Path]:
 def configure() -> list[pathlib.Path]:
     """Generates the files that sources include, and returns the compilation units."""
     output_of("cmake", "--preset", "tidy", "--log-level=ERROR")
-    targets = re.findall(r"^(\S+(?:\.pb\.h|mutants\.inc)):", output_of("ninja", "-C", BUILD, "-t", "targets", "all"),
-                         re.MULTILINE)
-    output_of("ninja", "-C", BUILD, *targets)
+    output_of("cmake", "--build", BUILD, "--target", "moldau_generated")
     return sorted({pathlib.Path(entry["file"]) for entry in json.loads((BUILD / "compile_commands.json").read_text())})
 
 
