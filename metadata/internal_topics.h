@@ -86,6 +86,13 @@ constexpr const TopicPolicy& topic_policy(std::string_view name) {
     return ordinary_topic;
 }
 
+/// Whether naming the topic in a request never creates it.
+constexpr bool is_reserved(std::string_view topic) {
+    const auto creation = topic_policy(topic).creation;
+    return creation != TopicPolicy::Creation::by_client &&
+           creation != TopicPolicy::Creation::on_first_use;
+}
+
 constexpr bool clients_may_write(std::string_view topic) {
     return topic_policy(topic).writer == TopicPolicy::Writer::client;
 }

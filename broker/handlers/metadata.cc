@@ -135,13 +135,6 @@ MetadataResponse tell(const Call& call, const MetadataRequest& request, const Fa
     return response;
 }
 
-/// Whether the topic is one that a Metadata request never creates.
-bool is_reserved(const std::string& topic) {
-    using enum metadata::TopicPolicy::Creation;
-    const auto creation = metadata::topic_policy(topic).creation;
-    return creation != by_client && creation != on_first_use;
-}
-
 /// Topics by name that don't exist and may be made. Those that this client may not make fail.
 std::set<std::string> new_topics(const Call& call, const MetadataRequest& request,
                                  Failures& failures) {
@@ -154,7 +147,7 @@ std::set<std::string> new_topics(const Call& call, const MetadataRequest& reques
             controller::refused_name(*asked.name) ||
             !is_authorized(call, to_see_metadata, *asked.name))
             continue;
-        if (is_reserved(*asked.name)) continue;
+        if (metadata::is_reserved(*asked.name)) continue;
         if (auto why = authorization_error(call, to_create_missing, *asked.name))
             failures.emplace(*asked.name, *std::move(why));
         else names.insert(*asked.name);

@@ -127,7 +127,8 @@ void Produce::look_for_topic() {
     if (topic) return choose(*topic);
     const bool may_create = host_.services.settings.auto_create_topics && !ask_.topic.by_id() &&
                             !ask_.forwarded && !created_ &&
-                            !controller::refused_name(ask_.topic.name);
+                            !controller::refused_name(ask_.topic.name) &&
+                            !metadata::is_reserved(ask_.topic.name);
     if (may_create) {
         constexpr auto to_create =
             kafka::right(ApiKey::metadata, rights::Operation::create, rights::ResourceType::topic);

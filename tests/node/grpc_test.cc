@@ -175,6 +175,12 @@ TEST_F(GrpcTest, ErrorsAreThoseOfTheKafkaPort) {
     EXPECT_EQ(put(batch("t", good)).base_offset(), 0) << "nothing of it was appended";
 }
 
+TEST_F(GrpcTest, AProduceDoesNotCreateAReservedTopic) {
+    // Had it been created, the write would be refused as one to an internal topic.
+    EXPECT_EQ(put(batch("__share_group_state", batch_of({"a"}))).error_code(),
+              static_cast<int>(kafka::ErrorCode::unknown_topic_or_partition));
+}
+
 TEST_F(GrpcTest, WhatMakesNoSenseIsAnInvalidArgument) {
     create_topic("t", 8);
     EXPECT_EQ(refusal({}), grpc::StatusCode::INVALID_ARGUMENT);
