@@ -42,7 +42,6 @@ struct ConfigEntry {
 /// environment, command line). Cheap to make; keep it no longer than the image and the configs.
 ///
 /// Safe defaults: where nobody sets it, min.insync.replicas is 2 once three brokers are registered.
-/// Nothing has more than one replica unless it is asked for: records are not replicated yet.
 class ConfigView {
   public:
     ConfigView(const DynamicConfigs& image, base::BrokerId broker, const Configs& static_configs)

@@ -41,7 +41,7 @@ HEADLESS = re.compile(r"(?:^|(?<=[.!] ))(?:What|Who)\b(?![^.]*\?)")
 # Released in the clients' interfaces, in JSON output or in options, or given by a library.
 RELEASED: set[str] = {"set_least"}
 
-LITERAL = r"""(?P<literal>R"(?P<tag>\w*)\(.*?\)(?P=tag)"|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\\n])*')"""
+LITERAL = r"""(?P<literal>R"(?P<tag>\w*)\(.*?\)(?P=tag)"|"(?:\\.|[^"\\\n])*"|(?<!\d)'(?:\\.|[^'\\\n])*')"""
 NAME = r"(?P<name>\b[A-Za-z_]\w*)"
 CURLY = re.compile(r"(?P<comment>(?://[^\n]*\n[ \t]*)*//[^\n]*|/\*.*?\*/)|\#include[^\n]*"
                    rf"|\bTEST(?:_F|_P)?\(\s*\w+,\s*(?P<title>\w+)|`[^`]*`|{LITERAL}|{NAME}", re.DOTALL)

@@ -56,6 +56,7 @@ def test_an_odd_file_name_is_found(tmp_path):
     ("base/a_test.cc", "TEST(LogTest, MostReadsLookSequential) {}\n"),
     ("base/a.js", "const a = `whoever`;\n"),
     ("tests/a.py", 'a = "# anew", """\nwhoever\n"""\n'),
+    ("tests/a.py", "a = f'{b} anew', rb'whoever'\n"),
     ("docs/a.md", "whoever\n"),
 ])
 def test_literals_quoted_code_and_ordinary_english_are_allowed(tmp_path, file, text):
