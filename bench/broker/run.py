@@ -13,15 +13,17 @@ librdkafka. What is the same on both sides in durability stands in one table:
 import argparse
 import json
 import pathlib
-import platform
 import shutil
 import subprocess
 import sys
 import time
 
 from bench.common import report
-from bench.common.brokers import ApacheKafka, Moldau, cpu_seconds, memory_mb
-from tests.harness.paths import ROOT
+from bench.common.results import machine, write_docs
+from bench.common.single_node import SingleKafka, SingleMoldau
+from tests.harness.apache_kafka import install_kafka
+from tests.harness.paths import RELEASE
+from tests.harness.usage import cpu_seconds, memory_bytes
 
 PORT = 21690
 DURABILITY = {
@@ -122,7 +124,7 @@ class Bench:
                 own = configs[broker.name]
                 out[durability] = {**self.throughput(broker, own), **self.latency(own)}
             time.sleep(5)
-            now, peak = memory_mb(broker.pid())
+            now, peak = (memory_bytes(broker.pid(), field) / 1e6 for field in ("VmRSS", "VmHWM"))
             out["once"] |= {"memory_mb": now, "memory_peak_mb": peak}
         finally:
             broker.stop()
@@ -139,10 +141,10 @@ class Bench:
         path.unlink()
 
     def run(self):
-        ApacheKafka.install(self.libraries)
+        install_kafka(self.libraries)
         self.warm_memory()
-        brokers = [Moldau(self.binary, self.folder / "moldau", PORT),
-                   ApacheKafka(self.libraries, self.folder / "apache", PORT)]
+        brokers = [SingleMoldau(self.binary, self.folder / "moldau", PORT),
+                   SingleKafka(self.libraries, self.folder / "apache", PORT)]
         rounds = []
         for number in range(self.options.rounds):
             order = brokers if number % 2 == 0 else brokers[::-1]
@@ -155,26 +157,12 @@ class Bench:
                 "versions": {b.name: b.version() for b in brokers}, "rounds": rounds}
 
 
-def read(path):
-    return pathlib.Path(path).read_text(encoding="utf-8").strip()
-
-
-def machine():
-    cpu = next((line.split(":", 1)[1].strip() for line in read("/proc/cpuinfo").splitlines()
-                if line.startswith("model name")), platform.machine())
-    memory_kb = int(read("/proc/meminfo").split()[1])
-    return {"cpu": cpu, "cores": len([l for l in read("/proc/cpuinfo").splitlines()
-                                      if l.startswith("processor")]),
-            "memory_gb": round(memory_kb * 1024 / 1e9), "kernel": platform.release(),
-            "congestion_control": read("/proc/sys/net/ipv4/tcp_congestion_control")}
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--quick", action="store_true", help="a look, not a measurement")
     parser.add_argument("--rounds", type=int, help="default: 3, or 1 with --quick")
-    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "release")
+    parser.add_argument("--build", type=pathlib.Path, default=RELEASE)
     parser.add_argument("--no-docs", action="store_true", help="print, but leave docs/ as it is")
     options = parser.parse_args()
     options.build = options.build.resolve()
@@ -185,11 +173,7 @@ def main():
     text = report.markdown(result, " ".join(["./dev bench run"] + sys.argv[1:]))
     print(text)
     if not options.no_docs:
-        docs = ROOT / "docs" / "benchmarks.md"
-        docs.write_text(report.with_part(docs.read_text(encoding="utf-8"), "", text),
-                        encoding="utf-8")
-        raw = ROOT / "bench" / "results" / "run.json"
-        raw.write_text(json.dumps(result, indent=1) + "\n", encoding="utf-8")
+        write_docs("run", "", text, result)
     return 0
 
 

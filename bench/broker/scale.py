@@ -17,13 +17,12 @@ from typing import Any
 
 from bench.broker import floods
 from bench.common import arguments
+from bench.common.comparison import Comparison
 from bench.common.report import SCALE, number, tell_failures
-from bench.controller.controller import write_docs
-from bench.replication import cluster
-from bench.replication.cluster import progress
-from tests.harness.nodes import ALL, Nodes
-from tests.support.kills import healthy, others
-from tests.support.node_client import NONE, until
+from bench.common.results import progress, write_docs
+from tests.harness.nodes import ALL, Nodes, healthy, others
+from tests.harness.waiting import until
+from tests.support.node_client import NONE
 from tests.support.wire import Answer, Body
 
 LIMIT_MS = 20
@@ -46,17 +45,13 @@ class Run:
         self.nodes, self.count, self.out = nodes, count, out
         self.clients = {node: nodes.client(node) for node in ALL}
         out |= {"count": count, "cpu_ms": 0.0, "clock_ms": 0.0, "steps": {}}
-        nodes.make()
+        nodes.make(SETTINGS)
         for node in ALL:
-            self.configure(node, f"{SETTINGS}http.listener={nodes.host(node)}:{nodes.port(node) + HTTP_PORTS}\n")
+            nodes.add_properties(node, f"http.listener={nodes.host(node)}:{nodes.port(node) + HTTP_PORTS}\n")
         nodes.start()
         healthy(nodes)
         configs = [("cleanup.policy", "compact"), ("segment.bytes", str(32 << 20))]
         until(lambda: self.clients[0].create_led_by_first(TOPIC, 1, ALL, configs) == NONE, TOPIC, pause=0.1)
-
-    def configure(self, node: int, lines: str) -> None:
-        with open(self.nodes.properties(node), "a", encoding="utf-8") as file:
-            file.write(lines)
 
     def metric(self, name: str) -> float:
         """The maximum over all running nodes."""
@@ -179,7 +174,7 @@ def ids(run: Run) -> None:
     with run.step("restart all nodes and expire them"):
         run.nodes.stop()
         for node in ALL:
-            run.configure(node, "transactional.id.expiration.ms=1\n")
+            run.nodes.add_properties(node, "transactional.id.expiration.ms=1\n")
         run.nodes.start()
         until(lambda: run.metric("moldau_transactional_ids") > 0, "the ids", pause=0.2)
         until(lambda: run.metric("moldau_transactional_ids") == 0, "no ids", pause=0.5)
@@ -190,10 +185,9 @@ PARTS = {"producers": (producers, 1_000_000, "producers"), "groups": (groups, 10
          "ids": (ids, 100_000, "transactional ids")}
 
 
-class Bench(cluster.Bench):
+class Bench(Comparison):
     name, port = "scale", 22390
-    nothing: dict[str, Any] = {"parts": {}}
-    result: dict[str, Any]
+    empty_result: dict[str, Any] = {"parts": {}}
 
     def measure(self, part: str, nodes: Nodes) -> None:
         steps, count, label = PARTS[part]
@@ -206,8 +200,7 @@ class Bench(cluster.Bench):
             raise RuntimeError(f"a turn took {out['cpu_ms']:.0f} ms of processor time")
 
     def run(self) -> dict[str, Any]:
-        nodes = next(self.sides())
-        self.result["versions"][nodes.name] = nodes.version()
+        (nodes,) = self.sides()
         for part in filter(self.wants, PARTS):
             self.guarded(nodes, part, functools.partial(self.measure, part, nodes))
         return self.result

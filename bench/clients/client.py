@@ -14,19 +14,20 @@ import subprocess
 import sys
 from typing import Any
 
-from bench.broker.run import machine
 from bench.clients.client_report import CLIENTS, section, table
 from bench.common import arguments
 from bench.common.at_rest import start
-from bench.common.brokers import Moldau, cpu_seconds
 from bench.common.loads import DURABILITY, Load, copied
 from bench.common.report import CLIENT, tell_failures
-from bench.controller.controller import progress, write_docs, write_json
+from bench.common.results import machine, progress, write_docs, write_json
+from bench.common.single_node import SingleMoldau
 from tests.harness import nodes
+from tests.harness.ports import controller_port
+from tests.harness.usage import cpu_seconds
 
 PORT = 22490
 # Each client's address: the controller listener for the native one, the Kafka port for librdkafka.
-ADDRESSES = {"native": f"127.0.0.1:{PORT + 10_000}", "librdkafka": f"127.0.0.1:{PORT}"}
+ADDRESSES = {"native": f"127.0.0.1:{controller_port(PORT)}", "librdkafka": f"127.0.0.1:{PORT}"}
 # (prefix of the result keys, record size, modes, topic options)
 LOADS = (("", 1024, ("produce", "consume"), ()),
          ("small_", 100, ("produce", "consume"), ()),
@@ -43,7 +44,7 @@ class Bench:
         self.folder.mkdir(parents=True, exist_ok=True)
         self.path = self.folder / "client.json"
         self.seconds = 3 if options.quick else 8
-        self.node = Moldau(options.build / "moldau", self.folder / "client-moldau", PORT)
+        self.node = SingleMoldau(options.build / "moldau", self.folder / "client-moldau", PORT)
         self.result: dict[str, Any] = {
             "machine": machine(), "quick": options.quick, "notes": options.note, "failed": {},
             "version": self.node.version(), "rounds": [], "replicated": {}}

@@ -16,10 +16,9 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
-from bench.broker.run import machine
 from bench.common import arguments
 from bench.common.report import CLIENT_FAILOVER, machine_line, tell_failures
-from bench.controller.controller import progress, write_docs, write_json
+from bench.common.results import machine, progress, write_docs, write_json
 from bench.replication.failover import MAX_RUN_SECONDS, figures
 from bench.replication.failover_report import lost, seconds
 from tests.harness.paths import ROOT

@@ -17,11 +17,10 @@ import subprocess
 import sys
 from typing import Any, NamedTuple
 
-from bench.broker.run import machine
 from bench.common import arguments
 from bench.common.at_rest import start
 from bench.common.report import PYTHON_PRODUCER, machine_line
-from bench.controller.controller import progress, write_docs, write_json
+from bench.common.results import machine, progress, write_docs, write_json
 from tests.harness import nodes
 from tests.harness.paths import ROOT
 

@@ -7,13 +7,13 @@ import signal
 import sys
 from collections.abc import Sequence
 
-from tests.harness.paths import ROOT
+from tests.harness.paths import RELEASE
 
 
 def of_all(description: str | None) -> argparse.ArgumentParser:
     out = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     out.add_argument("--quick", action="store_true", help="a look, not a measurement")
-    out.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "release")
+    out.add_argument("--build", type=pathlib.Path, default=RELEASE)
     out.add_argument("--docs", action="store_true", help="write its part of the docs, and bench/results")
     out.add_argument("--note", action="append", default=[], help="a line for the docs")
     return out

@@ -6,9 +6,10 @@ import multiprocessing
 import subprocess
 import time
 
-from tests.harness.nodes import ALL
-from tests.support.kills import healthy
-from tests.support.node_client import NONE, TOPIC_EXISTS, until
+from tests.harness.children import spawn
+from tests.harness.nodes import ALL, healthy
+from tests.harness.waiting import until
+from tests.support.node_client import NONE, TOPIC_EXISTS
 
 SETTLE_SECONDS = 10
 LOOK_SECONDS = 0.1
@@ -58,8 +59,8 @@ def under_load(nodes, load_program, minutes, progress):
     burners = [multiprocessing.Process(target=_burn, args=(ends_at,), daemon=True)
                for _ in range(2)]
     addresses = nodes.addresses()
-    load = subprocess.Popen(
-        ["setpriv", "--pdeathsig", "KILL", str(load_program), "produce", "-b", addresses, "-t",
+    load = spawn(
+        [str(load_program), "produce", "-b", addresses, "-t",
          "load", "--rate", "20", "--seconds", str(minutes * 60 - 5)],
         stdout=subprocess.PIPE, text=True)
     for burner in burners:

@@ -7,8 +7,7 @@ import subprocess
 import time
 
 from bench.common.at_rest import start
-from tests.harness.nodes import ALL
-from tests.support.kills import healthy
+from tests.harness.nodes import ALL, healthy
 
 PARTITIONS = 12
 TOPIC = "load"

@@ -10,24 +10,22 @@ was measured before. All nodes end with this program; what they told before a fa
 beside that file.
 """
 
+import functools
 import json
 import subprocess
 import sys
-import time
 
-from bench.broker.run import machine
 from bench.common import arguments, at_rest
-from bench.common.brokers import ApacheKafka
-from bench.common.report import CONTROLLERS, tell_failures, with_part, without_aims
+from bench.common.comparison import Comparison
+from bench.common.report import CONTROLLERS, tell_failures
+from bench.common.results import progress, write_docs
 from bench.controller import many_partitions
 from bench.controller.controller_report import percentiles, rounds_text, section, table
-from tests.harness.nodes import ALL, Kafka, Moldau
-from tests.harness.paths import ROOT
+from tests.harness.apache_kafka import Kafka
+from tests.harness.nodes import Moldau
 from tests.support import kills
 
-PORT = 21790
 PARTS = ("rest", "controller_killed", "broker_killed", "broker_paused", "many", "image", "load")
-STARTED = time.monotonic()
 
 # How often, (Moldau, Apache Kafka): a round of Kafka's takes its session of 9 s and a start of it.
 ROUNDS = {"controller_killed": (50, 5), "broker_killed": (50, 5), "broker_paused": (10, 3)}
@@ -36,19 +34,9 @@ QUICK_ROUNDS = {"controller_killed": (5, 2), "broker_killed": (5, 2), "broker_pa
 WATCH_SECONDS = {Moldau.name: 3.5, Kafka.name: 9.5}
 
 
-def progress(text):
-    print(f"[{time.monotonic() - STARTED:4.0f}s] {text}", file=sys.stderr, flush=True)
-
-
-class Bench:
-    def __init__(self, options):
-        self.options = options
-        self.folder = options.build / "bench"
-        self.folder.mkdir(exist_ok=True)
-        self.path = self.folder / "controller.json"
-
-    def wants(self, part):
-        return not self.options.only or part in self.options.only
+class Bench(Comparison):
+    name, port = "controller", 21790
+    empty_result = {"figures": {}}
 
     def rounds(self, part, nodes):
         both = (QUICK_ROUNDS if self.options.quick else ROUNDS)[part]
@@ -109,50 +97,11 @@ class Bench:
             out["load"] = at_rest.under_load(nodes, self.options.build / "moldau_load", minutes,
                                              progress)
 
-    def sides(self):
-        if self.options.side in (None, "moldau"):
-            yield Moldau(self.options.build / "moldau", self.folder / "controllers-moldau", PORT)
-        if self.options.side in (None, "kafka"):
-            libraries = self.folder / "kafka" / "lib"
-            ApacheKafka.install(libraries)
-            yield Kafka(libraries, self.folder / "controllers-apache", PORT)
-
     def run(self):
-        """What was measured stays measured when a later part fails, or is interrupted."""
-        result = {"versions": {}, "figures": {}}
-        if (self.options.only or self.options.side) and self.path.exists():
-            result = json.loads(self.path.read_text(encoding="utf-8"))
-        result |= {"machine": machine(), "quick": self.options.quick,
-                   "notes": self.options.note, "failed": {}}
         for nodes in self.sides():
-            figures = result["figures"].setdefault(nodes.name, {})
-            result["versions"][nodes.name] = nodes.version()
-            with nodes:
-                try:
-                    self.measure(nodes, figures)
-                except (OSError, RuntimeError) as error:
-                    result["failed"][nodes.name] = str(error)
-                    progress(f"{nodes.name}: FAILED: {error}")
-                    for node in ALL:
-                        path = self.folder / f"failed-{nodes.name.replace(' ', '-')}-{node}.log"
-                        path.write_text(nodes.log(node), encoding="utf-8")
-                finally:
-                    write_json(self.path, result)
-        return result
-
-
-def write_json(path, result):
-    """Whole or not at all: what was measured before took long."""
-    fresh = path.with_suffix(".new")
-    fresh.write_text(json.dumps(result, indent=1) + "\n", encoding="utf-8")
-    fresh.replace(path)
-
-
-def write_docs(name, heading, part, result):
-    """A part of docs/benchmarks.md takes the place of the one before, or comes last; with raw figures."""
-    docs = ROOT / "docs" / "benchmarks.md"
-    docs.write_text(with_part(docs.read_text(encoding="utf-8"), heading, without_aims(part)), encoding="utf-8")
-    write_json(ROOT / "bench" / "results" / f"{name}.json", result)
+            figures = self.result["figures"].setdefault(nodes.name, {})
+            self.guarded(nodes, "controllers", functools.partial(self.measure, nodes, figures))
+        return self.result
 
 
 def main():

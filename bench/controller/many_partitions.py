@@ -2,9 +2,10 @@
 
 import time
 
-from tests.harness.nodes import ALL
-from tests.support.kills import Threads, healthy, others, taken_over
-from tests.support.node_client import NONE, until
+from tests.harness.nodes import ALL, healthy, others
+from tests.harness.waiting import until
+from tests.support.kills import Threads, taken_over
+from tests.support.node_client import NONE
 
 TOPICS = [f"many-{i}" for i in range(10)]
 EACH = 1000

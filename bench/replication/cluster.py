@@ -12,26 +12,23 @@ measured before. All nodes end with this program; what they told before a failur
 that file.
 """
 
-import json
 import sys
-import time
 
-from bench.broker.run import machine
 from bench.common import arguments
 from bench.common.at_rest import start
-from bench.common.brokers import ApacheKafka
+from bench.common.comparison import Comparison
 from bench.common.loads import Load, pipeline
 from bench.common.report import REPLICATION, tell_failures
-from bench.controller.controller import write_docs, write_json
+from bench.common.results import progress, write_docs
 from bench.replication import gaps, profile_leader
 from bench.replication.cluster_report import missed, section, table
 from tests.harness import links
-from tests.harness.nodes import ALL, Kafka, Moldau
+from tests.harness.apache_kafka import Kafka
+from tests.harness.nodes import ALL
 
 PORT = 22090
 FAULTS = ("killed", "paused", "stopped", "rolled", "cut")
 PARTS = ("load", *FAULTS, "profile")
-STARTED = time.monotonic()
 
 # How often, (Moldau, Apache Kafka): there, a round takes half a minute or more.
 ROUNDS = {"killed": (20, 5), "paused": (20, 3), "stopped": (20, 5), "rolled": (5, 2),
@@ -40,50 +37,9 @@ QUICK_ROUNDS = {"killed": (3, 1), "paused": (1, 1), "stopped": (3, 1), "rolled":
                 "cut": (3, 1)}
 
 
-def progress(text):
-    print(f"[{time.monotonic() - STARTED:4.0f}s] {text}", file=sys.stderr, flush=True)
-
-
-class Bench:
+class Bench(Comparison):
     name, port = "cluster", PORT
-    nothing = {"rounds": [], "gaps": {}}
-
-    def __init__(self, options):
-        self.options = options
-        self.folder = options.build / "bench"
-        self.folder.mkdir(parents=True, exist_ok=True)
-        self.path = self.folder / f"{self.name}.json"
-        self.result = {"versions": {}, **self.nothing}
-        if (options.only or options.side) and self.path.exists():
-            self.result = json.loads(self.path.read_text(encoding="utf-8"))
-        self.result |= {"machine": machine(), "quick": options.quick, "notes": options.note,
-                        "failed": {}}
-
-    def wants(self, part):
-        return not self.options.only or part in self.options.only
-
-    def sides(self):
-        if self.options.side in (None, "moldau"):
-            yield Moldau(self.options.build / "moldau", self.folder / f"{self.name}-moldau",
-                         self.port)
-        if self.options.side in (None, "kafka"):
-            yield Kafka(self.folder / "kafka" / "lib", self.folder / f"{self.name}-apache",
-                        self.port)
-
-    def guarded(self, nodes, what, work):
-        """What was measured stays measured when something fails, or is interrupted; the rest goes
-        on with other nodes."""
-        try:
-            with nodes:
-                work()
-        except (OSError, RuntimeError) as error:
-            self.result["failed"][f"{nodes.name}, {what}"] = str(error)
-            progress(f"{nodes.name}: {what} FAILED: {error}")
-            for node in ALL:
-                path = self.folder / f"failed-{nodes.name.replace(' ', '-')}-{node}.log"
-                path.write_text(nodes.last_logs.get(node, ""), encoding="utf-8")
-        finally:
-            write_json(self.path, self.result)
+    empty_result = {"rounds": [], "gaps": {}}
 
     def load(self, sides):
         """In turns, the first one alternating: a ratio is taken within its round."""
@@ -128,7 +84,7 @@ class Bench:
             finally:
                 if done:
                     self.result["gaps"].setdefault(nodes.name, {})[part] = gaps.summary(done)
-                    write_json(self.path, self.result)
+                    self.save()
             last = done[-1]
             progress(f"  {number + 1}: longest {max(last['gaps_ms']):.0f} ms, on return "
                      f"{max(last['return_ms']):.0f} ms, {last['errors']} errors, took {last['strike_s']:.1f} s"
@@ -152,11 +108,7 @@ class Bench:
             nodes, self.options.build, self.folder, 4 if self.options.quick else 10, progress)
 
     def run(self):
-        if self.options.side != "moldau":
-            ApacheKafka.install(self.folder / "kafka" / "lib")
-        sides = list(self.sides())
-        for nodes in sides:
-            self.result["versions"][nodes.name] = nodes.version()
+        sides = self.sides()
         if self.wants("load"):
             self.load(sides)
         for nodes in sides:

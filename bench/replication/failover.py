@@ -16,19 +16,18 @@ import subprocess
 import sys
 from typing import Any
 
-from bench.broker.run import machine
 from bench.common import arguments
 from bench.common.at_rest import start
-from bench.common.brokers import ApacheKafka
+from bench.common.comparison import Comparison
 from bench.common.report import tell_failures
-from bench.controller.controller import progress, write_json
+from bench.common.results import progress, write_json
 from bench.replication.failover_report import section, table, with_section
 from bench.replication.struck_nodes import Hands, KafkaOnBadDisks, MoldauOnBadDisks
 from tests.harness import links
-from tests.harness.nodes import ALL, Kafka, Moldau
+from tests.harness.apache_kafka import Kafka
+from tests.harness.nodes import ALL, Nodes
 from tests.harness.paths import ROOT
 
-PORT = 22290
 SCENARIOS = ("leader-killed", "controller-killed", "rolling-restart", "network-cut", "slow-disk", "disk-full",
              "power-loss")
 DISK_SCENARIOS = ("slow-disk", "disk-full", "power-loss")
@@ -44,31 +43,22 @@ def figures(report: dict[str, Any]) -> dict[str, Any]:
             "recovered_s": -1 if -1 in recovered else max(recovered, default=-1)}
 
 
-class Bench:
+class Bench(Comparison):
+    name, port = "failover", 22290
+    empty_result: dict[str, Any] = {"runs": {}}
+
     def __init__(self, options: argparse.Namespace) -> None:
-        self.options = options
-        self.folder = options.build / "bench"
+        super().__init__(options)
         self.reports = self.folder / "failover"
-        self.reports.mkdir(parents=True, exist_ok=True)
-        self.path = self.folder / "failover.json"
-        self.result: dict[str, Any] = {"versions": {}, "runs": {}}
-        if (options.only or options.side) and self.path.exists():
-            self.result = json.loads(self.path.read_text(encoding="utf-8"))
-        self.result |= {"machine": machine(), "quick": options.quick, "notes": options.note, "failed": {}}
+        self.reports.mkdir(exist_ok=True)
 
-    def sides(self) -> list[str]:
-        both = {"moldau": Moldau.name, "kafka": Kafka.name}
-        return [both[self.options.side]] if self.options.side else list(both.values())
+    def on_bad_disks(self, side: Nodes) -> Nodes:
+        program = self.options.build / "moldau"
+        if isinstance(side, Kafka):
+            return KafkaOnBadDisks(program, side.libraries, side.folder, self.port)
+        return MoldauOnBadDisks(program, program, side.folder, self.port)
 
-    def nodes(self, side: str, scenario: str) -> Any:
-        bad_disks = scenario in DISK_SCENARIOS
-        program, folder = self.options.build / "moldau", self.folder / f"failover-{side.split()[0].lower()}"
-        if side == Moldau.name:
-            return MoldauOnBadDisks(program, program, folder, PORT) if bad_disks else Moldau(program, folder, PORT)
-        libraries = self.folder / "kafka" / "lib"
-        return KafkaOnBadDisks(program, libraries, folder, PORT) if bad_disks else Kafka(libraries, folder, PORT)
-
-    def lab(self, nodes: Any, scenario: str, name: str) -> dict[str, Any]:
+    def lab(self, nodes: Nodes, scenario: str, name: str) -> dict[str, Any]:
         """Runs a scenario against running nodes, and returns its report."""
         hands = Hands(nodes, self.reports)
         hands.start()
@@ -91,17 +81,17 @@ class Bench:
             raise RuntimeError(f"the run says nothing: {data['why']}")
         return data
 
-    def measure(self, side: str, scenario: str, number: int) -> None:
+    def measure(self, side: Nodes, scenario: str, number: int) -> None:
         """Saves the results so far, even after a failure or an interruption."""
-        name = f"{scenario}-{side.replace(' ', '-')}-{number + 1}"
+        name = f"{scenario}-{side.name.replace(' ', '-')}-{number + 1}"
         progress(name)
         network: Any = links.Network(ALL) if scenario == "network-cut" else contextlib.nullcontext()
-        nodes = self.nodes(side, scenario)
+        nodes = self.on_bad_disks(side) if scenario in DISK_SCENARIOS else side
         try:
             with network as nodes.network, nodes:
                 start(nodes)
                 found = figures(self.lab(nodes, scenario, name))
-            self.result["runs"].setdefault(scenario, {}).setdefault(side, []).append(found)
+            self.result["runs"].setdefault(scenario, {}).setdefault(side.name, []).append(found)
             progress(f"  longest outage {found['outage_s']:.2f} s, {found['lost']} lost")
         except (OSError, RuntimeError, subprocess.SubprocessError) as error:
             self.result["failed"][name] = str(error)
@@ -109,21 +99,18 @@ class Bench:
             for node in ALL:
                 (self.reports / f"{name}-node-{node}.log").write_text(nodes.last_logs.get(node, ""), encoding="utf-8")
         finally:
-            write_json(self.path, self.result)
+            self.save()
 
     def run(self) -> None:
         """The order of the sides alternates between rounds."""
         sides = self.sides()
-        if Kafka.name in sides:
-            ApacheKafka.install(self.folder / "kafka" / "lib")
         scenarios = self.options.only or SCENARIOS
         if not links.possible():
             scenarios = [name for name in scenarios if name != "network-cut"]
             progress("network-cut: not measured: it needs root, ip and iptables")
         for side in sides:
-            self.result["versions"][side] = self.nodes(side, "").version()
             for scenario in scenarios:
-                self.result["runs"].get(scenario, {}).pop(side, None)
+                self.result["runs"].get(scenario, {}).pop(side.name, None)
         for number in range(self.options.rounds):
             for scenario in scenarios:
                 for side in sides if number % 2 == 0 else sides[::-1]:

@@ -1,5 +1,9 @@
 """For how long a client gets no acknowledgement, partition by partition, while a node is killed,
-paused, cut off, or stopped cleanly."""
+paused, cut off, or stopped cleanly.
+
+These faults are the harness's, not the lab's: each round picks its victim in turn and counts only that node's
+partitions, for two clients with different settings at once, which a scenario of `moldau lab run` cannot express.
+"""
 
 import math
 import statistics
@@ -7,9 +11,11 @@ import subprocess
 import threading
 import time
 
-from tests.harness.nodes import ALL
-from tests.support.kills import all_led, healthy
-from tests.support.node_client import NONE, TOPIC_EXISTS, until
+from tests.harness.children import spawn
+from tests.harness.nodes import ALL, healthy
+from tests.harness.waiting import until
+from tests.support.kills import all_led
+from tests.support.node_client import NONE, TOPIC_EXISTS
 
 PARTITIONS = 12
 PER_PARTITION = 200  # records a second
@@ -31,8 +37,8 @@ class Steady:
         self.name = f"{nodes.name}: {topic}"
         self.gaps, self.failed, self.state = [], [], None
         self.calm_since = None  # without a break
-        self.process = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", str(program), "steady", "-b", nodes.addresses(),
+        self.process = spawn(
+            [str(program), "steady", "-b", nodes.addresses(),
              "-t", topic, "--per-partition", str(PER_PARTITION), "--record-bytes", "100",
              *(part for one in settings for part in ("--set", one))],
             stdout=subprocess.PIPE, text=True)

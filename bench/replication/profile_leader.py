@@ -10,8 +10,10 @@ import time
 import zlib
 
 from bench.common.at_rest import start
+from tests.harness.children import spawn
 from tests.harness.nodes import ALL
-from tests.support.node_client import NONE, TOPIC_EXISTS, until
+from tests.harness.waiting import until
+from tests.support.node_client import NONE, TOPIC_EXISTS
 
 PARTITIONS = 12
 SAMPLES_PER_SECOND = 199
@@ -111,8 +113,8 @@ def measure(nodes, build, folder, seconds, progress):
     until(lambda: client.create_led_by_first(
         "profile", PARTITIONS, ALL, [("write.caching", "true"), ("min.insync.replicas", "2")]) in (
             NONE, TOPIC_EXISTS), "the topic to profile")
-    load = subprocess.Popen(
-        ["setpriv", "--pdeathsig", "KILL", str(build / "moldau_load"), "produce", "-b",
+    load = spawn(
+        [str(build / "moldau_load"), "produce", "-b",
          nodes.addresses(), "-t", "profile", "--seconds", str(seconds + 3), "--warmup", "0"],
         stdout=subprocess.PIPE)
     out = {"partitions": PARTITIONS}

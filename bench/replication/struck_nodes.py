@@ -6,7 +6,8 @@ import subprocess
 import threading
 from typing import Any
 
-from tests.harness.nodes import ALL, Kafka, Moldau, Nodes
+from tests.harness.apache_kafka import Kafka
+from tests.harness.nodes import ALL, Moldau, Nodes
 
 ACTIONS = ("start", "stop", "kill", "pause", "resume", "cut", "join", "slow-disk", "fill-disk", "free-disk",
            "lose-power")
@@ -21,10 +22,10 @@ class OnBadDisks(Nodes):
 
     def path(self, node: int, name: str) -> pathlib.Path:
         """A path beside the data directory, because Apache Kafka rejects unknown folders inside it."""
-        return pathlib.Path(self.home(node)) / name
+        return self.home(node) / name
 
-    def make(self) -> None:
-        super().make()
+    def format(self) -> None:
+        super().format()
         for node in ALL:
             self.path(node, "data").mkdir(exist_ok=True)
             self.power_loss(node, "--nothing")
@@ -97,7 +98,7 @@ class Hands(threading.Thread):
 
     def revive(self, node: int) -> None:
         """Clears the disk fault, and restarts the node if the fault made it exit."""
-        (pathlib.Path(self.nodes.home(node)) / "fault").unlink(missing_ok=True)
+        self.nodes.path(node, "fault").unlink(missing_ok=True)
         process = self.nodes.processes.get(node)
         if process is None or process.poll() is not None:
             self.nodes.start(node)

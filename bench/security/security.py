@@ -18,12 +18,10 @@ from typing import Any
 
 from bench.common import arguments
 from bench.common.at_rest import start
-from bench.common.brokers import ApacheKafka
+from bench.common.comparison import Comparison
 from bench.common.loads import DURABILITY, RATE_MB_S, TOPIC, Load
 from bench.common.report import SECURITY, tell_failures
-from bench.controller.controller import write_docs, write_json
-from bench.replication import cluster
-from bench.replication.cluster import STARTED, progress
+from bench.common.results import STARTED, progress, write_docs
 from bench.security.secured import Security
 from bench.security.security_report import section, table
 from tests.harness.nodes import Nodes
@@ -35,10 +33,9 @@ MAX_SECONDS = 12 * 60  # a round that would end later is skipped
 Figures = dict[str, float]
 
 
-class Bench(cluster.Bench):
+class Bench(Comparison):
     name, port = "security", 22390
-    nothing: dict[str, Any] = {part: {} for part in PARTS}
-    result: dict[str, Any]
+    empty_result: dict[str, Any] = {part: {} for part in PARTS}
 
     def started(self, nodes: Nodes, security: Security | None) -> Load:
         """Starts a cluster and warms it up."""
@@ -103,19 +100,16 @@ class Bench(cluster.Bench):
                                   "--benchmark_filter=^decide/"], capture_output=True, check=True)
         self.result["rights"] = {benchmark["label"]: benchmark["cpu_time"]
                                  for benchmark in json.loads(process.stdout)["benchmarks"]}
-        write_json(self.path, self.result)
+        self.save()
 
     def run(self) -> dict[str, Any]:
-        if self.options.side != "moldau":
-            ApacheKafka.install(self.folder / "kafka" / "lib")
         if self.wants("rights") and self.options.side != "kafka":
             self.rights()
         if not self.wants("load"):
             return self.result
         security = Security(self.options.build / "moldau", self.folder / "security-keys")
-        sides = list(self.sides())
+        sides = self.sides()
         for nodes in sides:
-            self.result["versions"][nodes.name] = nodes.version()
             self.result["load"].pop(nodes.name, None)
         began = time.monotonic()
         for number in range(self.options.rounds):

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from bench.common.loads import PARTITIONS, Load
+from tests.harness.children import spawn
 from tests.harness.nodes import ALL, Nodes
 from tests.support.wire import Body
 
@@ -102,8 +103,8 @@ class Cleaning:
     def produce_until(self, is_done: Callable[[float], bool]) -> tuple[dict[str, float], float]:
         """Produces at a steady rate until `is_done`. Returns the latencies in µs and the broker's peak memory."""
         self.nodes.check()
-        producing = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", str(self.load.program), "produce", "-b", self.nodes.addresses(), "-t",
+        producing = spawn(
+            [str(self.load.program), "produce", "-b", self.nodes.addresses(), "-t",
              "load", "--rate", str(RATE_MB_S), "--warmup", str(WARM_UP_SECONDS), "--seconds", str(2 * MAX_SECONDS)],
             stdout=subprocess.PIPE, text=True)
         begin, peak = time.monotonic(), 0.0

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from typing import Any
 
 from bench.storage.cleaning import segments
-from tests.harness.nodes import ALL, Nodes
-from tests.support.kills import healthy, others
-from tests.support.node_client import NONE, Node, until
+from tests.harness.nodes import ALL, Nodes, healthy, others
+from tests.harness.waiting import until
+from tests.support.node_client import NONE, Node
 from tests.support.wire import Answer, Body, Connection, request
 
 GROUPS, PARTITIONS = 1000, 10  # PARTITIONS is for the topic that they read

@@ -8,20 +8,18 @@ even if the run is interrupted. That file keeps earlier results for anything tha
 stop when this program exits; after a failure their logs are kept beside that file.
 """
 
+import functools
 import sys
 from typing import Any
 
 from bench.common import arguments
-from bench.common.brokers import ApacheKafka
+from bench.common.comparison import Comparison
 from bench.common.report import COMPACTION, tell_failures
-from bench.controller.controller import write_docs
-from bench.replication import cluster
-from bench.replication.cluster import progress
+from bench.common.results import progress, write_docs
 from bench.storage import commits
 from bench.storage.cleaning import Cleaning
 from bench.storage.compaction_report import section, table
-from tests.harness.nodes import ALL, Nodes
-from tests.support.kills import healthy
+from tests.harness.nodes import Nodes, healthy
 
 PARTS = ("cleaning", "commits")
 # All groups have the same coordinator, and the cleaner starts promptly.
@@ -30,24 +28,16 @@ log.cleaner.backoff.ms=1000
 """
 
 
-def start(nodes: Nodes) -> None:
-    nodes.make()
-    for node in ALL:
-        with open(nodes.properties(node), "a", encoding="utf-8") as file:
-            file.write(SETTINGS)
-    nodes.start()
-    healthy(nodes)
-
-
-class Bench(cluster.Bench):
+class Bench(Comparison):
     name, port = "compaction", 22290
-    nothing: dict[str, Any] = {part: {} for part in PARTS}
-    result: dict[str, Any]
+    empty_result: dict[str, Any] = {part: {} for part in PARTS}
 
     def measure(self, part: str, nodes: Nodes) -> None:
         out: dict[str, Any] = {}
         progress(f"{nodes.name}: starting three nodes")
-        start(nodes)
+        nodes.make(SETTINGS)
+        nodes.start()
+        healthy(nodes)
         if part == "cleaning":
             Cleaning(nodes, self.options.build, self.options.quick, progress).measure(out)
         else:
@@ -55,13 +45,10 @@ class Bench(cluster.Bench):
         self.result[part][nodes.name] = out
 
     def run(self) -> dict[str, Any]:
-        if self.options.side != "moldau":
-            ApacheKafka.install(self.folder / "kafka" / "lib")
         for nodes in self.sides():
-            self.result["versions"][nodes.name] = nodes.version()
             for part in filter(self.wants, PARTS):
                 self.result[part].pop(nodes.name, None)
-                self.guarded(nodes, part, lambda part=part, nodes=nodes: self.measure(part, nodes))
+                self.guarded(nodes, part, functools.partial(self.measure, part, nodes))
         return self.result
 
 

@@ -20,16 +20,16 @@ from typing import Any, NamedTuple
 
 from bench.common import arguments
 from bench.common.at_rest import start
-from bench.common.brokers import ApacheKafka
+from bench.common.comparison import Comparison
 from bench.common.loads import DURABILITY, RATE_MB_S, TOPIC, Load
 from bench.common.report import MANY_PARTITIONS, tell_failures
-from bench.controller.controller import write_docs
-from bench.replication import cluster
-from bench.replication.cluster import progress
+from bench.common.results import progress, write_docs
 from bench.replication.gaps import in_sync
 from bench.storage.partitions_report import PARTS, SIDES, section, table
-from tests.harness.nodes import ALL, Kafka, Moldau
-from tests.support.kills import healthy, others, taken_over
+from tests.harness.apache_kafka import Kafka
+from tests.harness.children import spawn
+from tests.harness.nodes import ALL, Moldau, Nodes, healthy, others
+from tests.support.kills import taken_over
 
 FEW, MANY, VERY_MANY = 12, 1000, 10_000
 Counts = tuple[int, ...]
@@ -46,7 +46,7 @@ Figures = dict[str, float]
 
 
 class Side(NamedTuple):
-    nodes: Moldau | Kafka
+    nodes: Nodes
     durability: str
 
     @property
@@ -57,8 +57,8 @@ class Side(NamedTuple):
 @contextlib.contextmanager
 def producing(load: Load) -> Iterator[None]:
     """Runs the steady load during the block. Does not wait for records that are unacknowledged at its end."""
-    process = subprocess.Popen(
-        ["setpriv", "--pdeathsig", "KILL", str(load.program), "produce", "-b", load.nodes.addresses(), "-t", TOPIC,
+    process = spawn(
+        [str(load.program), "produce", "-b", load.nodes.addresses(), "-t", TOPIC,
          "--rate", str(RATE_MB_S), *SPREAD, "--seconds", "3600"], stdout=subprocess.DEVNULL)
     try:
         yield
@@ -112,10 +112,9 @@ def restart(load: Load, partitions: int, out: Figures) -> None:
 MEASURE = {"latency": latency, "throughput": throughput, "restart": restart}
 
 
-class Bench(cluster.Bench):
+class Bench(Comparison):
     name, port = "partitions", 22590
-    nothing: dict[str, Any] = {part: {} for part in PARTS}
-    result: dict[str, Any]
+    empty_result: dict[str, Any] = {part: {} for part in PARTS}
 
     def clusters(self, part: str, side: Side) -> list[Counts]:
         """For each cluster to start, the partition counts of its successive topics."""
@@ -152,11 +151,7 @@ class Bench(cluster.Bench):
                              f"{number + 1}", functools.partial(self.measure, part, side, counts, out))
 
     def run(self) -> dict[str, Any]:
-        if self.options.side != "moldau":
-            ApacheKafka.install(self.folder / "kafka" / "lib")
         sides = [Side(nodes, durability) for nodes in self.sides() for durability in ("synced", "cached")]
-        for side in sides:
-            self.result["versions"][side.nodes.name] = side.nodes.version()
         plan = {part: [side for side in sides if self.clusters(part, side)] for part in PARTS if self.wants(part)}
         for part, measured in plan.items():
             for side in measured:

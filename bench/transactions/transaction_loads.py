@@ -10,10 +10,10 @@ from types import TracebackType
 
 from bench.common.at_rest import start
 from bench.replication.gaps import PARTITIONS, in_sync
-from tests.harness.nodes import ALL, Nodes
+from tests.harness.nodes import ALL, Nodes, healthy
+from tests.harness.waiting import until
 from tests.programs import java
-from tests.support.kills import healthy
-from tests.support.node_client import NONE, TOPIC_EXISTS, until
+from tests.support.node_client import NONE, TOPIC_EXISTS
 
 JVM = ["-Xmx1g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]
 RATE = 100  # transactions per second

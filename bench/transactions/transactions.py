@@ -10,23 +10,20 @@ results for anything that --only or --side leaves out. All nodes stop when this 
 logs are kept beside that file.
 """
 
-import argparse
-import json
 import sys
 import time
 from collections.abc import Callable
 from typing import Any
 
-from bench.broker.run import machine
 from bench.common import arguments
-from bench.common.brokers import ApacheKafka
+from bench.common.comparison import Comparison
 from bench.common.report import TRANSACTIONS, tell_failures
-from bench.controller.controller import write_docs, write_json
+from bench.common.results import STARTED, progress, write_docs
 from bench.transactions.transaction_loads import install, killed, load, streams
 from bench.transactions.transactions_report import section, table
-from tests.harness.nodes import ALL, Kafka, Moldau
+from tests.harness.apache_kafka import Kafka
+from tests.harness.nodes import Moldau, Nodes
 
-PORT = 22190
 PARTS = ("load", "streams", "killed")
 # Apache Kafka gets fewer kills, because each takes it half a minute.
 KILLS = {Moldau.name: 20, Kafka.name: 4}
@@ -34,35 +31,13 @@ QUICK_KILLS = {Moldau.name: 3, Kafka.name: 1}
 LINES = 20_000
 QUICK_LINES = 5_000
 MAX_SECONDS = 14 * 60  # a round that would end later is skipped
-STARTED = time.monotonic()
 
 
-def progress(text: str) -> None:
-    print(f"[{time.monotonic() - STARTED:4.0f}s] {text}", file=sys.stderr, flush=True)
+class Bench(Comparison):
+    name, port = "transactions", 22190
+    empty_result: dict[str, Any] = {part: {} for part in PARTS}
 
-
-class Bench:
-    def __init__(self, options: argparse.Namespace) -> None:
-        self.options = options
-        self.folder = options.build / "bench"
-        self.folder.mkdir(parents=True, exist_ok=True)
-        self.path = self.folder / "transactions.json"
-        self.result: dict[str, Any] = {"versions": {}, **{part: {} for part in PARTS}}
-        if (options.only or options.side) and self.path.exists():
-            self.result = json.loads(self.path.read_text(encoding="utf-8"))
-        self.result |= {"machine": machine(), "quick": options.quick, "notes": options.note, "failed": {}}
-
-    def sides(self) -> list[Moldau | Kafka]:
-        both: list[Moldau | Kafka] = []
-        if self.options.side != "kafka":
-            both.append(Moldau(self.options.build / "moldau", self.folder / "transactions-moldau", PORT))
-        if self.options.side != "moldau":
-            libraries = self.folder / "kafka" / "lib"
-            ApacheKafka.install(libraries)
-            both.append(Kafka(libraries, self.folder / "transactions-apache", PORT))
-        return both
-
-    def measure(self, part: str, nodes: Moldau | Kafka) -> None:
+    def measure(self, part: str, nodes: Nodes) -> None:
         """Runs one more round. Saves the results so far, even after a failure or an interruption."""
         out = self.result[part].setdefault(nodes.name, [])
 
@@ -79,15 +54,11 @@ class Bench:
             with nodes:
                 parts[part]()
         except Exception as error:  # the other parts are measured after any error
-            self.result["failed"][f"{nodes.name}, {part}"] = repr(error)
-            report(f"{part} FAILED: {error}")
-            for node in ALL:
-                path = self.folder / f"failed-{nodes.name.replace(' ', '-')}-{node}.log"
-                path.write_text(nodes.last_logs.get(node, ""), encoding="utf-8")
+            self.record_failure(nodes, part, repr(error))
         finally:
-            write_json(self.path, self.result)
+            self.save()
 
-    def kills(self, nodes: Moldau | Kafka) -> int:
+    def kills(self, nodes: Nodes) -> int:
         return self.options.kills or (QUICK_KILLS if self.options.quick else KILLS)[nodes.name]
 
     def run(self) -> None:
@@ -96,7 +67,6 @@ class Bench:
         sides = self.sides()
         parts = self.options.only or PARTS
         for nodes in sides:
-            self.result["versions"][nodes.name] = nodes.version()
             for part in parts:
                 self.result[part].pop(nodes.name, None)
         took: dict[str, float] = {}

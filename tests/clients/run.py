@@ -20,8 +20,9 @@ import sys
 import tempfile
 import time
 
-from tests.clients import brokers, one_address
+from tests.clients import brokers
 from tests.harness import ports
+from tests.harness.children import kill_after
 from tests.harness.paths import ROOT
 from tests.support.registries import Skip, go_program, install_step, mark, node_modules, python_environment, up_to_date
 
@@ -175,7 +176,7 @@ def run_suite(count, client, kind, bootstrap, cases, log):
                    "PYTHONDONTWRITEBYTECODE": "1", "MOLDAU_TEST_RUN": f"{int(time.time()):x}"}
     with subprocess.Popen([*kind.command(), bootstrap, *cases], cwd=ROOT, stdout=subprocess.PIPE,
                           stderr=log, text=True, env=environment) as suite:
-        with brokers.Deadline(suite, SUITE_SECONDS):
+        with kill_after(suite, SUITE_SECONDS):
             for line in suite.stdout:
                 count.line(client, line.rstrip("\n"))
         code = suite.wait()
@@ -199,7 +200,7 @@ def run_seed_programs(count, clients, make_broker, folder, log):
         broker = make_broker(folder / f"seed-{name}", 9092)
         try:
             broker.start()
-        except RuntimeError as error:
+        except (AssertionError, RuntimeError) as error:
             count.fail(f"{name} seed_programs", error)
             continue
         try:
@@ -225,9 +226,7 @@ def chosen(arguments):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    kinds = {kind.name: kind
-             for kind in (brokers.Moldau, one_address.BehindOneAddress, brokers.Secured, brokers.ApacheKafka)}
-    parser.add_argument("--broker", choices=kinds, default="moldau")
+    parser.add_argument("--broker", choices=brokers.KINDS, default="moldau")
     parser.add_argument("--port", type=int, default=21500)
     parser.add_argument("--list", action="store_true")
     parser.add_argument("clients", nargs="*")
@@ -250,7 +249,7 @@ def main():
 
     with tempfile.TemporaryDirectory(prefix="moldau-clients-") as folder:
         folder = pathlib.Path(folder)
-        make = kinds[options.broker]
+        make = brokers.KINDS[options.broker]
         bootstrap = os.environ.get("MOLDAU_TEST_BOOTSTRAP")
         broker = (brokers.Running(bootstrap) if bootstrap
                   else make(folder / "broker", options.port))
@@ -274,7 +273,7 @@ def main():
 def run_all(count, ready, wanted, broker, bootstrap, log):
     try:
         broker.start()
-    except (RuntimeError, OSError, subprocess.SubprocessError) as error:
+    except (AssertionError, RuntimeError, OSError, subprocess.SubprocessError) as error:
         count.fail("broker", f"did not start: {error}")
         return
     try:
@@ -285,7 +284,7 @@ def run_all(count, ready, wanted, broker, bootstrap, log):
     finally:
         try:
             broker.stop()
-        except (RuntimeError, subprocess.SubprocessError) as error:
+        except (AssertionError, subprocess.SubprocessError) as error:
             count.fail("broker", f"did not stop: {error}")
 
 

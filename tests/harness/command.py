@@ -46,3 +46,7 @@ def moldau(*arguments: object, stdin: str = "", cwd: pathlib.Path | None = None,
     return CommandResult(
         subprocess.run([*map(str, under), program, *map(str, arguments)], input=stdin.encode(), capture_output=True,
                        cwd=cwd, env={**environment(), **(env or {})}, timeout=seconds, check=False))
+
+
+def version_of(program: str | pathlib.Path) -> str:
+    return subprocess.run([program, "--version"], capture_output=True, check=True, text=True).stdout.split()[-1]

@@ -1,10 +1,11 @@
-"""Clusters that `moldau local` runs, driven through the command line."""
+"""Clusters that the product launches itself with `moldau local`, driven through the command line."""
 
 import pathlib
 from collections.abc import Sequence
 from typing import Any
 
 from tests.harness.command import OK, CommandResult, moldau
+from tests.harness.paths import BINARY
 from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS
 from tests.support import wire
@@ -14,8 +15,10 @@ from tests.support.login import Login
 class Cluster:
     """A local cluster in a directory of its own. Keyword arguments in `how` are those of command.moldau()."""
 
-    def __init__(self, folder: pathlib.Path, brokers: int = 1, secure: bool = False, port: int | None = None) -> None:
+    def __init__(self, folder: pathlib.Path, brokers: int = 1, secure: bool = False, port: int | None = None,
+                 program: str | pathlib.Path = BINARY) -> None:
         self.folder = pathlib.Path(folder)
+        self.program = program
         self.brokers = brokers
         self.secure = secure
         self.login = ["--command-config", self.folder / "client.properties"] if secure else []
@@ -40,10 +43,10 @@ class Cluster:
     def run(self, *arguments: object, to: int = 0, **how: Any) -> CommandResult:
         """The same, without checking the exit code."""
         brokers = [] if "-b" in arguments else ["-b", self.address(to)]
-        return moldau(*arguments, *brokers, *self.login, **how)
+        return self._moldau(*arguments, *brokers, *self.login, **how)
 
     def local(self, verb: str, *arguments: object, code: int = OK, **how: Any) -> CommandResult:
-        result = moldau("local", verb, *arguments, "--dir", self.folder, **how)
+        result = self._moldau("local", verb, *arguments, "--dir", self.folder, **how)
         assert result.code == code, result
         return result
 
@@ -78,4 +81,7 @@ class Cluster:
 
     def close(self) -> None:
         if self.folder.exists() and any(self.folder.glob("broker-*")):
-            moldau("local", "stop", "--dir", self.folder)
+            self._moldau("local", "stop", "--dir", self.folder)
+
+    def _moldau(self, *arguments: object, **how: Any) -> CommandResult:
+        return moldau(*arguments, **{"program": self.program, **how})

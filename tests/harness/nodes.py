@@ -1,17 +1,24 @@
-"""Clusters of three combined nodes on this machine: Moldau's, and Apache Kafka's beside it.
+"""Launches nodes as child processes, each from its own server.properties.
 
-Every node is a child of this process and ends with it. Nothing here waits for a node to serve: that
-is what is measured.
+Moldau and Apache Kafka (apache_kafka.py) differ only in their command line, so faults and measurements treat both
+alike. start() does not wait until a node serves, because benchmarks measure that; healthy() does.
 """
 
-import fcntl
+import contextlib
 import os
 import pathlib
 import signal
 import subprocess
-import time
+from collections.abc import Mapping, Sequence
+from typing import Any, Protocol, Self
 
-from bench.common.brokers import KAFKA, ApacheKafka, cpu_seconds
+from tests.harness import folders, usage
+from tests.harness.children import spawn
+from tests.harness.command import version_of
+from tests.harness.links import Network
+from tests.harness.ports import controller_port
+from tests.harness.waiting import until, wait_until
+from tests.support.login import Login
 from tests.support.node_client import Node
 
 ALL = (0, 1, 2)
@@ -27,199 +34,212 @@ log.dirs={data}
 """
 
 
+class Security(Protocol):
+    """The credentials and settings of a secured cluster."""
+
+    login: Login
+    of_format: list[str]  # options for Apache Kafka's storage tool
+
+    def settings(self, host: str, port: int, controller_port: int) -> str: ...
+
+
 class Nodes:
-    """What both have in common: processes, their folders and their ports."""
+    """A cluster's processes, folders and ports. Node N listens on first_port + N.
+
+    As a context manager it kills the nodes and removes their folder at the end."""
 
     name = ""
 
-    def __init__(self, folder, first_port):
-        self.folder, self.first_port = pathlib.Path(folder), first_port
-        self.processes = {}
-        self.last_logs = {}  # what the nodes told that are laid aside now
-        self.network = None  # links.Network: each node in a namespace of its own
-        self.security = None  # secured.Security: who may connect
+    def __init__(self, folder: pathlib.Path, first_port: int, ids: Sequence[int] = ALL,
+                 env: Mapping[str, str] | None = None, cwd: pathlib.Path | None = None) -> None:
+        self.folder, self.first_port, self.ids = folder, first_port, ids
+        self.env, self.cwd = env, cwd
+        self.processes: dict[int, subprocess.Popen[bytes]] = {}
+        self.last_logs: dict[int, str] = {}  # saved before the folder is removed
+        self.network: Network | None = None
+        self.security: Security | None = None
 
-    def __enter__(self):
+    def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self.end()
-        self.last_logs = {node: self.log(node) for node in ALL}
-        self.lay_aside()
-        # 90,000 files can take minutes, which nobody need wait for but who calls settle().
-        aside = map(str, self.folder.parent.glob(f"{self.folder.name}-*"))
-        lock = self._lock(fcntl.LOCK_SH)
-        subprocess.Popen(["rm", "-rf", *aside], start_new_session=True, pass_fds=[lock])
-        os.close(lock)
+        self.last_logs = {node: self.log(node) for node in self.ids}
+        folders.remove_in_background(self.folder)
 
-    def settle(self):
-        """Waits until the folders of earlier clusters are removed, those of other programs too, and
-        the disk has nothing left to write: it would disturb what is measured next."""
-        os.close(self._lock(fcntl.LOCK_EX))
+    def settle(self) -> None:
+        """Waits until earlier clusters are removed and the disk is idle, so that neither disturbs a measurement."""
+        folders.wait_for_removals(self.folder.parent)
         os.sync()
 
-    def _lock(self, kind):
-        """Of the folder that has those of all clusters. Who removes some shares it until the end."""
-        lock = os.open(self.folder.parent, os.O_RDONLY)
-        fcntl.flock(lock, kind)
-        return lock
+    def command(self, node: int) -> list[str]:
+        raise NotImplementedError
 
-    def lay_aside(self):
-        if self.folder.exists():
-            self.folder.rename(f"{self.folder}-{time.time_ns()}")
+    def version(self) -> str:
+        raise NotImplementedError
 
-    def end(self):
-        for node in list(self.processes):
-            self.kill(node)
+    # Addresses and files
 
-    def port(self, node):
-        return self.first_port + node
-
-    def host(self, node):
+    def host(self, node: int) -> str:
         return self.network.address(node) if self.network else "127.0.0.1"
 
-    def addresses(self):
-        """As a client takes them."""
-        return ",".join(f"{self.host(n)}:{self.port(n)}" for n in ALL)
+    def port(self, node: int) -> int:
+        return self.first_port + node
 
-    def grpc_addresses(self):
-        """Of the controller listeners, for Moldau's own client."""
-        return ",".join(f"{self.host(n)}:{self.port(n) + 10_000}" for n in ALL)
+    def address(self, node: int) -> str:
+        return f"{self.host(node)}:{self.port(node)}"
 
-    def client(self, node):
+    def controller_address(self, node: int) -> str:
+        return f"{self.host(node)}:{controller_port(self.port(node))}"
+
+    def addresses(self) -> str:
+        """The bootstrap servers for a Kafka client."""
+        return ",".join(map(self.address, self.ids))
+
+    def grpc_addresses(self) -> str:
+        """The same for Moldau's own clients, which use the controller listeners."""
+        return ",".join(map(self.controller_address, self.ids))
+
+    def client(self, node: int) -> Node:
         return Node(self.port(node), self.host(node), self.security and self.security.login)
 
-    def home(self, node):
+    def home(self, node: int) -> pathlib.Path:
         return self.folder / f"node-{node}"
 
-    def log(self, node):
-        """All that it told since the cluster was made."""
+    def properties(self, node: int) -> pathlib.Path:
+        return self.home(node) / "server.properties"
+
+    def log(self, node: int) -> str:
+        """Everything that the node has logged, across restarts."""
         path = self.home(node) / "log"
         return path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
 
-    def make(self):
-        """Three nodes that were never started; those of before are ended, and laid aside."""
+    # Configuration
+
+    def make(self, settings: str = "") -> None:
+        """Replaces the cluster with one that has never run. `settings` are more lines for every node."""
         self.end()
-        self.lay_aside()
-        voters = ",".join(f"{n}@{self.host(n)}:{self.port(n) + 10_000}" for n in ALL)
-        for node in ALL:
-            self.home(node).mkdir(parents=True)
-            at = {"host": self.host(node), "port": self.port(node),
-                  "controller_port": self.port(node) + 10_000}
-            self.properties(node).write_text(
-                PROPERTIES.format(node=node, voters=voters, data=self.home(node) / "data", **at)
-                + (self.security.settings(**at) if self.security else ""), encoding="utf-8")
+        folders.set_aside(self.folder)
+        for node in self.ids:
+            self.write_properties(node, self.default_properties(node) + settings)
+        self.format()
 
-    def properties(self, node):
-        return self.home(node) / "server.properties"
+    def default_properties(self, node: int) -> str:
+        """Every node is both broker and controller."""
+        host, port = self.host(node), self.port(node)
+        voters = ",".join(f"{voter}@{self.controller_address(voter)}" for voter in self.ids)
+        text = PROPERTIES.format(node=node, voters=voters, host=host, port=port,
+                                 controller_port=controller_port(port), data=self.home(node) / "data")
+        return text + (self.security.settings(host, port, controller_port(port)) if self.security else "")
 
-    def command(self, node):
-        raise NotImplementedError
+    def write_properties(self, node: int, text: str) -> None:
+        self.home(node).mkdir(parents=True, exist_ok=True)
+        self.properties(node).write_text(text, encoding="utf-8")
 
-    def start(self, *which):
-        for node in which or ALL:
-            inside = self.network.inside(node) if self.network else []
+    def add_properties(self, node: int, lines: str) -> None:
+        """They take effect at the next start, and override earlier lines."""
+        self.write_properties(node, self.properties(node).read_text(encoding="utf-8") + lines)
+
+    def format(self) -> None:
+        """Prepares the data directories. Moldau does that itself at its first start."""
+
+    # Processes
+
+    def start(self, *nodes: int) -> None:
+        """Starts all nodes if none is named."""
+        for node in nodes or self.ids:
+            namespace = self.network.inside(node) if self.network else []
             with open(self.home(node) / "log", "ab") as log:
-                self.processes[node] = subprocess.Popen(
-                    ["setpriv", "--pdeathsig", "KILL", *inside, *self.command(node)],
-                    stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT,
-                    start_new_session=True)
+                self.processes[node] = spawn([*namespace, *self.command(node)], stdin=subprocess.DEVNULL, stdout=log,
+                                             stderr=log, env=self.env, cwd=self.cwd, start_new_session=True)
 
-    def pid(self, node):
-        return self.processes[node].pid
-
-    def kill(self, node):
-        """-9; returns once the process is gone."""
+    def kill(self, node: int) -> None:
+        """Sends SIGKILL, and waits until the process is gone."""
         process = self.processes.pop(node)
         process.kill()
         process.wait()
 
-    def pause(self, node):
+    def end(self) -> None:
+        """Kills all nodes, and keeps their files."""
+        for node in list(self.processes):
+            self.kill(node)
+
+    def pause(self, node: int) -> None:
         self.processes[node].send_signal(signal.SIGSTOP)
 
-    def resume(self, node):
+    def resume(self, node: int) -> None:
         self.processes[node].send_signal(signal.SIGCONT)
 
-    def stop_one(self, node):
-        """Cleanly; returns once the process is gone."""
+    def stop_one(self, node: int, seconds: float = STOP_SECONDS) -> int:
+        """Shuts a node down cleanly, and returns its exit code."""
         self.processes[node].terminate()
-        self.processes[node].wait(STOP_SECONDS)
-        del self.processes[node]
+        self.processes[node].wait(seconds)
+        return self.processes.pop(node).returncode
 
-    def stop(self):
-        """All cleanly, together, as `moldau local stop` and a deployment tool do it."""
+    def stop(self) -> None:
+        """Shuts all nodes down at once, as `moldau local stop` does, and kills those that take too long."""
         for process in self.processes.values():
             process.terminate()
-        for node, process in list(self.processes.items()):
-            try:
+        for process in self.processes.values():
+            with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(STOP_SECONDS)
-                del self.processes[node]
-            except subprocess.TimeoutExpired:
-                self.kill(node)
+        self.end()
 
-    def check(self):
-        """Nobody has ended by itself."""
+    def check(self) -> None:
+        """Raises if a node has exited by itself."""
         for node, process in self.processes.items():
             if process.poll() is not None:
                 tail = "\n".join(self.log(node).splitlines()[-15:])
                 raise RuntimeError(f"{self.name}: node {node} ended with {process.returncode}:\n{tail}")
 
-    def memory_mb(self):
-        """What each holds now."""
-        return [_resident_mb(self.pid(node)) for node in ALL]
+    def wait_for_log(self, node: int, text: str, times: int = 1) -> None:
+        def is_logged() -> bool:
+            self.check()
+            return self.log(node).count(text) >= times
 
-    def cpu_seconds(self):
-        return [cpu_seconds(self.pid(node)) for node in ALL]
+        wait_until(is_logged, f"node {node} logs {text!r}")
+
+    def pid(self, node: int) -> int:
+        return self.processes[node].pid
+
+    def memory_mb(self) -> list[float]:
+        """The resident size of each node."""
+        return [usage.memory_bytes(self.pid(node), "VmRSS") / 1e6 for node in self.ids]
+
+    def cpu_seconds(self) -> list[float]:
+        return [usage.cpu_seconds(self.pid(node)) for node in self.ids]
 
 
 class Moldau(Nodes):
     name = "Moldau"
 
-    def __init__(self, binary, folder, first_port):
-        super().__init__(folder, first_port)
+    def __init__(self, binary: str | pathlib.Path, folder: pathlib.Path, first_port: int, **options: Any) -> None:
+        super().__init__(folder, first_port, **options)
         self.binary = str(binary)
 
-    def command(self, node):
+    def command(self, node: int) -> list[str]:
         return [self.binary, "serve", "--config", str(self.properties(node))]
 
-    def version(self):
-        return subprocess.run([self.binary, "--version"], capture_output=True, check=True,
-                              text=True).stdout.split()[-1]
+    def version(self) -> str:
+        return version_of(self.binary)
 
 
-class Kafka(Nodes):
-    """KRaft with Kafka's defaults, and the JVM settings of kafka-server-start.sh."""
+def healthy(nodes: Nodes) -> int:
+    """Waits until every node reports all brokers unfenced and the same active controller, and returns its id."""
+    quorums: dict[int, tuple[int, int]] = {}
 
-    name = "Apache Kafka"
+    def agree() -> bool:
+        nodes.check()
+        for node in nodes.ids:
+            with contextlib.closing(nodes.client(node)) as client:
+                if client.brokers() != dict.fromkeys(nodes.ids, False):
+                    return False
+                quorums[node] = client.quorum()
+        return len(set(quorums.values())) == 1 and quorums[nodes.ids[0]][0] in nodes.ids
 
-    def __init__(self, libraries, folder, first_port):
-        super().__init__(folder, first_port)
-        self.libraries = pathlib.Path(libraries)
-
-    def java(self, *arguments):
-        return ["java", "-Dlog4j2.configurationFile=" + str(KAFKA / "log4j2.properties"), "-cp",
-                f"{self.libraries}/*", *arguments]
-
-    def make(self):
-        """Formatting is not part of what a start is measured by: it is done once, beforehand."""
-        super().make()
-        formats = [subprocess.Popen(
-            self.java("kafka.tools.StorageTool", "format", "-t", "bW9sZGF1LWJlbmNobWFyaw", "-c",
-                      str(self.properties(node)), *(self.security.of_format if self.security else [])),
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for node in ALL]
-        if any([process.wait() for process in formats]):
-            raise RuntimeError("Apache Kafka's directories could not be formatted")
-
-    def command(self, node):
-        return self.java(*ApacheKafka.HEAP, *ApacheKafka.TUNING, "kafka.Kafka",
-                         str(self.properties(node)))
-
-    def version(self):
-        return next(self.libraries.glob("kafka_2.13-*.jar")).stem.split("-")[-1]
+    until(agree, f"{nodes.name}: all nodes in service", pause=0.02)
+    return quorums[nodes.ids[0]][0]
 
 
-def _resident_mb(pid):
-    for line in pathlib.Path(f"/proc/{pid}/status").read_text(encoding="utf-8").splitlines():
-        if line.startswith("VmRSS:"):
-            return int(line.split()[1]) * 1024 / 1e6
-    raise RuntimeError(f"process {pid} has no memory")
+def others(node: int) -> list[int]:
+    return [other for other in ALL if other != node]

@@ -1,5 +1,6 @@
 """The memory and CPU time of a process."""
 
+import os
 import pathlib
 
 
@@ -11,3 +12,9 @@ def memory_bytes(pid: int, field: str) -> int:
 
 def forget_peak(pid: int) -> None:
     pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5", encoding="ascii")
+
+
+def cpu_seconds(pid: int) -> float:
+    """User and kernel time of all threads so far."""
+    fields = pathlib.Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")

@@ -9,12 +9,32 @@ T = TypeVar("T")
 TIMEOUT_SECONDS = 120  # ample even on a machine that is busy with other tests
 
 
-def wait_until(condition: Callable[[], T | None], what: str, seconds: float = TIMEOUT_SECONDS) -> T:
-    """The first true value that condition() returns."""
+def poll(condition: Callable[[], T | None], seconds: float, interval: float) -> T | None:
+    """The first true value that condition() returns, or None after the timeout."""
     deadline = time.monotonic() + seconds
-    while True:
-        value = condition()
-        if value:
-            return value
-        assert time.monotonic() < deadline, f"{what}: not within {seconds} s"
-        time.sleep(0.02)
+    while not (value := condition()):
+        if time.monotonic() >= deadline:
+            return None
+        time.sleep(interval)
+    return value
+
+
+def wait_until(condition: Callable[[], T | None], what: str, seconds: float = TIMEOUT_SECONDS) -> T:
+    """For tests: a timeout is a failed assertion."""
+    value = poll(condition, seconds, 0.02)
+    assert value is not None, f"{what}: not within {seconds} s"
+    return value
+
+
+def until(request: Callable[[], T | None], what: str, seconds: float = TIMEOUT_SECONDS, pause: float = 0.001) -> T:
+    """For requests to nodes that may not serve yet: retries after an OSError too. A timeout is a RuntimeError."""
+    def attempt() -> T | None:
+        try:
+            return request()
+        except OSError:
+            return None
+
+    value = poll(attempt, seconds, pause)
+    if value is None:
+        raise RuntimeError(f"{what}: not within {seconds} s")
+    return value

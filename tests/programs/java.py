@@ -5,6 +5,7 @@ import shutil
 import subprocess
 from collections.abc import Sequence
 
+from tests.harness.children import spawn
 from tests.harness.paths import ROOT
 from tests.support.registries import install_step, mark, up_to_date
 
@@ -32,7 +33,7 @@ def command(main: str, *arguments: object, jvm: Sequence[str] = JVM, build: path
 def launch(log: pathlib.Path, program: Sequence[object], **streams: int) -> subprocess.Popen[str]:
     """Starts any program, with its standard error appended to `log`. It is killed when this process exits."""
     with log.open("ab") as log_file:
-        return subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *map(str, program)], stderr=log_file, text=True,
+        return spawn(program, stderr=log_file, text=True,
                                 **streams)
 
 

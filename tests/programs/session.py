@@ -1,7 +1,6 @@
 """The common harness of this folder: runs a program on three brokers, injects faults, and reports a verdict."""
 
 import argparse
-import os
 import pathlib
 import random
 import shutil
@@ -12,12 +11,13 @@ from collections.abc import Collection
 
 import confluent_kafka
 
-from bench.common.brokers import ApacheKafka
-from tests.harness.nodes import ALL, Kafka, Moldau, Nodes
-from tests.harness.paths import ROOT
+from tests.harness.apache_kafka import Kafka, install_kafka
+from tests.harness.nodes import ALL, Moldau, Nodes, healthy
+from tests.harness.paths import BINARY
+from tests.harness.waiting import until
 from tests.programs import java
-from tests.support.kills import healthy, taken_over
-from tests.support.node_client import NONE, TOPIC_EXISTS, until
+from tests.support.kills import taken_over
+from tests.support.node_client import NONE, TOPIC_EXISTS
 
 DOWNTIME_SECONDS = 1.0
 END_SECONDS = 300  # a timeout that is ample even on a busy machine
@@ -47,11 +47,8 @@ def parser(description: str) -> argparse.ArgumentParser:
 
 def cluster(options: argparse.Namespace, folder: pathlib.Path) -> Nodes:
     if options.broker == "moldau":
-        program = os.environ.get("MOLDAU", ROOT / "build/release/moldau")
-        return Moldau(program, folder / "brokers", options.port)
-    libraries = ROOT / "build" / "release" / "bench" / "kafka" / "lib"
-    ApacheKafka.install(libraries)
-    return Kafka(libraries, folder / "brokers", options.port)
+        return Moldau(BINARY, folder / "brokers", options.port)
+    return Kafka(install_kafka(), folder / "brokers", options.port)
 
 
 Partitions = Collection[tuple[str, int]]
@@ -106,10 +103,7 @@ class Session:
         return program
 
     def start_brokers(self) -> None:
-        self.nodes.make()
-        for node in ALL:
-            with self.nodes.properties(node).open("a", encoding="utf-8") as properties:
-                properties.write(SETTINGS)
+        self.nodes.make(SETTINGS)
         self.nodes.start()
         healthy(self.nodes)
         self.report(f"seed {self.options.seed}: three brokers of {self.nodes.name} {self.nodes.version()}")

@@ -3,8 +3,9 @@
 import threading
 import time
 
-from tests.harness.nodes import ALL
-from tests.support.node_client import NONE, PAUSE_SECONDS, TOPIC_EXISTS, until
+from tests.harness.nodes import ALL, healthy, others
+from tests.harness.waiting import until
+from tests.support.node_client import NONE, PAUSE_SECONDS, TOPIC_EXISTS
 
 PARTITIONS = 30
 WATCH_PAUSE_SECONDS = 0.05
@@ -32,29 +33,6 @@ class Threads:
             thread.join()
         if self.failed:
             raise self.failed
-
-
-def healthy(nodes):
-    """Waits until each node sees all three in service, and the same controller; who that is."""
-    told = {}
-
-    def seen():
-        nodes.check()
-        for node in ALL:
-            asked = nodes.client(node)
-            try:
-                if asked.brokers() != {n: False for n in ALL}:
-                    return False
-                told[node] = asked.quorum()
-            finally:
-                asked.close()
-        return len(set(told.values())) == 1 and told[0][0] in ALL
-    until(seen, f"{nodes.name}: three nodes in service", GIVE_UP_SECONDS, 0.02)
-    return told[0][0]
-
-
-def others(node):
-    return [n for n in ALL if n != node]
 
 
 class FencingWatch:

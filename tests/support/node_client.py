@@ -1,7 +1,6 @@
 """What the benchmark asks a node: few requests, over one raw socket each, the same for both sides."""
 
 import struct
-import time
 
 from tests.support.wire import Answer, Body, Client, Connection, request
 
@@ -122,18 +121,3 @@ def _partitions(data):
             at += 4 + 4 * length
         found.append((leader, lengths[1]))
     return found
-
-
-def until(condition, what, seconds=120, pause=PAUSE_SECONDS):
-    """The first true value of it; what can't be asked yet is asked again."""
-    deadline = time.monotonic() + seconds
-    while True:
-        try:
-            value = condition()
-            if value:
-                return value
-        except OSError:
-            pass  # it may not serve yet
-        if time.monotonic() > deadline:
-            raise RuntimeError(f"{what}: not within {seconds} s")
-        time.sleep(pause)

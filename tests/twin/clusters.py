@@ -8,12 +8,11 @@ import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeVar
 
-from bench.common.brokers import ApacheKafka
-from tests.harness import links, nodes
-from tests.harness.paths import ROOT
+from tests.harness import apache_kafka, links, nodes
+from tests.harness.nodes import others
+from tests.harness.waiting import until
 from tests.support.batches import batch, record
-from tests.support.kills import others
-from tests.support.node_client import NONE, TOPIC_EXISTS, Node, until
+from tests.support.node_client import NONE, TOPIC_EXISTS, Node
 from tests.support.registries import install_step
 from tests.support.wire import Body
 
@@ -22,7 +21,6 @@ BOOTSTRAP, VICTIM, CONTROLLER = 0, 2, 3
 NODES = (*BROKERS, CONTROLLER)
 SETUP_SECONDS = 180
 RETRY_SECONDS = 0.1
-KAFKA_JARS = ROOT / "build/release/bench/kafka/lib"
 T = TypeVar("T")
 
 PROPERTIES = """node.id={node}
@@ -70,32 +68,28 @@ class Cluster(nodes.Nodes):
 
     def __init__(self, *arguments: object) -> None:
         super().__init__(*arguments)
+        self.ids = NODES
         self.leaders: dict[str, int] = {}
 
     def broker_properties(self, node: int) -> str:
         raise NotImplementedError
 
     def listener(self, node: int) -> str:
-        return f"PLAINTEXT://{self.host(node)}:{self.port(node)}"
-
-    def controller_address(self, node: int) -> str:
-        return f"{self.host(node)}:{self.port(node) + 10_000}"
+        return f"PLAINTEXT://{self.address(node)}"
 
     def bootstrap(self) -> str:
-        return f"{self.host(BOOTSTRAP)}:{self.port(BOOTSTRAP)}"
+        return self.address(BOOTSTRAP)
 
-    def make(self) -> None:
-        for node in NODES:
-            self.home(node).mkdir(parents=True)
-            text = PROPERTIES.format(node=node, voter=f"{CONTROLLER}@{self.controller_address(CONTROLLER)}",
-                                     data=self.home(node) / "data")
-            if node == CONTROLLER:
-                text += f"process.roles=controller\nlisteners=CONTROLLER://{self.controller_address(node)}\n"
-            else:
-                text += f"process.roles=broker\nadvertised.listeners={self.listener(node)}\n"
-                text += self.broker_properties(node)
-            # Kafka ignores http.listener; Moldau's default port may be in use by another test.
-            self.properties(node).write_text(text + "http.listener=\n", encoding="utf-8")
+    def default_properties(self, node: int) -> str:
+        text = PROPERTIES.format(node=node, voter=f"{CONTROLLER}@{self.controller_address(CONTROLLER)}",
+                                 data=self.home(node) / "data")
+        if node == CONTROLLER:
+            text += f"process.roles=controller\nlisteners=CONTROLLER://{self.controller_address(node)}\n"
+        else:
+            text += f"process.roles=broker\nadvertised.listeners={self.listener(node)}\n"
+            text += self.broker_properties(node)
+        # Kafka ignores http.listener; Moldau's default port may be in use by another test.
+        return text + "http.listener=\n"
 
     def connect(self, node: int = BOOTSTRAP) -> contextlib.closing[Node]:
         return contextlib.closing(self.client(node))
@@ -163,31 +157,21 @@ class Moldau(Cluster, nodes.Moldau):
         return f"listeners={self.listener(node)},CONTROLLER://{self.controller_address(node)}\n"
 
 
-class Kafka(Cluster, nodes.Kafka):
+class Kafka(Cluster, apache_kafka.Kafka):
     # Four JVMs share the processors with all clients, and none lives long enough to benefit from the C2 compiler.
-    JVM = ("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+UnlockDiagnosticVMOptions",
+    jvm = ("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+UnlockDiagnosticVMOptions",
            "-XX:-BytecodeVerificationRemote")
 
     def __init__(self, folder: pathlib.Path, first_port: int) -> None:
-        super().__init__(KAFKA_JARS, folder, first_port)
-
-    @staticmethod
-    def install() -> None:
-        ApacheKafka.install(KAFKA_JARS)
+        super().__init__(apache_kafka.KAFKA_JARS, folder, first_port)
 
     def broker_properties(self, node: int) -> str:
         return f"listeners={self.listener(node)}\nlog.cleaner.dedupe.buffer.size={8 << 20}\n"
 
-    def make(self) -> None:
+    def format(self) -> None:
         """Only the controller needs StorageTool, which takes seconds. A broker needs only meta.properties."""
-        super().make()
-        cluster_id = "bW9sZGF1LXR3aW4tdGVzdA"
-        install_step(self.java(*self.JVM, "kafka.tools.StorageTool", "format", "-t", cluster_id, "-c",
-                               str(self.properties(CONTROLLER))))
+        install_step(self.java(*self.jvm, *self.storage_tool(CONTROLLER)))
         for node in BROKERS:
             (self.home(node) / "data").mkdir()
             (self.home(node) / "data/meta.properties").write_text(
-                f"version=1\ncluster.id={cluster_id}\nnode.id={node}\n", encoding="utf-8")
-
-    def command(self, node: int) -> list[str]:
-        return self.java(*self.JVM, "kafka.Kafka", str(self.properties(node)))
+                f"version=1\ncluster.id={apache_kafka.CLUSTER_ID}\nnode.id={node}\n", encoding="utf-8")

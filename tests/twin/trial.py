@@ -13,7 +13,7 @@ from typing import NamedTuple
 from tests.programs import session
 from tests.twin.applications import FEEDER, Client, History, Logs, Times
 from tests.twin.cells import AFFECTED, HEALTHY, UNKNOWN, Cell, Results, Seen
-from tests.twin.clusters import BOOTSTRAP, BROKERS, NODES, VICTIM, Cluster
+from tests.twin.clusters import BOOTSTRAP, BROKERS, VICTIM, Cluster
 
 # The first replica leads, and coordinates the groups and transactions of that traffic.
 REPLICAS = {AFFECTED: (VICTIM, 0, 1), HEALTHY: (BOOTSTRAP, 1)}
@@ -54,7 +54,7 @@ class Trial:
 
     def start_cluster(self) -> None:
         self.cluster.make()
-        self.cluster.start(*NODES)
+        self.cluster.start()
         for node in BROKERS:
             self.cluster.wait_for_broker(node)
 

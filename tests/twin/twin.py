@@ -15,7 +15,8 @@ import time
 from collections.abc import Mapping, Sequence
 
 from tests.harness import links
-from tests.harness.paths import ROOT
+from tests.harness.apache_kafka import install_kafka
+from tests.harness.paths import BINARY, ROOT
 from tests.support.registries import Skip
 from tests.twin import clusters, recording, tables
 from tests.twin.cells import UNKNOWN, Cell, Results, Seen, judge, parse_exemptions
@@ -44,7 +45,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--short", action="store_true",
                         help="what ./dev test runs: Moldau alone, three events, and no pause is compared")
     parser.add_argument("--program", type=pathlib.Path, metavar="FILE", help="a moldau that is built already",
-                        default=os.environ.get("MOLDAU", ROOT / "build/release/moldau"))
+                        default=BINARY)
     parser.add_argument("--output", "-o", choices=["table", "json"], default="table")
     parser.add_argument("--port", type=int, default=22390, help="the first of four")
     parser.add_argument("--keep", type=pathlib.Path, metavar="FOLDER",
@@ -149,7 +150,7 @@ def main() -> int:
     except Skip as reason:
         sys.exit(f"a client can't be installed: {reason}")
     if "kafka" in options.systems:
-        clusters.Kafka.install()
+        install_kafka()
     if ISOLATED not in os.environ and not options.short:
         enter_own_network()
     folder = (options.keep or pathlib.Path(tempfile.mkdtemp(prefix="moldau-twin-"))).resolve()

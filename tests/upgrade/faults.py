@@ -1,4 +1,8 @@
-"""What is done to the cluster. Each fault proves that it had an effect, or the run is invalid."""
+"""What is done to the cluster. Each fault proves that it had an effect, or the run is invalid.
+
+The lab has faults of the same names, but `moldau lab run` injects them only within a whole scenario, and starts every
+broker from one program. An upgrade needs them between its own steps, on brokers of two versions.
+"""
 
 import time
 

@@ -8,6 +8,7 @@ import time
 from tests.harness.command import OK, moldau
 from tests.harness.local import Cluster
 from tests.harness.paths import BINARY
+from tests.harness.waiting import poll
 from tests.support.workload import Workload
 
 ALL = [0, 1, 2]
@@ -33,13 +34,10 @@ class Broken(Exception):
 def wait_for(condition, seconds, failure):
     """The first true value that condition() returns, and after how many seconds it came."""
     began = time.monotonic()
-    while True:
-        value = condition()
-        if value:
-            return value, time.monotonic() - began
-        if time.monotonic() - began > seconds:
-            raise failure
-        time.sleep(0.05)
+    value = poll(condition, seconds, 0.05)
+    if value is None:
+        raise failure
+    return value, time.monotonic() - began
 
 
 class Lab:

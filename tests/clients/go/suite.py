@@ -14,6 +14,7 @@ from typing import Any
 
 from tests.clients import scenarios, security, transactions
 from tests.clients.scenarios import Record, Run, expect, make_topic, read, until
+from tests.harness.children import spawn
 
 LIBRARY = os.environ["MOLDAU_TEST_LIBRARY"]
 LATEST, EARLIEST = -1, -2
@@ -28,8 +29,8 @@ class ClientError(Exception):
 class Driver:
     def __init__(self, role: str, bootstrap: str, library: str = LIBRARY, **options: object) -> None:
         settings = json.dumps({"Bootstrap": bootstrap, "Login": security.of_go(), **options})
-        self.process = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", os.environ["MOLDAU_TEST_DRIVER"], library, role, settings],
+        self.process = spawn(
+            [os.environ["MOLDAU_TEST_DRIVER"], library, role, settings],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.result()
 

@@ -9,8 +9,9 @@ import kafka
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTopic
 
-from tests.clients import brokers, scenarios, security, transactions
+from tests.clients import scenarios, security, transactions
 from tests.clients.scenarios import Record
+from tests.harness.children import kill_after
 
 V2 = kafka.__version__.startswith("2.0.")
 SECURITY = security.of_kafka_python()
@@ -234,7 +235,7 @@ def seed_programs(api, _run):
                 "the consumer has found where to start",
                 lambda: consumer.poll() is not None or committed_somewhere(api, "test_group"), 0.2)
             subprocess.run([sys.executable, str(seeds / "produce.py")], check=True, timeout=60)
-            with brokers.Deadline(consumer, 20):
+            with kill_after(consumer, 20):
                 printed = consumer.stdout.readline()
             scenarios.expect(printed, "test message\n", "what it prints")
         finally:

@@ -10,6 +10,7 @@ import time
 import pytest
 
 from tests.harness.command import ERROR, OK, TIMEOUT, USAGE, environment, moldau
+from tests.harness.nodes import Moldau
 from tests.harness.paths import BINARY
 from tests.harness.ports import controller_port, free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
@@ -57,25 +58,20 @@ def test_nodes_find_each_other_without_dns(three, tmp_path):
 @pytest.fixture
 def mere_broker(three, tmp_path):
     """Starts node 7, which is no controller, in that cluster."""
-    started = []
+    nodes = Moldau(BINARY, tmp_path, first_port=0, env=environment())
 
     def start():
         port = free_port(4) + 3
         voters = ",".join(f"{b}@127.0.0.1:{controller_port(three.port + b)}" for b in ALL)
-        properties = tmp_path / "server.properties"
-        properties.write_text(f"""node.id=7
+        nodes.write_properties(7, f"""node.id=7
 process.roles=broker
 listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller_port(port)}
 controller.quorum.voters={voters}
-log.dirs={tmp_path}/node-7
-""", encoding="utf-8")
-        with open(tmp_path / "node-7.log", "wb") as log:
-            started.append(subprocess.Popen([BINARY, "serve", "--config", properties],
-                                            stdout=log, stderr=log, env=environment()))
+log.dirs={nodes.home(7)}/data
+""")
+        nodes.start(7)
     yield start
-    for process in started:
-        process.terminate()
-        process.wait()
+    nodes.stop()
 
 
 def test_a_mere_broker_that_is_unregistered_and_runs_on_comes_back(three, mere_broker):

@@ -22,6 +22,8 @@ PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until|until Ctrl-C):? ?(?P
 # Distinguishes a block of commands from a block of settings or output.
 COMMAND = re.compile(r"^\s*(\$ |(\S*/)?moldau [a-z]|(echo|printf|cat|curl|mkdir|protoc|export|pip|source|g\+\+) "
                      r"|\./|build/release/)", re.MULTILINE)
+# A command in inline code, or one that a quoted log line suggests.
+INLINE_COMMAND = re.compile(r"(?:`|to allow it: )(moldau [^`\n]+)")
 ENDLESS = "until Ctrl-C"
 PAGE_SECONDS = 600  # the lab's page has several runs
 
@@ -95,6 +97,15 @@ def moldau_arguments(command):
             if word == "moldau" or word.endswith("/moldau"):
                 found.append(current := [])
     return found
+
+
+def mentioned_commands(page):
+    """The arguments of every `moldau` command of a page, in its blocks and in its text, in page order."""
+    lines = (ROOT / page).read_text(encoding="utf-8").splitlines()
+    commands = [(int(step.place.rpartition(":")[2]), step.text) for step in steps_of(page)]
+    commands += [(number, text) for number, line in enumerate(lines, 1) for text in INLINE_COMMAND.findall(line)]
+    return [arguments for _, text in sorted(commands, key=lambda command: command[0])
+            for arguments in moldau_arguments(text)]
 
 
 PRELUDE = f"""

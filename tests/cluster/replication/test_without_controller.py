@@ -1,12 +1,11 @@
 """Brokers that reach each other but no controller keep serving the partitions that have a leader."""
 
-import subprocess
-
 import pytest
 
 from tests.harness.command import environment
+from tests.harness.nodes import Moldau
 from tests.harness.paths import BINARY
-from tests.harness.ports import controller_port, free_port, http_port
+from tests.harness.ports import free_port, http_port
 from tests.harness.waiting import wait_until
 from tests.support.batches import batch
 from tests.support.calls import create_on, end_offset, fetch, leaders, metadata, produce
@@ -16,49 +15,33 @@ TOPIC = "events"
 OUT_OF_RANGE, UNKNOWN_TOPIC, NOT_LEADER = 1, 3, 6
 
 
-class Nodes:
+class SeparateController(Moldau):
     """Node 0 is the only controller, nodes 1 and 2 are brokers."""
 
-    def __init__(self, folder):
-        self.folder, self.port, self.processes = folder, free_port(3), {}
-
-    def start(self, node):
-        port = self.port + node
-        clients = f"PLAINTEXT://127.0.0.1:{port}," if node else ""
-        options = [f"node.id={node}", f"process.roles={'broker' if node else 'controller'}",
-                   f"log.dirs={self.folder}/{node}", f"http.listener=127.0.0.1:{http_port(port)}",
-                   f"controller.quorum.voters=0@127.0.0.1:{controller_port(self.port)}",
-                   f"listeners={clients}CONTROLLER://127.0.0.1:{controller_port(port)}"]
-        with open(self.folder / f"{node}.log", "ab") as log:
-            self.processes[node] = subprocess.Popen([BINARY, "serve", *(f"--set={o}" for o in options)],
-                                                    stdout=log, stderr=log, env=environment())
-
-    def kill(self, node):
-        process = self.processes.pop(node)
-        process.kill()
-        process.wait()
-
-    def wait_for_log(self, node, text, times=1):
-        wait_until(lambda: self.log(node).count(text) >= times, f"node {node} logs {text!r}")
-
-    def log(self, node):
-        return (self.folder / f"{node}.log").read_text(encoding="utf-8")
+    def default_properties(self, node):
+        clients = f"PLAINTEXT://{self.address(node)}," if node else ""
+        return f"""node.id={node}
+process.roles={'broker' if node else 'controller'}
+log.dirs={self.home(node)}/data
+http.listener=127.0.0.1:{http_port(self.port(node))}
+controller.quorum.voters=0@{self.controller_address(0)}
+listeners={clients}CONTROLLER://{self.controller_address(node)}
+"""
 
 
 @pytest.fixture
 def nodes(tmp_path):
-    started = Nodes(tmp_path)
-    for node in range(3):
-        started.start(node)
+    started = SeparateController(BINARY, tmp_path / "nodes", free_port(3), env=environment())
+    started.make()
+    started.start()
     yield started
-    for node in list(started.processes):
-        started.kill(node)
+    started.end()
 
 
 def test_readers_start_while_the_controller_is_down(nodes):
     for broker in (1, 2):
         nodes.wait_for_log(broker, "\nready")
-    with Connection(nodes.port + 1) as client:
+    with Connection(nodes.port(1)) as client:
         create_on(client, TOPIC, [1, 2])
         wait_until(lambda: produce(client, TOPIC, batch(b"a"))[0] == 0, "it leads")
         lost_before = nodes.log(1).count("session lost")

@@ -124,7 +124,7 @@ def test_a_revocation_ends_connections_at_every_port(tmp_path: Path) -> None:
         with pytest.raises(OSError), Connection(port, login=ann) as reconnected:
             metadata(reconnected, "orders")
         pattern = rb"TLS: the certificate with serial number \S+ is revoked"
-        wait_until(lambda: re.search(pattern, (tmp_path / "log").read_bytes()),
+        wait_until(lambda: re.search(pattern, (tmp_path / "node-0/log").read_bytes()),
                    "the refusal names the certificate")
         with pytest.raises(OSError):
             web()

@@ -2,11 +2,11 @@
 
 import re
 import socket
-import subprocess
 
 import pytest
 
 from tests.harness.command import environment, moldau
+from tests.harness.nodes import Moldau
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.ports import controller_port, free_port, http_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
@@ -26,12 +26,12 @@ def options_of(step):
     return dict(re.findall(r"^    ([a-z.]+)=(\S*)$", text, re.MULTILINE))
 
 
-class Machines:
+class Machines(Moldau):
     """Three nodes, each with its own properties file, as on three machines."""
 
     def __init__(self, folder):
-        self.folder, self.options, self.processes = folder, {}, {}
-        self.port = free_port(6)
+        super().__init__(BINARY, folder, free_port(6), env=environment())
+        self.options = {}
         result = moldau("certificate", "make", "moldau-node", "--dir", folder, "--host", "localhost")
         assert result.code == 0, result
         (folder / "initial.users").write_text(f"admin={PASSWORD}\n", encoding="utf-8")
@@ -41,37 +41,23 @@ class Machines:
             f"sasl.username=admin\nsasl.password={PASSWORD}\n", encoding="utf-8")
 
     def open_addresses(self):
-        return ",".join(f"localhost:{self.port + node}" for node in ALL)
+        return ",".join(f"localhost:{self.port(node)}" for node in ALL)
 
     def closed_addresses(self):
-        return ",".join(f"localhost:{self.port + 3 + node}" for node in ALL)
+        return ",".join(f"localhost:{self.port(3 + node)}" for node in ALL)
 
     def configure(self, node, options):
         """Writes the node's properties. Each node needs different ports, since all run on one machine."""
         def localize(value):
-            return (value.replace("{host}:9092", f"localhost:{self.port + node}")
-                    .replace("{host}:9093", f"localhost:{self.port + 3 + node}")
-                    .replace("://:9644", f"://localhost:{http_port(self.port + node)}")
+            return (value.replace("{host}:9092", f"localhost:{self.port(node)}")
+                    .replace("{host}:9093", f"localhost:{self.port(3 + node)}")
+                    .replace("://:9644", f"://localhost:{http_port(self.port(node))}")
                     .replace("/etc/moldau/", f"{self.folder}/"))
-        voters = ",".join(f"{n}@localhost:{controller_port(self.port + n)}" for n in ALL)
+        voters = ",".join(f"{n}@localhost:{controller_port(self.port(n))}" for n in ALL)
         lines = {"node.id": node, "log.dirs": self.folder / f"data-{node}", "controller.quorum.voters": voters,
-                 "http.listener": f"localhost:{http_port(self.port + node)}", "default.replication.factor": 3,
+                 "http.listener": f"localhost:{http_port(self.port(node))}", "default.replication.factor": 3,
                  **{key: localize(value) for key, value in options.items()}}
-        (self.folder / f"{node}.properties").write_text(
-            "".join(f"{key}={value}\n" for key, value in lines.items()), encoding="utf-8")
-
-    def start(self, node):
-        with (self.folder / f"{node}.log").open("ab") as log:
-            self.processes[node] = subprocess.Popen(
-                [BINARY, "serve", "--config", self.folder / f"{node}.properties"], stdout=log, stderr=log,
-                env=environment())
-
-    def stop(self, node):
-        self.processes[node].terminate()
-        assert self.processes[node].wait(timeout=TIMEOUT_SECONDS) == 0
-
-    def log(self, node):
-        return (self.folder / f"{node}.log").read_text(encoding="utf-8")
+        self.write_properties(node, "".join(f"{key}={value}\n" for key, value in lines.items()))
 
     def run(self, *arguments, closed):
         """Runs a command through the authenticated listener if `closed`, or else through the open one."""
@@ -86,14 +72,14 @@ class Machines:
         self.options |= options_of(step)
         for node in ALL:
             self.run("broker", "drain", node, "--wait", closed=closed)
-            self.stop(node)
+            assert self.stop_one(node, TIMEOUT_SECONDS) == 0
             self.configure(node, self.options)
             self.start(node)
             self.run("wait", "isr", closed=closed)
 
     def speaks_plain_text(self, node):
         """Whether the controller listener responds to HTTP/2 without TLS."""
-        with socket.create_connection(("localhost", controller_port(self.port + node)), timeout=30) as connection:
+        with socket.create_connection(("localhost", controller_port(self.port(node))), timeout=30) as connection:
             connection.sendall(HTTP2)
             try:
                 frame = connection.recv(9)
@@ -101,17 +87,12 @@ class Machines:
                 return False
             return len(frame) > 3 and frame[3] == SETTINGS and frame[0] == 0
 
-    def close(self):
-        for process in self.processes.values():
-            process.kill()
-            process.wait()
-
 
 @pytest.fixture
 def machines(tmp_path):
     out = Machines(tmp_path)
     yield out
-    out.close()
+    out.end()
 
 
 def without_errors(load):
@@ -160,7 +141,7 @@ def test_an_open_cluster_is_closed_node_by_node(machines, tmp_path):
     assert not any(machines.speaks_plain_text(node) for node in ALL)
     assert machines.run("cluster", "status", closed=True).err == ""
     for node in ALL:
-        checked = moldau("config", "check", "--config", tmp_path / f"{node}.properties", "-o", "json")
+        checked = moldau("config", "check", "--config", machines.properties(node), "-o", "json")
         assert [finding["kind"] for finding in checked.json["open"]] == ["open-metrics"]
         with pytest.raises(ConnectionRefusedError):
-            socket.create_connection(("localhost", machines.port + node))
+            socket.create_connection(("localhost", machines.port(node)))

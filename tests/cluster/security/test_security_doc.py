@@ -4,14 +4,15 @@ import contextlib
 import re
 import shlex
 import ssl
-import subprocess
 import textwrap
 import urllib.request
 
 import pytest
 
+from tests.cluster.docs.pages import mentioned_commands
 from tests.harness.command import ERROR, OK, environment, moldau
 from tests.harness.local import Cluster
+from tests.harness.nodes import Moldau
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.ports import controller_port, free_port, http_port
 from tests.harness.waiting import wait_until
@@ -20,8 +21,6 @@ from tests.support.login import Login
 from tests.support.wire import Body, Connection
 
 PAGE = (ROOT / "docs/security.md").read_text(encoding="utf-8")
-# Commands appear on separate lines, in the text, and in the advice of a broker's log.
-COMMANDS = re.findall(r"(?:^ {4}(?:\$ )?|`|to allow it: )moldau ([^`\n]+)", PAGE, re.MULTILINE)
 OPTIONS = dict(re.findall(r"^\| `([a-z.]+)=(\S+)` \|", PAGE, re.MULTILINE))
 PASSWORD = "a secret"
 NO_TOPIC = 29
@@ -46,14 +45,14 @@ def login_of(cluster, folder, user):
 
 
 def test_every_command(secured, tmp_path):
-    first, *others = COMMANDS
-    assert first == "local start --secure", "which has started the cluster here"
+    first, *others = mentioned_commands("docs/security.md")
+    assert first == ["local", "start", "--secure"], "which has started the cluster here"
     assert len(others) >= 20
     variables = {"MOLDAU_BROKERS": secured.address(),
                  "MOLDAU_COMMAND_CONFIG": str(secured.folder / "client.properties")}
     token = "none yet"
     for command in others:
-        result = moldau(*shlex.split(command.replace("TOKEN", token)), stdin=f"{PASSWORD}\n", cwd=tmp_path,
+        result = moldau(*(word.replace("TOKEN", token) for word in command), stdin=f"{PASSWORD}\n", cwd=tmp_path,
                         env=variables)
         assert result.code == OK, (command, result)
         if created := re.match(r"created token (\S+)", result.out):
@@ -115,16 +114,14 @@ def node(folder, options, http_scheme=""):
     text = "".join(f"{key}={value}\n" for key, value in lines.items())
     for documented, actual in ((9092, port), (19092, controller_port(port)), (9644, http_port(port))):
         text = text.replace(f"://:{documented}", f"://localhost:{actual}")
-    (folder / "node.properties").write_text(text, encoding="ascii")
-    log_path = folder / "log"
-    with log_path.open("wb") as log, subprocess.Popen([BINARY, "serve", "--config", "node.properties"], cwd=folder,
-                                                      stdout=log, stderr=log, env=environment()) as process:
-        try:
-            wait_until(lambda: b"ready: node" in log_path.read_bytes() or process.poll() is not None, "it serves")
-            assert process.poll() is None, log_path.read_text(encoding="utf-8")
-            yield port
-        finally:
-            process.kill()
+    nodes = Moldau(BINARY, folder, port, ids=[0], env=environment(), cwd=folder)
+    nodes.write_properties(0, text)
+    try:
+        nodes.start()
+        nodes.wait_for_log(0, "ready: node")
+        yield port
+    finally:
+        nodes.end()
 
 
 def settings(folder, *lines):
@@ -145,7 +142,7 @@ def test_the_options_close_a_node(tmp_path):
         with urllib.request.urlopen(f"https://localhost:{http_port(port)}/livez", timeout=60, context=trust) as alive:
             assert alive.status == 200
     (tmp_path / "users").chmod(0o600)
-    checked = moldau("config", "check", "--config", "node.properties", cwd=tmp_path)
+    checked = moldau("config", "check", "--config", "node-0/server.properties", cwd=tmp_path)
     assert textwrap.indent(checked.out[checked.out.index("Still open:"):], "    ") in PAGE
 
 
