@@ -10,7 +10,8 @@ def run(outage, recovered=1.0, lost=0):
 
 
 RESULT = {
-    "machine": {"cores": 2, "memory_gb": 8}, "notes": [], "versions": {"Moldau": "0.1.0", "Apache Kafka": "4.4.0"},
+    "machine": {"cores": 2, "cpu": "a CPU", "memory_gb": 8, "kernel": "6.1"},
+    "notes": [], "versions": {"Moldau": "0.1.0", "Apache Kafka": "4.4.0"},
     "runs": {"leader-killed": {"Moldau": [run(0.4), run(0.3), run(0.35)], "Apache Kafka": [run(9.5, 12.25, 1200)]},
              "power-loss": {"Apache Kafka": [run(30, -1), run(30, -1, lost=-1)]}}}
 

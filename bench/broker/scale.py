@@ -18,7 +18,7 @@ from typing import Any
 from bench.broker import floods
 from bench.common import arguments
 from bench.common.comparison import Comparison
-from bench.common.report import SCALE, number, tell_failures
+from bench.common.report import SCALE, machine_line, number, tell_failures
 from bench.common.results import progress, write_docs
 from tests.harness.nodes import ALL, Nodes, healthy, others
 from tests.harness.waiting import until
@@ -221,9 +221,8 @@ def section(result: dict[str, Any]) -> str:
         "The longest turn of any shard's event loop on three combined nodes, as `moldau_longest_turn_cpu_seconds` and "
         "`moldau_longest_turn_seconds` report it. Raw results: "
         "[bench/results/scale.json](../bench/results/scale.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
-        f"Linux {machine['kernel']}. The nodes and their client share the cores, so wall-clock time includes waiting "
-        "for a core.",
+        f"{machine_line(machine)}. The nodes and their client share the cores, so wall-clock time includes "
+        "waiting for a core.",
         "- Meanwhile the metrics are scraped, the producers' log rolls every 32 MiB and is compacted, and the "
         "coordinators check for expired entries every two seconds.",
         *[f"- {note}" for note in result["notes"]],

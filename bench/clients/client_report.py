@@ -78,8 +78,7 @@ def section(result: Result) -> str:
         "[Moldau's own client](client.md), over gRPC, and librdkafka alternate against one node of Moldau "
         f"{result['version']}, with the same load generator (`moldau_load`). A ratio above 1 means that Moldau's "
         "client is ahead. Raw results: [bench/results/client.json](../bench/results/client.json).", "",
-        f"{machine_line(machine)}, "
-        f"Linux {machine['kernel']}. Client and node share the cores.",
+        f"{machine_line(machine)}. Client and node share the cores.",
         f"- Rounds: {len(result['rounds'])}."
         f"{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",
         "- One producer or consumer, three partitions, acks=all (on disk), and a linger of 5 ms unless stated "

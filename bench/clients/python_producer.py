@@ -73,7 +73,7 @@ def section(result: dict[str, Any]) -> str:
         "CPU time of all threads of a process that sends records with distinct keys through [the Python "
         f"client](python.md) to three replicas: the median of {result['rounds']} runs, with the lowest and highest. "
         "Raw results: [bench/results/python_producer.json](../bench/results/python_producer.json).", "",
-        f"{machine_line(result['machine'])}, shared with the brokers.",
+        f"{machine_line(result['machine'])}. The producer and the brokers share the cores.",
         *(f"- {note}" for note in result["notes"]), "", "    ./dev bench python_producer", "", table(result["runs"])])
 
 

@@ -36,7 +36,8 @@ TABLES = {
 
 def machine_line(machine: dict[str, object]) -> str:
     """How a section's line about the machine begins."""
-    return f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB"
+    return (f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
+            f"Linux {machine['kernel']}")
 
 
 def number(value):
@@ -92,8 +93,7 @@ def markdown(result, command):
         "", LIMITS, "",
         f"The first three tables compare single nodes: Moldau {versions[MOLDAU]} and Apache Kafka "
         f"{versions[KAFKA]}, alternating on one machine, with the same clients (`moldau_load`, on librdkafka).", "",
-        f"{machine_line(machine)}, "
-        f"Linux {machine['kernel']}, TCP {machine['congestion_control']}. Client and broker share "
+        f"{machine_line(machine)}, TCP {machine['congestion_control']}. Client and broker share "
         "the cores.",
         "- Kafka: one node in KRaft mode, the JVM settings of its own start script "
         "(1 GB heap, G1). Topics have three partitions and one replica on both sides.",

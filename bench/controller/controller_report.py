@@ -2,7 +2,7 @@
 
 import statistics
 
-from bench.common.report import CONTROLLERS, KAFKA, MOLDAU, number
+from bench.common.report import CONTROLLERS, KAFKA, MOLDAU, machine_line, number
 
 # part, key, what it is, unit, what Moldau aims at (the most that is right)
 FIGURES = [
@@ -95,8 +95,7 @@ def section(result, command):
         "defaults: the broker session is 3 s in Moldau and 9 s in Kafka. Both are polled with the same raw Kafka "
         "requests, a millisecond apart, over one connection to each survivor. Raw results: "
         "[bench/results/controller.json](../bench/results/controller.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, Linux "
-        f"{machine['kernel']}. The nodes and the client share the cores.",
+        f"{machine_line(machine)}. The nodes and the client share the cores.",
         *[f"- {rounds_text(result, side)}." for side in result["figures"]],
         "- A controller failover ends when a survivor completes CreateTopics without an error; the survivors are "
         "then watched for one more session. A broker failover ends when both survivors show the broker as fenced, "

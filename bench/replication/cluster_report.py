@@ -2,7 +2,7 @@
 
 import statistics
 
-from bench.common.report import KAFKA, MOLDAU, REPLICATION, number, spread
+from bench.common.report import KAFKA, MOLDAU, REPLICATION, machine_line, number, spread
 
 TABLES = {
     "cached": "Acknowledged means in the memory of all replicas: `write.caching=true` against "
@@ -153,9 +153,12 @@ def table(result):
 
 
 def missed(result):
-    """What misses its aim, as lines of a list; or that nothing does."""
+    """What misses its aim, as lines of a list; or that nothing does, if everything was measured."""
     misses = [f"- {why}." for _, why in _all_rows(result) if why]
-    return ["What misses its aim:", "", *misses] if misses else ["Nothing misses its aim."]
+    if misses:
+        return ["What misses its aim:", "", *misses]
+    return ["Some measurements failed, so their aims were not checked." if result["failed"]
+            else "Nothing misses its aim."]
 
 
 def _times(gaps, side):
@@ -173,8 +176,7 @@ def section(result, command):
         f"{versions}: three combined nodes on one machine, three replicas of each partition, "
         "`min.insync.replicas=2`, acks=all; the same clients (`moldau_load`, on librdkafka) for both. "
         "Raw results: [bench/results/cluster.json](../bench/results/cluster.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, Linux "
-        f"{machine['kernel']}. The three nodes and the client share the cores and the disk.",
+        f"{machine_line(machine)}. The three nodes and the client share the cores and the disk.",
         f"- Rounds of the load: {len(rounds)}{quick}.",
         *filter(None, (_times(result["gaps"], side) for side in (MOLDAU, KAFKA))),
         "- The bare pipeline (`moldau_pipeline`) is a baseline: a sender, a leader and two followers on plain "

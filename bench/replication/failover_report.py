@@ -5,7 +5,7 @@ import statistics
 from collections.abc import Iterator
 from typing import Any
 
-from bench.common.report import KAFKA, MOLDAU
+from bench.common.report import KAFKA, MOLDAU, machine_line
 
 HEADING = "## Beside Apache Kafka"
 SECTION = re.compile(rf"^{HEADING}\n.*?(?=^## |\Z)", re.MULTILINE | re.DOTALL)
@@ -45,18 +45,16 @@ def table(result: dict[str, Any]) -> Iterator[str]:
 
 
 def section(result: dict[str, Any]) -> str:
-    machine = result["machine"]
     versions = " and ".join(f"{side} {version}" for side, version in result["versions"].items())
     rounds = max((len(runs) for sides in result["runs"].values() for runs in sides.values()), default=0)
     each = "of one run" if rounds == 1 else f"the median of {rounds} runs, with the lowest and highest"
     return "\n".join([
         HEADING, "",
-        f"{versions}, three nodes on one machine ({machine['cores']} cores, {machine['memory_gb']} GB), with the "
-        f"defaults of each, the same scenarios and the same clients (`./dev bench failover`). Times are {each}. The "
-        "outage is that of the partition that stalled longest. The lost columns count acknowledged records, in "
-        "the worst run.",
+        f"{versions}, three nodes on one machine, with the defaults of each, the same scenarios and the same clients "
+        f"(`./dev bench failover`). Times are {each}. The outage is that of the partition that stalled longest. The "
+        "lost columns count acknowledged records, in the worst run.",
         "", *table(result), "",
-        *(f"- {note}" for note in result["notes"]), *([""] if result["notes"] else []),
+        f"{machine_line(result['machine'])}.", *(f"- {note}" for note in result["notes"]), "",
         "A power loss destroys unsynced data, and Apache Kafka acknowledges before it syncs unless "
         "`flush.messages=1` is set. Raw results: [bench/results/failover.json](../bench/results/failover.json).", ""])
 

@@ -4,7 +4,7 @@ import statistics
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from bench.common.report import KAFKA, MOLDAU, SECURITY, spread
+from bench.common.report import KAFKA, MOLDAU, SECURITY, machine_line, spread
 
 Result = dict[str, Any]
 
@@ -84,8 +84,7 @@ def section(result: Result) -> str:
         "one machine, with the same configuration, keys, users and ACLs. Clients authenticate over TLS 1.3, ACLs "
         "and quotas are enforced, and nodes use mutual TLS. Raw results: "
         "[bench/results/security.json](../bench/results/security.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
-        f"Linux {machine['kernel']}. The nodes and their clients share the cores.",
+        f"{machine_line(machine)}. The nodes and their clients share the cores.",
         f"- Rounds: {rounds}.{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",
         "- Topics have 12 partitions and three replicas. Acknowledged means in the memory of all replicas "
         "(`write.caching=true` against Kafka's default), where the cost of TLS shows most.",

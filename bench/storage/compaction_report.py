@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from bench.common.report import COMPACTION, KAFKA, MOLDAU, number
+from bench.common.report import COMPACTION, KAFKA, MOLDAU, machine_line, number
 
 Figures = dict[str, Any]  # of one side
 Result = dict[str, Any]
@@ -65,8 +65,7 @@ def section(result: Result) -> str:
         f"{versions}: three combined nodes on one machine, one system after the other. Both have their defaults, "
         "except that they check for logs to compact every second. Raw results: "
         "[bench/results/compaction.json](../bench/results/compaction.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
-        f"Linux {machine['kernel']}. The nodes and their clients share the cores.", *quick,
+        f"{machine_line(machine)}. The nodes and their clients share the cores.", *quick,
         "- The compacted log has one replica, so that only one broker compacts, as on its own machine. Meanwhile "
         "a producer writes to 12 partitions of three replicas. MB/s is the log's size divided by the duration of "
         "all passes.",

@@ -3,7 +3,7 @@
 import statistics
 from typing import Any, NamedTuple
 
-from bench.common.report import KAFKA, MANY_PARTITIONS, MOLDAU, spread
+from bench.common.report import KAFKA, MANY_PARTITIONS, MOLDAU, machine_line, spread
 
 Result = dict[str, Any]
 Figures = dict[str, float]
@@ -119,8 +119,7 @@ def section(result: Result) -> str:
         "By default Moldau's acknowledgements mean on disk, Apache Kafka's in "
         "memory; `write.caching=true` and `flush.messages=1` reverse that. Raw results: "
         "[bench/results/partitions.json](../bench/results/partitions.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
-        f"Linux {machine['kernel']}. The three nodes and the client share the cores and the disk.",
+        f"{machine_line(machine)}. The three nodes and the client share the cores and the disk.",
         f"- Rounds: {count}.{' Shortened (--quick): a look, not a measurement.' if result['quick'] else ''}",
         "- One producer sends 1 KiB records, each to a random partition of one topic "
         "(`sticky.partitioning.linger.ms=0`). The same load runs as a warm-up for 6 s, or for 30 s with 10,000 "

@@ -4,7 +4,7 @@ import statistics
 from collections.abc import Iterator
 from typing import Any
 
-from bench.common.report import KAFKA, MOLDAU, TRANSACTIONS, number, spread
+from bench.common.report import KAFKA, MOLDAU, TRANSACTIONS, machine_line, number, spread
 from bench.replication.gaps import percentile
 
 Result = dict[str, Any]
@@ -78,8 +78,7 @@ def section(result: Result) -> str:
         "machine, three replicas of each partition, each side with its defaults: Moldau's acknowledgements mean on "
         "disk, Kafka's in memory. The clients are Kafka's own, in Java, with their defaults. Raw results: "
         "[bench/results/transactions.json](../bench/results/transactions.json).", "",
-        f"- Machine: {machine['cores']} cores ({machine['cpu']}), {machine['memory_gb']} GB, "
-        f"Linux {machine['kernel']}. The three nodes and the clients share the cores and the disk.",
+        f"{machine_line(machine)}. The three nodes and the clients share the cores and the disk.",
         f"- Rounds: {rounds}; {kills or 'no kills'}.{quick}",
         "- The word count runs with `exactly_once_v2`, a commit every 100 ms and no cache, so that each word of the "
         "text is written as an update of its count.",
