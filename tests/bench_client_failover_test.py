@@ -9,7 +9,8 @@ def runs(*outages):
     return [{"outage_s": outage, "lost": 0} for outage in outages]
 
 
-RESULT = {"machine": {"cores": 2, "cpu": "some", "memory_gb": 8, "kernel": "6.1"}, "rounds": 3, "notes": [], "fault_seconds": 30,
+RESULT = {"machine": {"cores": 2, "cpu": "some", "memory_gb": 8, "kernel": "6.1"},
+          "rounds": 3, "notes": [], "fault_seconds": 30,
           "runs": {"librdkafka": {"cut": runs(3, 4, 5), "freeze": runs(3, 3, 3)},
                    "native": {"cut": runs(3, 3, 30), "freeze": runs(3, 5, 5)}}}
 
