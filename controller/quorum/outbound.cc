@@ -94,7 +94,8 @@ void Outbound::dial() {
 
 void Outbound::wake() {
     if (cut_) return;
-    if (stream_.has_call()) woken_ = true;
+    // Just after a cut heals, the stream is open without a call until its loss has been reported.
+    if (stream_.has_call() || stream_.is_open()) woken_ = true;
     else dial();
 }
 

@@ -1,6 +1,7 @@
 // What set_cut does is what a cable that is cut does: nothing tells it from a network that is gone.
 #include <thread>
 
+#include "controller/quorum/outbound.h"
 #include "controller/quorum/peers_fixture.h"
 
 namespace quorum {
@@ -115,6 +116,39 @@ TEST(PeersCut, AShortOneLosesTheStream) {
     a.wait_connected(b.self());
     expect_reaches(a, b);
     expect_reaches(b, a);
+}
+
+TEST(PeersCut, ReportsTheLostStreamIfWokenRightAfterHealing) {
+    TestNode a(member(0)), b(member(1));
+    b.know({&a});
+    const PeerOptions options{.cluster = kTestCluster,
+                              .self = a.self(),
+                              .address = a.address(),
+                              .handshake_timeout = 10min};
+    transport::CallTracker calls;
+    std::unique_ptr<Outbound> outbound;
+    std::vector<Trouble> troubles;
+    bool healed = false;
+    PeerEvents events;
+    events.on_unreachable = [&](const raft::Member&, Trouble trouble, const base::Status&) {
+        troubles.push_back(trouble);
+    };
+    events.on_connected = [&](const raft::Member&) {
+        if (std::exchange(healed, true)) {
+            outbound.reset();
+            calls.close();
+            return;
+        }
+        outbound->set_cut(true);
+        outbound->set_cut(false);
+        outbound->wake();
+    };
+    a.on_shard([&] {
+        outbound = std::make_unique<Outbound>(a.shard(), options, events, b.self(), b.address(),
+                                              false, calls.enter());
+    });
+    calls.wait();
+    EXPECT_THAT(troubles, testing::ElementsAre(Trouble::lost));
 }
 
 TEST(PeersCut, StopsWhileCut) {
