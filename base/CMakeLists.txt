@@ -3,9 +3,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     set(for_clang compiled_elsewhere.cc)
 endif()
 moldau_library(base
-    SOURCES check.cc crc32c.cc file.cc histogram.cc option_text.cc options.cc pieces.cc text_file.cc trusted_time.cc
-            unicode.cc utf8.cc uuid.cc varint.cc ${for_clang}
-    APART protobuf.cc  # fuzz targets compile it again
+    SOURCES check.cc crc32c.cc file.cc histogram.cc option_text.cc options.cc pieces.cc protobuf.cc text_file.cc
+            trusted_time.cc unicode.cc utf8.cc uuid.cc varint.cc ${for_clang}
     DEPS absl::status absl::statusor absl::strings absl::any_invocable ${ISAL_LIBRARY})
 
 # What moldau_test() links.
