@@ -1,6 +1,7 @@
 """bench/clients/client.py writes its section of docs/benchmarks.md."""
 
 from bench.clients.client_report import rows, section, table
+from bench.common import results
 from bench.common.report import CLIENT, with_part
 from tests.harness.paths import ROOT
 
@@ -31,3 +32,15 @@ def test_the_section_replaces_the_one_before():
     assert with_part(written, CLIENT, section(RESULT)) == written
     without = with_part(written, CLIENT, CLIENT)
     assert without == with_part(page, CLIENT, CLIENT), "all other sections stay"
+
+
+def test_the_docs_get_no_aim_column(tmp_path, monkeypatch):
+    monkeypatch.setattr(results, "ROOT", tmp_path)
+    (tmp_path / "bench/results").mkdir(parents=True)
+    page = tmp_path / "docs/benchmarks.md"
+    page.parent.mkdir()
+    page.write_text("# Benchmarks\n", encoding="utf-8")
+    results.write_docs("client", CLIENT, section(RESULT), RESULT)
+    written = page.read_text(encoding="utf-8")
+    assert "| What | Unit | Moldau's own | librdkafka | Ratio |" in written
+    assert "missed" not in written

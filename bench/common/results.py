@@ -7,7 +7,7 @@ import sys
 import time
 from typing import Any
 
-from bench.common.report import with_part
+from bench.common.report import with_part, without_aims
 from tests.harness.paths import ROOT
 
 STARTED = time.monotonic()
@@ -40,5 +40,6 @@ def write_json(path: pathlib.Path, result: dict[str, Any]) -> None:
 def write_docs(name: str, heading: str, section: str, result: dict[str, Any]) -> None:
     """Replaces a section of docs/benchmarks.md, and its raw results."""
     docs = ROOT / "docs/benchmarks.md"
-    docs.write_text(with_part(docs.read_text(encoding="utf-8"), heading, section), encoding="utf-8")
+    page = with_part(docs.read_text(encoding="utf-8"), heading, without_aims(section))
+    docs.write_text(page, encoding="utf-8")
     write_json(ROOT / f"bench/results/{name}.json", result)
