@@ -231,7 +231,7 @@ def section(result: dict[str, Any]) -> str:
 
 
 def main() -> int:
-    parser = arguments.of_all(__doc__)
+    parser = arguments.base_parser(__doc__)
     parser.add_argument("--only", action="append", choices=PARTS, help="this part, repeatable")
     parser.set_defaults(side="moldau")
     options = arguments.read(parser)

@@ -139,7 +139,7 @@ class Bench:
 
 
 def main() -> int:
-    parser = arguments.of_all(__doc__)
+    parser = arguments.base_parser(__doc__)
     parser.add_argument("--rounds", type=int, help="default: 3, or 1 with --quick")
     options = arguments.read(parser)
     result = Bench(options).run()

@@ -101,7 +101,7 @@ def section(result: Result) -> str:
 
 
 def main() -> int:
-    parser = arguments.of_all(__doc__)
+    parser = arguments.base_parser(__doc__)
     parser.add_argument("--rounds", type=int, help="default: 3, or 1 with --quick")
     parser.add_argument("--client", action="append", choices=list(CLIENTS), help="only this one beside librdkafka")
     parser.add_argument("--program", type=pathlib.Path, help="default: BUILD/moldau")

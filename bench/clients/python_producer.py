@@ -78,7 +78,7 @@ def section(result: dict[str, Any]) -> str:
 
 
 def main() -> None:
-    parser = arguments.of_all(__doc__)
+    parser = arguments.base_parser(__doc__)
     parser.add_argument("--rounds", type=int, help="default: 3, or 1 with --quick")
     parser.add_argument("--against", metavar="COMMIT", help="also measure the package of that commit, in turns")
     parser.add_argument("--python", default=sys.executable, help="the interpreter of the producers")

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from tests.harness.paths import RELEASE
 
 
-def of_all(description: str | None) -> argparse.ArgumentParser:
+def base_parser(description: str | None) -> argparse.ArgumentParser:
     out = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     out.add_argument("--quick", action="store_true", help="a look, not a measurement")
     out.add_argument("--build", type=pathlib.Path, default=RELEASE)
@@ -21,7 +21,7 @@ def of_all(description: str | None) -> argparse.ArgumentParser:
 
 def parser(description: str | None, parts: Sequence[str]) -> argparse.ArgumentParser:
     """The parser for benchmarks that compare Moldau with Apache Kafka."""
-    out = of_all(description)
+    out = base_parser(description)
     out.add_argument("--only", action="append", choices=parts, help="this part, repeatable")
     out.add_argument("--side", choices=["moldau", "kafka"], help="only one of the two")
     return out

@@ -32,8 +32,8 @@ class Load:
         self.nodes, self.seconds, self.progress = nodes, seconds, progress
         self.cli, self.program = build / "moldau", build / "moldau_load"
         security = nodes.security
-        self.login = security.of_commands if security else []
-        self.login_of_load = security.of_loads if security else []
+        self.login = security.command_options if security else []
+        self.login_of_load = security.load_options if security else []
 
     def topic(self, verb, name, *arguments):
         done = subprocess.run([str(self.cli), "topic", verb, name, "-b", self.nodes.addresses(),

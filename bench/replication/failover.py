@@ -22,7 +22,7 @@ from bench.common.comparison import Comparison
 from bench.common.report import tell_failures
 from bench.common.results import progress, write_json
 from bench.replication.failover_report import section, table, with_section
-from bench.replication.struck_nodes import Hands, KafkaOnBadDisks, MoldauOnBadDisks
+from bench.replication.faulty_nodes import FaultInjector, KafkaOnBadDisks, MoldauOnBadDisks
 from tests.harness import links
 from tests.harness.apache_kafka import Kafka
 from tests.harness.nodes import ALL, Nodes
@@ -60,13 +60,13 @@ class Bench(Comparison):
 
     def lab(self, nodes: Nodes, scenario: str, name: str) -> dict[str, Any]:
         """Runs a scenario against running nodes, and returns its report."""
-        hands = Hands(nodes, self.reports)
-        hands.start()
+        injector = FaultInjector(nodes, self.reports)
+        injector.start()
         text = (ROOT / "lab" / "scenario" / "ready" / f"{scenario}.lab").read_text(encoding="utf-8")
         if self.options.quick:
             text = re.sub(r"^load .*$", "load 3s", text, flags=re.MULTILINE)
         file = self.reports / f"{scenario}.lab"
-        file.write_text(hands.commands() + text, encoding="utf-8")
+        file.write_text(injector.commands() + text, encoding="utf-8")
         report = self.reports / name
         (report / "report.json").unlink(missing_ok=True)
         moldau = self.options.build / "moldau"

@@ -51,12 +51,12 @@ class Security:
         client = folder / "client.properties"
         client.write_text(CLIENT.format(keys=folder, scram=SCRAM, secret=self.password), encoding="ascii")
         self.login = Login(client)
-        self.of_commands = ["--command-config", str(client)]
-        self.of_loads = [word for setting in (
+        self.command_options = ["--command-config", str(client)]
+        self.load_options = [word for setting in (
             "security.protocol=SASL_SSL", f"ssl.ca.location={folder}/ca.pem", "sasl.mechanism=PLAIN",
             f"sasl.username={USER}", f"sasl.password={self.password}") for word in ("--set", setting)]
         # Arguments for Apache Kafka's storage tool.
-        self.of_format = ["--add-scram", f"SCRAM-SHA-256=[name=admin,password={self.password}]"]
+        self.format_options = ["--add-scram", f"SCRAM-SHA-256=[name=admin,password={self.password}]"]
 
     def settings(self, host: str, port: int, controller_port: int) -> str:
         return SETTINGS.format(keys=self.folder, scram=SCRAM, plain=PLAIN, secret=self.password, host=host, port=port,
@@ -68,5 +68,5 @@ class Security:
         for command in (["user", "create", USER], ["quota", "set", "--user", USER, *limits],
                         ["acl", "allow", USER, "--operation", "all", "--topic", topic],
                         ["acl", "allow", USER, "--operation", "all", "--group", "moldau-load"]):
-            subprocess.run([self.moldau, *command, "-b", bootstrap, *self.of_commands], check=True, text=True,
+            subprocess.run([self.moldau, *command, "-b", bootstrap, *self.command_options], check=True, text=True,
                            input=f"{self.password}\n", stdout=subprocess.DEVNULL)

@@ -13,28 +13,28 @@ PROPERTIES = os.environ.get("MOLDAU_TEST_SECURITY")
 LOGIN = Login(PROPERTIES) if PROPERTIES else None
 
 
-def of_kafka_python():
+def kafka_python_options():
     if not LOGIN:
         return {}
     return {"security_protocol": "SASL_SSL", "ssl_cafile": LOGIN.authority, "sasl_mechanism": LOGIN.mechanism,
             "sasl_plain_username": LOGIN.user, "sasl_plain_password": LOGIN.password}
 
 
-def of_aiokafka():
-    options = of_kafka_python()
+def aiokafka_options():
+    options = kafka_python_options()
     if LOGIN:
         options["ssl_context"] = ssl.create_default_context(cafile=options.pop("ssl_cafile"))
     return options
 
 
-def of_librdkafka():
+def librdkafka_options():
     if not LOGIN:
         return {}
     return {"security.protocol": "SASL_SSL", "ssl.ca.location": LOGIN.authority, "sasl.mechanism": LOGIN.mechanism,
             "sasl.username": LOGIN.user, "sasl.password": LOGIN.password}
 
 
-def of_go() -> dict[str, str] | None:
+def go_options() -> dict[str, str] | None:
     if not LOGIN:
         return None
     return {"Authority": pathlib.Path(LOGIN.authority).read_text(encoding="ascii"), "User": LOGIN.user,
@@ -53,5 +53,5 @@ def as_holder(token, hmac):
         yield file.name
 
 
-def of_kafkas_tools():
+def kafka_tools_options():
     return ["--command-config", PROPERTIES] if PROPERTIES else []

@@ -10,7 +10,7 @@ from tests.deploy.manifests import DEPLOY, python_program
 from tests.deploy.podman import podman_or_skip
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import wait_until
-from tests.support.ready_scenarios import READY, REFUSED, short
+from tests.support.builtin_scenarios import READY, REFUSED, short
 
 MOST_IMAGE_BYTES = 120 << 20
 COMPOSE = DEPLOY / "docker/compose.yaml"

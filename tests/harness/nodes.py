@@ -38,7 +38,7 @@ class Security(Protocol):
     """The credentials and settings of a secured cluster."""
 
     login: Login
-    of_format: list[str]  # options for Apache Kafka's storage tool
+    format_options: list[str]  # options for Apache Kafka's storage tool
 
     def settings(self, host: str, port: int, controller_port: int) -> str: ...
 

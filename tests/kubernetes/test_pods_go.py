@@ -17,7 +17,7 @@ from tests.kubernetes.deployed import (
     roll_out,
     wait_until_ready,
 )
-from tests.support.ready_scenarios import READY, REFUSED
+from tests.support.builtin_scenarios import READY, REFUSED
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -21,9 +21,9 @@ from collections.abc import Callable
 from tests.harness.paths import ROOT
 from tests.programs import bystanders, java, session
 from tests.programs.order_topics import (
-    LOOK_SECONDS,
     PARTITIONS,
-    PATIENCE_SECONDS,
+    POLL_SECONDS,
+    TIMEOUT_SECONDS,
     Orders,
     Results,
     final_results,
@@ -59,7 +59,7 @@ class Flink(session.Session):
             self.inject_faults()
         count = orders.end()
         self.report(f"each job was given {count} orders")
-        self.read_results(PATIENCE_SECONDS,
+        self.read_results(TIMEOUT_SECONDS,
                           lambda: not any(job.missing(count) for job in self.results.by_client.values()))
         return self.judge(count)
 
@@ -72,12 +72,12 @@ class Flink(session.Session):
     def read_results(self, seconds: float, is_done: Callable[[], bool] = lambda: False) -> None:
         deadline = time.monotonic() + seconds
         while not is_done() and time.monotonic() < deadline:
-            self.results.read(LOOK_SECONDS)
+            self.results.read(POLL_SECONDS)
             if self.flink.poll() is not None:
                 raise session.CheckFailed(f"Flink has ended by itself, with exit code {self.flink.returncode}")
 
     def all_committed(self) -> bool:
-        self.read_results(LOOK_SECONDS)
+        self.read_results(POLL_SECONDS)
         return all(job.by_order for job in self.results.by_client.values())
 
     def inject_faults(self) -> None:

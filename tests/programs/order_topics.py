@@ -10,8 +10,8 @@ from tests.programs import session, verdict
 
 PARTITIONS = 3
 BURST, BURST_SECONDS = 10, 0.1  # orders per client in a burst, and the interval between bursts
-LOOK_SECONDS = 0.5
-PATIENCE_SECONDS = 120  # twice the transaction timeout
+POLL_SECONDS = 0.5
+TIMEOUT_SECONDS = 120  # twice the transaction timeout
 
 
 def named(clients: Collection[str], *kinds: str) -> list[str]:
@@ -47,7 +47,7 @@ class Orders:
         """Stops writing, and returns the number of orders per client."""
         self.ended.set()
         self.thread.join()
-        unsent = self.producer.flush(PATIENCE_SECONDS)
+        unsent = self.producer.flush(TIMEOUT_SECONDS)
         if unsent or self.first_error:
             raise session.CheckFailed(
                 f"the orders can't be written: {unsent} are left, the first error was {self.first_error}")
@@ -91,9 +91,9 @@ def open_transactions(bootstrap: str, clients: Collection[str]) -> list[str]:
 
 def final_results(bootstrap: str, clients: Collection[str]) -> tuple[Results, list[str]]:
     """Rereads all results, since committed ones must persist. Also returns the transactions that stay open."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     while (still_open := open_transactions(bootstrap, clients)) and time.monotonic() < deadline:
-        time.sleep(LOOK_SECONDS)
+        time.sleep(POLL_SECONDS)
     results = Results(bootstrap, clients)
-    session.until(lambda: results.read(LOOK_SECONDS), "the end of all results is read", session.END_SECONDS)
+    session.until(lambda: results.read(POLL_SECONDS), "the end of all results is read", session.END_SECONDS)
     return results, still_open

@@ -17,9 +17,9 @@ import time
 
 from tests.programs import session, supervisor
 from tests.programs.order_topics import (
-    LOOK_SECONDS,
     PARTITIONS,
-    PATIENCE_SECONDS,
+    POLL_SECONDS,
+    TIMEOUT_SECONDS,
     Orders,
     Results,
     final_results,
@@ -41,7 +41,7 @@ class Transactions(session.Session):
         orders = Orders(self.nodes.addresses(), supervisor.COMMANDS)
         self.clients = tuple(supervisor.Client(name, self.nodes.addresses(), self.folder, self.report)
                              for name in supervisor.COMMANDS)
-        session.until(self.all_committed, "each client commits a transaction", session.END_SECONDS, LOOK_SECONDS)
+        session.until(self.all_committed, "each client commits a transaction", session.END_SECONDS, POLL_SECONDS)
         self.report("each client has committed a transaction")
         results = Results(self.nodes.addresses(), supervisor.COMMANDS)
         end = time.monotonic() + 60 * self.options.minutes
@@ -51,7 +51,7 @@ class Transactions(session.Session):
                 self.kill_broker()
         count = orders.end()
         self.report(f"each client was given {count} orders")
-        while self.poll_results(results, count) and time.monotonic() < results.last_record_at + PATIENCE_SECONDS:
+        while self.poll_results(results, count) and time.monotonic() < results.last_record_at + TIMEOUT_SECONDS:
             pass
         for client in self.clients:
             client.end()
@@ -68,7 +68,7 @@ class Transactions(session.Session):
 
     def poll_results(self, results: Results, count: int) -> bool:
         """Reads more results; returns whether a client has not yet processed `count` orders."""
-        results.read(LOOK_SECONDS)
+        results.read(POLL_SECONDS)
         behind = [client for client in self.clients if results.by_client[client.name].missing(count)]
         for client in behind:
             client.replace_if_idle()

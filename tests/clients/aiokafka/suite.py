@@ -20,7 +20,7 @@ def wait(coroutine, seconds=60):
 
 
 async def make(kind, **options):
-    made = kind(**options, **security.of_aiokafka())
+    made = kind(**options, **security.aiokafka_options())
     await made.start()
     return made
 

@@ -14,7 +14,7 @@ if not confluent_kafka.version()[0].startswith("1."):
 
 VERSION = confluent_kafka.version()[0]
 OLD = VERSION.startswith("1.")
-SECURITY = security.of_librdkafka()
+SECURITY = security.librdkafka_options()
 
 
 class Producer:

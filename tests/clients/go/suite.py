@@ -28,7 +28,7 @@ class ClientError(Exception):
 
 class Driver:
     def __init__(self, role: str, bootstrap: str, library: str = LIBRARY, **options: object) -> None:
-        settings = json.dumps({"Bootstrap": bootstrap, "Login": security.of_go(), **options})
+        settings = json.dumps({"Bootstrap": bootstrap, "Login": security.go_options(), **options})
         self.process = spawn(
             [os.environ["MOLDAU_TEST_DRIVER"], library, role, settings],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)

@@ -14,7 +14,7 @@ from tests.clients.scenarios import Record
 from tests.harness.children import kill_after
 
 V2 = kafka.__version__.startswith("2.0.")
-SECURITY = security.of_kafka_python()
+SECURITY = security.kafka_python_options()
 
 
 class Producer:

@@ -45,7 +45,7 @@ class Tools:
         self.bootstrap = bootstrap
 
     def command(self, tool, *arguments):
-        return java(tool, "--bootstrap-server", self.bootstrap, *security.of_kafkas_tools(), *arguments)
+        return java(tool, "--bootstrap-server", self.bootstrap, *security.kafka_tools_options(), *arguments)
 
     def run(self, tool, *arguments, stdin=""):
         done = subprocess.run(self.command(tool, *arguments), input=stdin, capture_output=True,
@@ -219,7 +219,7 @@ def producer_perf_test(tools, run):
     # This tool names its option as the producer does.
     out = subprocess.run(
         java("producer-perf-test", "--topic", topic, "--num-records", "20000",
-             "--record-size", "1024", "--throughput", "-1", *security.of_kafkas_tools(), "--command-property",
+             "--record-size", "1024", "--throughput", "-1", *security.kafka_tools_options(), "--command-property",
              f"bootstrap.servers={tools.bootstrap}", "acks=all", "compression.type=lz4"),
         check=True, capture_output=True, text=True, timeout=60).stdout
     assert "20000 records sent" in out, out
@@ -245,7 +245,7 @@ def transactions(tools, run):
     topic, name = run.name("transaction"), run.name("transaction-id")
     tools.run("topics", "--create", "--topic", topic)
     producer = confluent_kafka.Producer({"bootstrap.servers": tools.bootstrap, "transactional.id": name,
-                                         **security.of_librdkafka()})
+                                         **security.librdkafka_options()})
     producer.init_transactions(60)
     producer.begin_transaction()
     producer.produce(topic, b"open")

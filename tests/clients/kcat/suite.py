@@ -8,7 +8,7 @@ from tests.clients import scenarios, security
 from tests.clients.scenarios import expect, until
 
 UNCOMMITTED = "-Xisolation.level=read_uncommitted"
-SECURITY = [f"-X{name}={value}" for name, value in security.of_librdkafka().items()]
+SECURITY = [f"-X{name}={value}" for name, value in security.librdkafka_options().items()]
 
 
 class Kcat:

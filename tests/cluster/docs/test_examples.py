@@ -20,7 +20,7 @@ from tests.harness.paths import ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 
 EXAMPLES = ROOT / "examples/kafka"
-KILLED = pathlib.Path(__file__).with_name("killed.py")
+KILL_AT_CALL = pathlib.Path(__file__).with_name("kill_at_call.py")
 PYTHON = "/usr/bin/python3"
 MINUTE_MS = 60_000
 
@@ -75,7 +75,7 @@ def wait_for_group(kafka: Cluster, group: str, topic: str) -> None:
 
 def kill(kafka: Cluster, when: str, program: str, *arguments: object) -> None:
     """Runs the program until it is killed at the call that `when` names."""
-    process = subprocess.run([PYTHON, KILLED, *when.split(), EXAMPLES / program, *map(str, arguments),
+    process = subprocess.run([PYTHON, KILL_AT_CALL, *when.split(), EXAMPLES / program, *map(str, arguments),
                               "--brokers", kafka.address()], timeout=TIMEOUT_SECONDS, check=False)
     assert process.returncode == -signal.SIGKILL
 

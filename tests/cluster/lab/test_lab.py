@@ -12,7 +12,7 @@ import pytest
 from tests.harness.command import ERROR, OK, USAGE, environment, moldau
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.ready_scenarios import READY, short
+from tests.support.builtin_scenarios import READY, short
 
 BROKEN, MISSED = 1, 3
 

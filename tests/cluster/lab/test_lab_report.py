@@ -8,7 +8,7 @@ import xml.etree.ElementTree
 import pytest
 from selenium.webdriver.common.action_chains import ActionChains
 
-from tests.cluster.lab.made_up_run import partition, run
+from tests.cluster.lab.synthetic_run import partition, run
 from tests.harness.command import OK, moldau
 from tests.harness.paths import BINARY, ROOT
 from tests.support.browser import THEMES, Browser

@@ -1,6 +1,6 @@
 """Runs a program that uses confluent_kafka, and kills it (-9) at the nth call of a method.
 
-    killed.py before|after Consumer|Producer METHOD N PROGRAM ARGUMENT...
+    kill_at_call.py before|after Consumer|Producer METHOD N PROGRAM ARGUMENT...
 """
 
 import os

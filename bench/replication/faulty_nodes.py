@@ -49,7 +49,7 @@ class KafkaOnBadDisks(OnBadDisks, Kafka):
     pass
 
 
-class Hands(threading.Thread):
+class FaultInjector(threading.Thread):
     """Performs the actions of the lab's commands, which write a request to one pipe and read the result from another.
     Requests may arrive at any time, so the thread runs until the program exits."""
 
