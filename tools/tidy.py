@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Runs clang-tidy on the C++ that is not in tools/unlinted.txt. Exits 1 if there are findings.
 
-It checks the compilation units with a file that has changed since the commit in tools/tidy_clean.txt, which had no
-findings. All units are checked if .clang-tidy has changed, or if that commit is not in this clone.
+It checks the files that have changed since the commit in tools/tidy_clean.txt, which had no findings. All files are
+checked if .clang-tidy has changed, or if that commit is not in this clone. The changed files of a library are checked
+as one unit, so that their headers are parsed once.
 """
 
 import argparse
@@ -12,16 +13,24 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import sys
+import tempfile
 import time
-from collections.abc import Iterator
+from typing import NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build/tidy"
 CLEAN_COMMIT = ROOT / "tools/tidy_clean.txt"
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 FINDING = re.compile(r"^(?=\S+:\d+:\d+: (?:warning|error): )", re.MULTILINE)
+
+
+class Unit(NamedTuple):
+    path: pathlib.Path
+    flags: list[str]
+    sources: list[pathlib.Path]
 
 
 def output_of(*command: str | pathlib.Path) -> str:
@@ -45,11 +54,17 @@ def changed_files(linted: set[pathlib.Path]) -> set[pathlib.Path]:
     return linted if ROOT / ".clang-tidy" in changed else linted & changed
 
 
-def configure() -> list[pathlib.Path]:
+def unit_of(entry: dict[str, str]) -> Unit:
+    path, command = pathlib.Path(entry["file"]), shlex.split(entry["command"])
+    sources = [ROOT / name for name in INCLUDE.findall(path.read_text())] if path.stem.endswith("_unit") else [path]
+    return Unit(path, command[1:command.index("-o")], sources)
+
+
+def configure() -> list[Unit]:
     """Generates the files that sources include, and returns the compilation units."""
     output_of("cmake", "--preset", "tidy", "--log-level=ERROR")
     output_of("cmake", "--build", BUILD, "--target", "moldau_generated")
-    return sorted({pathlib.Path(entry["file"]) for entry in json.loads((BUILD / "compile_commands.json").read_text())})
+    return [unit_of(entry) for entry in json.loads((BUILD / "compile_commands.json").read_text())]
 
 
 @functools.cache
@@ -59,22 +74,32 @@ def files_in(path: pathlib.Path) -> frozenset[pathlib.Path]:
     return frozenset([path]).union(*(files_in(file) for file in included if file.is_file()))
 
 
-def units_for(files: set[pathlib.Path], units: list[pathlib.Path]) -> Iterator[pathlib.Path]:
-    """Enough units to cover the files, largest first. A header is checked as part of one unit that includes it."""
-    sources = [unit for unit in units if any(file.suffix == ".cc" for file in files_in(unit) & files)]
-    uncovered = set(files)
-    for unit in sorted(sources, key=lambda unit: -len(files_in(unit))) + sorted(units, key=lambda u: len(files_in(u))):
-        if uncovered & files_in(unit):
-            uncovered -= files_in(unit)
-            yield unit
+def units_for(files: set[pathlib.Path], units: list[Unit]) -> list[Unit]:
+    """The units, reduced to the sources that cover the files, largest first. One source is enough for a header."""
+    sources = {source for unit in units for source in unit.sources if not source.is_relative_to(BUILD)}
+    needed = sources & files
+    headers = files.difference(*map(files_in, needed))
+    for source in sorted(sources, key=lambda source: (len(files_in(source)), source)):
+        if headers & files_in(source):
+            headers -= files_in(source)
+            needed.add(source)
+    reduced = []
+    for unit in units:
+        if selected := [source for source in unit.sources if source in needed]:
+            needed.difference_update(selected)
+            reduced.append(unit._replace(sources=selected))
+    return sorted(reduced, key=lambda unit: -len(frozenset().union(*map(files_in, unit.sources))))
 
 
-def findings_in(unit: pathlib.Path, linted: set[pathlib.Path]) -> list[str]:
-    done = subprocess.run(["clang-tidy-16", "-p", BUILD, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", unit],
-                          cwd=ROOT, check=False, capture_output=True, text=True)
+def findings_in(unit: Unit, linted: set[pathlib.Path]) -> list[str]:
+    with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=BUILD) as file:
+        file.writelines(f'#include "{source}"\n' for source in unit.sources)
+        file.flush()
+        done = subprocess.run(["clang-tidy-16", "--quiet", file.name, "--", *unit.flags],
+                              cwd=BUILD, check=False, capture_output=True, text=True)
     # Findings are warnings, so a failure means that the unit does not compile.
     if done.returncode:
-        return [f"{unit}: clang-tidy failed\n{done.stdout}{done.stderr}"]
+        return [f"{unit.path.name}: clang-tidy failed\n{done.stdout}{done.stderr}"]
     return [block for block in FINDING.split(done.stdout) if pathlib.Path(block.partition(":")[0]).resolve() in linted]
 
 
@@ -99,7 +124,7 @@ def main() -> int:
             new = [finding for finding in future.result() if finding not in shown]
             shown.update(new)
             print(f"{''.join(new)}    {count} of {len(units)} after {time.monotonic() - started:.0f} s:",
-                  running[future].name, flush=True)
+                  running[future].path.name, flush=True)
     print(f"    {len(shown)} findings")
     if options.record and not shown:
         CLEAN_COMMIT.write_text(output_of("git", "rev-parse", "HEAD"))
