@@ -1,9 +1,11 @@
 #include "broker/console/timeline.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/broker_list.h"
+#include "base/contains.h"
 #include "broker/metrics/partition_changes.h"
 #include "metadata/drained.h"
 #include "metadata/partition_state.h"
@@ -74,13 +76,13 @@ void Timeline::compare(const metadata::Image& image, const std::string& topic,
                          kind == Kind::led ? leader_change_reason(image, before, after) : ""}];
     }
     for (const auto id : before.isr)
-        if (!metrics::has(after.isr, id)) {
+        if (!base::contains(after.isr, id)) {
             ++entry.changes[{Kind::left, id.value, -1,
                              metrics::isr_shrink_reason(image, after, id)}];
             changed = true;
         }
     for (const auto id : after.isr)
-        if (!metrics::has(before.isr, id)) {
+        if (!base::contains(before.isr, id)) {
             ++entry.changes[{Kind::joined, id.value}];
             changed = true;
         }
@@ -210,18 +212,18 @@ const char* Timeline::name_of(Kind kind) {
 Json Timeline::json(base::TimestampMs now) {
     expire(now);
     auto entries = Json::array();
-    for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
+    for (const auto& entry : std::views::reverse(entries_)) {
         auto changes = Json::array();
-        for (const auto& [change, count] : entry->changes)
+        for (const auto& [change, count] : entry.changes)
             changes.push_back({{"kind", name_of(change.kind)},
                                {"broker", change.broker},
                                {"level", level_of(change)},
                                {"text", text_of(change, count)}});
-        entries.push_back({{"at", entry->at},
-                           {"until", entry->until},
+        entries.push_back({{"at", entry.at},
+                           {"until", entry.until},
                            {"changes", std::move(changes)},
-                           {"partitions", entry->partitions},
-                           {"examples", entry->examples}});
+                           {"partitions", entry.partitions},
+                           {"examples", entry.examples}});
     }
     return {{"now", now},
             {"since", std::max(since_, now - retention_ms)},
