@@ -56,7 +56,7 @@ void PartitionCoordinator::append_marker(const kafka::TransactionMarker& marker,
 
 CoordinatorLog::AppendDone PartitionCoordinator::append_callback(std::vector<WriteId> writes) {
     return [self = weak_from_this(), started_in = incarnation_,
-            writes = std::move(writes)](kafka::Outcome<storage::Appended> outcome) {
+            writes = std::move(writes)](const kafka::Outcome<storage::Appended>& outcome) {
         if (auto c = self.lock())
             c->on_appended(started_in, writes, outcome ? ErrorCode::none : outcome.error().code);
     };

@@ -106,7 +106,7 @@ class AnyGroup {
         return std::visit([](auto& g) { return g.is_settled(); }, kind_);
     }
     /// Unused, and has never had a generation with members. Only offsets keep such a group.
-    bool is_placeholder() const { return is_unused() && !(generation() > 0 && protocol_type()); }
+    bool is_placeholder() const { return is_unused() && (generation() <= 0 || !protocol_type()); }
 
   private:
     Kind kind_;

@@ -51,7 +51,7 @@ base::Status Delta::set_client_quota(const v1::ClientQuota& r) {
     if (entity == rights::QuotaEntity{}) return invalid_security_record("a quota of nobody");
     std::optional<double> limit;
     if (r.has_limit()) limit = r.limit();
-    if (limit && !(std::isfinite(*limit) && *limit > 0))
+    if (limit && (!std::isfinite(*limit) || *limit <= 0))
         return invalid_security_record("a quota out of range");
     if (!quotas_) quotas_ = std::make_shared<rights::Quotas>(*next_.quotas_);
     quotas_->set(*rights::quota(r.name()), entity, limit);

@@ -81,9 +81,10 @@ std::optional<std::string> why_incompatible(const std::string& node_name, const 
         if (supported != features.end() && level >= supported->second.least &&
             level <= supported->second.most)
             continue;
-        return "the cluster has " + name + " " + std::to_string(level) + ", and " + node_name +
-               " supports " + levels_text(features, name) +
-               ": start a version of Moldau that supports " + std::to_string(level);
+        std::string reason = "the cluster has " + name + " " + std::to_string(level);
+        reason += ", and " + node_name + " supports " + levels_text(features, name);
+        reason += ": start a version of Moldau that supports " + std::to_string(level);
+        return reason;
     }
     return std::nullopt;
 }

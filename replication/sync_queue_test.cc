@@ -66,9 +66,8 @@ class SyncQueueTest : public ::testing::Test {
     }
     void add() {
         queue->add(shards.at(0), {},
-                   [this](storage::Sync, const base::Status& status, std::chrono::microseconds) {
-                       ++(status.ok() ? done : failed);
-                   });
+                   [this](const storage::Sync&, const base::Status& status,
+                          std::chrono::microseconds) { ++(status.ok() ? done : failed); });
     }
 
     io::MemoryDisk disk;

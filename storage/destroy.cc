@@ -22,8 +22,9 @@ std::vector<base::Status> forget_in_journal(std::span<const Log::Place> places) 
 base::Status empty_directory(io::Disk& disk, const std::string& directory) {
     if (!disk.exists(directory)) return base::ok();
     ASSIGN_OR_RETURN(const auto names, disk.list(directory));
+    const std::string prefix = directory + "/";
     for (const auto& name : names) {
-        const std::string path = directory + "/" + name;
+        const std::string path = prefix + name;
         // An operator may have created subdirectories.
         if (!disk.remove(path).ok()) RETURN_IF_ERROR(disk.remove_all(path));
     }

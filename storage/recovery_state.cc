@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "storage/cleaner/reconcile.h"
@@ -133,8 +134,8 @@ base::Status Recovery::skip_to_start() {
         out_.producers.forget_transactions();
         was_.recovery = {out_.start, out_.start, 0, -1};
         RETURN_IF_ERROR(store_rows(was_.recovery, true, Store::Durability::synced));
-        for (auto it = out_.segments.rbegin(); it != out_.segments.rend(); ++it) {
-            RETURN_IF_ERROR((*it)->remove());
+        for (const auto& segment : std::views::reverse(out_.segments)) {
+            RETURN_IF_ERROR(segment->remove());
         }
         out_.segments.clear();
         RETURN_IF_ERROR(add_empty_segment(out_.start));

@@ -17,7 +17,7 @@ class SharedSyncTest : public LogTest {
     base::Status share_sync() {
         auto taken = log->take_sync();
         CHECK(taken && shared_sync->accepts(*taken));
-        const auto outcome = shared_sync->run({&*taken, 1});
+        auto outcome = shared_sync->run({&*taken, 1});
         log->synced(*taken, outcome);
         return outcome;
     }

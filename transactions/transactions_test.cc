@@ -56,7 +56,7 @@ TEST_F(TransactionsTest, TheOldProtocolKeepsTheEpoch) {
 }
 
 TEST_F(TransactionsTest, InvalidRequestsAreRejected) {
-    const auto refused = [&](InitProducerId request) {
+    const auto refused = [&](const InitProducerId& request) {
         collect(ids->initialize(now(), request, ++last));
         return error(last);
     };

@@ -78,6 +78,7 @@ concept Audited = requires(const Request& request, const Response& response,
 
 constexpr bool denials_are_in_response(kafka::ApiKey key) {
 #define MOLDAU_IS(Name) key == kafka::Name##Request::api.key ||
+    // NOLINTNEXTLINE(readability-simplify-boolean-expr): `false` ends the macro's chain of ||.
     return MOLDAU_AUDITED_AT_CONTROLLER(MOLDAU_IS) false;
 #undef MOLDAU_IS
 }

@@ -24,7 +24,8 @@ std::vector<std::string> described(const Request& request, const Response& respo
     const auto add = [&](const Change& change) {
         std::string line = change.resource_type + ":" + change.resource + " ";
         line += change.error ? kafka::name(*change.error) : "no result";
-        for (const auto& [key, value] : change.details) line += " " + key + "=" + value;
+        for (const auto& [key, value] : change.details)
+            line.append(" ").append(key).append("=").append(value);
         out.push_back(line);
     };
     describe(request, response, {*image, add});

@@ -12,6 +12,7 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
+#include "spdlog/fmt/fmt.h"
 
 namespace broker::console {
 
@@ -135,7 +136,7 @@ base::Result<MessagesRequest> parse_messages_request(const Query& query) {
         else if (name == "limit")
             valid = absl::SimpleAtoi(value, &out.limit) && out.limit >= 1 && out.limit <= 500;
         else valid = false;
-        if (!valid) return base::invalid(name + "=" + value + " is not understood");
+        if (!valid) return base::invalid(fmt::format("{}={} is not understood", name, value));
     }
     return out;
 }

@@ -55,7 +55,7 @@ class TestCluster {
     const metadata::Delta& fail_last_broker(uint64_t topic) {
         return change([&](metadata::Delta& delta) {
             replay(delta, metadata::broker_record(broker(b2, true)));
-            for (auto p : image->topic({1, topic})->partitions) {
+            for (const auto& p : image->topic({1, topic})->partitions) {
                 auto row = *p;
                 row.leader = b1;
                 row.isr = {b1, b0};

@@ -27,8 +27,9 @@ class DelegationTokens : public testing::Test {
                               std::vector<std::string> renewers,
                               const std::string& requester = "User:ops") {
             return metadata::token_record(
-                id, metadata::DelegationToken{
-                        .owner = std::move(owner), .requester = requester, .renewers = renewers});
+                id, metadata::DelegationToken{.owner = std::move(owner),
+                                              .requester = requester,
+                                              .renewers = std::move(renewers)});
         };
         broker.commit({token("1", "User:ann", {}), token("2", "User:ben", {"User:ann"}),
                        token("3", "User:ben", {}), token("4", "User:cleo", {}),

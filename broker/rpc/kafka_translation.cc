@@ -87,6 +87,7 @@ TranslatedRequest make_translation(const Request& request, kafka::Version versio
     return out;
 }
 template <class Response, class Request, class MakeReply>
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the check misses the move in a template.
 TranslatedRequest make_translation(CoordinatorKey coordinator, const Request& request,
                                    kafka::Version version, MakeReply make_reply) {
     auto out = make_translation<Response>(request, version, std::move(make_reply));

@@ -34,7 +34,7 @@ base::Status start_token_refresh(rd_kafka_t* client, const std::string& token) {
     RETURN_IF_ERROR(set_oauth_token(client, token));
     rd_kafka_error_t* const error = rd_kafka_sasl_background_callbacks_enable(client);
     if (error == nullptr) return base::ok();
-    const base::Status reason = base::internal(rd_kafka_error_string(error));
+    base::Status reason = base::internal(rd_kafka_error_string(error));
     rd_kafka_error_destroy(error);
     return reason;
 }

@@ -116,7 +116,7 @@ base::Status delete_group(KafkaClient& client, const std::string& group) {
                      coordinator->call<kafka::DeleteGroupsResponse>(request, client.deadline()));
     for (const auto& result : response.results) {
         if (result.error_code == kafka::ErrorCode::none) continue;
-        const base::Status error =
+        base::Status error =
             failure(result.error_code, std::nullopt, "can't delete the group '" + group + "'");
         if (result.error_code == kafka::ErrorCode::non_empty_group)
             return base::precondition(base::message(error) + "\nStop its consumers first.");

@@ -58,16 +58,17 @@ std::string unknown_word(const CLI::App& app, const CLI::App& command) {
     for (const std::string& word : command.remaining()) {
         if (looks_like_option(word)) {
             const std::string name = word.substr(0, word.find('='));
-            const std::string start = "there is no option '" + name + "'";
+            std::string message = "there is no option '" + name + "'";
             const help::Command last = describe_command(innermost(app));
             if (&command != &innermost(app) && last.option(name) != nullptr)
-                return start + " here; write it after '" + last.path + "'";
+                return message + " here; write it after '" + last.path + "'";
             const std::string similar = help::similar_option(described, name);
-            return similar.empty() ? start : start + "; did you mean " + similar + "?";
+            if (!similar.empty()) message += "; did you mean " + similar + "?";
+            return message;
         }
         if (!described.commands.empty()) {
             const auto similar = help::similar_commands(describe_command(app), described, word);
-            const std::string start = "there is no command '" + word + "'";
+            std::string start = "there is no command '" + word + "'";
             if (similar.empty()) return start;
             return start + "; did you mean '" + absl::StrJoin(similar, "' or '") + "'?";
         }

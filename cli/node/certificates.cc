@@ -72,9 +72,11 @@ base::Result<size_t> Authority::revoke(const std::vector<identity::Certificate>&
         ASSIGN_OR_RETURN(const auto list,
                          identity::RevocationList::parse({path, std::move(text)}, self_.chain));
         for (const auto& [issuer, revoked] : list.serials()) {
-            if (issuer != name)
-                return base::precondition(path + " has the list of another authority, " + issuer +
-                                          ", which would be lost: keep that in a file of its own");
+            if (issuer != name) {
+                std::string message = path + " has the list of another authority, ";
+                message += issuer + ", which would be lost: keep that in a file of its own";
+                return base::precondition(message);
+            }
             serials = revoked;
         }
     }

@@ -30,7 +30,7 @@ base::Status write_file(const std::string& path, const std::string& text, mode_t
     const int descriptor = open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
     if (descriptor < 0) return base::internal("can't write " + temporary + ": " + errno_text());
     const bool written = write_all(descriptor, text);
-    const base::Status failure = base::internal("can't write " + temporary + ": " + errno_text());
+    base::Status failure = base::internal("can't write " + temporary + ": " + errno_text());
     close(descriptor);
     if (!written) return failure;
     if (std::rename(temporary.c_str(), path.c_str()) != 0)

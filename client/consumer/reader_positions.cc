@@ -205,10 +205,12 @@ void Reader::poll_topics(base::InstantMs now) {
         const auto* topic = topics_.find(name);
         if (topic == nullptr) continue;
         const auto current_count = topic->leaders.size();
+        // NOLINTNEXTLINE(bugprone-infinite-loop): the check misses updates of a structured binding.
         for (; count < current_count; ++count)
             add({.topic = name,
                  .partition = static_cast<int32_t>(count),
                  .has_position = options_.group.empty()});
+        // NOLINTNEXTLINE(bugprone-infinite-loop): the check misses updates of a structured binding.
         for (; count > current_count; --count) {
             const auto index = index_of(name, static_cast<int32_t>(count) - 1);
             close(sources_[index]);

@@ -252,7 +252,7 @@ TEST_F(ProducerTest, TheDeliveryTimeoutAppliesToRecordsInFlight) {
     fake.hold(FakeCluster::Held::none);
     auto later = producer.deliver("orders", {.value = "b"});
     // The broker's response to the first record may take longer than this one's timeout.
-    while (thrown_message([&] { later.get(); }) != "")
+    while (!thrown_message([&] { later.get(); }).empty())
         later = producer.deliver("orders", {.value = "b"});
     EXPECT_EQ(fake.values("orders").back(), "b");
     EXPECT_EQ(reports, 1);

@@ -1,6 +1,7 @@
 #include "controller/service/access_events.h"
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "kafka/printable.h"
@@ -70,7 +71,8 @@ Events access_events(const Records& records, const metadata::Image& before,
         else if (r.has_acl()) text = event_of(r.acl());
         else if (r.has_client_quota()) text = event_of(r.client_quota());
         if (text.empty()) continue;
-        out.push_back({Event::info, cause.empty() ? text : text + ": " + cause});
+        if (!cause.empty()) text += ": " + cause;
+        out.push_back({Event::info, std::move(text)});
     }
     return out;
 }

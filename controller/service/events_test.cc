@@ -35,7 +35,7 @@ class EventsTest : public testing::Test {
     Events events(const Records& records, const std::string& cause = {}) {
         metadata::Delta delta{cluster.image()};
         for (const auto& r : records) CHECK(delta.replay(r).ok()) << r.ShortDebugString();
-        const auto out = events_of(delta, *delta.apply(), cause);
+        auto out = events_of(delta, *delta.apply(), cause);
         cluster.replay(records);
         return out;
     }

@@ -24,7 +24,7 @@ std::vector<std::string> methods_in(const std::filesystem::path& file) {
         if (!std::regex_search(line, found, word)) continue;
         if (found[1] == "package") package = found[2];
         else if (found[1] == "service") service = found[2];
-        else out.push_back("/" + package + "." + service + "/" + found[2].str());
+        else out.push_back(("/" + package).append("." + service).append("/" + found[2].str()));
     }
     return out;
 }

@@ -84,7 +84,7 @@ base::Result<std::unique_ptr<ExternalCluster>> ExternalCluster::find(Options opt
 
 base::Status ExternalCluster::reach_all() const {
     for (const Watch::Broker& broker : brokers_) {
-        const base::Status reached = reach(broker);
+        base::Status reached = reach(broker);
         if (absl::IsCancelled(reached)) return reached;
         if (!reached.ok())
             return base::precondition("broker " + std::to_string(broker.node_id) +
@@ -219,7 +219,7 @@ base::Status ExternalCluster::prompt_operator(const ActionRequest& request) {
                         return all_match() || (request.is_observed && request.is_observed());
                     }};
     step.needs_confirmation = !serves;
-    const base::Status done = request_manual_step(std::move(step), options_.console);
+    base::Status done = request_manual_step(std::move(step), options_.console);
     if (absl::IsFailedPrecondition(done)) given_up_ = description;
     return done;
 }

@@ -92,7 +92,7 @@ base::Status LocalCluster::damage_metadata(int32_t broker) {
     RETURN_IF_ERROR(stop({broker}));
     ASSIGN_OR_RETURN(const std::string log, newest_metadata_log(member(broker).folder.data_path()));
     ASSIGN_OR_RETURN(const std::string where, flip_bit(log, random_));
-    const base::Status started = start({broker});
+    base::Status started = start({broker});
     if (absl::IsCancelled(started)) return started;
     if (started.ok())
         return base::internal("broker " + std::to_string(broker) + " serves without " + where +
@@ -104,7 +104,7 @@ base::Status LocalCluster::damage_metadata(int32_t broker) {
 
 base::Status LocalCluster::fill_metadata(const ActionRequest& request) {
     RETURN_IF_ERROR(inject_disk_fault(request));
-    const base::Status hit = change_metadata_until_hit(request);
+    base::Status hit = change_metadata_until_hit(request);
     if (!hit.ok()) free_disks(request.brokers).IgnoreError();
     return hit;
 }

@@ -46,7 +46,7 @@ base::Status Conductor::check_actions(const Scenario& scenario, const Target& ta
 }
 
 base::Status Conductor::run(double min_seconds, bool ends_on_time) {
-    const base::Status status = run_all(min_seconds, ends_on_time);
+    base::Status status = run_all(min_seconds, ends_on_time);
     // Undo the faults: clients finish quickly only if brokers are up, and an external cluster must
     // be left as it was. Ignore further signals, as a closed terminal sends several.
     if (absl::IsCancelled(status)) {
@@ -171,7 +171,7 @@ base::Status Conductor::wait_in_sync(double seconds) {
         failed = result.status();
         return !failed.ok() || *result;
     };
-    const base::Status waited = wait_until(settled, seconds, "not all replicas are in sync");
+    base::Status waited = wait_until(settled, seconds, "not all replicas are in sync");
     if (!failed.ok()) return failed;
     // The cause may be a topic that is not the lab's.
     const std::string reason = target_.unsettled();
@@ -236,13 +236,13 @@ base::Status Conductor::inject(const Instruction& line) {
     const bool is_timed_pause = line.verb == Verb::pause && line.seconds > 0;
     if (line.verb == Verb::restart) return restart(step.brokers);
     if (line.verb == Verb::reassign || is_timed_pause) {
-        const base::Status done =
+        base::Status done =
             line.verb == Verb::reassign ? reassign(step.brokers) : pause(active.request);
         steps_.back().healed = recorder_.now();
         return done;
     }
     active.request.is_observed = [this, injected = active] { return is_visible(injected); };
-    const base::Status done = target_.execute(active.request);
+    base::Status done = target_.execute(active.request);
     // An injection that was interrupted, or failed halfway, is undone as well.
     active.done = done.ok();
     if (line.verb == Verb::lose_power) mark_over(FaultAction::free_disk, step.brokers);

@@ -87,7 +87,7 @@ base::Status Conductor::wait_for_effects(double seconds) {
         ineffective = found == active_.end() ? nullptr : &*found;
         return ineffective == nullptr;
     };
-    const base::Status seen = wait_until(all_seen, seconds, "no effect");
+    base::Status seen = wait_until(all_seen, seconds, "no effect");
     if (seen.ok())
         for (ActiveFault& active : active_) active.verified = active.done;
     if (!absl::IsDeadlineExceeded(seen)) return seen;
@@ -146,7 +146,7 @@ base::Status Conductor::start(const BrokerSelector& selector) {
 
 base::Status Conductor::heal() {
     last_start_.reset();
-    const base::Status seen = wait_for_effects();
+    base::Status seen = wait_for_effects();
     if (absl::IsCancelled(seen)) return seen;
     const base::Status undone = undo();
     // A crash is more informative than a fault without effect, and a signal is reported only once.

@@ -25,6 +25,7 @@ base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node
     ASSIGN_OR_RETURN(const auto lock, disk->lock(directory));
     ASSIGN_OR_RETURN(const auto names, disk->list(directory));
     ASSIGN_OR_RETURN(const auto out, HistoryFile::create(history, run_number));
+    const std::string prefix = directory + "/";
     uint32_t partitions = 0;
     for (const std::string& name : names) {
         if (!is_of_a_partition(name)) continue;
@@ -38,7 +39,7 @@ base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node
                       .hash = hash});
         };
         ASSIGN_OR_RETURN(const ReplicaSummary found,
-                         hash_replica(*disk, directory + "/" + name, block_offsets, block));
+                         hash_replica(*disk, prefix + name, block_offsets, block));
         out->add({.op = Op::replica,
                   .process = node,
                   .partition = named.partition,

@@ -72,7 +72,8 @@ std::string to_message(const BearerLogin& login) {
     std::string message = "n,";
     if (!login.authzid.empty()) message += "a=" + to_saslname(login.authzid);
     message += std::string(",") + kSeparator + "auth=Bearer " + login.token + kSeparator;
-    for (const auto& [key, value] : login.extensions) message += key + "=" + value + kSeparator;
+    for (const auto& [key, value] : login.extensions)
+        message.append(key).append("=").append(value).push_back(kSeparator);
     return message + kSeparator;
 }
 

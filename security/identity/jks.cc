@@ -28,7 +28,7 @@ std::string to_utf16(const std::string& password) {
     if (OPENSSL_utf82uni(password.data(), static_cast<int>(password.size()), &out, &size) ==
         nullptr)
         return "";
-    const std::string text(reinterpret_cast<const char*>(out), static_cast<size_t>(size) - 2);
+    std::string text(reinterpret_cast<const char*>(out), static_cast<size_t>(size) - 2);
     OPENSSL_clear_free(out, static_cast<size_t>(size));
     return text;
 }
@@ -73,6 +73,7 @@ PrivateKey decrypt_jks_key(std::string_view wrapped, const std::string& key_pass
     std::string stream = data.substr(0, kSha1);
     std::string key = data.substr(kSha1, data.size() - 2 * kSha1);
     for (size_t i = 0; i < key.size(); ++i) {
+        // NOLINTNEXTLINE(performance-inefficient-string-concatenation): `stream` does not grow.
         if (i % kSha1 == 0) stream = sha1(password + stream);
         key[i] = static_cast<char>(key[i] ^ stream[i % kSha1]);
     }

@@ -166,7 +166,7 @@ std::string to_der(const std::string& signature) {
     ECDSA_SIG_set0(both.get(), r.release(), s.release());
     unsigned char* der = nullptr;
     const int size = i2d_ECDSA_SIG(both.get(), &der);
-    const std::string out(reinterpret_cast<const char*>(der), static_cast<size_t>(size));
+    std::string out(reinterpret_cast<const char*>(der), static_cast<size_t>(size));
     OPENSSL_free(der);
     return out;
 }
@@ -219,7 +219,8 @@ std::optional<base::TimestampMs> time_claim(const Json& claims, const char* name
     const auto found = claims.find(name);
     if (found == claims.end() || !found->is_number()) return std::nullopt;
     const auto seconds = found->get<double>();
-    if (!(seconds >= 0 && seconds < 1e12)) return std::nullopt;
+    const bool in_range = seconds >= 0 && seconds < 1e12;
+    if (!in_range) return std::nullopt;
     return static_cast<base::TimestampMs>(seconds * 1000);
 }
 

@@ -254,7 +254,7 @@ TEST(KeysTest, StoresOfOpensslMarkNothingTrusted) {
         sk_X509_free(others);
         unsigned char* der = nullptr;
         const int size = i2d_PKCS12(made.get(), &der);
-        const std::string bytes(reinterpret_cast<char*>(der), static_cast<size_t>(size));
+        std::string bytes(reinterpret_cast<char*>(der), static_cast<size_t>(size));
         OPENSSL_free(der);
         return bytes;
     };

@@ -122,10 +122,10 @@ base::Status read_pkcs12(std::string_view bytes, const ReadOptions& options,
 
     Pkcs12Password password{options.store_password ? options.store_password->c_str() : nullptr,
                             static_cast<int>(options.store_password.value_or("").size())};
-    const base::Status password_error =
-        options.store_password ? base::invalid("can't be opened: " + options.setting() +
-                                               " is wrong, or the file is damaged")
-                               : base::invalid("needs a password: set " + options.setting());
+    base::Status password_error = options.store_password
+                                      ? base::invalid("can't be opened: " + options.setting() +
+                                                      " is wrong, or the file is damaged")
+                                      : base::invalid("needs a password: set " + options.setting());
     if (!verify_mac(store.get(), password)) return password_error;
     const std::unique_ptr<STACK_OF(PKCS7), FreeParts> parts(PKCS12_unpack_authsafes(store.get()));
     if (!parts) return base::invalid("is damaged: it has no content");

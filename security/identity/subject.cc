@@ -5,6 +5,7 @@
 #include <openssl/x509.h>
 
 #include <algorithm>
+#include <ranges>
 #include <string_view>
 #include <vector>
 
@@ -123,8 +124,7 @@ std::string to_text(const X509_NAME& name) {
         }
     }
     std::string text;
-    for (auto one = sets.rbegin(); one != sets.rend(); ++one)
-        text += (text.empty() ? "" : ",") + *one;
+    for (const auto& one : std::views::reverse(sets)) text += (text.empty() ? "" : ",") + one;
     return text;
 }
 

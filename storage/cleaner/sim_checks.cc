@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <ranges>
 
 #include "storage/cleaner/sim.h"
 #include "storage/transactions.h"
@@ -70,8 +71,8 @@ void CleaningSim::check_records(const std::vector<base::Bytes>& found) {
     std::map<base::Offset, std::string> seen;
     std::map<int64_t, bool> commits;  // the outcome of each producer's next marker
     auto appended = model_.batches.rbegin();
-    for (auto it = found.rbegin(); it != found.rend(); ++it) {
-        const kafka::BatchView batch(*it);
+    for (const auto& bytes : std::views::reverse(found)) {
+        const kafka::BatchView batch(bytes);
         if (batch.control()) {
             if (batch.next_offset() <= model_.high_watermark)
                 commits[batch.producer_id().value] = kafka::parse_marker(batch)->committed;

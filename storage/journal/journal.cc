@@ -250,7 +250,7 @@ base::Status Journal::sync_segment(Sync& sync) {
         if (standing.revoked) return base::ok();
         standing.syncing_segment = true;
     }
-    const auto done = sync.run();
+    auto done = sync.run();
     const std::lock_guard writing(mutex_);
     standing.syncing_segment = false;
     return done;
@@ -393,7 +393,7 @@ base::Status Journal::forget_batch(std::span<const base::TopicPartition> ids) {
 base::Status Journal::forget_all(std::span<const base::TopicPartition> ids) {
     while (!ids.empty()) {
         const auto batch = ids.first(std::min(ids.size(), journal::max_forgets_per_block));
-        const auto forgotten = forget_batch(batch);
+        auto forgotten = forget_batch(batch);
         if (forgotten.ok()) ids = ids.subspan(batch.size());
         else if (absl::IsResourceExhausted(forgotten)) RETURN_IF_ERROR(write_back_now());
         else return forgotten;

@@ -4,7 +4,7 @@
 namespace storage {
 
 void LogSim::write_back() {
-    trace_.push_back("write back");
+    trace_.emplace_back("write back");
     if (!journal_->write_back().ok()) journal_failed_ = true;
 }
 

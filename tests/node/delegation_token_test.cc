@@ -55,7 +55,7 @@ class DelegationTokenTest : public NodeTest {
         const auto first = authenticate(peer, client.first());
         const auto proof = client.prove(base::as_text(first.auth_bytes));
         EXPECT_TRUE(proof.ok()) << proof.status();
-        const auto last = authenticate(peer, *proof);
+        auto last = authenticate(peer, *proof);
         EXPECT_EQ(client.check(base::as_text(last.auth_bytes)).ok(),
                   last.error_code == ErrorCode::none);
         return last;

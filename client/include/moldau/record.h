@@ -20,6 +20,7 @@ struct Message {
     ///
     /// A braced list is a temporary: write it in the send() call, not in a variable's initializer.
     struct Headers : std::span<const Header> {
+        // NOLINTNEXTLINE(modernize-use-equals-default): the constructors are inherited.
         using std::span<const Header>::span;
         constexpr Headers() = default;
         constexpr Headers(std::span<const Header> all) : span(all) {}
