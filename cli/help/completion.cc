@@ -33,17 +33,16 @@ class LineReader {
     Completion finish(const std::string& word) && {
         out_.typed = word;
         const size_t equals = word.find('=');
+        const Argument* positional = next_positional();
         if (awaited_ != nullptr) {
             offer_values(awaited_);
         } else if (is_option(word) && equals != std::string::npos) {
             out_.option = word.substr(0, equals + 1);
             out_.typed = word.substr(equals + 1);
             offer_values(out_.command->option(word.substr(0, equals)));
-        } else if (is_option(word)) {
-            offer_options();
-        } else if (const Argument* positional = next_positional()) {
+        } else if (!is_option(word) && positional != nullptr) {
             offer_values(positional);
-        } else if (out_.command->commands.empty()) {
+        } else if (is_option(word) || out_.command->commands.empty()) {
             offer_options();
         } else {
             for (const Command& child : out_.command->commands)

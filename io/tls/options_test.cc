@@ -18,7 +18,7 @@ class OptionsTest : public testing::Test {
     ~OptionsTest() override { std::filesystem::remove_all(folder_); }
 
     std::string write(const std::string& name, const std::string& text) {
-        const std::string path = folder_ + "/" + name;
+        std::string path = folder_ + "/" + name;
         std::ofstream(path) << text;
         return path;
     }

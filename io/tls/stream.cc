@@ -94,9 +94,10 @@ class Link : public std::enable_shared_from_this<Link> {
         flush();  // OpenSSL responds to some messages itself
         if (!read.ok()) return read.status();
         if (*read) return **read;
-        below_->read_some(
-            session_->input(),
-            [self = shared_from_this()](base::Result<size_t> bytes) { self->received(bytes); });
+        below_->read_some(session_->input(),
+                          [self = shared_from_this()](const base::Result<size_t>& bytes) {
+                              self->received(bytes);
+                          });
         return std::nullopt;
     }
 

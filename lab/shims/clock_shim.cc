@@ -12,13 +12,13 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <cstdarg>
 #include <cstdint>
 #include <cstdlib>
+#include <ctime>
 
 namespace {
 
@@ -124,6 +124,7 @@ long syscall(long number, ...) noexcept {
     va_end(arguments);
     static const auto call = next<long (*)(long, ...)>("syscall");
     if (number == SYS_futex && (a[1] & FUTEX_CLOCK_REALTIME) != 0 && a[3] != 0) {
+        // NOLINTNEXTLINE(performance-no-int-to-ptr): syscall() passes pointers as longs.
         const timespec moment = to_kernel_time(*reinterpret_cast<const timespec*>(a[3]));
         return call(number, a[0], a[1], a[2], &moment, a[4], a[5]);
     }

@@ -18,19 +18,19 @@
 #include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/uio.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <cerrno>
+#include <climits>
 #include <cstdarg>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <string>
 #include <vector>
 
@@ -198,7 +198,7 @@ void list_tree(const std::string& folder, std::vector<FileInfo>& found) {
         const std::string name = entry->d_name;
         if (name == "." || name == ".." || fstatat(dirfd(here), name.c_str(), &status, 0) != 0)
             continue;
-        if (S_ISDIR(status.st_mode)) list_tree(folder + "/" + name, found);
+        if (S_ISDIR(status.st_mode)) list_tree(folder + "/" + entry->d_name, found);
         else found.push_back({status.st_ino, status.st_size});
     }
     closedir(here);

@@ -52,7 +52,7 @@ class ReplicaTest : public testing::Test {
         const auto e = core.assign(row(1, 1, std::move(isr)), 0);
         ASSERT_TRUE(e.role_changed);
         ASSERT_TRUE(core.leading());
-        log.epochs.push_back({1, end});
+        log.epochs.emplace_back(1, end);
     }
     Effects attach(BrokerId follower, Offset end, Offset synced, LeaderEpoch last = 1,
                    uint64_t session = 1) {

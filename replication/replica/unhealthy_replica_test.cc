@@ -113,7 +113,7 @@ TEST_F(ReplicaTest, AnUnhealthyLeaderAloneInTheIsrExpandsItFirst) {
         return to;
     };
     core.assign(one_is_enough(1, {me}), now);
-    log.epochs.push_back({1, 0});
+    log.epochs.emplace_back(1, 0);
     EXPECT_EQ(append(5).high_watermark, 5);
     const auto unfit = core.set_fit(false, now);
     EXPECT_TRUE(unfit.propose && unfit.propose->isr.empty()) << "in favour of the ELR";

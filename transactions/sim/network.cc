@@ -12,7 +12,7 @@ constexpr int64_t request_timeout = 2'000;
 constexpr int64_t max_lateness = 20'000;
 }  // namespace
 
-void Simulation::transport(LateDetection detection, Reply reply, Serve serve) {
+void Simulation::transport(LateDetection detection, Reply reply, const Serve& serve) {
     struct Once {
         Reply reply;
         bool done = false;

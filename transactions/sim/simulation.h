@@ -57,7 +57,7 @@ class Simulation final : public Cluster {
         return client_version >= 2 ? LateDetection::by_epoch : LateDetection::none;
     }
     /// Delivers a request, and carries its response back.
-    void transport(LateDetection, Reply, Serve);
+    void transport(LateDetection, Reply, const Serve&);
     /// Runs `serve` at the coordinator, with the id that its response will have.
     void at_coordinator(const Reply&, const std::function<Effects(RequestId)>& serve);
     void lead(const Produce&, const Reply&, base::InstantMs until);
