@@ -1,5 +1,5 @@
 add_executable(moldau main.cc)
 moldau_use_headers(moldau moldau_headers)
 add_dependencies(moldau moldau_disk_shim moldau_clock_shim)
-target_link_libraries(moldau PRIVATE moldau_cli_commands moldau_lab_commands)
+target_link_libraries(moldau PRIVATE moldau_lab)
 moldau_link_optimized_first(moldau)

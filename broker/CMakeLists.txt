@@ -7,31 +7,38 @@ moldau_embed(console_files broker::console
     console/page/topic_stats.js
     ${CMAKE_SOURCE_DIR}/base/theme/theme.css)
 
-# The rooms up to network/.
-moldau_library(broker_core
+moldau_library(broker
     SOURCES
-        audit/event.cc audit/queue.cc audit/trail.cc
+        audit/queue.cc audit/trail.cc
+        console/scan.cc console/text_search.cc
         handlers/add_to_txn.cc handlers/end_txn.cc handlers/fetch.cc handlers/find_coordinator.cc handlers/groups.cc
         handlers/init_producer_id.cc handlers/list_offsets.cc handlers/metadata.cc handlers/offset_fetch.cc
         handlers/offset_for_leader_epoch.cc handlers/offsets.cc handlers/produce.cc handlers/producer_ids.cc
         handlers/write_txn_markers.cc
-        metrics/changes.cc metrics/figures.cc metrics/observed.cc metrics/of_clients.cc metrics/of_groups.cc
-        metrics/of_logs.cc metrics/of_partitions.cc metrics/of_transactions.cc
+        metrics/changes.cc metrics/figures.cc metrics/observed.cc
         network/audited.cc network/connection.cc network/connection_counts.cc network/connection_limits.cc
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
         peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/transaction_calls.cc
-        replicas/assignments.cc replicas/awaited_elections.cc replicas/cleaning.cc replicas/isr_changes.cc
-        replicas/metadata_follower.cc replicas/throttles.cc
-        requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
-        requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
-        requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
-        requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
+        replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
+        replicas/throttles.cc
+        requests/append.cc requests/auditing.cc requests/cluster_view.cc requests/frames.cc requests/known_leaders.cc
+        requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc requests/markers.cc
+        requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc requests/read_replicas.cc
+        requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
         requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
+        rpc/add_to_transaction.cc rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
+        rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
+        rpc/markers_stream.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
+        rpc/service.cc rpc/unary.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
     COLD
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
         access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc
-        audit/cluster_changes.cc audit/topic.cc audit/topic_changes.cc
+        audit/cluster_changes.cc audit/event.cc audit/topic.cc audit/topic_changes.cc
+        console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
+        console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
+        console/reset.cc console/safety.cc console/sampler.cc console/timeline.cc console/topic_admin.cc
+        console/topic_stats.cc console/topics.cc console/users.cc
         handlers/api_versions.cc handlers/auto_create_topics.cc handlers/controlled.cc handlers/delegation_tokens.cc
         handlers/delete_records.cc handlers/describe_client_quotas.cc handlers/describe_cluster.cc
         handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
@@ -41,36 +48,24 @@ moldau_library(broker_core
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
         membership/stalls.cc
-        metrics/doc.cc metrics/of_certificates.cc metrics/of_controllers.cc metrics/of_process.cc metrics/of_security.cc
-        metrics/table.cc
+        metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc
+        metrics/of_logs.cc metrics/of_partitions.cc metrics/of_process.cc metrics/of_security.cc
+        metrics/of_transactions.cc metrics/table.cc
         monitor/cluster_json.cc monitor/history.cc monitor/http_auth.cc monitor/monitor.cc monitor/probes.cc
         monitor/routes.cc
-        network/advertised_loopback.cc
-        replicas/log_reporter.cc replicas/set_aside.cc
+        network/advertised_loopback.cc network/serve_admin.cc
+        node/node.cc node/node_service.cc node/start_check.cc
+        replicas/cleaning.cc replicas/log_reporter.cc replicas/set_aside.cc
+        requests/client_login.cc
+        rpc/donors.cc
         settings.cc
+    APART ${console_files}
     DEPS
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
-        quorum replication replication_streams groups transactions identity rights tls
-        absl::flat_hash_map absl::flat_hash_set absl::random_random absl::synchronization absl::time
-        nlohmann_json::nlohmann_json CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog)
-target_compile_definitions(moldau_broker_core PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
-
-moldau_library(broker
-    SOURCES
-        console/scan.cc console/text_search.cc
-        rpc/add_to_transaction.cc rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
-        rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
-        rpc/markers_stream.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
-        rpc/service.cc rpc/unary.cc
-    COLD
-        console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
-        console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
-        console/reset.cc console/safety.cc console/sampler.cc console/timeline.cc console/topic_admin.cc
-        console/topic_stats.cc console/topics.cc console/users.cc
-        node/node.cc node/node_service.cc node/start_check.cc
-        rpc/donors.cc
-    APART ${console_files}
-    DEPS broker_core)
+        quorum replication replication_streams groups transactions identity rights tls absl::flat_hash_map
+        absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
+        CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog)
+target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(broker_test
     SOURCES

@@ -15,14 +15,7 @@ moldau_test(cli_survey_test
 
 # Help, suggestions and completion; profiles.
 moldau_embed(help_texts cli::help help/examples.txt help/moldau.bash help/moldau.fish help/moldau.zsh)
-moldau_library(cli_shell
-    COLD
-        client/profile.cc
-        help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
-    APART ${help_texts}
-    DEPS cli_survey absl::strings)
 
-# Everything else that unit tests link. The commands, which are slow to compile, are in cli_commands.
 moldau_library(cli
     SOURCES
         client/rdkafka.cc
@@ -30,19 +23,33 @@ moldau_library(cli
         records/printer.cc records/record_sender.cc records/scan.cc
         terminal/record_text.cc terminal/time_text.cc
     COLD
+        client/profile.cc
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
         cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
         cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
         cluster/transactions.cc cluster/users.cc
+        commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
+        commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc commands/cluster.cc
+        commands/cluster_features.cc commands/completion.cc commands/config.cc commands/config_explain.cc
+        commands/config_migrate.cc commands/consume.cc commands/controller.cc commands/controller_transfer.cc
+        commands/group.cc commands/group_seek.cc commands/group_view.cc commands/local.cc commands/local_links.cc
+        commands/local_status.cc commands/metrics.cc commands/offset_changes.cc commands/options.cc
+        commands/partition.cc commands/partition_moves.cc commands/partition_set_aside.cc commands/produce.cc
+        commands/profile.cc commands/quota.cc commands/serve.cc commands/token.cc commands/topic.cc
+        commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
+        commands/wait.cc
+        help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
-        node/certificates.cc node/configuration.cc node/image_sources.cc node/image_tls.cc node/image_users.cc
-        node/logging.cc node/own_node.cc node/service_manager.cc
+        node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
+        node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
         partitions/set_aside_records.cc
-        terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/secret_arguments.cc
-        terminal/signals.cc
-    DEPS cli_shell cli_survey config metadata replication absl::status absl::strings absl::time
-        PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog)
+        terminal/command.cc terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc
+        terminal/secret_arguments.cc terminal/signals.cc
+    APART ${help_texts}
+    DEPS
+        cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time
+        PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog CLI11::CLI11)
 
 moldau_test(cli_test
     SOURCES
@@ -67,19 +74,3 @@ if(NOT MOLDAU_SANITIZE STREQUAL "thread")
         DEPS cli
         THREADS)
 endif()
-
-moldau_library(cli_commands
-    COLD
-        commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
-        commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc commands/cluster.cc
-        commands/cluster_features.cc commands/completion.cc commands/config.cc commands/config_explain.cc
-        commands/config_migrate.cc commands/consume.cc commands/controller.cc commands/controller_transfer.cc
-        commands/group.cc commands/group_seek.cc commands/group_view.cc commands/local.cc commands/local_links.cc
-        commands/local_status.cc commands/metrics.cc commands/offset_changes.cc commands/options.cc
-        commands/partition.cc commands/partition_moves.cc commands/partition_set_aside.cc commands/produce.cc
-        commands/profile.cc commands/quota.cc commands/serve.cc commands/token.cc commands/topic.cc
-        commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
-        commands/wait.cc
-        node/exposure.cc
-        terminal/command.cc
-    DEPS cli broker controller_rpc CLI11::CLI11 spdlog::spdlog)

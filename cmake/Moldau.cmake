@@ -15,10 +15,10 @@ target_compile_options(moldau_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param
 target_compile_definitions(moldau_options INTERFACE FMT_SHARED)
 target_link_options(moldau_options INTERFACE -fuse-ld=mold)
 
-# Compiling a large unit takes up to 3 GiB. More jobs than processors only compete for their caches.
+# Compiling a large unit takes up to 4 GiB. More jobs than processors only compete for their caches.
 cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
 cmake_host_system_information(RESULT jobs QUERY NUMBER_OF_LOGICAL_CORES)
-math(EXPR jobs_by_memory "(${memory_mib} + 1024) / 3072")
+math(EXPR jobs_by_memory "(${memory_mib} + 1024) / 4096")
 if(jobs_by_memory LESS 1)
     set(jobs 1)
 elseif(jobs_by_memory LESS jobs)
@@ -100,7 +100,7 @@ set(MOLDAU_COLD_OPTIONS "")
 set(MOLDAU_ALL_COLD "")
 if(MOLDAU_SANITIZE)
     set(MOLDAU_COLD_OPTIONS -O0)
-    set(MOLDAU_ALL_COLD broker broker_core cli controller_wire coordination kafka lab_load proto
+    set(MOLDAU_ALL_COLD broker cli controller_wire coordination kafka lab_load
         replication_streams rights transport)
 elseif(CMAKE_BUILD_TYPE STREQUAL "Release")
     set(MOLDAU_COLD_OPTIONS -Og)

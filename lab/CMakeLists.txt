@@ -14,39 +14,31 @@ moldau_library(lab_load
         load/transact.cc load/transactor.cc load/transform.cc
     DEPS lab_checker cli client_parts identity kafka records transport)
 
-# Scenarios and reports, which need no cluster.
 moldau_embed(lab_texts lab
     ../base/theme/theme.css report/page.html report/report.css report/report.js
     scenario/ready/controller-killed.lab scenario/ready/disk-full.lab scenario/ready/leader-killed.lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
     scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab)
-moldau_library(lab_report
-    COLD
-        ${lab_texts}
-        report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
-        report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
-        report/write.cc
-        scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
-        scenario/ready.cc scenario/words.cc
-    DEPS base identity io kafka metadata nlohmann_json::nlohmann_json)
-
-moldau_library(lab_run
+moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
         cluster/watch.cc
+        commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
         faults/platform.cc faults/silence.cc faults/target.cc faults/wall_clock.cc
         live/live_view.cc live/picture.cc
+        report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
+        report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
+        report/write.cc
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
         run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
+        scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
+        scenario/ready.cc scenario/words.cc
         shims/power_loss.cc
-    DEPS lab_load lab_report)
-
-moldau_library(lab_commands
-    COLD
-        commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
-    DEPS lab_run cli_commands)
+    APART ${lab_texts}
+    DEPS
+        base identity io kafka metadata lab_load cli nlohmann_json::nlohmann_json)
 
 # Generated histories, and corruptions of them that the checker must detect.
 moldau_library(lab_sim
@@ -63,7 +55,7 @@ moldau_test(lab_test
 moldau_test(lab_report_test
     SOURCES
         report/outages_test.cc report/report_test.cc scenario/scenario_test.cc
-    DEPS lab_report)
+    DEPS lab)
 
 moldau_test(lab_run_test
     SOURCES
@@ -71,14 +63,14 @@ moldau_test(lab_run_test
         faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
         load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
         scenario/random_scenario_test.cc
-    DEPS lab_run)
+    DEPS lab)
 
 # Tests with a fake broker in the process. The thread sanitizer skips them: it would have to compile all of the CLI,
 # although the only threads are those of the fake broker and of librdkafka.
 if(NOT MOLDAU_SANITIZE STREQUAL "thread")
     moldau_test(lab_broker_test
         SOURCES cluster/cleanup_test.cc cluster/controllers_test.cc load/load_test.cc
-        DEPS lab_run
+        DEPS lab
         THREADS)
 endif()
 

@@ -16,14 +16,15 @@ function(generate out)
     set_source_files_properties(${generated}/proto/${out}.cc PROPERTIES COMPILE_OPTIONS -w)
 endfunction()
 
-set(sources)
-foreach(name controller metadata raft reflection_v1 reflection_v1alpha replication)
-    generate(${name}.pb --cpp_out=${generated})
-    list(APPEND sources ${generated}/proto/${name}.pb.cc)
+set(hot broker.pb raft.pb replication.pb)
+# broker.pb and metadata.pb can't be in one unit: protoc gives their private tables the same names.
+set(cold controller.pb metadata.pb reflection_v1.pb reflection_v1alpha.pb)
+foreach(name ${hot} ${cold})
+    generate(${name} --cpp_out=${generated})
 endforeach()
-# protoc gives the private tables of broker.proto and metadata.proto the same names.
-generate(broker.pb --cpp_out=${generated})
-moldau_library(proto SOURCES ${sources} APART ${generated}/proto/broker.pb.cc DEPS protobuf::libprotobuf)
+list(TRANSFORM hot REPLACE ".+" "${generated}/proto/\\0.cc")
+list(TRANSFORM cold REPLACE ".+" "${generated}/proto/\\0.cc")
+moldau_library(proto SOURCES ${hot} COLD ${cold} DEPS protobuf::libprotobuf)
 target_include_directories(moldau_proto SYSTEM PUBLIC ${generated})
 
 # The services, apart from the messages: most who read messages need no gRPC.

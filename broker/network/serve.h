@@ -1,0 +1,150 @@
+// The APIs with their handlers, and the steps from a request's bytes to its handler.
+#pragma once
+#include <memory>
+#include <string>
+#include <type_traits>
+#include <utility>
+
+#include "broker/handlers/handlers.h"
+#include "broker/network/audited.h"
+#include "broker/network/new_topics.h"
+#include "broker/network/route.h"
+#include "broker/requests/relay.h"
+#include "kafka/header.h"
+#include "kafka/messages/all.h"
+
+// X(key, effect, name of its messages), for the requests of running producers and consumers.
+#define MOLDAU_DATA_APIS(X)                                 \
+    X(produce, appends, Produce)                            \
+    X(fetch, reads, Fetch)                                  \
+    X(list_offsets, reads, ListOffsets)                     \
+    X(metadata, reads, Metadata)                            \
+    X(offset_commit, changes, OffsetCommit)                 \
+    X(offset_fetch, reads, OffsetFetch)                     \
+    X(find_coordinator, reads, FindCoordinator)             \
+    X(join_group, changes, JoinGroup)                       \
+    X(heartbeat, reads, Heartbeat)                          \
+    X(leave_group, changes, LeaveGroup)                     \
+    X(sync_group, changes, SyncGroup)                       \
+    X(init_producer_id, changes, InitProducerId)            \
+    X(offset_for_leader_epoch, reads, OffsetForLeaderEpoch) \
+    X(add_partitions_to_txn, changes, AddPartitionsToTxn)   \
+    X(add_offsets_to_txn, changes, AddOffsetsToTxn)         \
+    X(end_txn, changes, EndTxn)                             \
+    X(write_txn_markers, changes, WriteTxnMarkers)          \
+    X(txn_offset_commit, changes, TxnOffsetCommit)
+
+// The same for all other requests. serve_admin.cc compiles them, as cold code.
+#define MOLDAU_ADMIN_APIS(X)                                                \
+    X(describe_groups, reads, DescribeGroups)                               \
+    X(list_groups, reads, ListGroups)                                       \
+    X(sasl_handshake, changes, SaslHandshake)                               \
+    X(api_versions, reads, ApiVersions)                                     \
+    X(create_topics, changes, CreateTopics)                                 \
+    X(delete_topics, changes, DeleteTopics)                                 \
+    X(delete_records, changes, DeleteRecords)                               \
+    X(describe_configs, reads, DescribeConfigs)                             \
+    X(alter_configs, changes, AlterConfigs)                                 \
+    X(describe_log_dirs, reads, DescribeLogDirs)                            \
+    X(sasl_authenticate, changes, SaslAuthenticate)                         \
+    X(create_partitions, changes, CreatePartitions)                         \
+    X(delete_groups, changes, DeleteGroups)                                 \
+    X(incremental_alter_configs, changes, IncrementalAlterConfigs)          \
+    X(offset_delete, changes, OffsetDelete)                                 \
+    X(describe_cluster, reads, DescribeCluster)                             \
+    X(list_config_resources, reads, ListConfigResources)                    \
+    X(describe_topic_partitions, reads, DescribeTopicPartitions)            \
+    X(elect_leaders, changes, ElectLeaders)                                 \
+    X(alter_partition_reassignments, changes, AlterPartitionReassignments)  \
+    X(list_partition_reassignments, reads, ListPartitionReassignments)      \
+    X(describe_quorum, reads, DescribeQuorum)                               \
+    X(update_features, changes, UpdateFeatures)                             \
+    X(unregister_broker, changes, UnregisterBroker)                         \
+    X(add_raft_voter, changes, AddRaftVoter)                                \
+    X(remove_raft_voter, changes, RemoveRaftVoter)                          \
+    X(alter_replica_log_dirs, changes, AlterReplicaLogDirs)                 \
+    X(consumer_group_heartbeat, reads, ConsumerGroupHeartbeat)              \
+    X(create_delegation_token, changes, CreateDelegationToken)              \
+    X(renew_delegation_token, changes, RenewDelegationToken)                \
+    X(expire_delegation_token, changes, ExpireDelegationToken)              \
+    X(describe_delegation_token, reads, DescribeDelegationToken)            \
+    X(create_acls, changes, CreateAcls)                                     \
+    X(delete_acls, changes, DeleteAcls)                                     \
+    X(describe_acls, reads, DescribeAcls)                                   \
+    X(describe_client_quotas, reads, DescribeClientQuotas)                  \
+    X(describe_producers, reads, DescribeProducers)                         \
+    X(describe_transactions, reads, DescribeTransactions)                   \
+    X(describe_user_scram_credentials, reads, DescribeUserScramCredentials) \
+    X(alter_client_quotas, changes, AlterClientQuotas)                      \
+    X(alter_user_scram_credentials, changes, AlterUserScramCredentials)     \
+    X(list_transactions, reads, ListTransactions)                           \
+    X(share_group_heartbeat, reads, ShareGroupHeartbeat)
+
+#define MOLDAU_SERVE(key, name) \
+    serve_request<kafka::name##Request, kafka::name##Response, &handlers::key>
+
+namespace broker {
+
+/// Ignores trailing bytes, as Kafka does: librdkafka 2.16 ends its Metadata requests
+/// with three bytes too many, and kafka-go its DescribeAcls requests with one.
+template <class Request>
+base::Result<Request> read_body(base::View body, kafka::Version version) {
+    return kafka::decode_front<Request>(body, version, kafka::Budget::of_frame(body.size()));
+}
+
+/// Closes the connection of a request whose body does not match its version.
+inline void close_malformed(const kafka::Request& in, const base::Status& error,
+                            Responder& responder) {
+    responder.close(std::string(in.api->name) + " version " +
+                    std::to_string(in.header.api_version) + ": " + base::message(error));
+}
+
+/// Relays the request if another broker must handle it, and returns whether it did.
+template <class Request>
+bool try_relay(const CallPtr& call, const Request& request, std::shared_ptr<Responder>& responder) {
+    if (!call->relay) return false;
+    bool has_response = true;
+    if constexpr (std::is_same_v<Request, kafka::ProduceRequest>) {
+        has_response = request.acks != 0;
+        // A closing connection rejects it here.
+        if (has_response && call->leader_view && call->leader_view->stale()) return false;
+    }
+    const auto to = who_answers(*call, request);
+    if (!to) return false;
+    call->relay->pass_on(*to, std::move(call->frame), has_response ? responder : nullptr);
+    if (!has_response) responder->no_response();
+    return true;
+}
+
+template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
+void call_handler(CallPtr call, Request request, std::shared_ptr<Responder> responder,
+                  int32_t correlation) {
+    if (try_relay(call, request, responder)) return;
+    // Only record batches stay where they were received.
+    if constexpr (!std::is_same_v<Request, kafka::ProduceRequest>) call->frame = {};
+    if constexpr (audit::Audited<Request, Response>)
+        responder = audited<Response>(*call, request, std::move(responder));
+    const auto version = call->version;
+    Handler(std::move(call), std::move(request),
+            Reply<Response>(std::move(responder), correlation, version));
+}
+
+template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
+void serve_request(const kafka::Request& in, CallPtr call, std::shared_ptr<Responder> responder) {
+    auto request = read_body<Request>(in.body, in.header.api_version);
+    if (!request.ok()) return close_malformed(in, request.status(), *responder);
+    const int32_t correlation = in.header.correlation_id;
+    if constexpr (MayNameTopics<Request>)
+        if (names_unknown_topic(*call, *request)) {
+            const CallPtr pending = call;
+            return catch_up(pending, [call = std::move(call), request = *std::move(request),
+                                      responder = std::move(responder), correlation]() mutable {
+                call_handler<Request, Response, Handler>(std::move(call), std::move(request),
+                                                         std::move(responder), correlation);
+            });
+        }
+    call_handler<Request, Response, Handler>(std::move(call), *std::move(request),
+                                             std::move(responder), correlation);
+}
+
+}  // namespace broker
