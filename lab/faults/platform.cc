@@ -19,7 +19,7 @@
 namespace lab {
 namespace {
 
-using Json = nlohmann::json;
+using PlainJson = nlohmann::json;
 
 /// A container or a pod.
 struct Workload {
@@ -128,16 +128,16 @@ std::vector<std::string> local_hosts() {
     return out;
 }
 
-std::vector<Workload> containers_in(const Json& all) {
+std::vector<Workload> containers_in(const PlainJson& all) {
     const std::vector<std::string> here = local_hosts();
     std::vector<Workload> out;
-    for (const Json& one : all) {
+    for (const PlainJson& one : all) {
         Workload workload{.name = one.at("Name").get<std::string>()};
         // Docker's names start with a slash
         if (workload.name.starts_with('/')) workload.name.erase(0, 1);
-        const Json& network = one.at("NetworkSettings");
-        for (const Json& published : network.at("Ports"))
-            for (const Json& port : published) {
+        const PlainJson& network = one.at("NetworkSettings");
+        for (const PlainJson& published : network.at("Ports"))
+            for (const PlainJson& port : published) {
                 uint32_t number = 0;
                 if (!absl::SimpleAtoi(port.at("HostPort").get<std::string>(), &number)) continue;
                 const std::string host = port.value("HostIp", "");
@@ -145,42 +145,42 @@ std::vector<Workload> containers_in(const Json& all) {
                 for (const std::string& at : any ? here : std::vector{host})
                     workload.host_ports.push_back({at, static_cast<uint16_t>(number)});
             }
-        for (const Json& end : network.value("Networks", Json::object()))
+        for (const PlainJson& end : network.value("Networks", PlainJson::object()))
             if (const std::string address = end.value("IPAddress", ""); !address.empty())
                 workload.addresses.push_back(address);
         // With --rm it is removed when it exits.
         workload.is_restartable =
-            !one.value("HostConfig", Json::object()).value("AutoRemove", false);
+            !one.value("HostConfig", PlainJson::object()).value("AutoRemove", false);
         out.push_back(std::move(workload));
     }
     return out;
 }
 
-bool selects(const Json& service, const Json& labels) {
-    const Json selector = service.at("spec").value("selector", Json::object());
+bool selects(const PlainJson& service, const PlainJson& labels) {
+    const PlainJson selector = service.at("spec").value("selector", PlainJson::object());
     for (const auto& [key, value] : selector.items())
         if (labels.value(key, "") != value.get<std::string>()) return false;
     return !selector.empty();
 }
 
-std::vector<Workload> pods_in(const Json& all) {
+std::vector<Workload> pods_in(const PlainJson& all) {
     std::vector<Workload> out;
-    for (const Json& one : all.at("items")) {
+    for (const PlainJson& one : all.at("items")) {
         if (one.at("kind") != "Pod") continue;
-        const Json& about = one.at("metadata");
-        const Json& status = one.at("status");
+        const PlainJson& about = one.at("metadata");
+        const PlainJson& status = one.at("status");
         Workload workload{.name = about.at("name").get<std::string>()};
         if (const std::string address = status.value("podIP", ""); !address.empty())
             workload.addresses.push_back(address);
         const std::string machine = status.value("hostIP", "");
-        for (const Json& service : all.at("items"))
+        for (const PlainJson& service : all.at("items"))
             if (service.at("kind") == "Service" &&
-                selects(service, about.value("labels", Json::object())))
-                for (const Json& port : service.at("spec").value("ports", Json::array()))
+                selects(service, about.value("labels", PlainJson::object())))
+                for (const PlainJson& port : service.at("spec").value("ports", PlainJson::array()))
                     if (port.contains("nodePort"))
                         workload.host_ports.push_back(
                             {machine, port.at("nodePort").get<uint16_t>()});
-        for (const Json& owner : about.value("ownerReferences", Json::array())) {
+        for (const PlainJson& owner : about.value("ownerReferences", PlainJson::array())) {
             const std::string kind = owner.at("kind");
             workload.is_restartable |= kind == "StatefulSet" || kind == "StrimziPodSet";
         }
@@ -259,9 +259,9 @@ base::Result<Platform::Names> Platform::names(const std::vector<Watch::Broker>& 
                                               const std::string& output) const {
     std::vector<Workload> workloads;
     try {
-        const Json parsed = Json::parse(std::string_view(output));
+        const PlainJson parsed = PlainJson::parse(std::string_view(output));
         workloads = pods_ ? pods_in(parsed) : containers_in(parsed);
-    } catch (const Json::exception& error) {
+    } catch (const PlainJson::exception& error) {
         return base::precondition("`" + list_command() +
                                   "` says what can't be read: " + error.what());
     }
