@@ -18,9 +18,7 @@ TEST(Backoff, TheMaximumAlsoLimitsTheFirstDelay) {
     EXPECT_EQ((Backoff{500, 100}.delay_ms(0)), 100);
 }
 
-TEST(Backoff, AZeroDelayStaysZero) {
-    EXPECT_EQ((Backoff{0, 100}.delay_ms(INT64_MAX)), 0);
-}
+TEST(Backoff, AZeroDelayStaysZero) { EXPECT_EQ((Backoff{0, 100}.delay_ms(INT64_MAX)), 0); }
 
 TEST(Backoff, DoesNotOverflow) {
     EXPECT_EQ((Backoff{3, INT64_MAX}.delay_ms(INT64_MAX)), INT64_MAX);

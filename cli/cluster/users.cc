@@ -54,8 +54,7 @@ base::Result<std::vector<ScramUser>> list_scram_users(KafkaClient& client) {
 base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash hash,
                           const std::string& password) {
     const std::string salt = identity::to_salt(random_secret());
-    const std::string salted =
-        identity::pbkdf2(hash, password, salt, identity::kMinIterations);
+    const std::string salted = identity::pbkdf2(hash, password, salt, identity::kMinIterations);
     AlterCredentials request;
     auto& entry = request.upsertions.emplace_back();
     entry.name = user;
