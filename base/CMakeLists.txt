@@ -4,7 +4,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
 endif()
 moldau_library(base
     SOURCES check.cc crc32c.cc file.cc histogram.cc option_text.cc options.cc pieces.cc protobuf.cc text_file.cc
-            trusted_time.cc unicode.cc utf8.cc uuid.cc varint.cc ${for_clang}
+            trusted_time.cc unicode.cc utf8.cc uuid.cc varint.cc
+    # Only programs that log link it, and libfmt with it.
+    APART ${for_clang}
     DEPS absl::status absl::statusor absl::strings absl::any_invocable ${ISAL_LIBRARY})
 
 # What moldau_test() links.
