@@ -21,10 +21,10 @@ moldau_library(broker
         peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/transaction_calls.cc
         replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
         replicas/throttles.cc
-        requests/append.cc requests/auditing.cc requests/cluster_view.cc requests/frames.cc requests/known_leaders.cc
-        requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc requests/markers.cc
-        requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc requests/read_replicas.cc
-        requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
+        requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
+        requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
+        requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
+        requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
         requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
         rpc/add_to_transaction.cc rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
         rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
@@ -56,7 +56,6 @@ moldau_library(broker
         network/advertised_loopback.cc network/serve_admin.cc
         node/node.cc node/node_service.cc node/start_check.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/set_aside.cc
-        requests/client_login.cc
         rpc/donors.cc
         settings.cc
     APART ${console_files}
