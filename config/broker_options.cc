@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "base/check.h"
+#include "config/balancer_options.h"
 #include "config/coordinator_options.h"
 #include "config/differences.h"
 #include "config/security_options.h"
@@ -440,7 +441,7 @@ std::vector<Option> compaction() {
 base::OptionTable table() {
     std::vector<Option> all;
     for (auto part : {identity(), network(), topics(), logs(), compaction(), coordinator_options(),
-                      security_options()})
+                      balancer_options(), security_options()})
         for (auto& option : part) all.push_back(std::move(option));
     return base::OptionTable(std::move(all));
 }

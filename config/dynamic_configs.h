@@ -25,6 +25,8 @@ class DynamicConfigs {
     virtual const Configs& cluster_configs() const = 0;
     /// The number of registered brokers, on which the replication defaults depend.
     virtual size_t broker_count() const = 0;
+    /// The default of balancer.enable: false in a cluster that is older than the balancer.
+    virtual bool balances_by_default() const = 0;
 };
 
 }  // namespace config

@@ -19,9 +19,6 @@ std::vector<Option> idle_log_options() {
         float64("log.cleaner.io.buffer.load.factor", "0.9", cleaner),
         int32("log.cleaner.io.buffer.size", 524'288, cleaner).at_least(0),
         int32("num.replica.fetchers", 1, "replication is a stream here, not fetches").at_least(1),
-        int64("replica.alter.log.dirs.io.max.bytes.per.second", kUnlimitedRate,
-              "replicas do not move between directories yet")
-            .at_least(0),
         int32("max.decompressed.message.bytes", 2'147'483'639, "decompression has a fixed bound")
             .at_least(1),
         list("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter",
@@ -93,7 +90,6 @@ std::vector<Option> idle_security_options() {
         string("principal.builder.class",
                "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
                "ssl.principal.mapping.rules names the users of certificates"),
-        list("cordoned.log.dirs", "", "every directory takes replicas"),
     };
 }
 

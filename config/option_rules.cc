@@ -18,7 +18,6 @@ constexpr RestrictionRow kUnsupportedFeatures[] = {
     {"remote.log.storage.system.enable", "false", kNoTieredStorage},
     {"errors.deadletterqueue.group.enable", "false", "share groups are not served"},
     {"errors.deadletterqueue.topic.name", "", "share groups are not served"},
-    {"cordoned.log.dirs", "", "replicas do not move between directories yet"},
     {"config.providers", "", "it names Java classes"},
     {"principal.builder.class",
      "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",

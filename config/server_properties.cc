@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/contains.h"
+#include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "config/environment.h"
 #include "config/listener_key.h"
@@ -280,10 +281,14 @@ void Reader::check_together() {
         !from("broker.id").empty() && configs.at("node.id") != configs.at("broker.id"))
         problem(from("broker.id"), "broker.id and node.id differ");
     check_cluster_id(view.broker_string("cluster.id"));
-    if (view.broker_set(kDrained))
-        problem(from(kDrained), std::string(kDrained) +
-                                    " is not for the start: it is set while the broker runs, by "
-                                    "moldau broker drain");
+    for (const auto& [option, command] :
+         {std::pair{kDrained, "broker drain"}, std::pair{broker_stop_approved, "broker drain"},
+          std::pair{broker_leaving, "cluster resize"}})
+        if (view.broker_set(option))
+            problem(from(option),
+                    std::string(option) +
+                        " is not for the start: it is set while the broker runs, by moldau " +
+                        command);
     if (view.broker_list("process.roles").empty())
         return problem(from("process.roles"), "process.roles is empty: this node would do nothing");
 

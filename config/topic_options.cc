@@ -2,6 +2,8 @@
 
 #include <cstdint>
 
+#include "config/balancer_options.h"
+
 namespace config {
 
 namespace {
@@ -150,6 +152,12 @@ std::vector<Option> safety() {
              "Followers that receive records at their follower.replication.throttled.rate while "
              "they are not in sync, as PARTITION:BROKER, separated by commas; * for all.")
             .of_replicas(),
+        string(balancer_mode, "auto",
+               "Which partitions the balancer moves to even out the load: auto, all but those that "
+               "were assigned explicitly; all; or off. Replicas on dead and leaving brokers are "
+               "replaced in any case.")
+            .one_of({"auto", "all", "off"})
+            .own(),
     };
 }
 

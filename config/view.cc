@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/option_text.h"
+#include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "config/group_options.h"
 #include "config/min_isr.h"
@@ -70,6 +71,7 @@ class NoDynamicConfigs final : public DynamicConfigs {
     const Configs& broker_configs(base::BrokerId) const override { return empty_; }
     const Configs& cluster_configs() const override { return empty_; }
     size_t broker_count() const override { return 0; }
+    bool balances_by_default() const override { return true; }
 
   private:
     Configs empty_;
@@ -121,6 +123,7 @@ std::optional<std::string> ConfigView::default_of(const base::Option& option) co
         if (option.name == "min.insync.replicas") return "2";
         if (option.name == "default.replication.factor") return "3";
     }
+    if (option.name == balancer_enable && !dynamic_.balances_by_default()) return "false";
     return option.fallback;
 }
 

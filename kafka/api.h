@@ -86,7 +86,9 @@ enum class ApiKey : int16_t {
     share_group_heartbeat = 76,
     add_raft_voter = 80,
     remove_raft_voter = 81,
-    report_logs = 10'000,  // not Kafka's
+    // Not Kafka's:
+    report_logs = 10'000,
+    report_load = 10'001,
 };
 
 /// From its first flexible version on (KIP-482) a message has varint lengths and tagged fields, and
@@ -179,6 +181,7 @@ inline constexpr auto unserved_apis = std::to_array<Api>({
     {ApiKey::broker_heartbeat, "BrokerHeartbeat", {0, 2}, 0},
     {ApiKey::allocate_producer_ids, "AllocateProducerIds", {0, 0}, 0},
     {ApiKey::report_logs, "ReportLogs", {0, 0}, 0},
+    {ApiKey::report_load, "ReportLoad", {0, 0}, 0},
 });
 
 /// Where a key's row is; the number of rows if there is none. An index, because GCC 12 takes the

@@ -184,6 +184,7 @@ base::Status Delta::register_broker(const v1::RegisterBroker& r) {
     for (const auto& id : r.log_dirs()) b.log_dirs.push_back(uuid(id));
     b.new_disk = r.new_disk();
     b.starting = r.starting();
+    b.cordoned = r.cordoned();
     brokers_.insert(b.id);
     next_.brokers_.put(b.id, std::make_shared<const Broker>(std::move(b)));
     return base::ok();
@@ -209,6 +210,7 @@ base::Status Delta::change_broker(const v1::BrokerChange& r) {
         b.starting = false;
     }
     if (r.has_in_controlled_shutdown()) b.in_controlled_shutdown = r.in_controlled_shutdown();
+    if (r.has_cordoned()) b.cordoned = r.cordoned();
     next_.brokers_.put(id, std::make_shared<const Broker>(std::move(b)));
     brokers_.insert(id);
     return base::ok();
@@ -259,7 +261,9 @@ base::Status Delta::set_partition(const v1::Partition& r) {
           .leader = base::BrokerId{r.leader()},
           .leader_epoch = r.leader_epoch(),
           .partition_epoch = r.partition_epoch(),
-          .recovering = r.recovering()};
+          .recovering = r.recovering(),
+          .pinned = r.pinned(),
+          .move = static_cast<MoveReason>(r.move())};
     if (r.has_logs()) set_logs(*p, r.logs());
     Topic& editing = edit(*topic);
     if (index == editing.partitions.size()) {
@@ -289,6 +293,8 @@ base::Status Delta::change_partition(const v1::PartitionChange& r) {
         ++p->leader_epoch;
     }
     if (r.has_recovering()) p->recovering = r.recovering();
+    if (r.has_pinned()) p->pinned = r.pinned();
+    if (r.has_move()) p->move = static_cast<MoveReason>(r.move());
     if (r.has_logs()) set_logs(*p, r.logs());
     ++p->partition_epoch;
     edit(*topic).partitions[static_cast<size_t>(r.index())] = std::move(p);
@@ -355,6 +361,7 @@ base::Status Delta::set_cluster(const v1::Cluster& r) {
     if (!next_.cluster_id_.empty()) return invalid_record("a second cluster id");
     next_.cluster_id_ = r.cluster_id();
     next_.had_users_ = next_.had_users_ || r.had_users();
+    next_.balances_by_default_ = r.balances_by_default();
     return base::ok();
 }
 

@@ -16,7 +16,7 @@ base::Status needs_newer_version(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithAudit}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithBalancer}},
                                    {kTransactionVersion, {0, 2}}};
     return features;
 }
@@ -61,6 +61,10 @@ bool audit_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithAudit;
 }
 
+bool balancer_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithBalancer;
+}
+
 Levels founding_levels(const std::vector<Features>& nodes) {
     Levels out;
     for (const auto& [name, range] : supported_features()) {
@@ -99,6 +103,8 @@ base::Status check_supported(const v1::Record& r) {
         return needs_newer_version("an access control list of an unknown kind");
     if (r.has_client_quota() && !rights::quota(r.client_quota().name()))
         return needs_newer_version("a quota of an unknown kind");
+    if (std::max(r.partition().move(), r.partition_change().move()) >= move_reason_texts.size())
+        return needs_newer_version("a move for an unknown reason");
     if (!r.has_feature_level() || r.feature_level().level() == 0) return base::ok();
     const int32_t level = r.feature_level().level();
     if (level < 0 || level > INT16_MAX) return base::ok();  // replay rejects it as invalid

@@ -23,6 +23,7 @@ namespace metadata {
 /// 6. group configs
 /// 7. log reports from replicas, and elections based on them
 /// 8. the audit topic, and ACLs with address ranges or Group: principals
+/// 9. the balancer's moves, pinned partitions, and leaving and cordoned brokers
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;
@@ -31,6 +32,7 @@ inline constexpr int16_t kLevelWithTokens = 5;
 inline constexpr int16_t kLevelWithGroupConfigs = 6;
 inline constexpr int16_t kLevelWithLogReports = 7;
 inline constexpr int16_t kLevelWithAudit = 8;
+inline constexpr int16_t kLevelWithBalancer = 9;
 
 /// Kafka's feature that selects the transaction protocol: at level 2, clients and coordinators
 /// follow KIP-890. Requires kLevelWithTransactions.
@@ -60,6 +62,7 @@ bool group_configs_served(const Image&);
 bool log_reports_served(const Image&);
 /// Whether metadata.version enables the audit topic, address ranges and Group: principals.
 bool audit_served(const Image&);
+bool balancer_served(const Image&);
 /// The levels for a new cluster: the highest that all of these nodes support.
 Levels founding_levels(const std::vector<Features>& nodes);
 

@@ -11,6 +11,7 @@
 #include "base/uuid.h"
 #include "config/dynamic_configs.h"
 #include "metadata/log_report.h"
+#include "metadata/move.h"
 #include "metadata/persistent_map.h"
 
 namespace rights {
@@ -67,6 +68,8 @@ struct Broker {
     bool new_disk = false;
     /// Registered, and neither unfenced nor timed out since: it is opening its logs.
     bool starting = false;
+    /// It has reported that all of its log directories are cordoned. Use metadata::cordoned().
+    bool cordoned = false;
 
     const Endpoint* endpoint(std::string_view listener) const;
     bool operator==(const Broker&) const = default;
@@ -108,7 +111,19 @@ struct Partition {
         bool operator==(const Recovery&) const = default;
     } last_recovery = {};
 
+    // From metadata.version 9 on.
+
+    /// An operator has chosen the replicas, so the balancer only repairs it.
+    bool pinned = false;
+    /// Not `none` while the reassignment in progress is the balancer's.
+    MoveReason move = MoveReason::none;
+
     bool is_reassigning() const { return !adding_replicas.empty() || !removing_replicas.empty(); }
+    /// The cap on min.insync.replicas. A replica that the balancer adds does not raise it, or a
+    /// partition with one replica would reject acks=all until the move is complete.
+    size_t max_min_isr() const {
+        return replicas.size() - (move == MoveReason::none ? 0 : adding_replicas.size());
+    }
     bool is_offline(base::BrokerId) const;
     bool is_corrupt(base::BrokerId) const;
     /// Null if there is none.
@@ -139,6 +154,7 @@ class Image final : public config::DynamicConfigs {
 
     const LogPosition& position() const { return position_; }
     const std::string& cluster_id() const { return cluster_id_; }
+    bool balances_by_default() const override { return balances_by_default_; }
 
     /// All by id, fenced ones too.
     const PersistentMap<base::BrokerId, std::shared_ptr<const Broker>>& brokers() const {
@@ -221,6 +237,7 @@ class Image final : public config::DynamicConfigs {
     std::map<std::string, int16_t> features_;
     size_t partition_count_ = 0;
     bool had_users_ = false;
+    bool balances_by_default_ = false;
 };
 
 using ImagePtr = std::shared_ptr<const Image>;

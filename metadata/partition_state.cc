@@ -50,7 +50,7 @@ PartitionState PartitionStates::of(const Topic& topic, const Partition& p) const
     const auto replicas = static_cast<int>(p.replicas.size());
     const auto in_sync = static_cast<int>(p.isr.size());
     PartitionState out;
-    out.min_isr = static_cast<int>(config::min_isr_in_force(min_isr(topic), p.replicas.size()));
+    out.min_isr = static_cast<int>(config::min_isr_in_force(min_isr(topic), p.max_min_isr()));
     out.offline = p.leader == kNoBroker;
     out.under_replicated = in_sync < replicas - static_cast<int>(p.adding_replicas.size());
     out.under_min_isr = in_sync < out.min_isr;

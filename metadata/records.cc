@@ -104,6 +104,7 @@ v1::Record broker_record(const Broker& b) {
     for (const auto& id : b.log_dirs) set(out->add_log_dirs(), id);
     out->set_new_disk(b.new_disk);
     out->set_starting(b.starting);
+    out->set_cordoned(b.cordoned);
     return r;
 }
 
@@ -147,6 +148,8 @@ v1::Record partition_record(const base::TopicId& topic, const Partition& p) {
     out->set_leader_epoch(p.leader_epoch);
     out->set_partition_epoch(p.partition_epoch);
     out->set_recovering(p.recovering);
+    out->set_pinned(p.pinned);
+    out->set_move(static_cast<uint32_t>(p.move));
     if (!same_logs(p, Partition{})) fill(out->mutable_logs(), p);
     return r;
 }
@@ -170,6 +173,8 @@ v1::Record partition_change_record(const base::TopicId& topic, const Partition& 
            [&] { return out->mutable_removing_replicas(); });
     if (from.leader_epoch != to.leader_epoch) out->set_leader(to.leader.value);
     if (from.recovering != to.recovering) out->set_recovering(to.recovering);
+    if (from.pinned != to.pinned) out->set_pinned(to.pinned);
+    if (from.move != to.move) out->set_move(static_cast<uint32_t>(to.move));
     if (!same_logs(from, to)) fill(out->mutable_logs(), to);
     return r;
 }

@@ -34,6 +34,7 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
         auto cluster = cluster_record(image.cluster_id());
         // Existing users say so themselves, and leave the record as older releases write it.
         cluster.mutable_cluster()->set_had_users(image.had_users() && image.scram_users().empty());
+        cluster.mutable_cluster()->set_balances_by_default(image.balances_by_default());
         record(cluster);
     }
     for (const auto& [name, level] : image.features()) record(feature_record(name, level));

@@ -241,8 +241,8 @@ void MetadataFollower::retry_unreadable() {
         const auto topic = image_->topic(id.topic);
         const auto* p = topic ? topic->partition(id.index) : nullptr;
         if (p == nullptr || p->leader == settings_.id || p->leader == replica::kNobody) continue;
-        const std::pair<int32_t, int> now(
-            p->partition_epoch, config::min_isr(configs, topic->name, p->replicas.size()));
+        const std::pair<int32_t, int> now(p->partition_epoch,
+                                          config::min_isr(configs, topic->name, p->max_min_isr()));
         if (std::exchange(tried, now) == now) continue;
         to_open_again_.insert(id);
         open_again_due_ = true;

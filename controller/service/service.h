@@ -15,6 +15,7 @@
 #include "controller/quorum/quorum.h"
 #include "kafka/api.h"
 #include "kafka/errors.h"
+#include "kafka/messages/balance.h"
 #include "kafka/wire.h"
 #include "metadata/delta.h"
 #include "metadata/features.h"
@@ -157,6 +158,8 @@ class Service {
     const raft::Raft& raft() const;
     const metadata::ImagePtr& image() const;
     const raft::Member& self() const;
+    /// The balancer's status, without its planned moves; nullopt unless this node is active.
+    std::optional<kafka::BalanceStatus> balance() const;
     /// 56, and why, once the log has failed; 0 before.
     const kafka::Error& failure() const;
     /// What Raft's messages tell this cluster from others by. From any thread.

@@ -3,6 +3,7 @@
 #include "kafka/messages/alter_partition.h"
 #include "kafka/messages/broker_heartbeat.h"
 #include "kafka/messages/broker_registration.h"
+#include "kafka/messages/report_load.h"
 #include "kafka/messages/report_logs.h"
 #include "kafka/messages/unregister_broker.h"
 
@@ -20,5 +21,7 @@ MOLDAU_WIRE(AlterPartitionRequest);
 MOLDAU_WIRE(AlterPartitionResponse);
 MOLDAU_WIRE(ReportLogsRequest);
 MOLDAU_WIRE(ReportLogsResponse);
+MOLDAU_WIRE(ReportLoadRequest);
+MOLDAU_WIRE(ReportLoadResponse);
 
 }  // namespace kafka

@@ -4,9 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "kafka/messages/balance.h"
 #include "kafka/messages/common.h"
 
 namespace kafka {
+
+/// The tag of Moldau's own fields, far above those that Kafka assigns.
+inline constexpr uint32_t balance_tag = 10'000;
 
 /// Lists the moves of partitions that are under way (KIP-455).
 struct ListPartitionReassignmentsRequest {
@@ -14,10 +18,12 @@ struct ListPartitionReassignmentsRequest {
 
     int32_t timeout_ms = 60000;
     std::optional<std::vector<TopicPartitionIndexes>> topics;  // null: all
+    int8_t balance = BalanceQuery::none;
 
     static void fields(auto& m, auto& f) {
         f("timeout_ms", m.timeout_ms);
         f("topics", m.topics);
+        f.tag(balance_tag, "balance", m.balance, since(0));
     }
     bool operator==(const ListPartitionReassignmentsRequest&) const = default;
 };
@@ -55,12 +61,14 @@ struct ListPartitionReassignmentsResponse {
     ErrorCode error_code = ErrorCode::none;
     std::optional<std::string> error_message = "";
     std::vector<OngoingTopicReassignment> topics;
+    BalanceStatus balance;  // only if the request has `balance`
 
     static void fields(auto& m, auto& f) {
         f("throttle_time_ms", m.throttle_time_ms);
         f("error_code", m.error_code);
         f("error_message", m.error_message);
         f("topics", m.topics);
+        f.tag(balance_tag, "balance", m.balance, since(0));
     }
     bool operator==(const ListPartitionReassignmentsResponse&) const = default;
 };
