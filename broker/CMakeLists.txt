@@ -20,7 +20,7 @@ moldau_library(broker
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
         peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/transaction_calls.cc
         replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
-        replicas/throttles.cc
+        replicas/throttles.cc replicas/traffic_rates.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
@@ -55,6 +55,7 @@ moldau_library(broker
         monitor/routes.cc
         network/advertised_loopback.cc network/serve_admin.cc
         node/node.cc node/node_service.cc node/start_check.cc
+        replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/set_aside.cc
         rpc/donors.cc
         settings.cc
@@ -78,7 +79,7 @@ moldau_test(broker_test
         network/graceful_close_test.cc network/idle_heap_test.cc
         peers/transaction_calls_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc replicas/metadata_follower_test.cc
-        replicas/throttles_test.cc
+        replicas/throttles_test.cc replicas/traffic_rates_test.cc
         requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc
         requests/markers_test.cc requests/pipeline_test.cc requests/produce_routing_test.cc
         requests/produce_window_test.cc requests/refused_batches_test.cc requests/resolve_test.cc

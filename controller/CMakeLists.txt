@@ -1,4 +1,5 @@
 add_subdirectory(decisions)
+add_subdirectory(balancer)
 add_subdirectory(raft)
 add_subdirectory(wire)
 add_subdirectory(quorum)

@@ -8,5 +8,5 @@ moldau_library(metadata
 moldau_test(metadata_test
     SOURCES
         config_test.cc delta_test.cc features_test.cc persistent_map_test.cc restart_rule_test.cc restart_test.cc
-        internal_topics_test.cc security_records_test.cc
+        balancer_records_test.cc internal_topics_test.cc security_records_test.cc
     DEPS metadata)

@@ -178,6 +178,12 @@ class Partition {
     const replica::Replica& replica() const { return replica_; }
     /// Not OK once a write or sync has failed: everything is refused with 56 from then on.
     base::Status health() const;
+    /// The bytes that clients have appended and read since the partition was opened.
+    struct Traffic {
+        uint64_t bytes_in = 0;
+        uint64_t bytes_out = 0;
+    };
+    const Traffic& traffic() const { return traffic_; }
     const base::TopicPartition& id() const { return id_; }
     storage::Log& log() { return *log_; }
     const storage::Log& log() const { return *log_; }
@@ -331,6 +337,7 @@ class Partition {
     UnknownProducers unknown_producers_;
     bool has_followed_ = false;  // in this process: clients may come from another leader
     DelayedFetches fetches_;
+    mutable Traffic traffic_;
 
     base::Offset told_compacted_ = 0;  // by all replicas, as followers were told last
     bool retention_paused_ = false;

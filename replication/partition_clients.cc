@@ -47,6 +47,7 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
     if (may_wait && comes_too_early(header)) return done(too_early());
     auto outcome = log_->append(batch, leader_epoch(), io::wall_clock(), sequences);
     if (may_wait && has_overtaken(header.producer_id(), outcome)) return done(too_early());
+    if (outcome.ok()) traffic_.bytes_in += batch.size();
     if (outcome.ok() && !outcome->duplicate && has_followers()) exchange_.appended(id_, batch);
     appended(std::move(outcome), batch.size(), acks, timeout, std::move(done));
 }
@@ -160,6 +161,7 @@ kafka::Outcome<Partition::Read> Partition::read(const ReadFrom& from) const {
     auto records = read_records(from, end);
     if (!records) return records.error();
     read.records = *std::move(records);
+    traffic_.bytes_out += read.records.bytes;
     if (from.committed) read.aborted = log_->aborted(from.offset, read.records.next);
     return read;
 }

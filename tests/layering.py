@@ -31,7 +31,7 @@ ROOMS = {
     ],
     "controller": [
         ("decisions", "raft"),
-        ("wire",),
+        ("balancer", "wire"),
         ("quorum", "rpc"),
         ("service",),
         ("sim",),
@@ -89,7 +89,7 @@ OUTSIDE = ("bench", "examples", "tests")
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
     r"base/(backoff|protobuf|throttle)",
-    r"controller/decisions/\w+",
+    r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|refusals)",
     r"controller/raft/\w+",
     r"controller/quorum/(roster|send_queue|wire)",

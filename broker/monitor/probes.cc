@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/contains.h"
-#include "metadata/drained.h"
+#include "metadata/broker_flags.h"
 
 namespace broker::probes {
 
@@ -110,6 +110,8 @@ Verdict Readiness::look(const Node& node, base::InstantMs now) {
     out.checks.push_back({"drain", metadata::drained(node.image, node.self)
                                        ? "drained, other brokers lead its partitions"
                                        : ""});
+    if (metadata::has_left(node.image, node.self))
+        out.checks.push_back({"leaving", "has no replicas left, and may be removed"});
     out.checks.push_back(replicas(node, now));
     if (auto check = logs(node.image, node.self); !check.why_not.empty())
         out.checks.push_back(std::move(check));

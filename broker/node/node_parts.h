@@ -19,6 +19,7 @@
 #include "broker/node/transactions_outside.h"
 #include "broker/peers/forwarder.h"
 #include "broker/replicas/isr_changes.h"
+#include "broker/replicas/load_reporter.h"
 #include "broker/replicas/metadata_follower.h"
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
@@ -99,6 +100,7 @@ class Node::Parts {
     std::unique_ptr<TransactionsOutside> transactions_outside;
     std::unique_ptr<transactions::Coordinators> transactions;
     std::unique_ptr<MetadataFollower> follower;
+    std::shared_ptr<LoadReporter> load_reporter;
     std::unique_ptr<Health> health;
     std::unique_ptr<Services> services;
     std::unique_ptr<Connections> connections;

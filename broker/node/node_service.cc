@@ -90,7 +90,14 @@ base::Status Node::Parts::join() {
     ASSIGN_OR_RETURN(const int64_t epoch, register_broker());
     monitor->enter(probes::Stage::recovering);
     RETURN_IF_ERROR(forget_clean_stop(*store));
+    load_reporter = std::make_shared<LoadReporter>(
+        LoadReporter::Dependencies{settings, home(), *shards, *disk, *partitions, *link},
+        [this](const metadata::Image& image, Throttled::Inflows inflows) {
+            if (throttled.set_inflows(image, std::move(inflows)) && replicates_)
+                streams.set_throttles(throttled.now());
+        });
     member->service().subscribe(home(), [this](const auto& image, const auto& delta) {
+        load_reporter->update(image);
         partitions->limit_set_aside(set_aside_options(image, settings.id, settings.static_configs));
         follower->take(image, delta);
         if (throttled.take(*image, *delta) && replicates_) streams.set_throttles(throttled.now());
@@ -199,6 +206,7 @@ base::Status Node::Parts::stop_broker() {
 base::Status Node::Parts::stop() {
     if (std::exchange(stopped, true) || !monitor) return base::ok();
     monitor->enter(probes::Stage::stopping);
+    if (load_reporter) io::run_on(home(), [this] { load_reporter->stop(); });
     base::Status status;
     if (connections) status = stop_broker();
     else if (partitions) disconnect_replicas();

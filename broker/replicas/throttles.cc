@@ -1,5 +1,6 @@
 #include "broker/replicas/throttles.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "base/contains.h"
+#include "config/balancer_options.h"
 
 namespace broker {
 
@@ -47,12 +49,29 @@ class Named {
 bool Throttled::take(const metadata::Image& image, const metadata::Delta& delta) {
     for (const auto& [id, topic] : delta.removed_topics()) topics_.erase(id);
     for (const auto& [id, change] : delta.topics()) {
+        for (const auto index : change.partitions)
+            if (image.partition({id, index})->move != metadata::MoveReason::none)
+                moving_.insert({id, index});
         if (!change.created && !change.configs) continue;
         const auto& configs = *image.topic(id)->configs;
         if (configs.contains(kLeaders) || configs.contains(kFollowers)) topics_.insert(id);
         else topics_.erase(id);
     }
+    return update(image);
+}
+
+bool Throttled::set_inflows(const metadata::Image& image, Inflows inflows) {
+    inflows_ = std::move(inflows);
+    return !moving_.empty() && update(image);
+}
+
+bool Throttled::update(const metadata::Image& image) {
+    std::erase_if(moving_, [&](const base::TopicPartition& id) {
+        const auto* p = image.partition(id);
+        return p == nullptr || p->move == metadata::MoveReason::none;
+    });
     auto next = made(image);
+    add_moves(image, next);
     if (next == now_) return false;
     now_ = std::move(next);
     return true;
@@ -91,6 +110,33 @@ Throttles Throttled::made(const metadata::Image& image) const {
         out.follower_rates[follower] = rate == INT64_MAX ? rate : rate / count;
     }
     return out;
+}
+
+/// The rate of a leader, and that of a target, is split evenly among its peers. The inflow is
+/// added, as a move that is slower than the producers would never end.
+void Throttled::add_moves(const metadata::Image& image, Throttles& out) const {
+    std::map<BrokerId, std::set<BrokerId>> sources;  // by target
+    std::map<BrokerId, int64_t> inflows;             // of the targets that this broker sends to
+    for (const auto& id : moving_) {
+        const auto& p = *image.partition(id);
+        for (const BrokerId target : p.adding_replicas) {
+            if (base::contains(p.isr, target) || !image.active(target)) continue;
+            sources[target].insert(p.leader);
+            if (p.leader != self_) continue;
+            const auto inflow = inflows_.find(id);
+            inflows[target] += inflow == inflows_.end() ? 0 : inflow->second;
+            out.partitions[id].moving_to.push_back(target);
+        }
+    }
+    for (const auto& [target, inflow] : inflows) {
+        const auto rate = [&](BrokerId broker) {
+            return config::ConfigView(image, broker, statics_)
+                .broker_int(config::balancer_throttle);
+        };
+        const int64_t share =
+            std::min(rate(self_) / std::ssize(inflows), rate(target) / std::ssize(sources[target]));
+        out.move_rates[target] = share + std::min(inflow, INT64_MAX - share);
+    }
 }
 
 }  // namespace broker

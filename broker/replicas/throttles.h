@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <set>
 
 #include "base/ids.h"
@@ -14,20 +15,29 @@ namespace broker {
 /// replication::streams::Throttles.
 class Throttled {
   public:
+    using Inflows = std::map<base::TopicPartition, int64_t>;
+
     /// `statics` outlives this.
     Throttled(base::BrokerId self, const config::Configs& statics)
         : self_(self), statics_(statics) {}
 
     /// Each image in its order, with what leads to it. Whether now() is another than before.
     bool take(const metadata::Image&, const metadata::Delta&);
+    /// The bytes per second that producers have lately written to each partition, for the same
+    /// result.
+    bool set_inflows(const metadata::Image&, Inflows);
     const replication::streams::Throttles& now() const { return now_; }
 
   private:
+    bool update(const metadata::Image&);
     replication::streams::Throttles made(const metadata::Image&) const;
+    void add_moves(const metadata::Image&, replication::streams::Throttles&) const;
 
     const base::BrokerId self_;
     const config::Configs& statics_;
-    std::set<base::TopicId> topics_;  // that name replicas
+    std::set<base::TopicId> topics_;         // that name replicas
+    std::set<base::TopicPartition> moving_;  // by the balancer
+    Inflows inflows_;
     replication::streams::Throttles now_;
 };
 

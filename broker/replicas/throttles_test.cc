@@ -100,5 +100,26 @@ TEST_F(ThrottlesTest, ATopicThatGoesIsForgotten) {
     EXPECT_EQ(throttled.now(), Throttles());
 }
 
+TEST_F(ThrottlesTest, TheBalancersMovesShareTheTargetsRateAndOutrunTheirInflow) {
+    metadata::Broker target;
+    target.id = {3};
+    target.fenced = false;
+    decide({metadata::broker_record(target),
+            metadata::broker_config_record(metadata::kNoBroker,
+                                           "balancer.throttle.bytes.per.second", "8000")});
+    for (const int index : {0, 1}) {
+        auto moving = row(index, {{1}, {2}});
+        moving.mutable_partition()->add_adding_replicas(3);
+        moving.mutable_partition()->set_move(static_cast<uint32_t>(metadata::MoveReason::rack));
+        EXPECT_TRUE(decide({moving}));
+    }
+    EXPECT_EQ(throttled.now().partitions.at({kTopic, 0}).moving_to, std::vector<BrokerId>{{3}});
+    EXPECT_EQ(throttled.now().move_rates.at({3}), 4000) << "broker 2 sends the other half";
+    EXPECT_TRUE(throttled.set_inflows(*image, {{{kTopic, 0}, 500}}));
+    EXPECT_EQ(throttled.now().move_rates.at({3}), 4500);
+    EXPECT_TRUE(decide({row(0, {{1}, {2}, {3}})}));
+    EXPECT_EQ(throttled.now(), Throttles{});
+}
+
 }  // namespace
 }  // namespace broker

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "controller/decisions/elections.h"
 #include "metadata/drained.h"
@@ -41,6 +42,13 @@ std::optional<Error> unfit(const State& state, const Broker& broker) {
 void append_shift(const State& state, const Shift& how, Records& records) {
     const auto image = replayed(state, records);
     append(records, shift({*image, state.static_configs, state.self}, how));
+}
+
+void clear_configs(const State& state, BrokerId id, std::initializer_list<const char*> options,
+                   Records& records) {
+    for (const char* option : options)
+        if (state.image.broker_configs(id).contains(option))
+            records.push_back(metadata::broker_config_record(id, option, std::nullopt));
 }
 
 Records fencing(const State& state, const Broker& broker) {
@@ -129,6 +137,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State& state, Registrati
     broker.epoch = same ? old->epoch : index;
     broker.fenced = same ? old->fenced : true;
     broker.in_controlled_shutdown = same && old->in_controlled_shutdown;
+    broker.cordoned = old && old->cordoned;
     const auto leaves = leaving(old, r);
     broker.new_disk = same ? old->new_disk : has_new_disk(old, leaves);
     broker.starting = same ? old->starting : metadata::log_reports_served(state.image);
@@ -140,6 +149,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State& state, Registrati
     if (metadata::drained(state.image, broker.id))
         d.records.push_back(
             metadata::broker_config_record(broker.id, config::kDrained, std::nullopt));
+    clear_configs(state, broker.id, {config::broker_stop_approved}, d.records);
     append_shift(state, {broker.id, leaves}, d.records);
     return d;
 }
@@ -157,6 +167,10 @@ kafka::Outcome<Decision<std::monostate>> unregister_broker(const State& state, B
                      "broker " + std::to_string(id.value) + " is not registered"};
     Decision<std::monostate> d{shift(state, {id, Shift::leaves}), {}};
     d.records.push_back(metadata::unregister_broker_record(*broker));
+    // A broker that joins later under this id is a new one.
+    clear_configs(state, id,
+                  {config::broker_leaving, config::broker_stop_approved, config::cordoned_log_dirs},
+                  d.records);
     // The defaults depend on how many brokers there are.
     review_partitions(state, d.records);
     return d;
@@ -180,6 +194,14 @@ kafka::Outcome<Decision<HeartbeatAnswer>> heartbeat(const State& state, const He
     }
     d.response.caught_up = beat.metadata_index >= state.image.position().index;
     return d;
+}
+
+Records set_cordoned(const State& state, BrokerId id, bool cordoned) {
+    const Broker& broker = *state.image.broker(id);
+    if (broker.cordoned == cordoned || !metadata::balancer_served(state.image)) return {};
+    auto record = metadata::broker_change_record(broker, std::nullopt, std::nullopt);
+    record.mutable_broker_change()->set_cordoned(cordoned);
+    return {std::move(record)};
 }
 
 kafka::Outcome<Decision<ProducerIdBlock>> allocate_producer_ids(const State& state, BrokerId id,

@@ -74,6 +74,9 @@ kafka::Outcome<Decision<HeartbeatAnswer>> heartbeat(const State&, const Heartbea
                                                     const Withdrawal&,
                                                     size_t most = kMostMovedAtOnce);
 
+/// Records whether all log directories of a registered broker are cordoned, as it has reported.
+Records set_cordoned(const State&, base::BrokerId, bool cordoned);
+
 /// The next 1,000 producer ids for one broker. 77, 102 as above; -1 when they are used up.
 kafka::Outcome<Decision<ProducerIdBlock>> allocate_producer_ids(const State&, base::BrokerId,
                                                                 int64_t epoch);

@@ -21,8 +21,8 @@ using metadata::kNoBroker;
 using metadata::Partition;
 using Ids = BrokerIds;
 
-size_t effective(int min_isr, const Ids& replicas) {
-    return static_cast<size_t>(config::min_isr_in_force(min_isr, replicas.size()));
+size_t effective(int min_isr, size_t max_min_isr) {
+    return static_cast<size_t>(config::min_isr_in_force(min_isr, max_min_isr));
 }
 
 /// Ends the reassignment if it can end now.
@@ -32,7 +32,7 @@ void complete(Change& change, int min_isr) {
     const Ids isr = without(change.isr, change.removing);
     for (auto id : change.adding)
         if (!contains(change.removing, id) && !contains(isr, id)) return;
-    if (isr.size() < effective(min_isr, replicas)) return;
+    if (isr.size() < effective(min_isr, replicas.size())) return;
     change.replicas = replicas;
     change.isr = isr;
     change.adding.clear();
@@ -43,7 +43,7 @@ void complete(Change& change, int min_isr) {
 /// |ISR| is below the minimum.
 Ids eligible_leaders(const Partition& old, const Partition& next, BrokerId unclean, int min_isr) {
     Ids elr;
-    if (next.isr.size() >= effective(min_isr, next.replicas)) return elr;
+    if (next.isr.size() >= effective(min_isr, next.max_min_isr())) return elr;
     for (auto id : next.replicas)
         if ((contains(old.isr, id) || contains(old.elr, id)) && !contains(next.isr, id) &&
             id != unclean)
@@ -54,7 +54,7 @@ Ids eligible_leaders(const Partition& old, const Partition& next, BrokerId uncle
 /// Those that would be in the ELR, had they not crashed or lost their log since.
 Ids last_known_eligible(const Partition& old, const Partition& next, const Change& change,
                         int min_isr) {
-    if (next.isr.size() >= effective(min_isr, next.replicas)) return {};
+    if (next.isr.size() >= effective(min_isr, next.max_min_isr())) return {};
     Ids out = without(without(metadata::last_complete_replicas(old), next.isr), next.elr);
     std::erase_if(out, [&](BrokerId id) {
         return !contains(next.replicas, id) || (change.blank && id == change.unclean);
@@ -125,6 +125,8 @@ Partition before_election(const Partition& old, const Change& change, const Aliv
     next.removing_replicas = change.removing;
     next.leader = kNoBroker;
     next.recovering = change.recovering;
+    next.pinned = change.pinned;
+    next.move = next.is_reassigning() ? change.move : metadata::MoveReason::none;
     const Ids removed = without(old.replicas, next.replicas);
     next.offline_replicas = without(change.offline, removed);
     next.corrupt_replicas = without(change.corrupt, removed);
@@ -276,7 +278,7 @@ bool is_spared(const State& state, BrokerId broker) {
         for (const auto& p : topic->partitions) {
             if (!contains(p->isr, broker)) continue;
             const Ids rest = without(p->isr, {broker});
-            if (rest.size() >= effective(rules.min_isr(*topic), p->replicas) &&
+            if (rest.size() >= effective(rules.min_isr(*topic), p->max_min_isr()) &&
                 std::ranges::any_of(rest, [&](BrokerId id) { return state.image.active(id); }))
                 return true;
         }
@@ -303,7 +305,7 @@ void review_partitions(const State& state, Records& records) {
                 Change change(*p);
                 if (rules.unclean_elections(*topic)) change.election = Election::unclean;
                 row = decide(*p, std::move(change), *topic, rules, alive);
-            } else if (p->isr.size() >= effective(rules.min_isr(*topic), p->replicas)) {
+            } else if (p->isr.size() >= effective(rules.min_isr(*topic), p->max_min_isr())) {
                 row.elr.clear();
                 row.last_known_elr.clear();
             }

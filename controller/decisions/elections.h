@@ -53,11 +53,15 @@ struct Change {
           offline(p.offline_replicas),
           corrupt(p.corrupt_replicas),
           log_reports(p.log_reports),
-          recovering(p.recovering) {}
+          recovering(p.recovering),
+          pinned(p.pinned),
+          move(p.move) {}
 
     std::vector<base::BrokerId> replicas, isr, adding, removing, offline, corrupt;
     std::vector<metadata::LogReport> log_reports;
     bool recovering;
+    bool pinned;
+    metadata::MoveReason move;
     /// A broker that may have lost what it had not synced: it leaves the ELR too.
     base::BrokerId unclean = metadata::kNoBroker;
     /// That broker has nothing at all any more: it isn't the last known leader either.

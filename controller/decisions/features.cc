@@ -50,6 +50,12 @@ std::string needs_more_than(int16_t level, const State& state) {
     const bool compacted =
         level < metadata::kLevelWithTransactions && metadata::transactions_served(state.image);
     for (const auto& [name, topic] : state.image.topics()) {
+        if (level < metadata::kLevelWithBalancer &&
+            std::ranges::any_of(topic->partitions, [](const auto& p) {
+                return p->move != metadata::MoveReason::none;
+            }))
+            return "the balancer is moving replicas of topic " + name + ", which" + at +
+                   " can't record: run moldau balance pause, and wait for its moves";
         if (level < metadata::kLevelWithLogReports && metadata::log_reports_served(state.image) &&
             std::ranges::any_of(topic->partitions, [](const auto& p) {
                 return !p->offline_replicas.empty() || !p->corrupt_replicas.empty() ||

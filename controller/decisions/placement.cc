@@ -5,7 +5,8 @@
 #include <string>
 #include <tuple>
 
-#include "metadata/drained.h"
+#include "base/contains.h"
+#include "metadata/broker_flags.h"
 
 namespace controller {
 
@@ -43,6 +44,10 @@ Placement::Placement(const metadata::Image& image) {
     Racks active, drained, others;
     std::map<std::string, size_t> numbers;
     for (const auto& [id, broker] : image.brokers()) {
+        if (metadata::cordoned(image, id)) {
+            ++cordoned_;
+            continue;
+        }
         const std::string rack = broker->rack.value_or("");
         Racks& to = !image.active(id) ? others : metadata::drained(image, id) ? drained : active;
         to[rack].push_back(id);
@@ -123,6 +128,9 @@ void Placement::add_others(std::vector<BrokerId>& to, size_t replicas, size_t fr
 kafka::Outcome<Placement::Replicas> Placement::place(size_t partitions, size_t replicas,
                                                      uint64_t start) {
     const size_t registered = active_.size() + drained_.size() + others_.size();
+    if (cordoned_ > 0 && (active_.empty() || replicas > registered))
+        return unplaceable(replicas, "Too few brokers take new replicas, as " +
+                                         std::to_string(cordoned_) + " are cordoned or leaving.");
     if (active_.empty()) return unplaceable(replicas, "All brokers are fenced or drained.");
     if (replicas > registered)
         return unplaceable(replicas, "The target replication factor of " +
@@ -161,7 +169,8 @@ std::vector<BrokerId> Placement::add_to(std::vector<BrokerId> replicas, size_t m
 }
 
 std::optional<kafka::Error> refused_assignment(const metadata::Image& image,
-                                               const std::vector<BrokerId>& ids) {
+                                               const std::vector<BrokerId>& ids,
+                                               const std::vector<BrokerId>& current) {
     auto refused = [](std::string why) {
         return kafka::Error{kafka::ErrorCode::invalid_replica_assignment, std::move(why)};
     };
@@ -171,6 +180,8 @@ std::optional<kafka::Error> refused_assignment(const metadata::Image& image,
         if (std::find(ids.begin(), it, *it) != it)
             return refused(who + " is listed twice in the assignment");
         if (!image.broker(*it)) return refused(who + " is not registered");
+        if (metadata::cordoned(image, *it) && !base::contains(current, *it))
+            return refused(who + " is cordoned or leaving, and takes no new replicas");
     }
     return std::nullopt;
 }

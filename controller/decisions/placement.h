@@ -18,7 +18,7 @@ namespace controller {
 /// brokers of the other replicas shift with each round, so that when a broker fails its leaders
 /// spread over all others. Brokers that are drained, and then those that are not active, are taken
 /// only where the others do not suffice, and not as the preferred leader; if all that are active
-/// are drained, that makes no difference.
+/// are drained, that makes no difference. Cordoned brokers are never taken.
 class Placement {
   public:
     using Replicas = std::vector<std::vector<base::BrokerId>>;  // of each partition
@@ -47,11 +47,13 @@ class Placement {
     std::vector<Broker> active_;  // those of a rack apart from each other
     std::vector<Broker> drained_;
     std::vector<Broker> others_;  // not active
+    size_t cordoned_ = 0;
 };
 
 /// Why these can't be the replicas of a partition (39): none, one twice, one that is not
-/// registered. Nothing if they can.
+/// registered, or one that is cordoned and not among the `current` ones. Nothing if they can.
 std::optional<kafka::Error> refused_assignment(const metadata::Image&,
-                                               const std::vector<base::BrokerId>&);
+                                               const std::vector<base::BrokerId>&,
+                                               const std::vector<base::BrokerId>& current = {});
 
 }  // namespace controller

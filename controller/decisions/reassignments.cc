@@ -7,7 +7,8 @@
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/placement.h"
-#include "metadata/drained.h"
+#include "metadata/broker_flags.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
 namespace controller {
@@ -50,6 +51,22 @@ Change taken_back(const Partition& p) {
     return change;
 }
 
+/// Whether the change is an operator's choice of where the partition belongs, rather than a way to
+/// empty a broker.
+bool is_placement(const metadata::Image& image, const Change& change) {
+    const Ids removed = without(change.removing, change.adding);
+    return removed.empty() || std::ranges::any_of(removed, [&](BrokerId id) {
+               return image.active(id) && !metadata::cordoned(image, id);
+           });
+}
+
+void append_decided(const State& state, const base::TopicId& topic, const Partition& p,
+                    Change change, Records& records) {
+    const auto next = decide(p, std::move(change), *state.image.topic(topic), TopicRules(state),
+                             [&](BrokerId id) { return state.image.active(id); });
+    append_change(records, topic, p, next);
+}
+
 struct ReassignContext {
     const State& state;
     const TopicRules rules;
@@ -63,7 +80,8 @@ Error alter(const ReassignContext& asked, const metadata::Topic& topic, const Pa
         return {ErrorCode::no_reassignment_in_progress,
                 "no reassignment of the partition is in progress"};
     if (replicas) {
-        if (auto e = refused_assignment(asked.state.image, broker_ids(*replicas))) return *e;
+        if (auto e = refused_assignment(asked.state.image, broker_ids(*replicas), p.replicas))
+            return *e;
         const size_t now = without(p.replicas, p.adding_replicas).size();
         if (!asked.other_counts && replicas->size() != now)
             return {ErrorCode::invalid_replication_factor,
@@ -71,6 +89,10 @@ Error alter(const ReassignContext& asked, const metadata::Topic& topic, const Pa
                         std::to_string(replicas->size())};
     }
     Change change = replicas ? begun(p, broker_ids(*replicas)) : taken_back(p);
+    change.move = metadata::MoveReason::none;
+    // Cancelling the balancer's move pins the partition, or the move would begin again.
+    const bool pins = replicas ? is_placement(asked.state.image, change) : p.move != change.move;
+    if (pins && metadata::balancer_served(asked.state.image)) change.pinned = true;
     const bool last_known_count = asked.rules.elects_by_logs() || (p.isr.empty() && p.elr.empty());
     const bool drops_an_eligible_leader =
         change.isr.size() < p.isr.size() || !without(p.elr, change.replicas).empty() ||
@@ -132,11 +154,31 @@ Decision<ReassignResponse> alter_reassignments(const State& state, const Reassig
     return d;
 }
 
+void begin_move(const State& state, const base::TopicPartition& id, const Ids& target,
+                metadata::MoveReason reason, Records& records) {
+    const Partition& p = *state.image.partition(id);
+    Change change = begun(p, target);
+    change.move = reason;
+    if (change.adding.empty()) change.election = Election::preferred;
+    append_decided(state, id.topic, p, std::move(change), records);
+}
+
+void cancel_move(const State& state, const base::TopicPartition& id, Records& records) {
+    const Partition& p = *state.image.partition(id);
+    Change change = taken_back(p);
+    // The replica that was to be replaced gets its place back.
+    if (contains(p.adding_replicas, p.replicas.front()))
+        std::ranges::rotate(change.replicas, change.replicas.end() - 1);
+    append_decided(state, id.topic, p, std::move(change), records);
+}
+
 Records add_internal_replicas(const State& state, size_t most) {
     const Alive alive = [&](BrokerId id) { return state.image.active(id); };
     Ids able;
     for (const auto& [id, broker] : state.image.brokers())
-        if (alive(id) && !metadata::drained(state.image, id)) able.push_back(id);
+        if (alive(id) && !metadata::drained(state.image, id) &&
+            !metadata::cordoned(state.image, id))
+            able.push_back(id);
     Records records;
     std::optional<Placement> placement;  // looks at every partition there is
     for (const auto& policy : metadata::internal_topics) {
@@ -156,8 +198,7 @@ Records add_internal_replicas(const State& state, size_t most) {
             Ids target = placement->add_to(p->replicas, wanted - now);
             std::ranges::sort(target);
             std::ranges::rotate(target, target.begin() + p->index % std::ssize(target));
-            const auto next = decide(*p, begun(*p, target), *topic, TopicRules(state), alive);
-            append_change(records, topic->id, *p, next);
+            append_decided(state, topic->id, *p, begun(*p, target), records);
         }
     }
     return records;

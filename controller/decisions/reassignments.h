@@ -8,7 +8,8 @@ namespace controller {
 /// Moves partitions to other brokers, or takes such moves back, each on its own (KIP-455). The new
 /// replicas are added to the old ones; once they are in sync and |ISR| would stay at
 /// min.insync.replicas, the old ones go (`decide` in elections.h). A move that replaces another one
-/// starts from where that one had started.
+/// starts from where that one had started. The partition is pinned, unless the move only takes
+/// replicas off brokers that are cordoned or down.
 ///   3   unknown;   42  twice in the request;
 ///   39  no replicas, one twice, or one on an unknown broker; or a move can't be taken back, as
 ///       what it came from does not have min.insync.replicas in sync any more;
@@ -16,6 +17,13 @@ namespace controller {
 ///   85  there is no move to take back.
 Decision<kafka::AlterPartitionReassignmentsResponse> alter_reassignments(
     const State&, const kafka::AlterPartitionReassignmentsRequest&);
+
+/// For the balancer: appends the record that begins to move a partition to `target`. If that only
+/// reorders the replicas, the first one is elected at once.
+void begin_move(const State&, const base::TopicPartition&,
+                const std::vector<base::BrokerId>& target, metadata::MoveReason, Records&);
+/// For the balancer: appends the record that cancels a move which has added no eligible leader.
+void cancel_move(const State&, const base::TopicPartition&, Records&);
 
 /// The moves that are under way, of these partitions or of all. What is unknown is left out.
 kafka::ListPartitionReassignmentsResponse list_reassignments(

@@ -2,9 +2,11 @@
 
 #include <map>
 
+#include "config/balancer_options.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
-#include "metadata/drained.h"
+#include "metadata/broker_flags.h"
+#include "metadata/records.h"
 
 namespace controller {
 
@@ -60,6 +62,11 @@ Rebalanced rebalance(const State& state, int64_t percentage, size_t most) {
 
 void follow_drains(const State& state, Records& records) {
     const auto image = replayed(state, records);
+    for (const auto& [id, broker] : image->brokers())
+        if (metadata::drained(state.image, id) && !metadata::drained(*image, id) &&
+            metadata::stop_approved(*image, id))
+            records.push_back(
+                metadata::broker_config_record(id, config::broker_stop_approved, std::nullopt));
     const State next{*image, state.static_configs, state.self};
     const TopicRules rules(next);
     const Alive alive = [&](BrokerId id) { return image->active(id); };

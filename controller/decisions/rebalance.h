@@ -22,7 +22,7 @@ Rebalanced rebalance(const State&, int64_t percentage, size_t most = kMostRebala
 
 /// For decisions that say who is drained: adds to their records that those who are lead only what
 /// nobody else in sync can lead, and that those who aren't any more have back what lists them
-/// first.
+/// first, and lose their approval to stop.
 void follow_drains(const State&, Records&);
 
 }  // namespace controller

@@ -10,6 +10,7 @@
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
 #include "metadata/drained.h"
+#include "metadata/features.h"
 #include "metadata/records.h"
 
 namespace controller {
@@ -37,9 +38,10 @@ std::optional<Error> refused_replicas(const State& state, const std::vector<int3
 }
 
 /// A new partition: all replicas that are active are in sync, for there is nothing yet to copy.
-metadata::Partition new_partition(const State& state, size_t index,
-                                  std::vector<BrokerId> replicas) {
+metadata::Partition new_partition(const State& state, size_t index, std::vector<BrokerId> replicas,
+                                  bool assigned) {
     metadata::Partition p;
+    p.pinned = assigned && metadata::balancer_served(state.image);
     p.index = static_cast<base::PartitionIndex>(index);
     for (auto id : replicas)
         if (state.image.active(id)) p.isr.push_back(id);
@@ -210,7 +212,8 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
             d.records.push_back(metadata::topic_record(topic.name, ids[i]));
             for (size_t p = 0; p < planned->replicas.size(); ++p)
                 d.records.push_back(metadata::partition_record(
-                    ids[i], new_partition(state, p, std::move(planned->replicas[p]))));
+                    ids[i], new_partition(state, p, std::move(planned->replicas[p]),
+                                          !topic.assignments.empty())));
             for (const auto& [name, value] : planned->configs)
                 d.records.push_back(metadata::topic_config_record(topic.name, name, value));
         }
@@ -325,7 +328,8 @@ Decision<kafka::CreatePartitionsResponse> create_partitions(
         size_t index = topic->partitions.size();
         for (auto& replicas : *grown)
             d.records.push_back(metadata::partition_record(
-                topic->id, new_partition(state, index++, std::move(replicas))));
+                topic->id, new_partition(state, index++, std::move(replicas),
+                                         wanted.assignments.has_value())));
     }
     return d;
 }

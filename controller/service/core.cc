@@ -170,14 +170,19 @@ void Service::Core::found() {
     std::vector<metadata::Features> others;
     for (const auto& [member, address] : quorum_->raft().configuration().members())
         if (auto features = features_of(member)) others.push_back(*std::move(features));
+    const auto levels = metadata::founding_levels(others);
     Records records{metadata::cluster_record(cluster_id_)};
-    for (const auto& [feature, level] : metadata::founding_levels(others))
+    const auto version = levels.find(metadata::kMetadataVersion);
+    records.front().mutable_cluster()->set_balances_by_default(
+        version != levels.end() && version->second >= metadata::kLevelWithBalancer);
+    for (const auto& [feature, level] : levels)
         records.push_back(metadata::feature_record(feature, level));
     take(std::move(records), [](const Error&, int64_t) {});
 }
 
 void Service::Core::stop_deciding(const Error& why) {
     head_.reset();
+    balancing_.reset();
     const auto& reason = failed_.code != ErrorCode::none ? failed_ : why;
     for (auto& p : std::exchange(pending_, {}))
         for (auto& done : p.done) done(reason, 0);
@@ -203,9 +208,16 @@ void Service::Core::look_after() {
     if (active()) make_first_users();
     if (active()) rebalance_if_due();
     if (active()) remove_expired_tokens_if_due();
+    if (active()) balancing().tick();
     if (!active()) return;
     if (auto records = add_internal_replicas(state()); !records.empty())
         take(std::move(records), [](const Error&, int64_t) {});
+}
+
+Balancing& Service::Core::balancing() {
+    CHECK(active());
+    if (!balancing_) balancing_ = std::make_shared<Balancing>(*this, shards_);
+    return *balancing_;
 }
 
 void Service::Core::step_voters() {

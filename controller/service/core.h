@@ -9,6 +9,7 @@
 #include "controller/decisions/decision.h"
 #include "controller/decisions/liveness.h"
 #include "controller/decisions/mutation_quotas.h"
+#include "controller/service/balancing.h"
 #include "controller/service/events.h"
 #include "controller/service/service.h"
 #include "controller/service/voters.h"
@@ -38,6 +39,9 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     const kafka::Error& failure() const { return failed_; }
     /// What a decision is made from, while active: the state after everything that was decided.
     State state() const { return {*head_, options_.static_configs, options_.id}; }
+    const metadata::ImagePtr& head() const { return head_; }
+    /// While active.
+    Balancing& balancing();
     /// The index that the next entry gets.
     int64_t next_index() const { return quorum_->raft().log().last() + 1; }
     base::Uuid draw_uuid();
@@ -134,6 +138,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     Sessions sessions_;
     MutationQuotas mutation_quotas_;
     Voters voters_;
+    std::shared_ptr<Balancing> balancing_;  // null: not active, or not needed yet
     std::unique_ptr<io::Timer> timer_;
     base::InstantMs rebalanced_at_ = 0;
     base::InstantMs tokens_checked_at_ = 0;

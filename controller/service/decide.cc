@@ -1,5 +1,6 @@
 #include "controller/service/decide.h"
 
+#include "controller/balancer/guards.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/elections.h"
@@ -43,6 +44,21 @@ metadata::Broker broker_of(const kafka::BrokerRegistrationRequest& request) {
     return out;
 }
 
+/// Rejects the whole request if it takes brokers out of service that the cluster needs.
+template <class Request, class Decide>
+auto decide_guarded(Service::Core& core, Request request, Decide decide_configs) {
+    const bool validate_only = std::exchange(request.validate_only, false);
+    auto decision = decide_configs(core.state(), request);
+    std::set<base::BrokerId> voters;
+    for (const auto& [member, address] : core.quorum().raft().configuration().voters)
+        voters.insert(base::BrokerId{member.id});
+    if (const auto error = balancer::check_broker_flags(core.state(), decision.records, voters,
+                                                        core.balancing().loads()))
+        decision = {{}, controller::refused(request, *error)};
+    if (validate_only) decision.records.clear();
+    return decided(std::move(decision));
+}
+
 }  // namespace
 
 Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
@@ -64,12 +80,12 @@ Decided<kafka::CreatePartitionsResponse> decide(Service::Core& core,
 
 Decided<kafka::AlterConfigsResponse> decide(Service::Core& core,
                                             const kafka::AlterConfigsRequest& request) {
-    return decided(alter_configs(core.state(), request));
+    return decide_guarded(core, request, alter_configs);
 }
 
 Decided<kafka::IncrementalAlterConfigsResponse> decide(
     Service::Core& core, const kafka::IncrementalAlterConfigsRequest& request) {
-    return decided(incremental_alter_configs(core.state(), request));
+    return decide_guarded(core, request, incremental_alter_configs);
 }
 
 Decided<kafka::AlterPartitionResponse> decide(Service::Core& core,
@@ -96,7 +112,19 @@ Decided<kafka::AlterPartitionReassignmentsResponse> decide(
 
 Decided<kafka::ListPartitionReassignmentsResponse> decide(
     Service::Core& core, const kafka::ListPartitionReassignmentsRequest& request) {
-    return {{}, list_reassignments(core.state(), request)};
+    auto response = list_reassignments(core.state(), request);
+    if (request.balance != kafka::BalanceQuery::none)
+        response.balance = core.balancing().status(request.balance == kafka::BalanceQuery::plan);
+    return {{}, std::move(response)};
+}
+
+Decided<kafka::ReportLoadResponse> decide(Service::Core& core,
+                                          const kafka::ReportLoadRequest& request) {
+    const base::BrokerId id{request.broker_id};
+    if (const auto error = stale_epoch(core.state(), id, request.broker_epoch))
+        return {{.unconfirmed = true}, controller::refused(request, *error)};
+    core.balancing().report(request);
+    return {{.records = set_cordoned(core.state(), id, request.cordoned), .unconfirmed = true}, {}};
 }
 
 Decided<kafka::AlterUserScramCredentialsResponse> decide(

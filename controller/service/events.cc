@@ -2,7 +2,7 @@
 
 #include "base/broker_list.h"
 #include "controller/decisions/broker_ids.h"
-#include "metadata/drained.h"
+#include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -46,6 +46,24 @@ void add_drains(const metadata::Delta& delta, const metadata::Image& after, Even
         if (drained != metadata::drained(*delta.base(), id))
             out.push_back({Event::info, fmt::format("broker {} {}", id.value,
                                                     drained ? "drained" : "no longer drained")});
+    }
+}
+
+std::string_view placement_state(const metadata::Image& image, base::BrokerId id) {
+    if (metadata::leaving(image, id)) return "is leaving";
+    return metadata::cordoned(image, id) ? "is cordoned" : "takes replicas again";
+}
+
+void add_flag_changes(const metadata::Delta& delta, const metadata::Image& after, Events& out) {
+    auto changed = delta.broker_configs();
+    changed.insert(delta.brokers().begin(), delta.brokers().end());
+    for (const auto id : changed) {
+        if (after.broker(id) == nullptr) continue;
+        const auto state = placement_state(after, id);
+        if (state != placement_state(*delta.base(), id))
+            out.push_back({Event::info, fmt::format("broker {} {}", id.value, state)});
+        if (metadata::stop_approved(after, id) && !metadata::stop_approved(*delta.base(), id))
+            out.push_back({Event::info, fmt::format("broker {} is approved to stop", id.value)});
     }
 }
 
@@ -109,9 +127,21 @@ void add_offline_replicas(const Partition& old, const Partition& now, const std:
 }
 
 std::optional<Event> reassignment_event(const Partition& old, const Partition& now,
-                                        const std::string& label) {
-    if (now.is_reassigning() && (now.adding_replicas != old.adding_replicas ||
-                                 now.removing_replicas != old.removing_replicas))
+                                        const std::string& label, const std::string& cause) {
+    const bool started = now.is_reassigning() && (now.adding_replicas != old.adding_replicas ||
+                                                  now.removing_replicas != old.removing_replicas);
+    if (started && now.move != metadata::MoveReason::none)
+        return Event{
+            Event::info,
+            fmt::format("{} balancer moves replica from broker {} to {}: {}", label,
+                        base::broker_list(without(now.removing_replicas, old.removing_replicas)),
+                        base::broker_list(without(now.adding_replicas, old.adding_replicas)),
+                        metadata::describe(now.move))};
+    if (old.move != metadata::MoveReason::none && !now.is_reassigning() &&
+        without(old.adding_replicas, now.replicas) == old.adding_replicas)
+        return Event{Event::info,
+                     fmt::format("{} balancer's move cancelled{}", label, after_colon(cause))};
+    if (started)
         return Event{Event::info,
                      fmt::format("{} reassignment started, adding replicas [{}], removing [{}]",
                                  label, base::broker_list(now.adding_replicas),
@@ -133,7 +163,8 @@ void add_partition_events(const metadata::Image& image, const Topic& old, const 
         const Partition* p = now.partition(index);
         if (!before || !p) continue;
         const auto label = fmt::format("[{}-{} epoch {}]", now.name, index, p->leader_epoch);
-        if (auto event = reassignment_event(*before, *p, label)) out.push_back(*std::move(event));
+        if (auto event = reassignment_event(*before, *p, label, cause))
+            out.push_back(*std::move(event));
         add_offline_replicas(*before, *p, label, out);
         if (auto event = election_event(*before, *p, label, cause))
             out.push_back(*std::move(event));
@@ -150,6 +181,7 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     for (const auto id : delta.brokers())
         add_broker_events(delta.base()->broker(id), after.broker(id), cause, out);
     add_drains(delta, after, out);
+    add_flag_changes(delta, after, out);
     // Each election's line has the full cause, as an operator may search for that line alone.
     const std::string reason = out.empty() ? cause : out.back().text;
     const std::string suffix = after_colon(cause);

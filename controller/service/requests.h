@@ -21,6 +21,7 @@
 #include "kafka/messages/list_partition_reassignments.h"
 #include "kafka/messages/remove_raft_voter.h"
 #include "kafka/messages/renew_delegation_token.h"
+#include "kafka/messages/report_load.h"
 #include "kafka/messages/report_logs.h"
 #include "kafka/messages/unregister_broker.h"
 #include "kafka/messages/update_features.h"
@@ -46,6 +47,7 @@
     X(IncrementalAlterConfigs)        \
     X(ListPartitionReassignments)     \
     X(RemoveRaftVoter)                \
+    X(ReportLoad)                     \
     X(ReportLogs)                     \
     X(UnregisterBroker)               \
     X(UpdateFeatures)

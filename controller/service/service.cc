@@ -115,6 +115,10 @@ const raft::Configuration& Service::configuration() const {
 }
 const raft::Raft& Service::raft() const { return core_->quorum().raft(); }
 const metadata::ImagePtr& Service::image() const { return core_->quorum().image(); }
+std::optional<kafka::BalanceStatus> Service::balance() const {
+    if (!core_->active()) return std::nullopt;
+    return core_->balancing().status(false);
+}
 const kafka::Error& Service::failure() const { return core_->failure(); }
 const raft::Member& Service::self() const { return core_->self(); }
 const base::Uuid& Service::raft_cluster() const { return core_->raft_cluster(); }

@@ -22,16 +22,20 @@ namespace replication::streams {
 ///    themselves, as they ask for records; here leaders push, and each keeps to its share.
 ///  - Who is in sync is never held back (ReplicaManager.shouldLeaderThrottle). What it is sent does
 ///    not count here; in Kafka it does, so that a rate below what clients write stops every move.
+///
+/// The balancer's moves have rates of their own, which leave those of an operator as they are.
 struct Throttles {
     struct Of {
-        bool leader = false;                    // to everybody
-        std::vector<base::BrokerId> followers;  // to these
+        bool leader = false;                         // to everybody
+        std::vector<base::BrokerId> followers;       // to these
+        std::vector<base::BrokerId> moving_to = {};  // the balancer's new replicas
 
         bool operator==(const Of&) const = default;
     };
     /// Of this broker as a leader; INT64_MAX: no bound, as with followers that are not here.
     int64_t rate = INT64_MAX;
     std::map<base::BrokerId, int64_t> follower_rates;  // this leader's share
+    std::map<base::BrokerId, int64_t> move_rates;      // by target
     std::map<base::TopicPartition, Of> partitions;
 
     bool operator==(const Throttles&) const = default;
@@ -59,6 +63,7 @@ class Quotas {
     absl::flat_hash_map<base::TopicPartition, Throttles::Of> partitions_;
     base::Throttle leader_;
     std::map<base::BrokerId, base::Throttle> followers_;
+    std::map<base::BrokerId, base::Throttle> moves_;
 };
 
 }  // namespace replication::streams

@@ -1,0 +1,114 @@
+#include "broker/replicas/load_reporter.h"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <utility>
+
+#include "config/balancer_options.h"
+#include "metadata/broker_flags.h"
+#include "metadata/features.h"
+
+namespace broker {
+
+struct LoadReporter::Round {
+    metadata::ImagePtr image;
+    std::vector<TrafficRates::Sample> samples = {};
+    kafka::ReportLoadRequest request = {};
+};
+
+LoadReporter::LoadReporter(const Dependencies& deps, OnInflows on_inflows)
+    : deps_(deps), on_inflows_(std::move(on_inflows)), rates_(deps.home.now()) {}
+
+void LoadReporter::update(metadata::ImagePtr image) {
+    if (std::exchange(image_, std::move(image)) == nullptr) schedule(0);
+}
+
+void LoadReporter::stop() {
+    stopped_ = true;
+    timer_.reset();
+}
+
+void LoadReporter::schedule(size_t replicas) {
+    if (stopped_) return;
+    // A millisecond for each replica keeps the cost of reports flat.
+    const std::chrono::milliseconds interval(std::clamp<size_t>(replicas, 2000, 10'000));
+    timer_ = deps_.home.after(interval, [this] { begin_round(); });
+}
+
+void LoadReporter::begin_round() {
+    if (!metadata::balancer_served(*image_) || !image_->active(deps_.settings.id))
+        return schedule(0);
+    sample_shard({image_}, 0);
+}
+
+/// Visits the shards in turn, then the pool, as a disk may block, and returns to the home shard.
+void LoadReporter::sample_shard(Round round, size_t shard) {
+    if (shard == deps_.shards.count())
+        return deps_.shards.block([self = shared_from_this(), round = std::move(round)]() mutable {
+            self->add_disks(round);
+            io::Shard& home = self->deps_.home;
+            home.post([self = std::move(self), round = std::move(round)]() mutable {
+                self->send(std::move(round));
+            });
+        });
+    deps_.shards.at(shard).post(
+        [self = shared_from_this(), round = std::move(round), shard]() mutable {
+            self->deps_.partitions.each(
+                self->deps_.shards.at(shard),
+                [&](const base::TopicPartition& id, size_t, const replication::Partition* p) {
+                    if (p == nullptr) return;
+                    round.samples.push_back(
+                        {id, p->log().size_bytes(), p->traffic().bytes_in, p->traffic().bytes_out});
+                });
+            self->sample_shard(std::move(round), shard + 1);
+        });
+}
+
+void LoadReporter::add_disks(Round& round) const {
+    const base::BrokerId self = deps_.settings.id;
+    const config::ConfigView configs(*round.image, self, deps_.settings.static_configs);
+    const auto& dirs = deps_.partitions.log_dirs();
+    const auto cordoned = [&](const std::string& dir) { return config::is_cordoned(configs, dir); };
+    const bool all_cordoned = std::ranges::all_of(dirs, cordoned);
+    // The controller sees a dynamic `*` itself, and without delay when it is removed.
+    round.request.cordoned = all_cordoned && !metadata::cordoned_by_wildcard(*round.image, self);
+    std::vector<std::string> volumes;
+    int64_t total = 0, free = 0;
+    for (size_t i = 0; i < dirs.size(); ++i) {
+        const auto same = [&](const std::string& other) {
+            return deps_.disk.same_volume(dirs[i], other);
+        };
+        if (deps_.partitions.fenced(i) || (!all_cordoned && cordoned(dirs[i])) ||
+            std::ranges::any_of(volumes, same))
+            continue;
+        std::error_code error;
+        const auto space = std::filesystem::space(dirs[i], error);
+        const auto free_bytes = deps_.partitions.free_bytes(i);
+        if (error || !free_bytes.ok()) return;
+        volumes.push_back(dirs[i]);
+        // As in df, blocks that are reserved for root don't count.
+        total += static_cast<int64_t>(space.capacity - space.free + space.available);
+        free += static_cast<int64_t>(*free_bytes);
+    }
+    // A broker whose directories have all failed is full, not unknown.
+    round.request.disk_total_bytes = std::max<int64_t>(total, 1);
+    round.request.disk_free_bytes = free;
+}
+
+void LoadReporter::send(Round round) {
+    if (stopped_) return;
+    auto rates = rates_.update(round.samples, deps_.home.now());
+    on_inflows_(*image_, std::move(rates.recent_inflows));
+    round.request.broker_id = deps_.settings.id.value;
+    round.request.broker_epoch = round.image->broker(deps_.settings.id)->epoch;
+    round.request.partitions = std::move(rates.smoothed);
+    // A lost report is not sent again: the next one replaces it.
+    constexpr std::chrono::milliseconds timeout{2000};
+    deps_.controller.ask(std::move(round.request), timeout, deps_.home,
+                         [self = shared_from_this(), replicas = round.samples.size()](const auto&) {
+                             self->schedule(replicas);
+                         });
+}
+
+}  // namespace broker

@@ -1,0 +1,54 @@
+#pragma once
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "broker/membership/controller_link.h"
+#include "broker/replicas/traffic_rates.h"
+#include "broker/settings.h"
+#include "io/disk.h"
+#include "io/shard.h"
+#include "replication/partitions.h"
+
+namespace broker {
+
+/// Sends this broker's disk usage and traffic to the balancer every few seconds. Lives on the home
+/// shard, and must outlive the work of `shards`.
+class LoadReporter : public std::enable_shared_from_this<LoadReporter> {
+  public:
+    struct Dependencies {
+        const Settings& settings;
+        io::Shard& home;
+        io::Shards& shards;  // of the partitions
+        io::Disk& disk;
+        const replication::Partitions& partitions;
+        ControllerLink& controller;
+    };
+    /// Gets the bytes per second that producers have lately written to each partition.
+    using OnInflows =
+        base::Function<void(const metadata::Image&, std::map<base::TopicPartition, int64_t>)>;
+
+    LoadReporter(const Dependencies&, OnInflows);
+
+    /// Each image, in order. Reports begin with the first.
+    void update(metadata::ImagePtr);
+    void stop();
+
+  private:
+    struct Round;
+
+    void begin_round();
+    void sample_shard(Round, size_t shard);
+    void add_disks(Round&) const;
+    void send(Round);
+    void schedule(size_t replicas);
+
+    const Dependencies deps_;
+    OnInflows on_inflows_;
+    TrafficRates rates_;
+    metadata::ImagePtr image_;
+    std::unique_ptr<io::Timer> timer_;
+    bool stopped_ = false;
+};
+
+}  // namespace broker

@@ -1,0 +1,18 @@
+#pragma once
+#include <optional>
+#include <set>
+
+#include "controller/balancer/loads.h"
+#include "controller/decisions/decision.h"
+#include "kafka/errors.h"
+
+namespace balancer {
+
+/// Checks the config records that mark brokers as leaving, or approve that they stop. Returns
+/// `policy_violation` with the reason if the cluster can't do without those brokers, and
+/// `unsupported_version` below metadata.version 9.
+std::optional<kafka::Error> check_broker_flags(const controller::State&, const controller::Records&,
+                                               const std::set<base::BrokerId>& voters,
+                                               const Loads&);
+
+}  // namespace balancer

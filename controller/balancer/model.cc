@@ -1,0 +1,204 @@
+#include "controller/balancer/model.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "base/contains.h"
+#include "config/balancer_options.h"
+#include "metadata/broker_flags.h"
+#include "metadata/internal_topics.h"
+
+namespace balancer {
+
+namespace {
+
+void insert_sorted(PartitionList& list, PartitionIndex p) {
+    list.insert(std::ranges::lower_bound(list, p), p);
+}
+
+void erase_sorted(PartitionList& list, PartitionIndex p) {
+    list.erase(std::ranges::lower_bound(list, p));
+}
+
+std::string_view mode_of(const metadata::Topic& topic) {
+    const auto found = topic.configs->find(config::balancer_mode);
+    return found == topic.configs->end() ? std::string_view("auto") : found->second;
+}
+
+bool is_healthy(const metadata::Partition& p) {
+    if (p.leader == metadata::kNoBroker || p.recovering || !p.corrupt_replicas.empty())
+        return false;
+    if (!p.is_reassigning()) return p.isr.size() == p.replicas.size();
+    return std::ranges::all_of(p.replicas, [&](base::BrokerId id) {
+        return base::contains(p.isr, id) || base::contains(p.adding_replicas, id);
+    });
+}
+
+bool is_movable(const metadata::Partition& p, std::string_view mode) {
+    if (p.is_reassigning() && p.move == metadata::MoveReason::none) return false;
+    return (mode == "all" || (mode == "auto" && !p.pinned)) && is_healthy(p);
+}
+
+}  // namespace
+
+double Broker::final_usage() const { return peak_usage(-outgoing_bytes); }
+
+double Broker::peak_usage(int64_t more_bytes) const {
+    const Disk known = disk.value();
+    return static_cast<double>(known.other_bytes + bytes + outgoing_bytes + more_bytes) /
+           static_cast<double>(known.total_bytes);
+}
+
+bool Partition::has(BrokerIndex broker) const {
+    return std::ranges::find(replicas, broker) != replicas.end();
+}
+
+Model::Model(const metadata::Image& image, const Loads& loads) {
+    add_brokers(image);
+    partitions.reserve(image.partition_count());
+    for (const auto& [name, topic] : image.topics()) add_topic(*topic);
+    add_loads(loads);
+    sum_bytes();
+}
+
+void Model::add_brokers(const metadata::Image& image) {
+    std::map<std::string, uint32_t> numbers;
+    for (const auto& [id, row] : image.brokers()) {
+        Broker& broker = brokers[find_or_add(id)];
+        broker.rack = numbers.emplace(row->rack.value_or(""), numbers.size()).first->second;
+        broker.registered = true;
+        broker.up = image.active(id);
+        broker.leaving = metadata::leaving(image, id);
+        broker.cordoned = metadata::cordoned(image, id);
+        broker.drained = metadata::drained(image, id) || metadata::stop_approved(image, id);
+    }
+    racks = static_cast<uint32_t>(numbers.size());
+}
+
+BrokerIndex Model::find_or_add(base::BrokerId id) {
+    const auto [found, added] = indexes_.try_emplace(id.value, brokers.size());
+    // The rack of an unregistered broker is unknown, and so unlike any other.
+    if (added) brokers.push_back({.id = id, .rack = UINT32_MAX - found->second});
+    return found->second;
+}
+
+void Model::add_topic(const metadata::Topic& topic) {
+    const auto first = static_cast<PartitionIndex>(partitions.size());
+    const auto mode = mode_of(topic);
+    for (const auto& row : topic.partitions) {
+        const auto index = static_cast<PartitionIndex>(partitions.size());
+        Partition& p = partitions.emplace_back();
+        p.row = row.get();
+        p.topic = static_cast<uint32_t>(topics.size());
+        p.movable = is_movable(*row, mode);
+        p.busy = row->is_reassigning();
+        for (const auto id : row->replicas) {
+            const BrokerIndex broker = find_or_add(id);
+            if (base::contains(row->removing_replicas, id)) continue;
+            p.replicas.push_back(broker);
+            brokers[broker].replicas.push_back(index);
+        }
+        brokers[p.replicas.front()].led.push_back(index);
+    }
+    const bool internal = std::ranges::any_of(
+        metadata::internal_topics, [&](const auto& policy) { return policy.name == topic.name; });
+    topics.push_back({&topic, first, static_cast<PartitionIndex>(partitions.size()), internal});
+}
+
+void Model::add_loads(const Loads& loads) {
+    absl::flat_hash_map<base::TopicId, const Topic*> by_id;
+    by_id.reserve(topics.size());
+    for (const Topic& topic : topics) by_id.emplace(topic.row->id, &topic);
+    for (Broker& broker : brokers) {
+        const auto found = loads.find(broker.id);
+        if (!broker.up || found == loads.end()) continue;
+        const auto& report = *found->second;
+        int64_t other_bytes = report.disk_total_bytes - report.disk_free_bytes;
+        for (const auto& replica : report.partitions) {
+            other_bytes -= replica.bytes;
+            const auto topic = by_id.find(replica.topic_id);
+            if (topic == by_id.end() || !topic->second->row->partition(replica.partition_index))
+                continue;
+            Partition& p =
+                partitions[topic->second->first + static_cast<uint32_t>(replica.partition_index)];
+            p.bytes = std::max(p.bytes, replica.bytes);
+            // Sums, as the average of a former leader decays while that of its successor grows.
+            p.bytes_in += replica.bytes_in_per_second;
+            p.bytes_out += replica.bytes_out_per_second;
+            if (p.busy && base::contains(p.row->adding_replicas, broker.id))
+                p.copied_bytes = replica.bytes;
+        }
+        if (report.disk_total_bytes > 0 && report.disk_free_bytes >= 0)
+            broker.disk = Disk{report.disk_total_bytes, std::max<int64_t>(other_bytes, 0)};
+    }
+}
+
+void Model::sum_bytes() {
+    for (const Partition& p : partitions) {
+        for (const BrokerIndex broker : p.replicas) brokers[broker].bytes += p.bytes;
+        if (!p.busy) continue;
+        for (const auto id : p.row->removing_replicas)
+            brokers[index_of(id)].outgoing_bytes += p.bytes;
+    }
+}
+
+base::TopicPartition Model::id_of(const Partition& p) const {
+    return {topics[p.topic].row->id, p.row->index};
+}
+
+std::vector<BrokerIndex> Model::targets() const {
+    std::vector<BrokerIndex> out;
+    for (BrokerIndex b = 0; b < brokers.size(); ++b)
+        if (brokers[b].is_target()) out.push_back(b);
+    return out;
+}
+
+std::span<const PartitionIndex> Model::of_topic(const PartitionList& list, uint32_t topic) const {
+    const auto first = std::ranges::lower_bound(list, topics[topic].first);
+    return {first, std::lower_bound(first, list.end(), topics[topic].end)};
+}
+
+int64_t Model::topic_surplus(PartitionList Broker::*list, uint32_t topic, BrokerIndex from,
+                             BrokerIndex to) const {
+    return std::ssize(of_topic(brokers[from].*list, topic)) -
+           std::ssize(of_topic(brokers[to].*list, topic));
+}
+
+bool Model::uses_rack(const Partition& p, uint32_t rack, BrokerIndex except) const {
+    return std::ranges::any_of(
+        p.replicas, [&](BrokerIndex b) { return b != except && brokers[b].rack == rack; });
+}
+
+bool Model::keeps_racks(const Partition& p, BrokerIndex from, BrokerIndex to) const {
+    return !uses_rack(p, brokers[to].rack, from) || uses_rack(p, brokers[from].rack, from);
+}
+
+void Model::move_replica(PartitionIndex index, BrokerIndex from, BrokerIndex to) {
+    Partition& p = partitions[index];
+    // Where another broker leads in place of the one that is replaced, it keeps leading.
+    if (p.replicas.front() == from && p.row->leader != metadata::kNoBroker && !p.busy &&
+        p.has(index_of(p.row->leader)))
+        set_preferred_leader(index, index_of(p.row->leader));
+    if (p.replicas.front() == from) {
+        erase_sorted(brokers[from].led, index);
+        insert_sorted(brokers[to].led, index);
+    }
+    std::ranges::replace(p.replicas, from, to);
+    erase_sorted(brokers[from].replicas, index);
+    insert_sorted(brokers[to].replicas, index);
+    brokers[from].bytes -= p.bytes;
+    brokers[from].outgoing_bytes += p.bytes;
+    brokers[to].bytes += p.bytes;
+    p.busy = true;
+}
+
+void Model::set_preferred_leader(PartitionIndex index, BrokerIndex leader) {
+    Partition& p = partitions[index];
+    erase_sorted(brokers[p.replicas.front()].led, index);
+    insert_sorted(brokers[leader].led, index);
+    std::iter_swap(p.replicas.begin(), std::ranges::find(p.replicas, leader));
+    p.busy = true;
+}
+
+}  // namespace balancer

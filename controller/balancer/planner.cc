@@ -1,0 +1,188 @@
+#include "controller/balancer/planner.h"
+
+#include <algorithm>
+
+#include "controller/balancer/goals.h"
+#include "controller/balancer/status.h"
+#include "metadata/features.h"
+#include "metadata/partition_state.h"
+
+namespace balancer {
+
+namespace {
+
+using kafka::BalanceStatus;
+
+bool has_timed_out(base::InstantMs duration_ms, const Settings& settings) {
+    return settings.failure_timeout_ms >= 0 && duration_ms >= settings.failure_timeout_ms;
+}
+
+std::string seconds_text(base::InstantMs ms) { return std::to_string(ms / 1000 + 1) + " s"; }
+
+/// The partitions whose replicas are all up, but not all in sync.
+struct Lagging {
+    bool any = false;
+    std::string under_min_isr;  // the name of one that rejects acks=all
+};
+
+Lagging find_lagging(const controller::State& state, const Model& model) {
+    const metadata::PartitionStates states(state.image, state.static_configs);
+    Lagging out;
+    for (const Partition& p : model.partitions) {
+        if (p.movable || p.row->isr.size() == p.row->replicas.size()) continue;
+        if (!p.row->offline_replicas.empty() ||
+            !std::ranges::all_of(p.replicas, [&](BrokerIndex b) { return model.brokers[b].up; }))
+            continue;
+        const auto& topic = *model.topics[p.topic].row;
+        const auto health = states.of(topic, *p.row);
+        out.any = out.any || health.under_replicated;
+        if (health.under_min_isr)
+            out.under_min_isr = topic.name + "-" + std::to_string(p.row->index);
+    }
+    return out;
+}
+
+/// Why the cluster is not calm enough to even out its load; empty if it is.
+std::string broker_disturbance(const metadata::Image& image, const Model& model,
+                               const Settings& settings) {
+    const metadata::Broker* first = nullptr;
+    for (const Broker& b : model.brokers) {
+        const auto name = "broker " + std::to_string(b.id.value);
+        if (!b.up && !b.dead && !b.leaving && !b.replicas.empty()) {
+            if (!b.registered) return name + " was unregistered; its replicas are replaced shortly";
+            if (settings.failure_timeout_ms < 0) return name + " is down";
+            return name + " is down; its replicas are replaced in " +
+                   seconds_text(settings.failure_timeout_ms - b.down_ms);
+        }
+        if (!b.up) continue;
+        if (b.drained && !b.cordoned) return name + " is drained";
+        if (first == nullptr) first = image.broker(b.id);
+        if (first->features != image.broker(b.id)->features)
+            return "the brokers run different versions";
+    }
+    return {};
+}
+
+std::vector<base::BrokerId> departed_brokers(const BalanceStatus& status, const Model& model,
+                                             const Settings& settings) {
+    std::vector<base::BrokerId> out;
+    for (const auto& row : status.brokers) {
+        const Broker& b = model.brokers[model.index_of(base::BrokerId{row.id})];
+        if (b.registered && b.leaving && row.replicas == 0 && !b.up &&
+            b.down_ms >= settings.settle_ms)
+            out.push_back(b.id);
+    }
+    return out;
+}
+
+std::string pinned_note(const Model& model) {
+    const auto pinned = std::ranges::count_if(
+        model.partitions, [](const Partition& p) { return !p.movable && p.row->pinned; });
+    if (pinned == 0) return {};
+    return std::to_string(pinned) +
+           " partitions stay where an operator has put them; balancer.mode=all releases a topic";
+}
+
+void set_state(BalanceStatus& status, const Schedule& schedule, const std::string& why_waiting) {
+    const auto set = [&](std::string_view state, std::string detail) {
+        status.state = state;
+        status.detail = std::move(detail);
+    };
+    if (!schedule.settings().enabled)
+        return set(BalanceStatus::off, "balancer.enable is false; moldau balance resume sets it");
+    if (!status.moves.empty() || !schedule.starting.empty()) return set(BalanceStatus::moving, "");
+    if (status.stall_count > 0) return set(BalanceStatus::stalled, "");
+    if (!why_waiting.empty()) return set(BalanceStatus::waiting, why_waiting);
+    if (status.planned_count > 0)
+        return set(BalanceStatus::waiting, "an operator's reassignments are in progress");
+    set(BalanceStatus::balanced, schedule.note);
+}
+
+}  // namespace
+
+void Planner::observe_brokers(const metadata::Image& image, Model& model, const Settings& settings,
+                              base::InstantMs now) {
+    std::vector<BrokerState> states;
+    for (Broker& b : model.brokers) {
+        if (b.registered)
+            states.emplace_back(b.id, image.broker(b.id)->epoch, b.up, b.cordoned, b.drained);
+        if (b.up) continue;
+        b.down_ms = down_.observe({b.id, b.registered}, now);
+        b.dead =
+            b.registered ? has_timed_out(b.down_ms, settings) : b.down_ms >= settings.settle_ms;
+    }
+    down_.end_round();
+    if (states == brokers_) return;
+    brokers_ = std::move(states);
+    brokers_changed_at_ = moved_at_ = now;
+}
+
+void Planner::repair(Schedule& schedule, base::InstantMs now) {
+    const Model& model = schedule.model();
+    plan_repairs(schedule, [&](const Partition& p, BrokerIndex b) {
+        const base::BrokerId id = model.brokers[b].id;
+        return !p.row->offline_replicas.empty() && p.row->is_offline(id) && model.brokers[b].up &&
+               has_timed_out(offline_.observe({model.id_of(p), id}, now), schedule.settings());
+    });
+    offline_.end_round();
+}
+
+std::string Planner::even_out_load(Schedule& schedule, const std::string& disturbance, bool copying,
+                                   base::InstantMs now) {
+    const Settings& settings = schedule.settings();
+    if (!disturbance.empty()) return disturbance;
+    // More brokers may be about to join, or more topics to be deleted.
+    const auto settled_ms = now - std::max(brokers_changed_at_, uneven_since_.value_or(now));
+    if (settled_ms < settings.settle_ms) schedule.hold();
+
+    plan_racks(schedule);
+    plan_replica_counts(schedule);
+    // Moving replicas changes which brokers can lead.
+    if (copying || schedule.size() > 0) schedule.hold();
+    plan_leader_counts(schedule);
+    if (!copying && schedule.size() == 0 && now - moved_at_ >= settings.load_window_ms())
+        plan_load_swaps(schedule);
+
+    if (schedule.size() == 0 && !copying) {
+        uneven_since_.reset();
+        return {};
+    }
+    if (!uneven_since_) uneven_since_ = now;
+    if (settled_ms >= settings.settle_ms) return {};
+    return "the cluster has just changed; moves begin in " +
+           seconds_text(settings.settle_ms - settled_ms);
+}
+
+Plan Planner::plan(metadata::ImagePtr image, const Loads& loads, base::InstantMs now) {
+    Plan out{.image = std::move(image)};
+    const controller::State state{*out.image, static_configs_, self_};
+    const Settings settings(state);
+    Model model(state.image, loads);
+    observe_brokers(state.image, model, settings, now);
+    out.status = describe_cluster(state.image, model, loads);
+    out.cancellations = obsolete_moves(model, settings);
+    out.departed = departed_brokers(out.status, model, settings);
+    const bool copying = !out.status.moves.empty();
+
+    const Lagging lagging = find_lagging(state, model);
+    std::string disturbance = broker_disturbance(state.image, model, settings);
+    if (disturbance.empty() && !lagging.under_min_isr.empty())
+        disturbance = lagging.under_min_isr + " has too few in-sync replicas";
+    // Followers that fall behind may be doing so because of the moves.
+    Schedule schedule(model, settings,
+                      lagging.any ? (settings.max_moves + 1) / 2 : settings.max_moves);
+    schedule.note = pinned_note(model);
+    repair(schedule, now);
+    if (schedule.size() > 0) schedule.hold();
+    plan_disk_relief(schedule);
+    const std::string why_waiting = even_out_load(schedule, disturbance, copying, now);
+
+    describe_schedule(state.image, schedule, out.status);
+    set_state(out.status, schedule, why_waiting);
+    if (copying || !schedule.starting.empty()) moved_at_ = now;
+    // The model still had the moves that are cancelled.
+    if (out.cancellations.empty()) out.starting = std::move(schedule.starting);
+    return out;
+}
+
+}  // namespace balancer

@@ -1,0 +1,294 @@
+#include "controller/balancer/planner.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/contains.h"
+#include "controller/balancer/actions.h"
+#include "controller/balancer/testing.h"
+#include "metadata/partition_state.h"
+
+namespace balancer {
+namespace {
+
+using base::BrokerId;
+using kafka::BalanceStatus;
+using kafka::ErrorCode;
+using metadata::MoveReason;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+constexpr base::InstantMs settle_ms = 30'000;
+constexpr base::InstantMs failure_timeout_ms = 900'000;
+constexpr int64_t gibibyte = int64_t{1} << 30;
+
+class PlannerTest : public testing::Test {
+  protected:
+    void start(int first, int last, int racks = 0) {
+        for (int id = first; id <= last; ++id)
+            cluster.start(id, racks > 0 ? "r" + std::to_string(id % racks) : "");
+    }
+
+    /// Plans after `elapsed_ms`, and carries the plan out.
+    Plan tick(base::InstantMs elapsed_ms = 0) {
+        now += elapsed_ms;
+        Plan plan = planner.plan(cluster.image(), loads, now);
+        for (auto& action : actions_of(cluster.state(), plan))
+            cluster.replay(std::move(action.records));
+        return plan;
+    }
+
+    /// All replicas on active brokers join their ISRs.
+    void catch_up() {
+        controller::Records records;
+        for (const auto& [name, topic] : cluster.image()->topics())
+            for (const auto& p : topic->partitions) {
+                controller::Change change(*p);
+                for (const auto id : controller::without(p->replicas, p->isr))
+                    if (cluster.image()->active(id)) change.isr.push_back(id);
+                controller::append_change(records, topic->id, *p,
+                                          cluster.decided(*topic, *p, change));
+            }
+        cluster.replay(std::move(records));
+    }
+
+    /// Returns the replicas that were copied.
+    int run_until_idle() {
+        int copies = 0;
+        for (int n = 0; n < 200; ++n) {
+            const Plan plan = tick(settle_ms);
+            for (const Move& move : plan.starting) copies += move.leadership ? 0 : 1;
+            catch_up();
+            if (plan.status.planned_count == 0 && plan.status.moves.empty()) return copies;
+        }
+        ADD_FAILURE() << "still busy";
+        return copies;
+    }
+
+    /// Every partition has `bytes`; each broker's disk has 100 GiB, of which `other_bytes` are
+    /// foreign.
+    void report(int64_t bytes, const std::map<int, int64_t>& other_bytes = {}) {
+        for (const auto& [id, broker] : cluster.image()->brokers()) {
+            kafka::ReportLoadRequest out{.disk_total_bytes = 100 * gibibyte,
+                                         .disk_free_bytes = 100 * gibibyte};
+            if (other_bytes.contains(id.value)) out.disk_free_bytes -= other_bytes.at(id.value);
+            for (const auto& [name, topic] : cluster.image()->topics())
+                for (const auto& p : topic->partitions)
+                    if (base::contains(p->isr, id))
+                        out.partitions.push_back({topic->id, p->index, bytes, 0, 0});
+            out.disk_free_bytes -= std::ssize(out.partitions) * bytes;
+            loads[id] = std::make_shared<const kafka::ReportLoadRequest>(std::move(out));
+        }
+    }
+
+    std::vector<int> per_broker(int32_t BalanceStatus::Broker::*field) {
+        std::vector<int> out;
+        const Plan plan = tick();
+        for (const auto& broker : plan.status.brokers) out.push_back(broker.*field);
+        return out;
+    }
+    const metadata::Partition& row(int index = 0) const {
+        return *cluster.image()->topic("t")->partition(index);
+    }
+
+    TestCluster cluster{0};
+    Planner planner{{}, BrokerId{0}};
+    Loads loads;
+    base::InstantMs now = 0;
+};
+
+TEST_F(PlannerTest, FillsNewBrokersWithTheFewestCopiesOnceTheClusterHasSettled) {
+    start(0, 2);
+    cluster.create("t", 12, 3);
+    start(3, 5);
+    EXPECT_EQ(tick().status.state, BalanceStatus::waiting);
+    const Plan early = tick(settle_ms - 1);
+    EXPECT_TRUE(early.starting.empty());
+    EXPECT_GE(early.status.planned_count, 18);
+    EXPECT_EQ(run_until_idle(), 18);
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::replicas), testing::Each(6));
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::leaders), testing::Each(2));
+    EXPECT_EQ(tick().status.state, BalanceStatus::balanced);
+}
+
+TEST_F(PlannerTest, IsOffInAnUpgradedClusterButStillShowsItsPlan) {
+    cluster.configure(-1, config::balancer_enable, std::nullopt);
+    start(0, 2);
+    cluster.create("t", 4, 3);
+    start(3, 3);
+    tick();
+    const Plan plan = tick(settle_ms);
+    EXPECT_EQ(plan.status.state, BalanceStatus::off);
+    EXPECT_TRUE(plan.starting.empty());
+    EXPECT_GE(plan.status.planned.size(), 3U);
+    EXPECT_EQ(plan.status.remaining_bytes, -1) << "no broker has reported";
+}
+
+TEST_F(PlannerTest, ReplacesADeadBrokerAfterTheTimeoutWithoutAnyReport) {
+    start(0, 3);
+    cluster.create("t", 4, 3);
+    cluster.stop(1);
+    tick();
+    const Plan early = tick(failure_timeout_ms - 1);
+    EXPECT_TRUE(early.starting.empty());
+    EXPECT_THAT(early.status.detail, HasSubstr("broker 1 is down"));
+    EXPECT_EQ(tick(1).starting.size(), 3U);
+    run_until_idle();
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::replicas), ElementsAre(4, 0, 4, 4));
+}
+
+TEST_F(PlannerTest, CancelsARepairThatHasCopiedLittleWhenTheBrokerReturns) {
+    start(0, 2);
+    cluster.create("t", 1, 3);
+    start(3, 3);
+    cluster.stop(2);
+    tick();
+    tick(failure_timeout_ms);
+    ASSERT_EQ(row().move, MoveReason::broker_dead);
+    cluster.start(2);
+    controller::Change change(row());
+    change.isr.push_back(BrokerId{2});
+    const auto topic = cluster.image()->topic("t");
+    cluster.replay({metadata::partition_change_record(topic->id, row(),
+                                                      cluster.decided(*topic, row(), change))});
+    report(gibibyte);
+    EXPECT_EQ(tick().cancellations.size(), 1U);
+    EXPECT_THAT(row().replicas,
+                testing::UnorderedElementsAre(BrokerId{0}, BrokerId{1}, BrokerId{2}));
+    EXPECT_EQ(row().move, MoveReason::none);
+}
+
+TEST_F(PlannerTest, CancelsAMoveWhoseTargetStaysDown) {
+    start(0, 2);
+    cluster.create("t", 1, 3);
+    const auto replicas = row().replicas;
+    start(3, 3);
+    cluster.configure(replicas.front().value, config::broker_leaving, "true");
+    tick();
+    cluster.stop(3);
+    EXPECT_TRUE(tick().cancellations.empty());
+    const Plan plan = tick(settle_ms);
+    ASSERT_EQ(plan.cancellations.size(), 1U);
+    EXPECT_EQ(plan.cancellations.front().cause, "broker 3 is down");
+    EXPECT_EQ(row().replicas, replicas);
+}
+
+TEST_F(PlannerTest, NamesTheConstraintOfEachStall) {
+    start(0, 2);
+    cluster.create("t", 1, 3);
+    cluster.create("u", 3, 1);
+    cluster.stop(1);
+    tick();
+    const auto status = tick(failure_timeout_ms).status;
+    EXPECT_EQ(status.state, BalanceStatus::stalled);
+    std::vector<std::string> stalls;
+    for (const auto& stall : status.stalls) stalls.push_back(stall.topic + " " + stall.constraint);
+    EXPECT_THAT(stalls, ElementsAre("u no-leader", "t no-broker"));
+}
+
+TEST_F(PlannerTest, CopiesNothingWhenARackFallsSilentUntilItsBrokersAreUnregistered) {
+    start(0, 5, 3);
+    cluster.create("t", 2, 3);
+    for (const int id : {0, 3}) cluster.stop(id);
+    tick();
+    const Plan plan = tick(failure_timeout_ms);
+    EXPECT_TRUE(plan.starting.empty());
+    ASSERT_EQ(plan.status.stall_count, 2);
+    EXPECT_EQ(plan.status.stalls.front().constraint, "mass-outage");
+    for (const int id : {0, 3})
+        cluster.commit(*controller::unregister_broker(cluster.state(), BrokerId{id}));
+    tick();
+    EXPECT_EQ(tick(settle_ms).starting.size(), 2U);
+}
+
+TEST_F(PlannerTest, APartitionWithOneReplicaAcceptsWritesWhileItMoves) {
+    start(0, 2);
+    cluster.create("t", 1, 1);
+    cluster.configure(row().leader.value, config::broker_leaving, "true");
+    tick();
+    ASSERT_EQ(row().replicas.size(), 2U);
+    const metadata::PartitionStates states(*cluster.image(), cluster.static_configs);
+    EXPECT_FALSE(states.of(*cluster.image()->topic("t"), row()).under_min_isr);
+}
+
+TEST_F(PlannerTest, UnregistersALeavingBrokerOnceItIsEmptyAndHasStopped) {
+    start(0, 3);
+    cluster.create("t", 4, 3);
+    cluster.configure(3, config::broker_leaving, "true");
+    EXPECT_EQ(run_until_idle(), 3);
+    EXPECT_TRUE(tick(settle_ms).departed.empty());
+    cluster.stop(3);
+    EXPECT_TRUE(tick().departed.empty());
+    EXPECT_THAT(tick(settle_ms).departed, ElementsAre(BrokerId{3}));
+}
+
+TEST_F(PlannerTest, LeavesAnOperatorsAssignmentUntilTheTopicIsReleased) {
+    start(0, 2);
+    cluster.create("t", 3, 1);
+    for (const int index : {0, 1, 2})
+        ASSERT_EQ(cluster.reassign("t", index, {{0}}), ErrorCode::none);
+    catch_up();
+    EXPECT_EQ(run_until_idle(), 0);
+    EXPECT_THAT(tick().status.detail, HasSubstr("3 partitions stay"));
+    cluster.replay({metadata::topic_config_record("t", config::balancer_mode, "all")});
+    EXPECT_EQ(run_until_idle(), 2);
+}
+
+TEST_F(PlannerTest, DoesNotRestartAMoveThatAnOperatorHasCancelled) {
+    start(0, 0);
+    cluster.create("t", 2, 1);
+    start(1, 1);
+    tick();
+    const Plan plan = tick(settle_ms);
+    ASSERT_EQ(plan.starting.size(), 1U);
+    const int index = plan.starting.front().partition.index;
+    ASSERT_EQ(cluster.reassign("t", index, std::nullopt), ErrorCode::none);
+    run_until_idle();
+    EXPECT_THAT(row(index).replicas, ElementsAre(BrokerId{0}));
+}
+
+TEST_F(PlannerTest, RelievesOneFullDiskAndReportsAStallIfAllAreFull) {
+    start(0, 3);
+    cluster.create("t", 8, 2);
+    report(5 * gibibyte,
+           {{0, 65 * gibibyte}, {1, 65 * gibibyte}, {2, 65 * gibibyte}, {3, 65 * gibibyte}});
+    const auto status = tick().status;
+    ASSERT_EQ(status.stall_count, 4);
+    EXPECT_THAT(status.stalls.front().message, HasSubstr("85 % full"));
+    report(5 * gibibyte, {{0, 65 * gibibyte}});
+    const Plan plan = tick();
+    ASSERT_EQ(plan.starting.size(), 2U) << "down to 75 %";
+    EXPECT_EQ(plan.starting.front().reason, MoveReason::disk_full);
+    EXPECT_EQ(run_until_idle(), 0) << "the counts do not move them back";
+}
+
+TEST_F(PlannerTest, SwapsLeadersButNoDataWhenOneBrokerLeadsAllBusyPartitions) {
+    start(0, 2);
+    cluster.create("t", 9, 3);
+    report(1);
+    auto busy = *loads.at(BrokerId{0});
+    for (auto& p : busy.partitions)
+        if (row(p.partition_index).leader == BrokerId{0}) p.bytes_in_per_second = 10 << 20;
+    loads[BrokerId{0}] = std::make_shared<const kafka::ReportLoadRequest>(busy);
+    EXPECT_TRUE(tick().starting.empty()) << "the reports are too young";
+    for (int round = 0; round < 3; ++round)
+        for (const Move& move : tick(20 * settle_ms).starting)
+            EXPECT_EQ(move.reason, MoveReason::leader_traffic);
+    std::set<BrokerId> leaders;
+    for (const auto& p : busy.partitions)
+        if (p.bytes_in_per_second > 0) leaders.insert(row(p.partition_index).leader);
+    EXPECT_EQ(leaders.size(), 3U);
+}
+
+TEST_F(PlannerTest, APlanIsDroppedIfABrokerHasChangedSince) {
+    start(0, 3);
+    cluster.create("t", 4, 3);
+    cluster.configure(3, config::broker_leaving, "true");
+    const Plan plan = planner.plan(cluster.image(), loads, now);
+    EXPECT_FALSE(actions_of(cluster.state(), plan).empty());
+    cluster.configure(3, config::broker_leaving, "false");
+    EXPECT_TRUE(actions_of(cluster.state(), plan).empty());
+}
+
+}  // namespace
+}  // namespace balancer
