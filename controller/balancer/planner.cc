@@ -100,6 +100,14 @@ void set_state(BalanceStatus& status, const Schedule& schedule, const std::strin
 
 }  // namespace
 
+Loads Planner::without_stale(Loads loads, base::InstantMs now) {
+    constexpr base::InstantMs max_age_ms = 60'000;
+    std::erase_if(
+        loads, [&](const auto& load) { return reports_.observe(load.second, now) > max_age_ms; });
+    reports_.end_round();
+    return loads;
+}
+
 void Planner::observe_brokers(const metadata::Image& image, Model& model, const Settings& settings,
                               base::InstantMs now) {
     std::vector<BrokerState> states;
@@ -153,7 +161,8 @@ std::string Planner::even_out_load(Schedule& schedule, const std::string& distur
            seconds_text(settings.settle_ms - settled_ms);
 }
 
-Plan Planner::plan(metadata::ImagePtr image, const Loads& loads, base::InstantMs now) {
+Plan Planner::plan(metadata::ImagePtr image, const Loads& reports, base::InstantMs now) {
+    const Loads loads = without_stale(reports, now);
     Plan out{.image = std::move(image)};
     const controller::State state{*out.image, static_configs_, self_};
     const Settings settings(state);

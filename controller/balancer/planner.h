@@ -24,12 +24,14 @@ class Planner {
     Planner(config::Configs static_configs, base::BrokerId self)
         : static_configs_(std::move(static_configs)), self_(self) {}
 
-    Plan plan(metadata::ImagePtr, const Loads&, base::InstantMs now);
+    Plan plan(metadata::ImagePtr, const Loads& reports, base::InstantMs now);
 
   private:
     /// Id, epoch, whether it is up, cordoned and drained.
     using BrokerState = std::tuple<base::BrokerId, int64_t, bool, bool, bool>;
 
+    /// A stale report would count a partition's traffic at its former leader, too.
+    Loads without_stale(Loads, base::InstantMs now);
     void observe_brokers(const metadata::Image&, Model&, const Settings&, base::InstantMs now);
     void repair(Schedule&, base::InstantMs now);
     /// Returns why no move that only evens out the load may start yet; empty if it may.
@@ -41,6 +43,7 @@ class Planner {
     /// An unregistered broker's time begins again.
     Stopwatches<std::pair<base::BrokerId, bool>> down_;
     Stopwatches<std::pair<base::TopicPartition, base::BrokerId>> offline_;
+    Stopwatches<Loads::mapped_type> reports_;
     std::vector<BrokerState> brokers_;
     base::InstantMs brokers_changed_at_ = 0;
     std::optional<base::InstantMs> uneven_since_;

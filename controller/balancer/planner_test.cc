@@ -259,24 +259,35 @@ TEST_F(PlannerTest, RelievesOneFullDiskAndReportsAStallIfAllAreFull) {
     const Plan plan = tick();
     ASSERT_EQ(plan.starting.size(), 2U) << "down to 75 %";
     EXPECT_EQ(plan.starting.front().reason, MoveReason::disk_full);
-    EXPECT_EQ(run_until_idle(), 0) << "the counts do not move them back";
+    for (int round = 0; round < 5; ++round) {
+        catch_up();
+        report(5 * gibibyte, {{0, 65 * gibibyte}});
+        for (const Move& move : tick(settle_ms).starting)
+            EXPECT_TRUE(move.leadership || move.to != BrokerId{0});
+    }
 }
 
 TEST_F(PlannerTest, SwapsLeadersButNoDataWhenOneBrokerLeadsAllBusyPartitions) {
     start(0, 2);
     cluster.create("t", 9, 3);
-    report(1);
-    auto busy = *loads.at(BrokerId{0});
-    for (auto& p : busy.partitions)
-        if (row(p.partition_index).leader == BrokerId{0}) p.bytes_in_per_second = 10 << 20;
-    loads[BrokerId{0}] = std::make_shared<const kafka::ReportLoadRequest>(busy);
-    EXPECT_TRUE(tick().starting.empty()) << "the reports are too young";
-    for (int round = 0; round < 3; ++round)
-        for (const Move& move : tick(20 * settle_ms).starting)
+    std::set<int> busy;
+    for (int index = 0; index < 9; ++index)
+        if (row(index).leader == BrokerId{0}) busy.insert(index);
+    const auto tick_with_traffic = [&](base::InstantMs elapsed_ms) {
+        report(1);
+        auto first = *loads.at(BrokerId{0});
+        for (auto& p : first.partitions)
+            p.bytes_in_per_second = busy.contains(p.partition_index) ? 10 << 20 : 0;
+        loads[BrokerId{0}] = std::make_shared<const kafka::ReportLoadRequest>(first);
+        return tick(elapsed_ms).starting;
+    };
+    tick_with_traffic(0);
+    EXPECT_TRUE(tick_with_traffic(19 * settle_ms).empty()) << "too early to judge the traffic";
+    for (int round = 0; round < 6; ++round)
+        for (const Move& move : tick_with_traffic(20 * settle_ms))
             EXPECT_EQ(move.reason, MoveReason::leader_traffic);
     std::set<BrokerId> leaders;
-    for (const auto& p : busy.partitions)
-        if (p.bytes_in_per_second > 0) leaders.insert(row(p.partition_index).leader);
+    for (const int index : busy) leaders.insert(row(index).leader);
     EXPECT_EQ(leaders.size(), 3U);
 }
 

@@ -96,10 +96,14 @@ class Repairs {
     std::optional<BrokerIndex> choose_target(const Step& step) {
         const Partition& p = model_.partitions[step.partition];
         bool any = false;
-        const auto to = best_target(model_, p, step.from, [&](BrokerIndex b) {
-            any = true;
-            return schedule_.fits(p, b, max_repair_usage);
-        });
+        const auto best_within = [&](double max_usage) {
+            return best_target(model_, p, step.from, [&](BrokerIndex b) {
+                any = true;
+                return schedule_.fits(p, b, max_usage);
+            });
+        };
+        auto to = best_within(std::min(schedule_.settings().max_disk_usage, max_repair_usage));
+        if (!to || !model_.keeps_racks(p, step.from, *to)) to = best_within(max_repair_usage);
         if (!to && any)
             stall(step, "no-room", "no other broker has room for it: add disk space or a broker");
         else if (!to)

@@ -127,6 +127,8 @@ void Simulation::check_calm(const metadata::Image& before, const base::TopicPart
     if (now_ - brokers_changed_at_ < settle_ms)
         fail("moves " + name_of(id) + " before the cluster has settled");
     each_partition([&](const auto&, const metadata::Partition& p) {
+        // It may have begun after the plan was made.
+        if (p.is_reassigning() && p.move == MoveReason::none) return;
         for (const BrokerId broker : target_of(p)) {
             const Node& node = nodes_.at(broker);
             if (metadata::cordoned(before, broker)) continue;
