@@ -34,6 +34,16 @@ bool is_current(const Plan& plan, const metadata::Image& image) {
            plan.image->features() == image.features();
 }
 
+bool has_current_status(const Plan& plan, const metadata::Image& image) {
+    if (!is_current(plan, image) || plan.image->partition_count() != image.partition_count())
+        return false;
+    for (const auto& [name, topic] : image.topics()) {
+        const auto planned = plan.image->topic(topic->id);
+        if (!planned || planned->configs != topic->configs) return false;
+    }
+    return true;
+}
+
 std::vector<Action> actions_of(const controller::State& state, const Plan& plan) {
     const auto unchanged = [&](const auto& step) {
         return is_unchanged(plan, state.image, step.partition);

@@ -48,7 +48,10 @@ std::vector<Cancellation> obsolete_moves(const Model& model, const Settings& set
     for (const Partition& p : model.partitions) {
         if (!p.busy || p.row->move == metadata::MoveReason::none) continue;
         auto cause = why_obsolete(model, p, settings);
-        if (!cause.empty()) out.push_back({model.id_of(p), std::move(cause)});
+        if (cause.empty()) continue;
+        out.push_back({model.id_of(p), std::move(cause)});
+        for (const auto id : p.row->adding_replicas)
+            if (p.row->is_offline(id)) out.back().failed_target = id;
     }
     return out;
 }

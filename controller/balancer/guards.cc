@@ -1,6 +1,7 @@
 #include "controller/balancer/guards.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "base/broker_list.h"
@@ -19,7 +20,6 @@ namespace balancer {
 namespace {
 
 using controller::BrokerIds;
-using Voters = std::set<base::BrokerId>;
 
 /// The brokers for which the records set a boolean option.
 BrokerIds flagged(const controller::Records& records, std::string_view option) {
@@ -109,13 +109,29 @@ std::string quorum_problem(const metadata::Image& after, const BrokerIds& approv
     const auto is_voter = [&](base::BrokerId id) { return voters.contains(id); };
     // A quorum of one or two never survives a stop, so waiting would not help.
     if (voters.size() <= 2 || std::ranges::none_of(approved, is_voter)) return {};
-    const auto running = std::ranges::count_if(voters, [&](base::BrokerId id) {
-        return after.broker(id) == nullptr ||
-               (after.active(id) && !metadata::stop_approved(after, id));
+    const auto running = std::ranges::count_if(voters, [&](const auto& voter) {
+        const auto [id, connected] = voter;
+        return after.broker(id) == nullptr
+                   ? connected
+                   : after.active(id) && !metadata::stop_approved(after, id);
     });
     if (static_cast<size_t>(running) * 2 > voters.size()) return {};
     return "only " + std::to_string(running) + " of " + std::to_string(voters.size()) +
            " voters would be left";
+}
+
+/// The fewest in-sync replicas that the partition may have without the `stopping` brokers, now or
+/// when its move is complete. nullopt if it does not depend on any of the newly `approved` ones.
+std::optional<int64_t> in_sync_without(const metadata::Partition& p, const BrokerIds& approved,
+                                       const BrokerIds& stopping) {
+    using controller::without;
+    // A partition with one replica goes offline whenever its broker stops.
+    if (p.max_min_isr() == 1) return std::nullopt;
+    BrokerIds later = without(p.isr, p.adding_replicas);
+    later.insert(later.end(), p.adding_replicas.begin(), p.adding_replicas.end());
+    if (without(later, approved).size() == later.size()) return std::nullopt;
+    return std::min(std::ssize(without(p.isr, stopping)),
+                    std::ssize(without(without(later, p.removing_replicas), stopping)));
 }
 
 std::string why_not_stopping(const controller::State& after, const BrokerIds& approved,
@@ -131,14 +147,10 @@ std::string why_not_stopping(const controller::State& after, const BrokerIds& ap
     const metadata::PartitionStates states(after.image, after.static_configs);
     for (const auto& [name, topic] : after.image.topics()) {
         for (const auto& p : topic->partitions) {
-            // A partition with one replica goes offline whenever its broker stops.
-            if (p->max_min_isr() == 1 ||
-                controller::without(p->isr, approved).size() == p->isr.size())
-                continue;
-            const auto left = std::ssize(controller::without(p->isr, stopping));
+            const auto left = in_sync_without(*p, approved, stopping);
             const int min_isr = states.of(*topic, *p).min_isr;
-            if (left < min_isr)
-                return name_of(*topic, *p) + " would have " + std::to_string(left) +
+            if (left && *left < min_isr)
+                return name_of(*topic, *p) + " would have " + std::to_string(*left) +
                        " in-sync replicas of the " + std::to_string(min_isr) + " that it needs" +
                        beside;
         }

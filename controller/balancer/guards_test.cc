@@ -5,6 +5,8 @@
 
 #include "config/broker_options.h"
 #include "controller/balancer/testing.h"
+#include "controller/decisions/configs.h"
+#include "controller/decisions/features.h"
 #include "controller/decisions/rebalance.h"
 #include "metadata/broker_flags.h"
 
@@ -33,7 +35,7 @@ class GuardsTest : public testing::Test {
     }
 
     TestCluster cluster{0};
-    std::set<BrokerId> voters{BrokerId{0}};
+    Voters voters{{BrokerId{0}, true}};
     Loads loads;
 };
 
@@ -85,9 +87,44 @@ TEST_F(GuardsTest, ASecondStopWaitsUntilTheFirstIsCalledOff) {
 }
 
 TEST_F(GuardsTest, BrokersThatShareNothingStopTogetherUnlessTheyAreTheQuorum) {
-    voters = {BrokerId{0}, BrokerId{1}, BrokerId{2}};
+    voters = {{BrokerId{0}, true}, {BrokerId{1}, true}, {BrokerId{2}, true}};
     EXPECT_EQ(set(config::broker_stop_approved, {2, 3, 4}), "");
     EXPECT_THAT(set(config::broker_stop_approved, {1}), HasSubstr("only 1 of 3 voters"));
+}
+
+TEST_F(GuardsTest, ADedicatedControllerCountsOnlyWhileItIsConnected) {
+    voters = {{BrokerId{1}, true}, {BrokerId{100}, false}, {BrokerId{101}, true}};
+    EXPECT_THAT(set(config::broker_stop_approved, {1}), HasSubstr("only 1 of 3 voters"));
+}
+
+TEST_F(GuardsTest, TheTargetOfAMoveCountsBeforeItIsInSync) {
+    cluster.create("t", 1, 3);
+    const auto replicas = cluster.image()->topic("t")->partition(0)->replicas;
+    const int target =
+        controller::without(controller::broker_ids({0, 1, 2, 3, 4}), replicas).front().value;
+    ASSERT_EQ(cluster.reassign("t", 0, {{target, replicas[1].value, replicas[2].value}}),
+              ErrorCode::none);
+    EXPECT_EQ(set(config::broker_stop_approved, {replicas[1].value}), "");
+    EXPECT_THAT(set(config::broker_stop_approved, {target}), HasSubstr("t-0 would have 1 in-sync"));
+}
+
+TEST_F(GuardsTest, ReplacingABrokersConfigsKeepsItLeaving) {
+    ASSERT_EQ(set(config::broker_leaving, {4}), "");
+    kafka::AlterConfigsRequest request;
+    request.resources.push_back({4, "4", {{"log.cleaner.backoff.ms", "1"}}});
+    cluster.commit(controller::alter_configs(cluster.state(), request));
+    EXPECT_EQ(cluster.image()->broker_configs(BrokerId{4}).size(), 2U);
+}
+
+TEST_F(GuardsTest, ALeavingBrokerBlocksADowngrade) {
+    ASSERT_EQ(set(config::broker_leaving, {4}), "");
+    kafka::UpdateFeaturesRequest request;
+    request.feature_updates.push_back({.feature = metadata::kMetadataVersion,
+                                       .max_version_level = metadata::kLevelWithAudit,
+                                       .upgrade_type = 2});
+    EXPECT_THAT(controller::update_features(cluster.state(), {}, request)
+                    .response.error_message.value_or(""),
+                HasSubstr("broker 4 is cordoned or leaving"));
 }
 
 TEST_F(GuardsTest, ARestartEndsAnApprovalButNoCordon) {

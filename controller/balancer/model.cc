@@ -21,9 +21,25 @@ void erase_sorted(PartitionList& list, PartitionIndex p) {
     list.erase(std::ranges::lower_bound(list, p));
 }
 
-std::string_view mode_of(const metadata::Topic& topic) {
+enum class Mode : uint8_t { all, unpinned, off };
+
+Mode mode_of(const metadata::Topic& topic) {
     const auto found = topic.configs->find(config::balancer_mode);
-    return found == topic.configs->end() ? std::string_view("auto") : found->second;
+    if (found == topic.configs->end() || found->second == "auto") return Mode::unpinned;
+    return found->second == "all" ? Mode::all : Mode::off;
+}
+
+/// The rows lie scattered over the heap, and point to their lists.
+void prefetch(std::span<const Partition> next) {
+    constexpr size_t lists_ahead = 8, rows_ahead = 16;
+    if (next.size() <= rows_ahead) return;
+    __builtin_prefetch(next[lists_ahead].row->replicas.data());
+    const metadata::Partition& row = *next[rows_ahead].row;
+    __builtin_prefetch(&row.replicas);
+    __builtin_prefetch(&row.adding_replicas);
+    __builtin_prefetch(&row.leader);
+    __builtin_prefetch(&row.corrupt_replicas);
+    __builtin_prefetch(&row.pinned);
 }
 
 bool is_healthy(const metadata::Partition& p) {
@@ -35,9 +51,9 @@ bool is_healthy(const metadata::Partition& p) {
     });
 }
 
-bool is_movable(const metadata::Partition& p, std::string_view mode) {
+bool is_movable(const metadata::Partition& p, Mode mode) {
     if (p.is_reassigning() && p.move == metadata::MoveReason::none) return false;
-    return (mode == "all" || (mode == "auto" && !p.pinned)) && is_healthy(p);
+    return (mode == Mode::all || (mode == Mode::unpinned && !p.pinned)) && is_healthy(p);
 }
 
 }  // namespace
@@ -58,6 +74,7 @@ Model::Model(const metadata::Image& image, const Loads& loads) {
     add_brokers(image);
     partitions.reserve(image.partition_count());
     for (const auto& [name, topic] : image.topics()) add_topic(*topic);
+    add_replicas();
     add_loads(loads);
     sum_bytes();
 }
@@ -85,31 +102,42 @@ BrokerIndex Model::find_or_add(base::BrokerId id) {
 
 void Model::add_topic(const metadata::Topic& topic) {
     const auto first = static_cast<PartitionIndex>(partitions.size());
-    const auto mode = mode_of(topic);
-    for (const auto& row : topic.partitions) {
-        const auto index = static_cast<PartitionIndex>(partitions.size());
-        Partition& p = partitions.emplace_back();
-        p.row = row.get();
-        p.topic = static_cast<uint32_t>(topics.size());
-        p.movable = is_movable(*row, mode);
-        p.busy = row->is_reassigning();
-        for (const auto id : row->replicas) {
-            const BrokerIndex broker = find_or_add(id);
-            if (base::contains(row->removing_replicas, id)) continue;
-            p.replicas.push_back(broker);
-            brokers[broker].replicas.push_back(index);
-        }
-        brokers[p.replicas.front()].led.push_back(index);
-    }
+    for (const auto& row : topic.partitions)
+        partitions.push_back({.row = row.get(), .topic = static_cast<uint32_t>(topics.size())});
     const bool internal = std::ranges::any_of(
         metadata::internal_topics, [&](const auto& policy) { return policy.name == topic.name; });
     topics.push_back({&topic, first, static_cast<PartitionIndex>(partitions.size()), internal});
 }
 
+void Model::add_replicas() {
+    for (const Topic& topic : topics) {
+        const Mode mode = mode_of(*topic.row);
+        for (PartitionIndex index = topic.first; index < topic.end; ++index) {
+            prefetch(std::span(partitions).subspan(index));
+            Partition& p = partitions[index];
+            const metadata::Partition& row = *p.row;
+            p.movable = is_movable(row, mode);
+            p.busy = p.reassigning = row.is_reassigning();
+            p.all_in_sync = row.isr.size() == row.replicas.size();
+            p.pinned = row.pinned;
+            for (const auto id : row.replicas) {
+                const BrokerIndex broker = find_or_add(id);
+                if (id == row.leader) p.leader = broker;
+                if (p.reassigning && base::contains(row.removing_replicas, id)) continue;
+                p.replicas.push_back(broker);
+                brokers[broker].replicas.push_back(index);
+            }
+            brokers[p.replicas.front()].led.push_back(index);
+        }
+    }
+}
+
 void Model::add_loads(const Loads& loads) {
-    absl::flat_hash_map<base::TopicId, const Topic*> by_id;
+    absl::flat_hash_map<base::TopicId, std::span<Partition>> by_id;
     by_id.reserve(topics.size());
-    for (const Topic& topic : topics) by_id.emplace(topic.row->id, &topic);
+    for (const Topic& topic : topics)
+        by_id.emplace(topic.row->id,
+                      std::span(partitions).subspan(topic.first, topic.end - topic.first));
     for (Broker& broker : brokers) {
         const auto found = loads.find(broker.id);
         if (!broker.up || found == loads.end()) continue;
@@ -118,10 +146,9 @@ void Model::add_loads(const Loads& loads) {
         for (const auto& replica : report.partitions) {
             other_bytes -= replica.bytes;
             const auto topic = by_id.find(replica.topic_id);
-            if (topic == by_id.end() || !topic->second->row->partition(replica.partition_index))
-                continue;
-            Partition& p =
-                partitions[topic->second->first + static_cast<uint32_t>(replica.partition_index)];
+            const auto index = static_cast<size_t>(replica.partition_index);
+            if (topic == by_id.end() || index >= topic->second.size()) continue;
+            Partition& p = topic->second[index];
             p.bytes = std::max(p.bytes, replica.bytes);
             // Sums, as the average of a former leader decays while that of its successor grows.
             p.bytes_in += replica.bytes_in_per_second;
@@ -177,9 +204,8 @@ bool Model::keeps_racks(const Partition& p, BrokerIndex from, BrokerIndex to) co
 void Model::move_replica(PartitionIndex index, BrokerIndex from, BrokerIndex to) {
     Partition& p = partitions[index];
     // Where another broker leads in place of the one that is replaced, it keeps leading.
-    if (p.replicas.front() == from && p.row->leader != metadata::kNoBroker && !p.busy &&
-        p.has(index_of(p.row->leader)))
-        set_preferred_leader(index, index_of(p.row->leader));
+    if (p.replicas.front() == from && !p.busy && p.has(p.leader))
+        set_preferred_leader(index, p.leader);
     if (p.replicas.front() == from) {
         erase_sorted(brokers[from].led, index);
         insert_sorted(brokers[to].led, index);
@@ -190,6 +216,8 @@ void Model::move_replica(PartitionIndex index, BrokerIndex from, BrokerIndex to)
     brokers[from].bytes -= p.bytes;
     brokers[from].outgoing_bytes += p.bytes;
     brokers[to].bytes += p.bytes;
+    if (base::contains(p.row->removing_replicas, brokers[to].id))
+        brokers[to].outgoing_bytes -= p.bytes;
     p.busy = true;
 }
 

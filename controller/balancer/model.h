@@ -15,6 +15,7 @@ namespace balancer {
 /// Positions in Model::brokers and Model::partitions.
 using BrokerIndex = uint32_t;
 using PartitionIndex = uint32_t;
+inline constexpr BrokerIndex no_leader = UINT32_MAX;
 /// Sorted, so the partitions of a topic are adjacent.
 using PartitionList = std::vector<PartitionIndex>;
 
@@ -32,7 +33,8 @@ struct Broker {
     bool cordoned = false;
     bool drained = false;  // or approved to stop
     base::InstantMs down_ms = 0;
-    bool dead = false;  // down for so long that its replicas are to be replaced
+    bool suspect = false;  // a new log on it has lately failed
+    bool dead = false;     // down for so long that its replicas are to be replaced
 
     PartitionList replicas;
     PartitionList led;  // those that list it first
@@ -41,7 +43,7 @@ struct Broker {
     std::optional<Disk> disk;    // nullopt without a report
 
     /// Whether it takes new replicas and leaderships.
-    bool is_target() const { return up && !cordoned && !drained; }
+    bool is_target() const { return up && !cordoned && !drained && !suspect; }
     /// The share of its disk in use once all moves are complete. Requires `disk`.
     double final_usage() const;
     /// The same before any outgoing replica is freed, with `more_bytes` added.
@@ -60,6 +62,11 @@ struct Partition {
     bool movable = false;
     /// It is being reassigned, or has a move in the plan.
     bool busy = false;
+    // Copied from `row`, so that passes over all partitions miss the cache less often:
+    bool reassigning = false;
+    bool all_in_sync = false;
+    bool pinned = false;
+    BrokerIndex leader = no_leader;
 
     bool has(BrokerIndex) const;
 };
@@ -104,6 +111,7 @@ class Model {
     void add_brokers(const metadata::Image&);
     BrokerIndex find_or_add(base::BrokerId);
     void add_topic(const metadata::Topic&);
+    void add_replicas();
     void add_loads(const Loads&);
     void sum_bytes();
 

@@ -23,6 +23,7 @@ struct Move {
 struct Cancellation {
     base::TopicPartition partition;
     std::string cause;
+    base::BrokerId failed_target = metadata::kNoBroker;  // on which the new log went offline
 };
 
 /// The outcome of one run of the planner. No plan is stored: each replaces the one before.

@@ -19,25 +19,26 @@ bool has_timed_out(base::InstantMs duration_ms, const Settings& settings) {
 
 std::string seconds_text(base::InstantMs ms) { return std::to_string(ms / 1000 + 1) + " s"; }
 
-/// The partitions whose replicas are all up, but not all in sync.
+/// The partitions whose brokers are all up, but whose replicas are not all in sync.
 struct Lagging {
-    bool any = false;
-    std::string under_min_isr;  // the name of one that rejects acks=all
+    std::string under_replicated;  // the name of one
+    std::string under_min_isr;
 };
 
 Lagging find_lagging(const controller::State& state, const Model& model) {
     const metadata::PartitionStates states(state.image, state.static_configs);
     Lagging out;
     for (const Partition& p : model.partitions) {
-        if (p.movable || p.row->isr.size() == p.row->replicas.size()) continue;
-        if (!p.row->offline_replicas.empty() ||
+        if (p.all_in_sync ||
             !std::ranges::all_of(p.replicas, [&](BrokerIndex b) { return model.brokers[b].up; }))
             continue;
         const auto& topic = *model.topics[p.topic].row;
         const auto health = states.of(topic, *p.row);
-        out.any = out.any || health.under_replicated;
-        if (health.under_min_isr)
-            out.under_min_isr = topic.name + "-" + std::to_string(p.row->index);
+        const auto name = [&] { return topic.name + "-" + std::to_string(p.row->index); };
+        if (health.under_replicated && out.under_replicated.empty()) out.under_replicated = name();
+        // One without a leader may never recover, and moves of others don't delay it.
+        if (health.under_min_isr && !health.offline && out.under_min_isr.empty())
+            out.under_min_isr = name();
     }
     return out;
 }
@@ -63,21 +64,34 @@ std::string broker_disturbance(const metadata::Image& image, const Model& model,
     return {};
 }
 
-std::vector<base::BrokerId> departed_brokers(const BalanceStatus& status, const Model& model,
+std::vector<base::BrokerId> departed_brokers(const Plan& plan, const Model& model,
                                              const Settings& settings) {
     std::vector<base::BrokerId> out;
-    for (const auto& row : status.brokers) {
+    for (const auto& row : plan.status.brokers) {
         const Broker& b = model.brokers[model.index_of(base::BrokerId{row.id})];
-        if (b.registered && b.leaving && row.replicas == 0 && !b.up &&
-            b.down_ms >= settings.settle_ms)
+        if (b.registered && b.leaving && row.replicas == 0 && !plan.image->broker(b.id)->starting &&
+            !b.up && b.down_ms >= settings.settle_ms)
             out.push_back(b.id);
     }
     return out;
 }
 
-std::string pinned_note(const Model& model) {
+bool has_stand_in(const Partition& p) {
+    return p.leader != p.replicas.front() && p.leader != no_leader;
+}
+
+/// Why a cluster in which nothing is left to move may still be uneven; empty if there is no reason.
+std::string uneven_note(const Model& model, const Settings& settings) {
+    if (const auto stand_ins = std::ranges::count_if(model.partitions, has_stand_in); stand_ins > 0)
+        return std::to_string(stand_ins) +
+               " partitions are not led by their preferred replica yet; see moldau partition elect";
+    for (const Broker& b : model.brokers)
+        if (b.is_target() && b.disk &&
+            b.final_usage() > settings.max_disk_usage - spare_room_margin)
+            return "the disk of broker " + std::to_string(b.id.value) +
+                   " is too full for more replicas";
     const auto pinned = std::ranges::count_if(
-        model.partitions, [](const Partition& p) { return !p.movable && p.row->pinned; });
+        model.partitions, [](const Partition& p) { return !p.movable && p.pinned; });
     if (pinned == 0) return {};
     return std::to_string(pinned) +
            " partitions stay where an operator has put them; balancer.mode=all releases a topic";
@@ -90,11 +104,11 @@ void set_state(BalanceStatus& status, const Schedule& schedule, const std::strin
     };
     if (!schedule.settings().enabled)
         return set(BalanceStatus::off, "balancer.enable is false; moldau balance resume sets it");
-    if (!status.moves.empty() || !schedule.starting.empty()) return set(BalanceStatus::moving, "");
+    if (schedule.is_copying() || !schedule.starting.empty()) return set(BalanceStatus::moving, "");
     if (status.stall_count > 0) return set(BalanceStatus::stalled, "");
     if (!why_waiting.empty()) return set(BalanceStatus::waiting, why_waiting);
-    if (status.planned_count > 0)
-        return set(BalanceStatus::waiting, "an operator's reassignments are in progress");
+    if (status.planned_count > 0 || !status.moves.empty())
+        return set(BalanceStatus::waiting, "earlier reassignments are not complete yet");
     set(BalanceStatus::balanced, schedule.note);
 }
 
@@ -110,10 +124,14 @@ Loads Planner::without_stale(Loads loads, base::InstantMs now) {
 
 void Planner::observe_brokers(const metadata::Image& image, Model& model, const Settings& settings,
                               base::InstantMs now) {
+    std::erase_if(failed_at_, [&](const auto& failed) {
+        return now - failed.second > settings.load_window_ms();
+    });
     std::vector<BrokerState> states;
     for (Broker& b : model.brokers) {
         if (b.registered)
             states.emplace_back(b.id, image.broker(b.id)->epoch, b.up, b.cordoned, b.drained);
+        b.suspect = failed_at_.contains(b.id);
         if (b.up) continue;
         b.down_ms = down_.observe({b.id, b.registered}, now);
         b.dead =
@@ -135,8 +153,9 @@ void Planner::repair(Schedule& schedule, base::InstantMs now) {
     offline_.end_round();
 }
 
-std::string Planner::even_out_load(Schedule& schedule, const std::string& disturbance, bool copying,
+std::string Planner::even_out_load(Schedule& schedule, const std::string& disturbance,
                                    base::InstantMs now) {
+    const bool copying = schedule.is_copying();
     const Settings& settings = schedule.settings();
     if (!disturbance.empty()) return disturbance;
     // More brokers may be about to join, or more topics to be deleted.
@@ -148,7 +167,8 @@ std::string Planner::even_out_load(Schedule& schedule, const std::string& distur
     // Moving replicas changes which brokers can lead.
     if (copying || schedule.size() > 0) schedule.hold();
     plan_leader_counts(schedule);
-    if (!copying && schedule.size() == 0 && now - moved_at_ >= settings.load_window_ms())
+    if (!copying && schedule.size() == 0 && now - moved_at_ >= settings.load_window_ms() &&
+        std::ranges::none_of(schedule.model().partitions, has_stand_in))
         plan_load_swaps(schedule);
 
     if (schedule.size() == 0 && !copying) {
@@ -170,25 +190,28 @@ Plan Planner::plan(metadata::ImagePtr image, const Loads& reports, base::Instant
     observe_brokers(state.image, model, settings, now);
     out.status = describe_cluster(state.image, model, loads);
     out.cancellations = obsolete_moves(model, settings);
-    out.departed = departed_brokers(out.status, model, settings);
-    const bool copying = !out.status.moves.empty();
+    for (const Cancellation& c : out.cancellations) failed_at_[c.failed_target] = now;
+    if (settings.enabled) out.departed = departed_brokers(out, model, settings);
 
     const Lagging lagging = find_lagging(state, model);
     std::string disturbance = broker_disturbance(state.image, model, settings);
     if (disturbance.empty() && !lagging.under_min_isr.empty())
         disturbance = lagging.under_min_isr + " has too few in-sync replicas";
     // Followers that fall behind may be doing so because of the moves.
-    Schedule schedule(model, settings,
-                      lagging.any ? (settings.max_moves + 1) / 2 : settings.max_moves);
-    schedule.note = pinned_note(model);
+    Schedule schedule(
+        model, settings,
+        lagging.under_replicated.empty() ? settings.max_moves : (settings.max_moves + 1) / 2);
+    schedule.note = uneven_note(model, settings);
     repair(schedule, now);
     if (schedule.size() > 0) schedule.hold();
     plan_disk_relief(schedule);
-    const std::string why_waiting = even_out_load(schedule, disturbance, copying, now);
+    std::string why_waiting = even_out_load(schedule, disturbance, now);
+    if (why_waiting.empty() && !lagging.under_replicated.empty())
+        why_waiting = lagging.under_replicated + " has a replica that is offline or not in sync";
 
     describe_schedule(state.image, schedule, out.status);
     set_state(out.status, schedule, why_waiting);
-    if (copying || !schedule.starting.empty()) moved_at_ = now;
+    if (schedule.is_copying() || !schedule.starting.empty()) moved_at_ = now;
     // The model still had the moves that are cancelled.
     if (out.cancellations.empty()) out.starting = std::move(schedule.starting);
     return out;

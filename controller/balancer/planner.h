@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -35,8 +36,7 @@ class Planner {
     void observe_brokers(const metadata::Image&, Model&, const Settings&, base::InstantMs now);
     void repair(Schedule&, base::InstantMs now);
     /// Returns why no move that only evens out the load may start yet; empty if it may.
-    std::string even_out_load(Schedule&, const std::string& disturbance, bool copying,
-                              base::InstantMs now);
+    std::string even_out_load(Schedule&, const std::string& disturbance, base::InstantMs now);
 
     const config::Configs static_configs_;
     const base::BrokerId self_;
@@ -44,6 +44,8 @@ class Planner {
     Stopwatches<std::pair<base::BrokerId, bool>> down_;
     Stopwatches<std::pair<base::TopicPartition, base::BrokerId>> offline_;
     Stopwatches<Loads::mapped_type> reports_;
+    /// When a move to the broker was last cancelled because its log had failed.
+    std::map<base::BrokerId, base::InstantMs> failed_at_;
     std::vector<BrokerState> brokers_;
     base::InstantMs brokers_changed_at_ = 0;
     std::optional<base::InstantMs> uneven_since_;

@@ -173,6 +173,45 @@ TEST_F(PlannerTest, CancelsAMoveWhoseTargetStaysDown) {
     EXPECT_EQ(row().replicas, replicas);
 }
 
+TEST_F(PlannerTest, KeepsTheSourceOfAMoveIfAnotherReplicaDiesAndNoOtherBrokerIsLeft) {
+    start(0, 1);
+    cluster.create("t", 2, 2);
+    start(2, 2);
+    tick();
+    const Move move = tick(settle_ms).starting.at(0);
+    cluster.stop(1 - move.from.value);
+    catch_up();
+    ASSERT_TRUE(row(move.partition.index).is_reassigning()) << "only one replica would be in sync";
+    tick();
+    tick(failure_timeout_ms);
+    EXPECT_THAT(row(move.partition.index).replicas,
+                testing::UnorderedElementsAre(move.from, move.to));
+}
+
+TEST_F(PlannerTest, TriesAnotherTargetWhenTheNewLogFails) {
+    start(0, 0);
+    cluster.create("t", 1, 1);
+    start(1, 2);
+    cluster.configure(0, config::broker_leaving, "true");
+    const BrokerId first = tick().starting.at(0).to;
+    metadata::Partition failed = row();
+    failed.offline_replicas = {first};
+    cluster.replay(
+        {metadata::partition_change_record(cluster.image()->topic("t")->id, row(), failed)});
+    ASSERT_EQ(tick().cancellations.size(), 1U);
+    EXPECT_NE(tick().starting.at(0).to, first);
+}
+
+TEST_F(PlannerTest, AMoveWithoutALeaderIsAStall) {
+    start(0, 0);
+    cluster.create("t", 1, 1);
+    start(1, 1);
+    cluster.configure(0, config::broker_leaving, "true");
+    tick();
+    cluster.stop(0);
+    EXPECT_EQ(tick().status.state, BalanceStatus::stalled);
+}
+
 TEST_F(PlannerTest, NamesTheConstraintOfEachStall) {
     start(0, 2);
     cluster.create("t", 1, 3);

@@ -44,6 +44,10 @@ class Repairs {
             return std::tuple(model_.partitions[step.partition].row->isr.size(), step.reason);
         });
         for (const Step& step : needed) repair(step);
+        for (const Partition& p : model_.partitions)
+            if (p.reassigning && p.leader == no_leader && p.row->move != MoveReason::none)
+                schedule_.stall(p, model_.index_of(p.row->removing_replicas.back()), "no-leader",
+                                "its move has no leader to copy from: start one of its brokers");
     }
 
   private:
@@ -51,7 +55,7 @@ class Repairs {
         const Broker& broker = model_.brokers[b];
         if (broker.leaving) return MoveReason::broker_leaving;
         if (broker.dead) return MoveReason::broker_dead;
-        return is_lost_(p, b) ? MoveReason::replica_offline : MoveReason::none;
+        return !p.all_in_sync && is_lost_(p, b) ? MoveReason::replica_offline : MoveReason::none;
     }
 
     /// Without their targets.
@@ -77,7 +81,7 @@ class Repairs {
         if (p.row->is_reassigning() && p.row->move == MoveReason::none)
             return stall(step, "reassignment",
                          "an operator's reassignment keeps it there: wait for it, or cancel it");
-        if (p.row->leader == metadata::kNoBroker)
+        if (p.leader == no_leader)
             return stall(step, "no-leader",
                          "the partition has no leader to copy from: start one of its brokers");
         if (mass_outage_ && step.reason == MoveReason::broker_dead &&
@@ -154,8 +158,11 @@ std::optional<BrokerIndex> best_target(const Model& model, const Partition& p, B
     for (BrokerIndex b = 0; b < model.brokers.size(); ++b) {
         const Broker& broker = model.brokers[b];
         if (!broker.is_target() || p.has(b)) continue;
-        // A replica that is on its way out is deleted before it can come back.
-        if (base::contains(p.row->removing_replicas, broker.id) || !accepts(b)) continue;
+        // A replica that is on its way out may stay instead, if it is in sync.
+        if (p.reassigning && base::contains(p.row->removing_replicas, broker.id) &&
+            !base::contains(p.row->isr, broker.id))
+            continue;
+        if (!accepts(b)) continue;
         const std::tuple rank(model.uses_rack(p, broker.rack, from),
                               model.of_topic(broker.replicas, p.topic).size(),
                               broker.replicas.size(), broker.bytes);

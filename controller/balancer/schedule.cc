@@ -29,19 +29,20 @@ Schedule::Schedule(Model& model, const Settings& settings, int32_t max_moves)
       receiving_(model.brokers.size()),
       elections_left_(max_elections(model)) {
     for (const Partition& p : model.partitions) {
-        if (!p.busy || p.row->leader == metadata::kNoBroker) continue;
+        if (!p.busy || p.leader == no_leader) continue;
         for (const auto id : p.row->adding_replicas) {
             const BrokerIndex to = model.index_of(id);
             if (base::contains(p.row->isr, id) || !model.brokers[to].up || !p.has(to)) continue;
+            copying_ = copying_ || p.row->move != MoveReason::none;
             ++receiving_[to];
-            ++sending_[model.index_of(p.row->leader)];
+            ++sending_[p.leader];
         }
     }
 }
 
 bool Schedule::has_capacity(const Step& step) const {
     if (moves_leadership(step.reason)) return elections_left_ > 0;
-    const auto leader = model_.index_of(model_.partitions[step.partition].row->leader);
+    const auto leader = model_.partitions[step.partition].leader;
     return receiving_[step.to] < max_moves_ && sending_[leader] < max_moves_;
 }
 
@@ -76,7 +77,7 @@ void Schedule::apply(const Step& step, bool starts) {
         return;
     }
     ++receiving_[step.to];
-    ++sending_[model_.index_of(p.row->leader)];
+    ++sending_[p.leader];
 }
 
 void Schedule::defer(const Partition& p) {
@@ -101,13 +102,15 @@ bool Schedule::fits(const Partition& p, BrokerIndex to, double max_usage) const 
 }
 
 bool Schedule::has_spare_room(const Partition& p, BrokerIndex from, BrokerIndex to) const {
-    // The margin keeps the disk from needing relief soon after.
-    constexpr double margin = 0.10;
-    if (fits(p, to, settings_.max_disk_usage - margin)) return true;
+    if (fits(p, to, settings_.max_disk_usage - spare_room_margin)) return true;
     // Among disks that are equally full, as when brokers share one, a move does no harm.
     constexpr double equal = 0.01;
     const Broker& source = model_.brokers[from];
-    return source.disk && fits(p, to, std::min(source.final_usage() + equal, max_repair_usage));
+    if (!source.disk) return false;
+    const bool as_full = model_.brokers[to].final_usage() + equal >= source.final_usage();
+    const double limit =
+        as_full ? max_repair_usage : std::min(settings_.max_disk_usage, max_repair_usage);
+    return fits(p, to, std::min(source.final_usage() + equal, limit));
 }
 
 bool Schedule::may_move(const Partition& p, BrokerIndex from, BrokerIndex to) const {

@@ -42,6 +42,8 @@ class Schedule {
     void defer(const Partition&);
     /// From now on only repairs start.
     void hold() { held_ = true; }
+    /// Whether a move of the balancer is copying. Those without a leader or a target are not.
+    bool is_copying() const { return copying_; }
     bool is_full() const { return size() >= max_planned; }
     size_t size() const { return starting.size() + later.size(); }
 
@@ -72,6 +74,7 @@ class Schedule {
     const int32_t max_moves_;
     std::vector<int32_t> sending_, receiving_;  // copies, by broker
     int64_t elections_left_;
+    bool copying_ = false;
     bool held_ = false;
 };
 

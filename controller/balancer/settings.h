@@ -9,6 +9,10 @@ namespace balancer {
 /// Repairs may fill a disk up to this share.
 inline constexpr double max_repair_usage = 0.95;
 
+/// Moves that only even out the load stay this far below balancer.max.disk.usage.percent, so that
+/// the disk does not need relief soon after.
+inline constexpr double spare_room_margin = 0.10;
+
 /// The balancer.* options in force.
 struct Settings {
     explicit Settings(const controller::State&);

@@ -36,8 +36,9 @@ std::vector<Status::Broker> describe_brokers(const metadata::Image& image, const
             ++out[b].replicas;
             bytes_in[b] += p.bytes_in;
         }
+        if (p.leader != no_leader) ++out[p.leader].leaders;
+        if (!p.reassigning) continue;
         for (const auto id : p.row->removing_replicas) ++out[model.index_of(id)].replicas;
-        if (p.row->leader != metadata::kNoBroker) ++out[model.index_of(p.row->leader)].leaders;
     }
     for (BrokerIndex b = 0; b < model.brokers.size(); ++b) {
         const Broker& broker = model.brokers[b];
@@ -73,14 +74,15 @@ Status describe_cluster(const metadata::Image& image, const Model& model, const 
         if (!p.busy || p.row->move == metadata::MoveReason::none) continue;
         const auto& row = *p.row;
         const bool known = is_size_known(out, row.leader);
-        out.moves.push_back(
-            {.topic = model.topics[p.topic].row->name,
-             .partition = row.index,
-             .from = row.removing_replicas.back().value,
-             .to = controller::without(row.adding_replicas, row.removing_replicas).back().value,
-             .reason = std::string(metadata::name(row.move)),
-             .bytes = known ? p.bytes : -1,
-             .copied_bytes = known ? p.copied_bytes : -1});
+        // Empty if the move was amended to keep its source.
+        const auto added = controller::without(row.adding_replicas, row.removing_replicas);
+        out.moves.push_back({.topic = model.topics[p.topic].row->name,
+                             .partition = row.index,
+                             .from = row.removing_replicas.back().value,
+                             .to = (added.empty() ? row.replicas : added).front().value,
+                             .reason = std::string(metadata::name(row.move)),
+                             .bytes = known ? p.bytes : -1,
+                             .copied_bytes = known ? p.copied_bytes : -1});
         add_remaining(out, p.bytes - p.copied_bytes, known);
     }
     return out;

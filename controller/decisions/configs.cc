@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "base/option_text.h"
+#include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "config/group_options.h"
 #include "config/option_rules.h"
@@ -189,12 +190,22 @@ v1::Record config_record_of(const Resource& r, const std::string& key,
     return metadata::broker_config_record(r.broker, key, value);
 }
 
+/// The options that commands such as `cluster resize` set. A tool that replaces a broker's configs
+/// does not know them, and must not call off a removal or a pause.
+Configs cluster_state_in(const Configs& configs) {
+    Configs out;
+    for (const char* name :
+         {config::broker_leaving, config::broker_stop_approved, config::balancer_enable})
+        if (const auto found = configs.find(name); found != configs.end()) out.insert(*found);
+    return out;
+}
+
 /// The records for one resource; `replace`: what the changes don't name is removed.
 kafka::Outcome<Records> changed(const State& state, int8_t type, const std::string& name,
                                 const std::vector<ConfigChange>& changes, bool replace) {
     auto resource = find(state, type, name);
     if (!resource) return resource.error();
-    Configs next = replace ? Configs{} : resource->now;
+    Configs next = replace ? cluster_state_in(resource->now) : resource->now;
     std::set<std::string_view> seen;
     for (const auto& c : changes) {
         if (!seen.insert(c.name).second) return invalid_request("duplicate config " + c.name);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "metadata/broker_flags.h"
 #include "metadata/internal_topics.h"
 #include "metadata/records.h"
 #include "security/rights/acls.h"
@@ -37,6 +38,11 @@ std::string needs_more_than(int16_t level, const State& state) {
         std::ranges::any_of(state.image.acls()->matching({}), rights::names_range_or_group))
         return "there are ACLs for address ranges or groups, which nodes of" + at +
                " would ignore: delete them";
+    for (const auto& [id, broker] : state.image.brokers())
+        if (level < metadata::kLevelWithBalancer && metadata::balancer_served(state.image) &&
+            metadata::cordoned(state.image, id))
+            return "broker " + std::to_string(id.value) + " is cordoned or leaving, which" + at +
+                   " can't record: finish its removal, or call it off";
     if (level < metadata::kLevelWithGroupConfigs && !state.image.all_group_configs().empty())
         return "there are configs of groups, which" + at + " can't record: delete them";
     if (level < metadata::kLevelWithTokens && !state.image.delegation_tokens().empty())

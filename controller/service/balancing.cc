@@ -106,9 +106,9 @@ BalanceStatus Balancing::status(bool with_planned_moves) const {
     BalanceStatus out = plan_ ? plan_->status : BalanceStatus{};
     if (!with_planned_moves) out.planned.clear();
     // A client that has just changed the cluster must not see the verdict on the old one.
-    const bool current = plan_ && balancer::is_current(*plan_, state.image) &&
-                         plan_->image->partition_count() == state.image.partition_count();
-    if (current) return out;
+    if (plan_ &&
+        (plan_->image == core_.head() || balancer::has_current_status(*plan_, state.image)))
+        return out;
     if (!balancer::Settings(state).enabled) {
         out.state = BalanceStatus::off;
     } else if (out.state != BalanceStatus::moving) {

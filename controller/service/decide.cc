@@ -1,5 +1,6 @@
 #include "controller/service/decide.h"
 
+#include "config/balancer_options.h"
 #include "controller/balancer/guards.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
@@ -12,6 +13,8 @@
 #include "controller/decisions/tokens.h"
 #include "controller/decisions/topics.h"
 #include "controller/service/refusals.h"
+#include "metadata/broker_flags.h"
+#include "metadata/records.h"
 #include "spdlog/spdlog.h"
 
 namespace controller {
@@ -44,16 +47,34 @@ metadata::Broker broker_of(const kafka::BrokerRegistrationRequest& request) {
     return out;
 }
 
+/// An approval that is requested again changes nothing, but the cluster may have changed since.
+template <class Request>
+Records repeated_approvals(const metadata::Image& image, const Request& request) {
+    Records out;
+    for (const auto& resource : request.resources) {
+        const auto id = metadata::parse_broker(resource.resource_name);
+        if (resource.resource_type != v1::RESOURCE_BROKER || !id ||
+            !metadata::stop_approved(image, *id))
+            continue;
+        for (const auto& c : resource.configs)
+            if (c.name == config::broker_stop_approved && c.value == "true")
+                out.push_back(metadata::broker_config_record(*id, c.name, c.value));
+    }
+    return out;
+}
+
 /// Rejects the whole request if it takes brokers out of service that the cluster needs.
 template <class Request, class Decide>
 auto decide_guarded(Service::Core& core, Request request, Decide decide_configs) {
     const bool validate_only = std::exchange(request.validate_only, false);
     auto decision = decide_configs(core.state(), request);
-    std::set<base::BrokerId> voters;
+    balancer::Voters voters;
     for (const auto& [member, address] : core.quorum().raft().configuration().voters)
-        voters.insert(base::BrokerId{member.id});
-    if (const auto error = balancer::check_broker_flags(core.state(), decision.records, voters,
-                                                        core.balancing().loads()))
+        voters[base::BrokerId{member.id}] = member == core.self() || core.features_of(member);
+    Records to_check = repeated_approvals(core.state().image, request);
+    to_check.insert(to_check.end(), decision.records.begin(), decision.records.end());
+    if (const auto error =
+            balancer::check_broker_flags(core.state(), to_check, voters, core.balancing().loads()))
         decision = {{}, controller::refused(request, *error)};
     if (validate_only) decision.records.clear();
     return decided(std::move(decision));

@@ -82,7 +82,7 @@ void Simulation::check_change(const metadata::Image& before, const base::TopicPa
         fail("touches an operator's move of " + name);
     if (target_of(p).size() != target_of(old).size())
         fail("changes the replication factor of " + name);
-    if (p.isr.size() < old.isr.size() ||
+    if (p.isr.size() < std::min(old.isr.size(), target_of(old).size()) ||
         (p.leader == metadata::kNoBroker && old.leader != p.leader))
         fail("takes a copy of " + name + " away");
     const auto under_min_isr = [&](const metadata::Image& at, const metadata::Partition& row) {
@@ -268,7 +268,7 @@ void Simulation::check_traffic() {
         traffic[p.replicas.front()] += partition_loads_.at(id).bytes_in;
         total += partition_loads_.at(id).bytes_in;
     });
-    if (traffic.empty() || traffic.size() > 5) return;
+    if (traffic.empty() || !status_.detail.empty() || traffic.size() > 5) return;
     const int64_t mean = total / std::ssize(traffic);
     const BrokerId busiest =
         std::ranges::max_element(traffic, {}, &Counts::value_type::second)->first;
