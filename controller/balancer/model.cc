@@ -56,6 +56,34 @@ bool is_movable(const metadata::Partition& p, Mode mode) {
     return (mode == Mode::all || (mode == Mode::unpinned && !p.pinned)) && is_healthy(p);
 }
 
+using PartitionsByTopic = absl::flat_hash_map<base::TopicId, std::span<Partition>>;
+
+void add_load(const kafka::ReportLoadRequest& report, const PartitionsByTopic& by_id,
+              Broker& broker) {
+    // Resolved in a pass of their own, so that the cache misses of the updates overlap.
+    std::vector<std::pair<Partition*, const kafka::ReportLoadRequest::PartitionData*>> resolved;
+    resolved.reserve(report.partitions.size());
+    int64_t other_bytes = report.disk_total_bytes - report.disk_free_bytes;
+    for (const auto& replica : report.partitions) {
+        other_bytes -= replica.bytes;
+        const auto topic = by_id.find(replica.topic_id);
+        const auto index = static_cast<size_t>(replica.partition_index);
+        if (topic == by_id.end() || index >= topic->second.size()) continue;
+        resolved.emplace_back(&topic->second[index], &replica);
+        __builtin_prefetch(&topic->second[index].bytes);
+    }
+    for (const auto& [p, replica] : resolved) {
+        p->bytes = std::max(p->bytes, replica->bytes);
+        // Sums, as the average of a former leader decays while that of its successor grows.
+        p->bytes_in += replica->bytes_in_per_second;
+        p->bytes_out += replica->bytes_out_per_second;
+        if (p->reassigning && base::contains(p->row->adding_replicas, broker.id))
+            p->copied_bytes = replica->bytes;
+    }
+    if (report.disk_total_bytes > 0 && report.disk_free_bytes >= 0)
+        broker.disk = Disk{report.disk_total_bytes, std::max<int64_t>(other_bytes, 0)};
+}
+
 }  // namespace
 
 double Broker::final_usage() const { return peak_usage(-outgoing_bytes); }
@@ -133,32 +161,14 @@ void Model::add_replicas() {
 }
 
 void Model::add_loads(const Loads& loads) {
-    absl::flat_hash_map<base::TopicId, std::span<Partition>> by_id;
+    PartitionsByTopic by_id;
     by_id.reserve(topics.size());
     for (const Topic& topic : topics)
         by_id.emplace(topic.row->id,
                       std::span(partitions).subspan(topic.first, topic.end - topic.first));
-    for (Broker& broker : brokers) {
-        const auto found = loads.find(broker.id);
-        if (!broker.up || found == loads.end()) continue;
-        const auto& report = *found->second;
-        int64_t other_bytes = report.disk_total_bytes - report.disk_free_bytes;
-        for (const auto& replica : report.partitions) {
-            other_bytes -= replica.bytes;
-            const auto topic = by_id.find(replica.topic_id);
-            const auto index = static_cast<size_t>(replica.partition_index);
-            if (topic == by_id.end() || index >= topic->second.size()) continue;
-            Partition& p = topic->second[index];
-            p.bytes = std::max(p.bytes, replica.bytes);
-            // Sums, as the average of a former leader decays while that of its successor grows.
-            p.bytes_in += replica.bytes_in_per_second;
-            p.bytes_out += replica.bytes_out_per_second;
-            if (p.busy && base::contains(p.row->adding_replicas, broker.id))
-                p.copied_bytes = replica.bytes;
-        }
-        if (report.disk_total_bytes > 0 && report.disk_free_bytes >= 0)
-            broker.disk = Disk{report.disk_total_bytes, std::max<int64_t>(other_bytes, 0)};
-    }
+    for (Broker& broker : brokers)
+        if (const auto found = loads.find(broker.id); broker.up && found != loads.end())
+            add_load(*found->second, by_id, broker);
 }
 
 void Model::sum_bytes() {
