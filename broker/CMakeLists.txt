@@ -56,7 +56,7 @@ moldau_library(broker
         network/advertised_loopback.cc network/serve_admin.cc
         node/node.cc node/node_service.cc node/start_check.cc
         replicas/load_reporter.cc
-        replicas/cleaning.cc replicas/log_reporter.cc replicas/set_aside.cc
+        replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/donors.cc
         settings.cc
     APART ${console_files}

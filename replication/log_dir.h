@@ -74,6 +74,10 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     void set_synced(bool synced) { synced_ = synced; }
     bool synced() const { return synced_; }
 
+    /// cordoned.log.dirs: it gets no new replicas.
+    void set_cordoned(bool cordoned) { cordoned_ = cordoned; }
+    bool cordoned() const { return cordoned_; }
+
     /// Takes `bytes` of the room above the reserve; false if there is not so much. The disk is not
     /// asked each time: appends are counted from the last look, which is a second old at most while
     /// appends come (a tenth, while they are refused), and happens on the pool.
@@ -100,6 +104,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     const std::unique_ptr<io::Disk> watched_;
     std::atomic<bool> fenced_ = false;
     std::atomic<bool> synced_ = false;
+    std::atomic<bool> cordoned_ = false;
     std::array<std::atomic<base::InstantMs>, kMostCounted> syncs_{};  // began then; 0: free
     std::vector<base::Histogram> sync_times_;                         // by shard
     std::weak_ptr<SyncQueue> queue_;

@@ -41,7 +41,8 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
       session_end_(identity.session_end),
       replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
       alive_(std::make_shared<Partition*>(this)) {
-    if (log_->repair().last_damaged()) (void)replica_.set_damaged(true, shard_.now());  // it has no role yet
+    if (log_->repair().last_damaged())
+        (void)replica_.set_damaged(true, shard_.now());  // it has no role yet
 }
 
 Partition::~Partition() = default;
@@ -433,6 +434,7 @@ void Partition::let_go() {
     CHECK(shard_.here());
     alive_.reset();
     flush_timer_.reset();
+    if (after_sync_) shard_.post(std::exchange(after_sync_, nullptr));
     Ready ready;
     fail_all(ErrorCode::not_leader_or_follower, "the partition is closing", ready);
     ready.run();

@@ -19,6 +19,10 @@
 #include "replication/unknown_producers.h"
 #include "storage/log.h"
 
+namespace storage {
+class FutureLog;
+}
+
 namespace replication {
 
 namespace set_aside {
@@ -147,6 +151,14 @@ class Partition {
     /// that have the same offset of the same epoch have the same there. 1, 2, 56.
     kafka::Outcome<storage::LogRead> held(base::Offset from, uint32_t max_bytes) const;
 
+    // ------------------------------------------------------ moving to another log directory
+    /// See storage::LogMove for these two. `dir` is the log directory of the copy.
+    base::Result<std::shared_ptr<storage::FutureLog>> begin_move(storage::Log::Place to,
+                                                                 uint64_t generation);
+    base::Result<bool> switch_to(storage::FutureLog&, std::shared_ptr<LogDir> dir);
+    /// Runs `then` between two syncs, or after the partition has closed. For one caller.
+    void after_sync(base::Function<void()> then);
+
     /// The log was compacted, or that has failed: its peers are to know how far it is.
     void log_compacted();
 
@@ -274,6 +286,9 @@ class Partition {
     void finish_set_aside(const replica::Cut&, base::Offset from,
                           const base::Result<set_aside::Copy>&);
 
+    // partition_move.cc
+    void follow_log_later();
+
     // partition_events.cc
     /// What log messages begin with, like [orders-3 epoch 7].
     std::string label() const;
@@ -319,7 +334,7 @@ class Partition {
     Options options_;
     Exchange& exchange_;
     Proposals& proposals_;
-    const std::shared_ptr<LogDir> dir_;
+    std::shared_ptr<LogDir> dir_;
     // Side by side, as a tick at rest reads only these.
     const std::atomic<base::InstantMs>* const session_end_;
     bool in_session_ = true;     // as it was told last
@@ -345,6 +360,7 @@ class Partition {
     bool syncing_ = false;
     uint64_t unsynced_bytes_ = 0;             // appended since the last sync was taken
     std::unique_ptr<io::Timer> flush_timer_;  // armed while write.caching leaves bytes unsynced
+    base::Function<void()> after_sync_;
 
     /// What the leader sent could not be appended, for want of room say: asked for again then.
     std::optional<base::InstantMs> take_again_at_;

@@ -69,6 +69,7 @@ void Partition::finish_sync(const storage::Sync& sync, const base::Status& statu
     syncing_ = false;
     if (dir_) dir_->sync_times(shard_).add(static_cast<uint64_t>(took.count()));
     log_->synced(sync, status);
+    if (after_sync_) std::exchange(after_sync_, nullptr)();
     if (log_->health().ok() && absl::IsResourceExhausted(status)) return sync_again_later();
     if (!status.ok()) return note(status);
     // It counts for nothing if the log was cut meanwhile, and nothing may come that begins another.

@@ -6,6 +6,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "replication/cleaning.h"
+#include "replication/dir_balancer.h"
+#include "replication/dir_moves.h"
 #include "replication/placement.h"
 #include "replication/removals.h"
 #include "replication/scrub.h"
@@ -54,6 +56,7 @@ Partitions::Partitions(io::Shards& shards, io::Disk& disk, storage::Store& store
         removals_.push_back(std::make_shared<Removals>(shards, shared_.back()));
         archives_.push_back(std::make_shared<set_aside::Archive>(shards, shared_.back()));
     }
+    recover_moves();
     // Logs are opened in any order, and those without files must see where the others are.
     for (size_t i = 0; i < log_dirs_.size(); ++i)
         if (const auto ids = stored_in(i); ids.ok())
@@ -64,6 +67,8 @@ Partitions::Partitions(io::Shards& shards, io::Disk& disk, storage::Store& store
         locals_.back()->scrub = std::make_unique<Scrub>(shards, shards.at(i), *this);
     }
     cleaning_ = std::make_unique<Cleaning>(shards, *this);
+    moves_ = std::make_unique<DirMoves>(shards, store, *this);
+    dir_balancer_ = std::make_unique<DirBalancer>(shards, disk, *this, *moves_);
 }
 
 Partitions::~Partitions() = default;
@@ -114,6 +119,14 @@ storage::Log::Place Partitions::place(const TopicPartition& id, size_t log_dir,
             .threads = &shards_};
 }
 
+storage::Log::Place Partitions::place(const TopicPartition& id, size_t log_dir) const {
+    return place(id, log_dir, directory_name(id));
+}
+
+std::string Partitions::log_name(const std::string& topic, base::PartitionIndex index) {
+    return absl::StrCat(topic, "-", index);
+}
+
 std::string Partitions::directory_path(const TopicPartition& id, size_t log_dir) const {
     return log_dirs_[log_dir] + "/" + directory_name(id);
 }
@@ -131,14 +144,13 @@ base::Result<std::vector<TopicPartition>> Partitions::stored_in(size_t log_dir,
 }
 
 /// Where it lies already, or else as Placement chooses.
-size_t Partitions::choose_log_dir(const TopicPartition& id) {
+size_t Partitions::choose_log_dir(const TopicPartition& id, std::optional<size_t> requested) {
     if (log_dirs_.size() == 1) return 0;
     std::optional<size_t> found;
     for (size_t i = 0; i < log_dirs_.size(); ++i) {
         if (!disk_.exists(directory_path(id, i))) continue;
         // It has two if it was copied back while the disk of the first was not mounted.
-        if (!found || storage::is_stale(place(id, *found, directory_name(id))).value_or(false))
-            found = i;
+        if (!found || storage::is_stale(place(id, *found)).value_or(false)) found = i;
     }
     if (found) {
         placement_->assign(id, *found);
@@ -148,8 +160,10 @@ size_t Partitions::choose_log_dir(const TopicPartition& id) {
     for (size_t i = 0; i < log_dirs_.size(); ++i) {
         const auto free = free_bytes(i);
         candidates.push_back(
-            {.failed = fenced(i) || !syncs(i).ready.ok(),
+            {.failed = failed(i),
              .full = shared_[i]->full() || (free.ok() && *free <= shared_[i]->reserve_bytes()),
+             .cordoned = cordoned(i),
+             .requested = requested == i,
              .free_bytes = free.value_or(0)});
     }
     return placement_->choose(id, candidates);
@@ -166,11 +180,14 @@ void Partitions::open(const TopicPartition& id, const Settings& settings,
                       const replica::Assignment& to,
                       base::Function<void(const base::Status&)> done) {
     shards_.block([this, id, settings, to, done = std::move(done)]() mutable {
-        const size_t dir = choose_log_dir(id);
+        const std::string name = log_name(settings.topic, id.index);
+        const auto requested = requested_log_dir(id, name);
+        const size_t dir = choose_log_dir(id, requested);
         const base::Status ready = retry_syncs(dir, id);
-        auto at = place(id, dir, directory_name(id));
-        at.name = absl::StrCat(settings.topic, "-", id.index);
-        Opened opened{dir, at.name, ready.ok() ? open_log(at, dir, settings.log, to) : ready};
+        auto at = place(id, dir);
+        at.name = name;
+        Opened opened{dir, name, ready.ok() ? open_log(at, dir, settings.log, to) : ready,
+                      requested};
         if (!opened.log.ok()) shared_[dir]->set_synced(false);
         home(id).post([this, id, to, options = settings.options, opened = std::move(opened),
                        done = std::move(done)]() mutable {
@@ -209,6 +226,9 @@ void Partitions::install(const TopicPartition& id, Opened opened, const Partitio
     if (partition.log().repair().last_damaged()) here.scrub->damaged(id);
     partition.assign(to);
     here.peers.exchange->opened(id);
+    // A request may have come while the log was being opened.
+    const auto latest = placement_->take_preferred(opened.name);
+    if (const auto dir = latest ? latest : opened.requested_log_dir) moves_->request(id, *dir);
 }
 
 void Partitions::remove(const TopicPartition& id, base::Function<void(const base::Status&)> done) {
@@ -220,13 +240,13 @@ void Partitions::remove(const TopicPartition& id, base::Function<void(const base
         auto partition = std::move(found->second.partition);
         entries.erase(found);
         placement_->remove(id);
+        moves_->forget(id);
         if (partition) partition->abandon();
         local(id).peers.exchange->closed(id);
         auto tell = [&shard = home(id), done = std::move(done)](const auto& status) mutable {
             shard.post([status, done = std::move(done)]() mutable { done(status); });
         };
-        removals_[dir]->add(
-            {place(id, dir, directory_name(id)), std::move(partition), std::move(tell)});
+        removals_[dir]->add({place(id, dir), std::move(partition), std::move(tell)});
     });
 }
 
@@ -244,7 +264,7 @@ void Partitions::remove_strays(const std::function<bool(const TopicPartition&)>&
                 "brokers",
                 log_dirs_[dir], directory_name(id));
             placement_->remove(id);
-            strays.push_back(place(id, dir, directory_name(id)));
+            strays.push_back(place(id, dir));
         }
         removals_[dir]->remove_now(strays);
     }
@@ -331,6 +351,8 @@ base::Status Partitions::close() {
             locals_[i]->tick.reset();
             locals_[i]->scrub->stop();
             if (i == 0) cleaning_->stop();
+            if (i == 0) dir_balancer_->stop();
+            moves_->stop(shards_.at(i));
             for (auto& [id, entry] : locals_[i]->entries) {
                 if (entry.partition) first.Update(entry.partition->close());
                 locals_[i]->peers.exchange->closed(id);

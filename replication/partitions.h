@@ -5,7 +5,9 @@
 #include <limits>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -17,6 +19,7 @@
 #include "kafka/errors.h"
 #include "replication/cleaning_options.h"
 #include "replication/donors.h"
+#include "replication/move_options.h"
 #include "replication/partition.h"
 #include "replication/scrub_options.h"
 #include "replication/set_aside/options.h"
@@ -25,6 +28,8 @@
 namespace replication {
 
 class Cleaning;
+class DirBalancer;
+class DirMoves;
 class Placement;
 class Removals;
 class Scrub;
@@ -75,6 +80,12 @@ class Partitions {
     /// A write or a sync failed in it: what lies there can be read, but nothing is appended any
     /// more, and its partitions are led and followed by other brokers where there are any.
     bool fenced(size_t log_dir) const { return shared_[log_dir]->fenced(); }
+    /// Fenced, or its journal could not be replayed.
+    bool failed(size_t log_dir) const;
+    bool cordoned(size_t log_dir) const { return shared_[log_dir]->cordoned(); }
+    uint64_t reserve_bytes() const { return shared_.front()->reserve_bytes(); }
+    /// The index of a path in log_dirs().
+    std::optional<size_t> find_log_dir(std::string_view path) const;
     /// See LogDir::sync_times.
     const base::Histogram& sync_times(size_t log_dir, const io::Shard& shard) const {
         return shared_[log_dir]->sync_times(shard);
@@ -120,8 +131,18 @@ class Partitions {
     /// Closes the partition and deletes its data for good. `done` runs on the home shard.
     void remove(const base::TopicPartition&, base::Function<void(const base::Status&)> done);
 
+    /// A replica that comes to this broker later is to be placed there. From any thread.
+    void prefer_log_dir(const std::string& topic, base::PartitionIndex, size_t log_dir);
+    /// Cordons, and the rate and rules of moves: see DirMoves and DirBalancer. From any thread.
+    void set_move_options(const MoveOptions&);
+
     // On the home shard:
 
+    /// Begins to move the replica to a log directory, instead of any earlier destination. 56 if it
+    /// is offline; 9 if it is not here, with the effect of prefer_log_dir().
+    kafka::ErrorCode move(const base::TopicPartition&, const std::string& topic, size_t log_dir);
+    /// The copies of this shard's replicas that are moving or wait to; their lag is behind the log.
+    std::vector<Usage> future_usage(const io::Shard&) const;
     /// 3 if it is not here, 56 if it is offline.
     kafka::Outcome<Partition*> find(const base::TopicPartition&);
     void assign(const base::TopicPartition&, const replica::Assignment&);
@@ -168,6 +189,8 @@ class Partitions {
         const std::function<bool(const base::TopicPartition&)>& known) const;
 
   private:
+    friend class DirMoves;
+
     struct Entry {
         std::unique_ptr<Partition> partition;  // null: offline
         std::string why_offline;
@@ -209,18 +232,34 @@ class Partitions {
     void tell_all(Tell);
     storage::Log::Place place(const base::TopicPartition&, size_t log_dir,
                               const std::string& directory) const;
+    storage::Log::Place place(const base::TopicPartition&, size_t log_dir) const;
+    static std::string log_name(const std::string& topic, base::PartitionIndex);
     std::string directory_path(const base::TopicPartition&, size_t log_dir) const;
     /// The partitions that have a directory there, with this suffix to its name.
     base::Result<std::vector<base::TopicPartition>> stored_in(size_t log_dir,
                                                               std::string_view suffix = {}) const;
-    size_t choose_log_dir(const base::TopicPartition&);
+    size_t choose_log_dir(const base::TopicPartition&, std::optional<size_t> requested);
     struct Opened {
         size_t log_dir = 0;
         std::string name;
         base::Result<std::unique_ptr<storage::Log>> log;
+        std::optional<size_t> requested_log_dir;
     };
     void install(const base::TopicPartition&, Opened, const Partition::Options&,
                  const replica::Assignment&);
+
+    // partitions_moves.cc
+    void recover_moves();
+    /// An operator's choice, if there is one. Blocks.
+    std::optional<size_t> requested_log_dir(const base::TopicPartition&,
+                                            const std::string& name) const;
+    std::optional<size_t> log_dir_of(const base::TopicPartition&);
+    /// These three are for DirMoves, and need the partition to be open.
+    base::Status check_move(const base::TopicPartition&, size_t log_dir);
+    base::Result<std::shared_ptr<storage::FutureLog>> begin_move(const base::TopicPartition&,
+                                                                 size_t log_dir);
+    base::Result<bool> finish_move(const base::TopicPartition&, size_t log_dir,
+                                   storage::FutureLog&);
 
     // partitions_recovery.cc
     base::Result<std::unique_ptr<storage::Log>> open_log(const storage::Log::Place&, size_t log_dir,
@@ -274,6 +313,8 @@ class Partitions {
     std::vector<std::shared_ptr<Removals>> removals_;  // likewise
     std::vector<std::unique_ptr<Local>> locals_;       // by shard
     std::unique_ptr<Cleaning> cleaning_;
+    std::unique_ptr<DirMoves> moves_;
+    std::unique_ptr<DirBalancer> dir_balancer_;
     std::vector<std::shared_ptr<set_aside::Archive>> archives_;  // of log_dirs_
     bool clock_ahead_ = false;  // as was told; these two on the first shard
     base::TimestampMs clock_stored_ = 0;

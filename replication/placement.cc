@@ -15,7 +15,7 @@ size_t Placement::choose(const base::TopicPartition& id, std::span<const Candida
     erase(id);
     const auto cost = [&](size_t i) {
         const Candidate& c = candidates[i];
-        return std::tuple(c.failed, c.full, counts_[i], ~c.free_bytes);
+        return std::tuple(c.failed, c.full, c.cordoned, !c.requested, counts_[i], ~c.free_bytes);
     };
     size_t best = 0;
     for (size_t i = 1; i < candidates.size(); ++i)
@@ -27,6 +27,23 @@ size_t Placement::choose(const base::TopicPartition& id, std::span<const Candida
 void Placement::remove(const base::TopicPartition& id) {
     const std::lock_guard lock(mutex_);
     erase(id);
+}
+
+void Placement::prefer(const std::string& name, size_t log_dir) {
+    const std::lock_guard lock(mutex_);
+    if (preferred_.size() < max_preferred || preferred_.contains(name)) preferred_[name] = log_dir;
+}
+
+std::optional<size_t> Placement::preferred(const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    const auto found = preferred_.find(name);
+    return found == preferred_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::optional<size_t> Placement::take_preferred(const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    const auto node = preferred_.extract(name);
+    return node ? std::optional(node.mapped()) : std::nullopt;
 }
 
 void Placement::erase(const base::TopicPartition& id) {

@@ -9,6 +9,7 @@ moldau_library(storage
         journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
         lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
         partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
+        future_log.cc log_move.cc
         scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 
@@ -26,7 +27,7 @@ moldau_test(storage_test
         journal/damage_test.cc journal/frame_test.cc journal/journal_test.cc journal/loss_test.cc
         journal/space_test.cc large_snapshots_test.cc lineage_test.cc log_pieces_test.cc log_test.cc
         log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
-        retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
+        log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
     DEPS storage)
 
 moldau_test(log_sim

@@ -80,7 +80,7 @@ std::string purged_key(const base::TopicPartition&);
 std::string incomplete_key(const base::TopicPartition&);
 /// An empty row that exists until the directory and the first segment of a new log are durable.
 std::string creating_key(const base::TopicPartition&);
-/// Names a file that the log's directory must contain: see start_over().
+/// Names a file that the log's directory must contain: see start_over() and recover_move().
 std::string generation_key(const base::TopicPartition&);
 /// An empty row: see hold_incomplete().
 std::string held_key(const base::TopicPartition&);

@@ -58,6 +58,11 @@ class SparseIndex {
     static base::Result<SegmentSummary> load(io::Disk&, const std::string& path, SparseIndex& out);
     /// Brings the entries of a file into memory, so that the index can grow.
     base::Status unload_file();
+    /// Reads from an identical copy of its file from now on. Not for an index in memory.
+    void replace_file(std::shared_ptr<io::File> copy) {
+        file_ = std::move(copy);
+        verified_ = false;
+    }
 
   private:
     template <class Before>

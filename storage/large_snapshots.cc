@@ -84,6 +84,13 @@ size_t SnapshotFiles::backlog() const {
         std::ranges::count_if(files_, [](const auto& one) { return one.second.writing->load(); }));
 }
 
+std::vector<std::string> SnapshotFiles::written() const {
+    std::vector<std::string> names;
+    for (const auto& [at, file] : files_)
+        if (!*file.writing) names.push_back(file.name);
+    return names;
+}
+
 bool SnapshotFiles::is_writing(base::Offset at) const {
     const auto [first, last] = files_.equal_range(at);
     return std::any_of(first, last, [](const auto& one) { return one.second.writing->load(); });

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "storage/checkpoint.h"
 #include "storage/log.h"
@@ -39,6 +40,9 @@ class SnapshotFiles {
     std::string row(const Log::Place&, base::Offset, const ProducerSnapshot&, io::Shards* threads);
     /// Whether the snapshot at this offset is not on disk yet.
     bool is_writing(base::Offset) const;
+    /// The number of files that are not on disk yet, and the names of the others.
+    size_t backlog() const;
+    std::vector<std::string> written() const;
     /// Removes the files of all snapshots but those at these offsets.
     void keep_only(const Log::Place&, const std::set<base::Offset>&);
 
@@ -47,8 +51,6 @@ class SnapshotFiles {
         std::string name;
         std::shared_ptr<std::atomic<bool>> writing = std::make_shared<std::atomic<bool>>(false);
     };
-
-    size_t backlog() const;
 
     std::multimap<base::Offset, File> files_;
 };

@@ -29,6 +29,7 @@ namespace storage {
 
 class Journal;
 struct JournalLease;
+class LogMove;
 
 /// A range of a segment file: record batches exactly as they go to a client.
 /// Holding it keeps the file readable, even if retention removes the segment meanwhile.
@@ -266,6 +267,8 @@ class Log {
     /// Replacing segments with their compacted copies.
     virtual LogCompaction& compaction() = 0;
     virtual const LogCompaction& compaction() const = 0;
+    /// Moving to another log directory.
+    virtual LogMove& move() = 0;
 
     /// Clean shutdown: syncs all records, stores a producer snapshot and the recovery point. These
     /// rows survive power loss from the next synced write to the store on, whoever makes it:

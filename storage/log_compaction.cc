@@ -75,7 +75,8 @@ cleaner::LogFacts LogCompaction::facts(base::Offset high_watermark) const {
 cleaner::Dirty LogCompaction::find_dirty(base::Offset high_watermark, base::TimestampMs now) const {
     if (!log_.config_.cleanup_compact) return {};
     auto dirty = cleaner::find_dirty(facts(high_watermark), log_.config_.cleaning, now);
-    if (log_.repair_.any_damaged() || !log_.health_.ok()) dirty.due = false;
+    if (log_.repair_.any_damaged() || log_.move_.in_progress() || !log_.health_.ok())
+        dirty.due = false;
     return dirty;
 }
 

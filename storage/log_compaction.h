@@ -38,7 +38,7 @@ class LogCompaction {
     LogCompaction(const LogCompaction&) = delete;
     LogCompaction& operator=(const LogCompaction&) = delete;
 
-    /// The part of the log to compact. A damaged log is not due until it is repaired.
+    /// The part of the log to compact. A log is not due while it is damaged or moving.
     cleaner::Dirty find_dirty(base::Offset high_watermark, base::TimestampMs now) const;
     cleaner::Source source(base::Offset high_watermark) const;
     /// Begins to replace segments with their copy. Until end_swap() the log deletes no segments and
@@ -69,6 +69,7 @@ class LogCompaction {
 
   private:
     friend class PartitionLog;
+    friend class LogMove;
     friend class LogRepair;
 
     // For the log and its repair.

@@ -59,6 +59,7 @@ class LogRepair {
   private:
     friend class PartitionLog;
     friend class LogCompaction;
+    friend class LogMove;
 
     // For the log and its compaction.
 

@@ -58,11 +58,15 @@ base::Result<bool> has_segments(const Log::Place& place) {
                                [](const auto& n) { return parse_segment_name(n).has_value(); });
 }
 
+std::string generation_name(uint64_t generation) {
+    return "generation-" + std::to_string(generation);
+}
+
 base::Status start_over(const Log::Place& place, uint64_t generation) {
     io::Disk& disk = *place.disk;
     RETURN_IF_ERROR(mark_incomplete(*place.store, {&place.id, 1}));
     RETURN_IF_ERROR(move_aside(place));
-    const std::string name = "generation-" + std::to_string(generation);
+    const std::string name = generation_name(generation);
     RETURN_IF_ERROR(disk.make_directories(place.directory));
     RETURN_IF_ERROR(disk.open(place.directory + "/" + name, io::Open::create).status());
     RETURN_IF_ERROR(disk.sync_directory(place.directory));

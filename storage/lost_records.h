@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "base/status.h"
@@ -23,13 +24,16 @@ base::Status release_hold(const Log::Place&);
 
 base::Result<bool> has_segments(const Log::Place&);
 
+/// The name of the file that ties a directory to its rows: see generation_key().
+std::string generation_name(uint64_t generation);
+
 /// Replaces the log with an empty, incomplete one. Its files are moved aside, replacing any that
 /// were moved aside before. `generation`, a random number, ties the new rows to the new directory.
 /// After a crash or an error it can be called again.
 base::Status start_over(const Log::Place&, uint64_t generation);
 
-/// Whether the directory predates the last start_over(), so that the rows describe other files: its
-/// disk was unmounted then, and is back.
+/// Whether the directory predates the last start_over() or move, so that the rows describe other
+/// files: its disk was unmounted then, and is back.
 base::Result<bool> is_stale(const Log::Place&);
 
 }  // namespace storage

@@ -8,6 +8,7 @@
 #include "storage/checkpoint.h"
 #include "storage/large_snapshots.h"
 #include "storage/log.h"
+#include "storage/log_move.h"
 #include "storage/recovery.h"
 #include "storage/retention.h"
 #include "storage/segment.h"
@@ -69,12 +70,14 @@ class PartitionLog final : public Log {
     const LogRepair& repair() const override { return repair_; }
     LogCompaction& compaction() override { return compaction_; }
     const LogCompaction& compaction() const override { return compaction_; }
+    LogMove& move() override { return move_; }
 
     base::Status close(base::Offset high_watermark) override;
     const std::string& name() const override { return place_.label(); }
 
   private:
     friend class LogCompaction;
+    friend class LogMove;
     friend class LogRepair;
 
     /// A sync that is being carried out elsewhere.
@@ -228,6 +231,7 @@ class PartitionLog final : public Log {
     // After `segments_`, which their constructors read.
     LogCompaction compaction_;
     LogRepair repair_;
+    LogMove move_{*this};
 };
 
 }  // namespace storage

@@ -60,7 +60,7 @@ std::string parent_of(const std::string& path) {
 }
 
 Segment::Segment(io::Disk& disk, std::string directory, base::Offset base, base::TimestampMs now)
-    : disk_(disk),
+    : disk_(&disk),
       directory_(std::move(directory)),
       base_(base),
       end_(base),
@@ -73,8 +73,8 @@ std::unique_ptr<Segment> Segment::planned(io::Disk& disk, const std::string& dir
 }
 
 base::Status Segment::make_file() {
-    RETURN_IF_ERROR(remove_index(disk_, directory_, base_));
-    ASSIGN_OR_RETURN(file_, disk_.open(path(segment_name(base_)), io::Open::create_new));
+    RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
+    ASSIGN_OR_RETURN(file_, disk_->open(path(segment_name(base_)), io::Open::create_new));
     return base::ok();
 }
 
@@ -106,12 +106,12 @@ base::Result<std::unique_ptr<Segment>> Segment::copy_of(io::Disk& disk,
 }
 
 base::Status Segment::take_place() {
-    RETURN_IF_ERROR(disk_.rename(file_->path(), path(segment_name(base_))));
-    ASSIGN_OR_RETURN(file_, disk_.open(path(segment_name(base_)), io::Open::existing));
+    RETURN_IF_ERROR(disk_->rename(file_->path(), path(segment_name(base_))));
+    ASSIGN_OR_RETURN(file_, disk_->open(path(segment_name(base_)), io::Open::existing));
     return base::ok();
 }
 
-void Segment::discard_copy() { disk_.remove(file_->path()).IgnoreError(); }
+void Segment::discard_copy() { disk_->remove(file_->path()).IgnoreError(); }
 
 base::Status Segment::mark_damaged(base::Offset end) {
     damaged_ = true;
@@ -119,13 +119,13 @@ base::Status Segment::mark_damaged(base::Offset end) {
     bytes_ = file_->size();
     index_saved_ = false;
     const std::string index = path(index_name(base_));
-    if (!disk_.exists(index)) return base::ok();
-    RETURN_IF_ERROR(disk_.remove(index));
-    return disk_.sync_directory(directory_);
+    if (!disk_->exists(index)) return base::ok();
+    RETURN_IF_ERROR(disk_->remove(index));
+    return disk_->sync_directory(directory_);
 }
 
 base::Result<bool> Segment::load_summary(base::Offset end) {
-    auto summary = SparseIndex::load(disk_, path(index_name(base_)), index_);
+    auto summary = SparseIndex::load(*disk_, path(index_name(base_)), index_);
     if (!summary.ok()) {
         if (absl::IsNotFound(summary.status()) || absl::IsDataLoss(summary.status())) return false;
         return summary.status();
@@ -337,9 +337,10 @@ base::Result<SegmentCut> Segment::prefix(base::Offset offset) const {
 }
 
 base::Status Segment::cut_back(const SegmentCut& cut) {
+    ++truncations_;
     if (damaged_) RETURN_IF_ERROR(resume_at(cut));
     make_active();
-    RETURN_IF_ERROR(remove_index(disk_, directory_, base_));
+    RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
     if (file_->size() > cut.bytes) RETURN_IF_ERROR(file_->truncate(cut.bytes));
     end_ = cut.end;
     bytes_ = cut.bytes;
@@ -354,6 +355,18 @@ base::Status Segment::cut_back(const SegmentCut& cut) {
     return base::ok();
 }
 
+void Segment::relocate(io::Disk& disk, const std::string& directory, std::shared_ptr<io::File> file,
+                       std::shared_ptr<io::File> index) {
+    disk_ = &disk;
+    directory_ = directory;
+    file_ = std::move(file);
+    index_saved_ = index_saved_ && index != nullptr;
+    if (index_.in_memory()) return;
+    if (index) return index_.replace_file(std::move(index));
+    index_ = SparseIndex();
+    indexed_from_ = bytes_;
+}
+
 SegmentSummary Segment::summary() const {
     return {base_, end_, bytes_, first_timestamp_, newest_, written_at_};
 }
@@ -361,7 +374,7 @@ SegmentSummary Segment::summary() const {
 base::Result<std::shared_ptr<io::File>> Segment::save_index() {
     RETURN_IF_ERROR(complete_index());
     make_active();
-    ASSIGN_OR_RETURN(auto file, index_.save(disk_, path(index_name(base_)), summary()));
+    ASSIGN_OR_RETURN(auto file, index_.save(*disk_, path(index_name(base_)), summary()));
     index_saved_ = true;
     return file;
 }
@@ -369,8 +382,8 @@ base::Result<std::shared_ptr<io::File>> Segment::save_index() {
 base::Result<std::string> Segment::mark_deleted() {
     const std::string from = path(segment_name(base_));
     const std::string to = from + std::string(deleted_suffix);
-    RETURN_IF_ERROR(disk_.rename(from, to));
-    RETURN_IF_ERROR(remove_index(disk_, directory_, base_));
+    RETURN_IF_ERROR(disk_->rename(from, to));
+    RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
     return to;
 }
 

@@ -137,12 +137,17 @@ class Segment {
     /// Cuts the file back to a prefix, which is whole, and removes the index file, which speaks of
     /// more.
     base::Status cut_back(const SegmentCut&);
+    /// How often it was cut back: bytes that were read before may have changed.
+    uint64_t truncations() const { return truncations_; }
+    /// Continues in identical copies of its files in another directory. `index` may be null.
+    void relocate(io::Disk&, const std::string& directory, std::shared_ptr<io::File> file,
+                  std::shared_ptr<io::File> index);
     /// Writes the index file, not synced.
     base::Result<std::shared_ptr<io::File>> save_index();
     /// Whether the index file speaks of all that is here.
     bool index_saved() const { return index_saved_; }
     /// Removes both files, or renames the segment's for removal later.
-    base::Status remove() { return remove_segment(disk_, directory_, base_); }
+    base::Status remove() { return remove_segment(*disk_, directory_, base_); }
     base::Result<std::string> mark_deleted();
 
   private:
@@ -155,7 +160,7 @@ class Segment {
     template <class Search>
     base::Result<IndexEntry> search(Search) const;
 
-    io::Disk& disk_;
+    io::Disk* disk_;
     std::string directory_;
     base::Offset base_;
     base::Offset end_;
@@ -173,6 +178,7 @@ class Segment {
     uint32_t interval_ = 4096;
     bool index_saved_ = false;
     bool damaged_ = false;
+    uint64_t truncations_ = 0;
 };
 
 }  // namespace storage

@@ -98,7 +98,7 @@ PURE = [
     r"io/memory_queue",
     r"replication/streams/(outbox|wire)",
     r"replication/replica/\w+",
-    r"replication/unknown_producers",
+    r"replication/(dir_plan|unknown_producers)",
     r"broker/audit/(queue|\w*changes|results)",
     r"broker/(access/refresh_schedule|network/graceful_close|requests/leader_view)",
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|pending_offsets)",

@@ -49,7 +49,7 @@ http::Response sizes_response(const kafka::DescribeLogDirsResponse& response,
             if (topic == listed.end()) continue;
             for (const auto& log : logs.partitions) {
                 const auto* partition = topic->second->partition(log.partition_index);
-                if (partition != nullptr && partition->leader.value == broker)
+                if (partition != nullptr && partition->leader.value == broker && !log.is_future_key)
                     sizes[{logs.name, log.partition_index}] = log.partition_size;
             }
         }

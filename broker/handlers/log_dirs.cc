@@ -3,7 +3,6 @@
 #include <filesystem>
 #include <map>
 
-#include "absl/container/flat_hash_map.h"
 #include "base/contains.h"
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
@@ -19,7 +18,26 @@ namespace {
 
 using kafka::DescribeLogDirsRequest;
 using kafka::DescribeLogDirsResponse;
-using Usages = std::vector<replication::Partitions::Usage>;
+
+struct ReplicaUsage : replication::Partitions::Usage {
+    bool is_future = false;
+};
+using Usages = std::vector<ReplicaUsage>;
+
+/// Brokers usually name their directories alike, so behind one address each path begins with this.
+std::string broker_prefix(base::BrokerId id) { return std::to_string(id.value) + ":"; }
+
+bool has_broker_prefix(const std::string& path) {
+    const size_t digits = path.find_first_not_of("0123456789");
+    return digits != 0 && digits != std::string::npos && path[digits] == ':';
+}
+
+Usages usages_of(const replication::Partitions& partitions, const io::Shard& shard) {
+    Usages out;
+    for (const auto& usage : partitions.usage(shard)) out.push_back({usage, false});
+    for (const auto& usage : partitions.future_usage(shard)) out.push_back({usage, true});
+    return out;
+}
 
 bool is_partition_requested(const DescribeLogDirsRequest& request, const std::string& topic,
                             int32_t index) {
@@ -41,7 +59,8 @@ DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDir
         by_dir[usage.log_dir][topic->name].push_back(
             {.partition_index = usage.id.index,
              .partition_size = static_cast<int64_t>(usage.bytes),
-             .offset_lag = usage.lag});
+             .offset_lag = usage.lag,
+             .is_future_key = usage.is_future});
     }
     DescribeLogDirsResponse response;
     for (size_t i = 0; i < dirs.size(); ++i) {
@@ -74,7 +93,7 @@ void with_usages(const CallPtr& call, Done done) {
     auto state = std::make_shared<State>(State{std::move(done), {}, shards.count()});
     for (size_t i = 0; i < shards.count(); ++i) {
         shards.at(i).post([call, state, &shard = shards.at(i)] {
-            auto usages = call->services.partitions.usage(shard);
+            auto usages = usages_of(call->services.partitions, shard);
             call->local.shard.post([state, usages = std::move(usages)] {
                 state->usages.insert(state->usages.end(), usages.begin(), usages.end());
                 if (--state->pending == 0) state->done(state->usages);
@@ -101,69 +120,133 @@ void describe_log_dirs(CallPtr call, DescribeLogDirsRequest request,
     if (reply_if_denied(*call, to_describe, rights::kClusterName, reply)) return;
     if (!call->relay)
         return describe_local_dirs(std::move(call), std::move(request), std::move(reply));
-    // Brokers usually name their directories alike, so each path is prefixed with the broker's id.
     gather(call, request, std::move(reply), describe_local_dirs,
            [](DescribeLogDirsResponse& all, const DescribeLogDirsResponse& part,
               base::BrokerId broker_id) {
                for (const auto& one : part.results) {
                    auto& out = all.results.emplace_back(one);
-                   out.log_dir = std::to_string(broker_id.value) + ":" + one.log_dir;
+                   out.log_dir = broker_prefix(broker_id) + one.log_dir;
                }
            });
 }
 
 namespace {
 
+using kafka::AlterReplicaLogDirsRequest;
+using kafka::AlterReplicaLogDirsResponse;
 using kafka::ErrorCode;
 
-/// The directory of each partition, as an index into Partitions::log_dirs().
-using LogDirIndexes = absl::flat_hash_map<base::TopicPartition, size_t>;
+constexpr size_t max_moved_topic_name = 249;
 
-/// Replicas can't move: only the directory that a replica is already in is accepted.
-ErrorCode move_result(const Call& call, const LogDirIndexes& dir_indexes, const std::string& to,
-                      const std::string& topic, int32_t index) {
-    const auto& dirs = call.services.partitions.log_dirs();
-    const auto dir = std::ranges::find(dirs, to);
-    if (dir == dirs.end()) return ErrorCode::log_dir_not_found;
-    const auto known = call.local.image->topic(topic);
-    const auto current = known ? dir_indexes.find({known->id, index}) : dir_indexes.end();
-    if (current == dir_indexes.end()) return ErrorCode::replica_not_available;
-    const bool already_there = current->second == static_cast<size_t>(dir - dirs.begin());
-    return already_there ? ErrorCode::none : ErrorCode::unsupported_version;
-}
+/// A replica to move, and where its error code goes in the response.
+struct ReplicaMove {
+    base::TopicPartition id;
+    std::string topic;
+    size_t log_dir = 0;
+    size_t result = 0;
+    size_t partition = 0;
+};
 
-/// Builds the response from `error_of(directory, topic, partition)`.
-template <class ErrorOf>
-kafka::AlterReplicaLogDirsResponse move_response(const kafka::AlterReplicaLogDirsRequest& request,
-                                                 ErrorOf error_of) {
-    kafka::AlterReplicaLogDirsResponse response;
+/// A response with the same error for all partitions.
+AlterReplicaLogDirsResponse move_response(const AlterReplicaLogDirsRequest& request,
+                                          ErrorCode error) {
+    AlterReplicaLogDirsResponse response;
     for (const auto& dir : request.dirs) {
         for (const auto& topic : dir.topics) {
             auto& out = response.results.emplace_back();
             out.topic_name = topic.name;
-            for (const auto index : topic.partitions)
-                out.partitions.push_back({index, error_of(dir.path, topic.name, index)});
+            for (const auto index : topic.partitions) out.partitions.push_back({index, error});
         }
     }
     return response;
 }
 
+/// The log directory, if it may get replicas. The path may have this broker's prefix.
+kafka::Outcome<size_t> destination(const Call& call, std::string_view path) {
+    const auto& partitions = call.services.partitions;
+    const std::string prefix = broker_prefix(call.services.settings.id);
+    if (path.starts_with(prefix)) path.remove_prefix(prefix.size());
+    const auto dir = partitions.find_log_dir(path);
+    if (!dir) return kafka::Error{ErrorCode::log_dir_not_found, {}};
+    if (partitions.failed(*dir)) return kafka::Error{ErrorCode::kafka_storage_error, {}};
+    if (partitions.cordoned(*dir)) return kafka::Error{ErrorCode::invalid_replica_assignment, {}};
+    return *dir;
+}
+
+/// Fills in the errors that are known on this shard, and returns the other replicas.
+std::vector<ReplicaMove> check_moves(const Call& call, const AlterReplicaLogDirsRequest& request,
+                                     AlterReplicaLogDirsResponse& response) {
+    std::vector<ReplicaMove> moves;
+    size_t result = 0;
+    for (const auto& dir : request.dirs) {
+        const auto to = destination(call, dir.path);
+        for (const auto& topic : dir.topics) {
+            const auto known = call.local.image->topic(topic.name);
+            for (size_t i = 0; i < topic.partitions.size(); ++i) {
+                const auto index = topic.partitions[i];
+                ErrorCode& error = response.results[result].partitions[i].error_code;
+                if (!to.ok()) error = to.error().code;
+                else if (topic.name.size() > max_moved_topic_name)
+                    error = ErrorCode::invalid_topic_exception;
+                else if (known) moves.push_back({{known->id, index}, topic.name, *to, result, i});
+                else call.services.partitions.prefer_log_dir(topic.name, index, *to);
+            }
+            ++result;
+        }
+    }
+    return moves;
+}
+
+void alter_local_dirs(CallPtr call, AlterReplicaLogDirsRequest request,
+                      Reply<AlterReplicaLogDirsResponse> reply) {
+    struct State {
+        Reply<AlterReplicaLogDirsResponse> reply;
+        AlterReplicaLogDirsResponse response;
+        size_t pending = 0;
+    };
+    auto response = move_response(request, ErrorCode::replica_not_available);
+    std::map<io::Shard*, std::vector<ReplicaMove>> by_shard;
+    for (auto& move : check_moves(*call, request, response))
+        by_shard[&call->services.partitions.home(move.id)].push_back(std::move(move));
+    if (by_shard.empty()) return reply(std::move(response));
+    auto state =
+        std::make_shared<State>(State{std::move(reply), std::move(response), by_shard.size()});
+    for (auto& [shard, moves] : by_shard) {
+        shard->post([call, state, moves = std::move(moves)]() mutable {
+            // Each shard writes only the error codes of its own partitions.
+            for (const ReplicaMove& move : moves)
+                state->response.results[move.result].partitions[move.partition].error_code =
+                    call->services.partitions.move(move.id, move.topic, move.log_dir);
+            call->local.shard.post([state = std::move(state)] {
+                if (--state->pending == 0) state->reply(std::move(state->response));
+            });
+        });
+    }
+}
+
+/// Only the broker that a path names knows the directory.
+void merge_moves(AlterReplicaLogDirsResponse& all, const AlterReplicaLogDirsResponse& part) {
+    if (all.results.empty()) all = part;
+    for (size_t i = 0; i < std::min(all.results.size(), part.results.size()); ++i) {
+        auto& merged = all.results[i].partitions;
+        const auto& added = part.results[i].partitions;
+        for (size_t j = 0; j < std::min(merged.size(), added.size()); ++j)
+            if (merged[j].error_code == ErrorCode::log_dir_not_found) merged[j] = added[j];
+    }
+}
+
 }  // namespace
 
-void alter_replica_log_dirs(CallPtr call, kafka::AlterReplicaLogDirsRequest request,
-                            Reply<kafka::AlterReplicaLogDirsResponse> reply) {
+void alter_replica_log_dirs(CallPtr call, AlterReplicaLogDirsRequest request,
+                            Reply<AlterReplicaLogDirsResponse> reply) {
     constexpr auto to_alter = kafka::right(kafka::ApiKey::alter_replica_log_dirs,
                                            rights::Operation::alter, rights::ResourceType::cluster);
     if (const auto denial = authorize(*call, to_alter); denial != ErrorCode::none)
-        return reply(move_response(request, [denial](const auto&...) { return denial; }));
-    with_usages(call, [call, request = std::move(request),
-                       reply = std::move(reply)](const Usages& usages) mutable {
-        LogDirIndexes dir_indexes;
-        for (const auto& usage : usages) dir_indexes.emplace(usage.id, usage.log_dir);
-        reply(move_response(request, [&](const auto&... replica) {
-            return move_result(*call, dir_indexes, replica...);
-        }));
-    });
+        return reply(move_response(request, denial));
+    // Behind one address all brokers get the request, so a path must name its broker.
+    for (auto& dir : request.dirs)
+        if (call->relay && !has_broker_prefix(dir.path)) dir.path.clear();
+    ask_all(std::move(call), std::move(request), std::move(reply), alter_local_dirs, merge_moves);
 }
 
 }  // namespace broker::handlers

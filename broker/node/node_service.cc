@@ -6,6 +6,7 @@
 #include "broker/membership/clean_stop.h"
 #include "broker/node/node_parts.h"
 #include "broker/replicas/cleaning.h"
+#include "broker/replicas/move_options.h"
 #include "broker/replicas/set_aside.h"
 #include "io/run_on.h"
 #include "spdlog/spdlog.h"
@@ -99,6 +100,7 @@ base::Status Node::Parts::join() {
     member->service().subscribe(home(), [this](const auto& image, const auto& delta) {
         load_reporter->update(image);
         partitions->limit_set_aside(set_aside_options(image, settings.id, settings.static_configs));
+        partitions->set_move_options(move_options(*image, settings));
         follower->take(image, delta);
         if (throttled.take(*image, *delta) && replicates_) streams.set_throttles(throttled.now());
         partitions->clean(cleaning_options(*image, settings.id, settings.static_configs));

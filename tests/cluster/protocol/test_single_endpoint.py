@@ -13,6 +13,7 @@ from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.balancer import Balancer
 from tests.support.cluster_state import ALL
+from tests.support.log_dirs import alter_log_dir, describe_log_dirs
 
 PARTITIONS = 6
 
@@ -143,6 +144,14 @@ def test_each_broker_is_asked_for_what_is_its_own(behind_one):
                         behind_one.endpoint).json
     assert {p["leader"] for p in shown["partitions"]} == set(ALL)
     assert all(p["bytes"] == 0 for p in shown["partitions"])
+
+
+def test_a_log_directory_is_named_with_its_broker(behind_one):
+    make_topic(behind_one, "placed")
+    with behind_one.connect() as connection:
+        paths = list(describe_log_dirs(connection))
+        assert [alter_log_dir(connection, "placed", path) for path in paths] == [0, 0, 0]
+        assert [alter_log_dir(connection, "placed", path.split(":")[1]) for path in paths] == [57, 57, 57]
 
 
 def test_transactions_go_to_their_coordinators(behind_one):
