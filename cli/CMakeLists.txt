@@ -28,6 +28,8 @@ moldau_library(cli
         cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
         cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
         cluster/transactions.cc cluster/users.cc
+        cluster/balance.cc cluster/balance_view.cc cluster/balance_wait.cc cluster/voters.cc
+        commands/balance.cc commands/cluster_resize.cc commands/local_scaling.cc
         commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
         commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc commands/cluster.cc
         commands/cluster_features.cc commands/completion.cc commands/config.cc commands/config_explain.cc
@@ -54,6 +56,7 @@ moldau_library(cli
 moldau_test(cli_test
     SOURCES
         client/socket_test.cc
+        cluster/balance_test.cc partitions/reassign_test.cc
         cluster/features_test.cc cluster/health_test.cc cluster/lag_test.cc cluster/position_test.cc
         cluster/quorum_test.cc cluster/restart_test.cc cluster/transactions_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc

@@ -4,11 +4,12 @@
 
 namespace cli {
 
-base::Status alter_configs(KafkaClient& client, const std::vector<Alteration>& alterations,
-                           const std::string& failed) {
+base::Result<std::optional<ConfigRejection>> request_config_change(
+    KafkaClient& client, const std::vector<Alteration>& alterations, bool validate_only) {
     constexpr int8_t set_value = 0, delete_value = 1;
-    if (alterations.empty()) return base::ok();
+    if (alterations.empty()) return std::nullopt;
     kafka::IncrementalAlterConfigsRequest request;
+    request.validate_only = validate_only;
     for (const Alteration& a : alterations) {
         auto& resource = request.resources.emplace_back();
         resource.resource_type = static_cast<int8_t>(a.what);
@@ -18,14 +19,21 @@ base::Status alter_configs(KafkaClient& client, const std::vector<Alteration>& a
                                         .config_operation = value ? set_value : delete_value,
                                         .value = value});
     }
-    ASSIGN_OR_RETURN(const auto answer,
+    ASSIGN_OR_RETURN(const auto response,
                      client.call<kafka::IncrementalAlterConfigsResponse>(request));
-    for (const auto& r : answer.responses)
+    for (const auto& r : response.responses)
         if (r.error_code != kafka::ErrorCode::none)
-            return failure(r.error_code, r.error_message,
-                           failed + " of " +
-                               owner_text(static_cast<ConfigOf>(r.resource_type), r.resource_name));
-    return base::ok();
+            return ConfigRejection{
+                r.error_code, r.error_message,
+                owner_text(static_cast<ConfigOf>(r.resource_type), r.resource_name)};
+    return std::nullopt;
+}
+
+base::Status alter_configs(KafkaClient& client, const std::vector<Alteration>& alterations,
+                           const std::string& failed) {
+    ASSIGN_OR_RETURN(const auto rejection, request_config_change(client, alterations));
+    if (!rejection) return base::ok();
+    return failure(rejection->code, rejection->message, failed + " of " + rejection->owner);
 }
 
 }  // namespace cli

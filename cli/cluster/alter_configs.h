@@ -18,6 +18,17 @@ struct Alteration {
     std::vector<std::pair<std::string, std::optional<std::string>>> options = {};
 };
 
+/// The first error in a broker's response to a change of options.
+struct ConfigRejection {
+    kafka::ErrorCode code = kafka::ErrorCode::none;
+    std::optional<std::string> message;
+    std::string owner;  // as owner_text() has it
+};
+/// For callers that act on the error code. Returns nothing if all changes were accepted.
+base::Result<std::optional<ConfigRejection>> request_config_change(KafkaClient&,
+                                                                   const std::vector<Alteration>&,
+                                                                   bool validate_only = false);
+
 /// Changes options while the brokers run, each owner's all or none. `failed` begins the message:
 /// "can't throttle replicas".
 base::Status alter_configs(KafkaClient&, const std::vector<Alteration>&, const std::string& failed);

@@ -41,7 +41,8 @@ base::Result<kafka::DescribeClusterResponse> describe_cluster(KafkaClient& clien
 }
 
 std::string owner_text(ConfigOf what, const std::string& owner) {
-    return what == ConfigOf::topic ? "'" + owner + "'" : "broker " + owner;
+    if (what == ConfigOf::topic) return "'" + owner + "'";
+    return owner.empty() ? "the cluster" : "broker " + owner;
 }
 
 base::Result<std::vector<Config>> describe_configs(

@@ -16,7 +16,7 @@ base::Result<kafka::DescribeClusterResponse> describe_cluster(KafkaClient& clien
 
 /// Whose options to ask for, numbered as DescribeConfigs has it.
 enum class ConfigOf : int8_t { topic = 2, broker = 4 };
-/// "'orders'", "broker 1"
+/// "'orders'", "broker 1", "the cluster"
 std::string owner_text(ConfigOf what, const std::string& owner);
 
 /// An option with the value that is in force.

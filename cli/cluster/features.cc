@@ -34,6 +34,14 @@ base::Status require_validate_only(Connection& broker, Deadline deadline) {
     return base::precondition("the broker can't check an update without making it");
 }
 
+base::Result<int16_t> finalized_level(Connection& broker, const std::string& feature,
+                                      Deadline deadline) {
+    ASSIGN_OR_RETURN(const auto versions, features_of(broker, deadline));
+    for (const auto& f : versions.finalized_features)
+        if (f.name == feature) return f.max_version_level;
+    return int16_t{0};
+}
+
 int16_t Feature::max_supported() const {
     int16_t out = 0;
     for (const auto& [broker, range] : supported) out = std::max(out, range.max);

@@ -33,6 +33,9 @@ struct Feature {
 /// Returns kFailedPrecondition if the broker would apply a validate-only update.
 base::Status require_validate_only(Connection&, Deadline);
 
+/// The cluster's level of a feature; 0 if it is disabled or unknown.
+base::Result<int16_t> finalized_level(Connection&, const std::string& feature, Deadline);
+
 /// Returns the features, sorted by name. Queries each unfenced broker for its supported levels.
 base::Result<std::vector<Feature>> describe_features(KafkaClient&);
 

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/ascii.h"
+#include "base/contains.h"
 #include "cli/terminal/output.h"
 
 namespace cli {
@@ -38,7 +39,8 @@ void count_brokers(const Survey& survey, Health& out) {
         const Broker* broker = best == nullptr ? nullptr : broker_at(*best, w.address);
         const auto id = broker ? std::optional(broker->broker_id) : std::nullopt;
         out.answering += w.answers() ? 1 : 0;
-        if (!w.answers() && (broker == nullptr || !broker->is_fenced))
+        const bool may_be_stopped = broker && (broker->is_fenced || base::contains(out.left, *id));
+        if (!w.answers() && !may_be_stopped)
             out.silent.push_back({id, w.address.text(), w.silence});
         if (w.mixed && id) out.mixed.push_back(*id);
         for (const std::string& warning : w.certificate_warnings)
@@ -136,8 +138,11 @@ std::vector<std::string> topics_out_of_sync(const kafka::MetadataResponse& metad
 }
 
 Health health_of(const Survey& survey, const base::Result<kafka::MetadataResponse>& metadata,
-                 const MinIsr& min_isr) {
+                 const MinIsr& min_isr, const BalanceStatus& balance) {
     Health out;
+    out.cordoned = brokers_in_state(balance, "cordoned");
+    out.leaving = brokers_in_state(balance, "leaving");
+    out.left = brokers_in_state(balance, "left");
     count_brokers(survey, out);
     const Witness* best = survey.best();
     if (best == nullptr) return out;
@@ -156,6 +161,12 @@ State Health::state() const {
     return problems().empty() ? State::healthy : State::degraded;
 }
 
+std::vector<int32_t> Health::missing() const {
+    std::vector<int32_t> out = fenced;
+    std::erase_if(out, [this](int32_t id) { return base::contains(left, id); });
+    return out;
+}
+
 std::vector<std::string> Health::problems() const {
     std::vector<std::string> out;
     const auto one_or_more = [](size_t count, const char* one, const char* more) {
@@ -167,9 +178,9 @@ std::vector<std::string> Health::problems() const {
         return {all};
     }
     if (!controller) out.emplace_back("no controller is active");
-    if (!fenced.empty())
+    if (!missing().empty())
         out.push_back(
-            named("broker", "brokers", fenced, " is out of service", " are out of service"));
+            named("broker", "brokers", missing(), " is out of service", " are out of service"));
     for (const Silent& s : silent)
         if (s.broker) out.push_back("broker " + std::to_string(*s.broker) + ": " + s.why);
     if (!cut_off.empty())
@@ -219,7 +230,7 @@ std::vector<std::string> Health::what_to_do() const {
             "segment. Its broker's log has the cause.");
     if (controller && !leaderless.empty()) out.push_back(how_to_get_leaders(*this));
     if (!unheard.empty()) out.emplace_back("To see more: moldau controller status");
-    if (!fenced.empty()) out.emplace_back("To see more: moldau broker list");
+    if (!missing().empty()) out.emplace_back("To see more: moldau broker list");
     if (degraded.empty()) return out;
     std::string topics = "To see more: moldau topic describe";
     for (size_t i = 0; i < std::min(degraded.size(), max_listed); ++i) topics += " " + degraded[i];
@@ -256,6 +267,9 @@ std::string Health::line(bool colour) const {
     if (epoch) out += "  epoch " + std::to_string(*epoch);
     out += "  offline " + std::to_string(offline) + "  under-min-isr " +
            std::to_string(under_min_isr) + "  under-replicated " + std::to_string(under_replicated);
+    if (!cordoned.empty()) out += "  cordoned " + joined(cordoned);
+    if (!leaving.empty()) out += "  leaving " + joined(leaving);
+    if (!left.empty()) out += "  left " + joined(left);
     return out;
 }
 
@@ -274,6 +288,9 @@ nlohmann::ordered_json Health::json() const {
             {"brokers", registered},
             {"active", registered - fenced.size()},
             {"fenced", fenced},
+            {"cordoned", cordoned},
+            {"leaving", leaving},
+            {"left", left},
             {"answering", answering},
             {"silent", silences},
             {"cut_off", cut_off},

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/survey.h"
 #include "kafka/messages/metadata.h"
@@ -27,6 +28,8 @@ struct Health {
     std::string cluster;
     size_t registered = 0;        // brokers
     std::vector<int32_t> fenced;  // those of them that are out of service
+    std::vector<int32_t> cordoned, leaving;
+    std::vector<int32_t> left;  // leaving and empty: they may be stopped
     std::optional<int32_t> controller;
     std::optional<int32_t> epoch;  // nothing: the brokers don't tell
     size_t answering = 0;          // of the brokers that were asked
@@ -52,6 +55,8 @@ struct Health {
     std::vector<OfflineLog> offline_logs;  // on brokers in service: unopened, failed or corrupt
 
     State state() const;
+    /// The fenced brokers, except those that have left.
+    std::vector<int32_t> missing() const;
     /// What is wrong, as a sentence each; empty: nothing.
     std::vector<std::string> problems() const;
     /// What to do about it, and the commands that show it, a line each.
@@ -68,6 +73,7 @@ std::vector<std::string> topics_out_of_sync(const kafka::MetadataResponse&);
 
 /// min.insync.replicas of those topics at least.
 /// Brokers that know no quorum at all say in Metadata who the controller is.
-Health health_of(const Survey&, const base::Result<kafka::MetadataResponse>&, const MinIsr&);
+Health health_of(const Survey&, const base::Result<kafka::MetadataResponse>&, const MinIsr&,
+                 const BalanceStatus& = {});
 
 }  // namespace cli

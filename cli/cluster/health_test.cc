@@ -156,6 +156,17 @@ TEST_F(HealthTest, FencedBrokersAreNamed) {
     EXPECT_THAT(health().problems(), ElementsAre("broker 0 is out of service"));
 }
 
+TEST_F(HealthTest, AStoppedBrokerThatHasLeftIsNoProblem) {
+    broker(0).is_fenced = true;
+    BalanceStatus balance{.brokers = {{.id = 1, .state = "cordoned"}, {.id = 2, .state = "left"}}};
+    const Health h = health_of(survey, metadata, min_isr, balance);
+    EXPECT_EQ(h.state(), State::healthy);
+    EXPECT_THAT(h.line(false), testing::EndsWith("under-replicated 0  cordoned 1  left 2"));
+    balance.brokers[1].state = "leaving";
+    EXPECT_THAT(health_of(survey, metadata, min_isr, balance).problems(),
+                ElementsAre("broker 2 is out of service"));
+}
+
 TEST_F(HealthTest, PartitionsAreCountedByWhatIsWrong) {
     add("offline", {partition(-1, {1, 2}, {1})});
     add("short", {partition(0, {0, 1, 2}, {0}), partition(0, {0, 1, 2}, {0, 1})});

@@ -39,18 +39,28 @@ std::string ago(const std::optional<int64_t>& ms) {
 
 Json or_null(const std::optional<int64_t>& value) { return value ? Json(*value) : Json(); }
 
+bool is_unheard(const Quorum& quorum, const Quorum::Replica& member) {
+    constexpr int64_t long_ms = 5000;
+    const auto leader =
+        std::ranges::find(quorum.voters, quorum.leader_id, &Quorum::Replica::replica_id);
+    return leader != quorum.voters.end() && leader->last_caught_up_timestamp >= 0 &&
+           member.replica_id != quorum.leader_id &&
+           leader->last_caught_up_timestamp - member.last_fetch_timestamp > long_ms;
+}
+
 }  // namespace
 
 std::vector<int32_t> unheard(const Quorum& quorum) {
-    constexpr int64_t long_ms = 5000;
     std::vector<int32_t> out;
-    const auto leader =
-        std::ranges::find(quorum.voters, quorum.leader_id, &Quorum::Replica::replica_id);
-    if (leader == quorum.voters.end() || leader->last_caught_up_timestamp < 0) return out;
     for (const auto& r : quorum.voters)
-        if (r.replica_id != quorum.leader_id &&
-            leader->last_caught_up_timestamp - r.last_fetch_timestamp > long_ms)
-            out.push_back(r.replica_id);
+        if (is_unheard(quorum, r)) out.push_back(r.replica_id);
+    return out;
+}
+
+std::vector<int32_t> responsive_observers(const Quorum& quorum) {
+    std::vector<int32_t> out;
+    for (const auto& r : quorum.observers)
+        if (!is_unheard(quorum, r)) out.push_back(r.replica_id);
     return out;
 }
 

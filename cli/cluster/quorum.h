@@ -27,6 +27,8 @@ struct Quorum {
 
 /// Voters that the leader has not heard for longer than any pause of a controller that is well.
 std::vector<int32_t> unheard(const Quorum&);
+/// Observers that the leader has heard within that time.
+std::vector<int32_t> responsive_observers(const Quorum&);
 
 /// A member of the quorum, as it is shown.
 struct QuorumRow {

@@ -34,6 +34,7 @@ bool RestartCheck::in_vain() const {
 }
 
 std::string RestartCheck::headline() const {
+    if (refusal) return "broker " + std::to_string(broker) + " may not stop yet: " + *refusal;
     return counted(static_cast<int64_t>(blocked_by.size()), "partition") +
            " would have too few replicas in sync without broker " + std::to_string(broker);
 }
@@ -59,6 +60,7 @@ nlohmann::ordered_json RestartCheck::json() const {
     return {{"broker", broker},
             {"can_restart", can_restart()},
             {"blocked_by", blocks},
+            {"refusal", refusal ? Json(*refusal) : Json()},
             {"unreplicated", unreplicated},
             {"leaders", leaders}};
 }

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,8 +29,9 @@ struct RestartCheck {
     size_t leaders = 0;  // partitions that it leads
     std::vector<Block> blocked_by;
     size_t unreplicated = 0;  // partitions that lie on it alone, and are gone meanwhile in any case
+    std::optional<std::string> refusal;  // the controller's reason not to approve the stop
 
-    bool can_restart() const { return blocked_by.empty(); }
+    bool can_restart() const { return blocked_by.empty() && !refusal; }
     /// Of those that block it, none gets another replica in sync.
     bool in_vain() const;
     /// "2 partitions would have too few replicas in sync without broker 1"

@@ -2,11 +2,13 @@
 #include <nlohmann/json.hpp>
 
 #include "base/contains.h"
+#include "cli/cluster/balance.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/quorum.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
@@ -20,12 +22,22 @@ int32_t active_controller(KafkaClient& client) {
     return quorum.ok() ? quorum->leader_id : -1;
 }
 
-Json json_of(const Broker& broker, int32_t controller) {
+/// "active", "fenced, left"
+std::string broker_state_text(const Json& row) {
+    const std::string state = row["state"];
+    const std::string balance =
+        row["balance_state"].is_null() ? "" : row["balance_state"].get<std::string>();
+    return is_closed_state(balance) ? state + ", " + balance : state;
+}
+
+Json json_of(const Broker& broker, int32_t controller, const BalanceStatus& balance) {
+    const std::string balance_state = balance_state_of(balance, broker.broker_id);
     const Endpoint at{broker.host, static_cast<uint16_t>(broker.port)};
     return {{"broker", broker.broker_id},
             {"address", at.text()},
             {"rack", broker.rack ? Json(*broker.rack) : Json()},
             {"state", broker.is_fenced ? "fenced" : "active"},
+            {"balance_state", balance_state.empty() ? Json() : Json(balance_state)},
             {"controller", broker.broker_id == controller}};
 }
 
@@ -37,12 +49,13 @@ struct BrokerList {
         ASSIGN_OR_RETURN(const auto cluster,
                          client.retry([&] { return describe_cluster(client); }));
         const int32_t controller = active_controller(client);
+        const auto balance = controller < 0 ? BalanceStatus{} : balance_status_or_empty(client);
         Table table({"BROKER", "ADDRESS", "RACK", "STATE", "CONTROLLER"});
         auto json = Json::array();
         for (const auto& b : cluster.brokers) {
-            Json row = json_of(b, controller);
+            Json row = json_of(b, controller, balance);
             table.add({std::to_string(b.broker_id), row["address"], b.rack.value_or("-"),
-                       row["state"], b.broker_id == controller ? "yes" : "-"});
+                       broker_state_text(row), b.broker_id == controller ? "yes" : "-"});
             json.push_back(std::move(row));
         }
         print_table_or_json(common.format, table, json);
@@ -87,7 +100,9 @@ struct BrokerDescribe {
         }));
         ASSIGN_OR_RETURN(const auto metadata,
                          client.retry([&] { return client.metadata(std::nullopt); }));
-        Json json = json_of(broker, active_controller(client));
+        const int32_t controller = active_controller(client);
+        const auto balance = controller < 0 ? BalanceStatus{} : balance_status_or_empty(client);
+        Json json = json_of(broker, controller, balance);
         const Share share = share_of(id, metadata);
         json["leaders"] = share.leaders;
         json["replicas"] = share.replicas;
@@ -116,7 +131,7 @@ struct BrokerDescribe {
                       const std::optional<std::vector<Config>>& configs) {
         std::printf("broker %d  %s  rack %s  %s%s  leaders %s  replicas %s  out of sync %s\n",
                     broker.broker_id, json["address"].get<std::string>().c_str(),
-                    broker.rack.value_or("-").c_str(), json["state"].get<std::string>().c_str(),
+                    broker.rack.value_or("-").c_str(), broker_state_text(json).c_str(),
                     json["controller"] ? "  controller" : "", json["leaders"].dump().c_str(),
                     json["replicas"].dump().c_str(), json["out_of_sync"].dump().c_str());
         if (!configs || configs->empty()) return;
@@ -133,10 +148,26 @@ struct BrokerUnregister {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+        ASSIGN_OR_RETURN(const auto metadata,
+                         client.retry([&] { return client.metadata(std::nullopt); }));
+        const int64_t replicas = replicas_on({id}, metadata);
         RETURN_IF_ERROR(client.retry([&] { return unregister_broker(client, id); }));
-        if (common.format == Format::json) print_json({{"unregistered", id}});
+        if (common.format == Format::json)
+            print_json({{"unregistered", id}, {"replicas", replicas}});
         else std::printf("unregistered broker %d\n", id);
+        if (replicas > 0) warn_of_replicas(replicas, balance_status_or_empty(client));
         return base::ok();
+    }
+
+    void warn_of_replicas(int64_t replicas, const BalanceStatus& balance) const {
+        const bool repairs = !balance.state.empty() && balance.state != BalanceStatus::off;
+        print_warning(
+            brokers_text({id}) + " still has " + counted(replicas, "replica") + ". " +
+            (repairs ? "The balancer replaces them where another broker can take them (moldau "
+                       "balance status)"
+                     : "They stay out of sync until you move them (moldau partition move --from " +
+                           std::to_string(id) + ")") +
+            ". A partition with no other replica is offline until this broker starts again.");
     }
 };
 

@@ -3,9 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "base/contains.h"
+#include "cli/cluster/balance.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/look.h"
-#include "cli/cluster/quorum.h"
+#include "cli/cluster/voters.h"
 #include "cli/commands/options.h"
 #include "cli/partitions/carry_out.h"
 #include "cli/partitions/disks.h"
@@ -31,7 +32,9 @@ struct Decommission {
             std::printf("%s\n", plan_text(moves).c_str());
             return base::ok();
         }
-        RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return drain_broker(c, id, true); }));
+        RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return close_off(c, true); }));
+        // Replicas may have come to it until now.
+        ASSIGN_OR_RETURN(moves, look(common, [&](KafkaClient& c) { return planned(c); }));
         size_t moved = 0;
         while (!moves.empty()) {
             Pace how = pace;
@@ -44,6 +47,15 @@ struct Decommission {
         }
         if (unregister) RETURN_IF_ERROR(unregister_once_stopped());
         return tell_empty(moved);
+    }
+
+    /// A drain ends when the broker restarts; the cordon outlives that.
+    base::Status close_off(KafkaClient& client, bool closed) const {
+        ASSIGN_OR_RETURN(const auto balance, balance_status_if_any(client));
+        RETURN_IF_ERROR(drain_broker(client, id, closed));
+        if (balance.state.empty()) return base::ok();
+        if (!closed) RETURN_IF_ERROR(set_leaving(client, {}, {id}));
+        return cordon_broker(client, id, closed);
     }
 
     /// All that it has, to others that stay; what is on its way from it already goes on.
@@ -93,7 +105,7 @@ struct Decommission {
         for (const Moving& m : moving) back.push_back({m.topic, m.partition, std::nullopt});
         if (!back.empty())
             RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return alter_moves(c, back); }));
-        RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return drain_broker(c, id, false); }));
+        RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return close_off(c, false); }));
         if (common.format == Format::json) print_json({{"broker", id}, {"cancelled", back.size()}});
         else
             std::printf("broker %d stays: %s on the way from it %s taken back\n", id,
@@ -118,9 +130,7 @@ struct Decommission {
 
     base::Status tell_empty(size_t moved) const {
         const auto quorum = look(common, describe_quorum);
-        const bool votes =
-            quorum.ok() && std::ranges::find(quorum->voters, id, &Quorum::Replica::replica_id) !=
-                               quorum->voters.end();
+        const bool votes = quorum.ok() && is_voter(*quorum, id);
         if (common.format == Format::json) {
             print_json({{"broker", id},
                         {"moved", moved},
@@ -148,7 +158,8 @@ void add_broker_decommission(CLI::App& broker, Chosen& chosen) {
     command->add_flag("--dry-run", options->dry_run, "Only print the plan");
     command->add_flag("--unregister", options->unregister,
                       "Then wait until it is stopped, and unregister it");
-    command->add_flag("--cancel", options->cancel, "Cancel its moves, and let it lead again");
+    command->add_flag("--cancel", options->cancel,
+                      "Cancel its moves, and let it lead and get replicas again");
 }
 
 }  // namespace cli

@@ -79,7 +79,13 @@ struct Drain {
         std::optional<RestartCheck> check;  // the last one
         auto waited = look_until_done(common, end, [&](KafkaClient& client) -> base::Result<Left> {
             ASSIGN_OR_RETURN(check, restart_check(client, found.id));
-            if (!wait || check->can_restart() || check->in_vain()) return Left{};
+            if (!wait || check->in_vain()) return Left{};
+            if (check->can_restart()) {
+                // Only the controller knows which other brokers are about to stop.
+                check->refusal = "the controller has not approved it";
+                ASSIGN_OR_RETURN(check->refusal, request_stop(client, found.id));
+                return check->refusal ? Left{check->headline()} : Left{};
+            }
             return Left{counted(static_cast<int64_t>(check->blocked_by.size()), "partition") +
                         " can't do without broker " + std::to_string(found.id) + ": " +
                         check->blocked_by.front().text()};
@@ -162,8 +168,9 @@ void add_broker_drain(CLI::App& broker, Chosen& chosen) {
         broker, chosen, "drain", "Move a broker's leaderships to others, before it is stopped");
     drain_options->subject.common.timeout_seconds = 55;
     drain_options->subject.add_options(*drain);
-    drain->add_flag("--wait", drain_options->wait,
-                    "Until enough replicas are in sync everywhere without it");
+    drain->add_flag(
+        "--wait", drain_options->wait,
+        "Until enough replicas are in sync without it, and the controller approves the stop");
     auto [undrain, undrain_options] =
         add_command<Undrain>(broker, chosen, "undrain", "Let a broker lead again");
     undrain_options->subject.add_options(*undrain);

@@ -22,8 +22,9 @@ struct ClusterStatus {
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
         MinIsr needed;
-        const auto metadata = read_topics(survey, access, deadline, needed);
-        const Health health = health_of(survey, metadata, needed);
+        BalanceStatus balance;
+        const auto metadata = read_topics(survey, access, deadline, needed, balance);
+        const Health health = health_of(survey, metadata, needed, balance);
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
         std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
@@ -45,13 +46,19 @@ struct ClusterStatus {
     /// From the broker that knows most.
     static base::Result<kafka::MetadataResponse> read_topics(const Survey& survey,
                                                              const Access& access,
-                                                             Deadline deadline, MinIsr& needed) {
+                                                             Deadline deadline, MinIsr& needed,
+                                                             BalanceStatus& balance) {
         const Witness* best = survey.best();
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
+        if (best->quorum) balance = balance_status_or_empty(client);
         ASSIGN_OR_RETURN(auto metadata,
                          client.retry([&] { return client.metadata(std::nullopt); }));
+        remove_pending_copies(balance, metadata);
+        // A move may have begun since the status was read.
+        if (!balance.state.empty() && !topics_out_of_sync(metadata).empty())
+            remove_pending_copies(balance_status_or_empty(client), metadata);
         ASSIGN_OR_RETURN(
             needed, client.retry([&] { return min_isr_of(client, topics_out_of_sync(metadata)); }));
         return metadata;
@@ -61,14 +68,15 @@ struct ClusterStatus {
 }  // namespace
 
 void add_cluster(CLI::App& app, Chosen& chosen) {
-    CLI::App* cluster =
-        add_command_group(app, "cluster", "Show cluster health, and change its feature levels");
+    CLI::App* cluster = add_command_group(
+        app, "cluster", "Show cluster health; change its size and feature levels");
     auto [status, options] = add_command<ClusterStatus>(
         *cluster, chosen, "status",
         "One line on its health; exit code 1 if something is wrong, 3 if it can't be used");
     // Each broker named is asked, and each that they know of: it tells which of them is silent.
     options->common.timeout_seconds = 5;
     add_common_options(*status, options->common);
+    add_cluster_resize(*cluster, chosen);
     add_cluster_features(*cluster, chosen);
 }
 

@@ -77,8 +77,8 @@ base::Result<Words> group_names(const help::Completion& line) {
 /// The keys of a topic's or a node's configuration.
 Words config_keys(const help::Completion& line) {
     const bool of_topic = line.command->path.starts_with("moldau topic ");
-    const bool of_node =
-        line.command->option("--set-from") != nullptr || line.command->path == "moldau local start";
+    const bool of_node = line.command->option("--set-from") != nullptr ||
+                         line.command->path.starts_with("moldau local ");
     Words out;
     if (!of_topic && !of_node) return out;
     for (const auto& option : (of_topic ? config::topic_options() : config::broker_options()).all())

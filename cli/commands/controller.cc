@@ -1,23 +1,13 @@
-#include <algorithm>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
 #include "cli/cluster/look.h"
-#include "cli/cluster/quorum.h"
+#include "cli/cluster/voters.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/add_raft_voter.h"
-#include "kafka/messages/remove_raft_voter.h"
 
 namespace cli {
 namespace {
-
-using Replica = Quorum::Replica;
-
-const Replica* find(const std::vector<Replica>& replicas, int32_t id) {
-    const auto found = std::ranges::find(replicas, id, &Replica::replica_id);
-    return found == replicas.end() ? nullptr : &*found;
-}
 
 struct ControllerStatus {
     Common common;
@@ -47,50 +37,63 @@ struct Membership {
     int32_t id = 0;
 
     base::Status run() const {
-        RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return adds ? add(c) : remove(c); }));
+        RETURN_IF_ERROR(look(common, [&](KafkaClient& client) -> base::Status {
+            ASSIGN_OR_RETURN(const Quorum quorum, describe_quorum(client));
+            return adds ? add_voter(client, quorum, id) : remove_voter(client, quorum, id);
+        }));
         const char* done = adds ? "added" : "removed";
         if (common.format == Format::json) print_json({{done, id}});
         else std::printf("%s controller %d\n", done, id);
         return base::ok();
     }
+};
 
-    std::string node() const { return "node " + std::to_string(id); }
+/// Adds before it removes, so the quorum never has fewer voters than at the start.
+struct ControllerReplace {
+    Common common;
+    int32_t old_id = 0;
+    std::optional<int32_t> new_id;
 
-    base::Status add(KafkaClient& client) const {
-        ASSIGN_OR_RETURN(const Quorum quorum, describe_quorum(client));
-        if (find(quorum.voters, id) != nullptr)
-            return base::precondition(node() + " is a controller already");
-        const Replica* observer = find(quorum.observers, id);
-        const auto address = quorum.addresses.find(id);
-        if (observer == nullptr || address == quorum.addresses.end())
-            return base::precondition(node() +
-                                      " does not follow the controllers\nStart it with their "
-                                      "controller.quorum.voters, wait until moldau controller "
-                                      "status shows it, then try again.");
-        ASSIGN_OR_RETURN(const auto endpoints, parse_endpoints(address->second));
-        kafka::AddRaftVoterRequest request;
-        request.cluster_id.reset();
-        request.timeout_ms = client.request_timeout_ms();
-        request.voter_id = id;
-        request.voter_directory_id = observer->replica_directory_id;
-        request.listeners.push_back({"CONTROLLER", endpoints[0].host, endpoints[0].port});
-        ASSIGN_OR_RETURN(const auto answer, client.call<kafka::AddRaftVoterResponse>(request));
-        return check_error(answer, "can't make " + node() + " a controller");
+    base::Status run() const {
+        if (new_id == old_id)
+            return base::invalid(
+                "a controller can't replace itself\nIf it lost its disk, start it with an empty "
+                "one: it votes again once it has caught up.");
+        ASSIGN_OR_RETURN(const Quorum quorum, look(common, describe_quorum));
+        RETURN_IF_ERROR(require_voter(quorum, old_id));
+        if (new_id) RETURN_IF_ERROR(set_voter(*new_id, true));
+        ASSIGN_OR_RETURN(const int32_t added,
+                         new_id ? base::Result<int32_t>(*new_id) : promote_any(quorum));
+        if (const auto removed = set_voter(old_id, false); !removed.ok())
+            return {removed.code(), base::message(removed) + "\nNode " + std::to_string(added) +
+                                        " votes already. To finish: moldau controller remove " +
+                                        std::to_string(old_id)};
+        if (common.format == Format::json) print_json({{"added", added}, {"removed", old_id}});
+        else std::printf("added controller %d\nremoved controller %d\n", added, old_id);
+        return base::ok();
     }
 
-    base::Status remove(KafkaClient& client) const {
-        ASSIGN_OR_RETURN(const Quorum quorum, describe_quorum(client));
-        const Replica* voter = find(quorum.voters, id);
-        if (voter == nullptr)
-            return base::precondition(node() +
-                                      " is no controller\nTo see which are: moldau controller "
-                                      "status");
-        kafka::RemoveRaftVoterRequest request;
-        request.cluster_id.reset();
-        request.voter_id = id;
-        request.voter_directory_id = voter->replica_directory_id;
-        ASSIGN_OR_RETURN(const auto answer, client.call<kafka::RemoveRaftVoterResponse>(request));
-        return check_error(answer, "can't take " + node() + " out of the controllers");
+    /// Idempotent, because an attempt whose response was lost may have succeeded.
+    base::Status set_voter(int32_t id, bool votes) const {
+        return look(common, [&](KafkaClient& client) -> base::Status {
+            ASSIGN_OR_RETURN(const Quorum quorum, describe_quorum(client));
+            if (is_voter(quorum, id) == votes) return base::ok();
+            return votes ? add_voter(client, quorum, id) : remove_voter(client, quorum, id);
+        });
+    }
+
+    /// Only the active controller knows the observers' roles, so each is proposed in turn.
+    base::Result<int32_t> promote_any(const Quorum& quorum) const {
+        for (const int32_t id : responsive_observers(quorum)) {
+            const base::Status added = set_voter(id, true);
+            if (added.ok()) return id;
+            if (!absl::IsNotFound(added)) return added;
+        }
+        return base::precondition(
+            "no running node with the controller role can replace controller " +
+            std::to_string(old_id) +
+            "\nStart one with process.roles=broker,controller, and with itself added to its "
+            "controller.quorum.voters (or: moldau local add --controller). Then try again.");
     }
 };
 
@@ -111,6 +114,15 @@ void add_controller(CLI::App& app, Chosen& chosen) {
     add_membership(*controller, chosen, "add",
                    "Add a node to the controllers; it must follow them already");
     add_membership(*controller, chosen, "remove", "Remove a node from the controllers");
+    auto [replace, options] = add_client_command<ControllerReplace>(
+        *controller, chosen, "replace", "Make another node a controller in place of a lost one");
+    replace->add_option("OLD", options->old_id, "The controller to remove")
+        ->required()
+        ->check(at_least(0));
+    replace
+        ->add_option("NEW", options->new_id,
+                     "The node to add (default: the first that has the controller role)")
+        ->check(at_least(0));
     add_controller_transfer(*controller, chosen);
 }
 

@@ -43,20 +43,22 @@ struct BringUp {
     base::Status run(const Member& member) const {
         ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
         std::vector<Member> all{member};
-        size_t running = 1;
+        size_t controllers = member.settings.controller ? 1 : 0;
+        size_t running = controllers;
         for (Member& other : local::members(folders)) {
             if (other.folder.id() == member.folder.id()) continue;
-            if (other.folder.process()) ++running;
+            if (other.settings.controller) ++controllers;
+            if (other.settings.controller && other.folder.process()) ++running;
             all.push_back(std::move(other));
         }
         std::ranges::sort(all, {}, [](const Member& m) { return m.folder.id(); });
         RETURN_IF_ERROR(local::can_start({member}));
         ASSIGN_OR_RETURN(const local::Started started,
                          local::start_broker(member, local::voters(all), false));
-        const size_t majority = all.size() / 2 + 1;
+        const size_t majority = controllers / 2 + 1;
         if (running < majority) {
             std::printf("broker %d started (process %d); it serves once %zu of the %zu run\n",
-                        member.folder.id(), started.process.pid, majority, all.size());
+                        member.folder.id(), started.process.pid, majority, controllers);
             return base::ok();
         }
         base::Function<bool()> never = [] { return false; };
@@ -108,16 +110,20 @@ struct Start {
         return BringUp{directory, common}.run({folder, settings});
     }
 
-    /// How many brokers the directory is for: those that it has, or as asked.
-    base::Result<int32_t> size(const std::string& path) const {
-        const auto there = local::find_brokers(path);
-        if (!there.ok()) return brokers.value_or(default_brokers);
-        const int32_t size = there->back().id() + 1;
-        if (brokers && *brokers != size)
+    /// The brokers that the directory is for: those that it has, or as many as asked.
+    base::Result<std::vector<BrokerFolder>> folders_in(const std::string& path) const {
+        auto there = local::cluster_brokers(path);
+        if (!there.ok()) {
+            std::vector<BrokerFolder> out;
+            for (int32_t id = 0; id < brokers.value_or(default_brokers); ++id)
+                out.emplace_back(path, id);
+            return out;
+        }
+        if (brokers && *brokers != std::ssize(*there))
             return base::precondition(
-                path + " has a cluster of " + counted(size, "broker") +
+                path + " has a cluster of " + counted(std::ssize(*there), "broker") +
                 "\nTo start that: leave --brokers out. For another beside it: --dir and --port.");
-        return size;
+        return there;
     }
 
     /// The first user can only be made with the cluster, and without one nobody gets in.
@@ -136,10 +142,9 @@ struct Start {
 
     base::Status start_all() const {
         const std::string path = directory.absolute();
-        ASSIGN_OR_RETURN(const int32_t count, size(path));
+        ASSIGN_OR_RETURN(const auto folders, folders_in(path));
         std::vector<Member> all;
-        for (int32_t id = 0; id < count; ++id) {
-            const BrokerFolder folder(path, id);
+        for (const BrokerFolder& folder : folders) {
             ASSIGN_OR_RETURN(LaunchSettings settings, settings_of(folder));
             if (settings.controller_port == 0 || port)
                 settings.controller_port = local::controller_port(settings.port);
@@ -276,6 +281,7 @@ void add_local(CLI::App& app, Chosen& chosen) {
     add_send(*local, chosen, "kill", SIGKILL, "killed", "Kill one broker (SIGKILL)");
     add_send(*local, chosen, "pause", SIGSTOP, "paused", "Freeze one broker (SIGSTOP)");
     add_send(*local, chosen, "resume", SIGCONT, "resumed", "Resume a frozen broker (SIGCONT)");
+    add_local_scaling(*local, chosen);
     add_local_links(*local, chosen);
 }
 

@@ -18,6 +18,7 @@ struct Directory {
 
 // Below `moldau local`.
 void add_local_status(CLI::App& local, Chosen& chosen);
+void add_local_scaling(CLI::App& local, Chosen& chosen);  // add and remove
 void add_local_links(CLI::App& local, Chosen& chosen);
 
 }  // namespace cli

@@ -27,4 +27,15 @@ void add_pace_options(CLI::App& command, Pace& to) {
         ->check(CLI::PositiveNumber);
 }
 
+void WaitLimit::attach(CLI::App& command) {
+    timeout_ = command.get_option("--timeout")
+                   ->description(
+                       "Seconds until it gives up with exit code 4; the default limits each "
+                       "request, not the wait");
+}
+
+std::optional<std::chrono::steady_clock::time_point> WaitLimit::end(const Common& common) const {
+    return timeout_->count() > 0 ? std::optional(common.deadline()) : std::nullopt;
+}
+
 }  // namespace cli

@@ -1,4 +1,7 @@
 #pragma once
+#include <chrono>
+#include <optional>
+
 #include "cli/terminal/command.h"
 
 // Options shared by several commands.
@@ -11,5 +14,17 @@ struct Pace;
 void add_configuration_options(CLI::App& command, Configuration& to);
 /// --throttle, --wait and --within.
 void add_pace_options(CLI::App& command, Pace& to);
+
+/// For waits that may take hours: --timeout limits them only if it is given. By default they last
+/// as long as the cluster responds.
+class WaitLimit {
+  public:
+    /// `command` has --timeout already.
+    void attach(CLI::App& command);
+    std::optional<std::chrono::steady_clock::time_point> end(const Common&) const;
+
+  private:
+    const CLI::Option* timeout_ = nullptr;
+};
 
 }  // namespace cli

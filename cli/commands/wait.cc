@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/look.h"
 #include "cli/terminal/command.h"
@@ -66,7 +67,13 @@ struct WaitReady {
     }
 
     base::Result<Left> missing(KafkaClient& client) const {
-        ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
+        ASSIGN_OR_RETURN(auto cluster, describe_cluster(client));
+        if (std::ranges::any_of(cluster.brokers, [](const auto& b) { return b.is_fenced; })) {
+            const BalanceStatus balance = balance_status_or_empty(client);
+            std::erase_if(cluster.brokers, [&](const auto& b) {
+                return b.is_fenced && balance_state_of(balance, b.broker_id) == "left";
+            });
+        }
         const auto active =
             std::ranges::count_if(cluster.brokers, [](const auto& b) { return !b.is_fenced; });
         const auto wanted = std::max<int64_t>(brokers, std::ssize(cluster.brokers));

@@ -10,7 +10,6 @@
 #include "cli/local/faults.h"
 #include "cli/local/port.h"
 #include "cli/local/security.h"
-#include "cli/terminal/common.h"
 
 namespace cli::local {
 namespace {
@@ -84,11 +83,40 @@ std::vector<Member> members(const std::vector<BrokerFolder>& folders) {
     return out;
 }
 
+base::Result<Member> next_member(const std::vector<Member>& all) {
+    const Member& last = all.back();
+    if (last.settings.controller_port == 0)
+        return base::precondition(
+            "this cluster was started without controller listeners, so no broker can join it\nStop "
+            "it and start it again first.");
+    if (last.settings.port == UINT16_MAX)
+        return base::precondition("there is no port above that of " + name_of(last.folder));
+    const auto port = static_cast<uint16_t>(last.settings.port + 1);
+    return Member{BrokerFolder(last.folder.cluster_path(), last.folder.id() + 1),
+                  {.port = port,
+                   .controller_port = controller_port(port),
+                   .set = all.front().settings.set,
+                   .controller = false}};
+}
+
+base::Result<Common> client_options(const std::vector<Member>& all, Common common) {
+    common.bootstrap.clear();
+    for (const Member& member : all)
+        if (member.folder.process())
+            common.bootstrap +=
+                (common.bootstrap.empty() ? "" : ",") + address(member.settings.port);
+    if (common.bootstrap.empty())
+        return base::precondition("the cluster does not run\nTo start it: moldau local start");
+    const Security security(all.front().folder.cluster_path());
+    common.command_config = security.is_enabled() ? security.client_path() : "";
+    return common;
+}
+
 std::string voters(const std::vector<Member>& all) {
     std::string out;
     if (all.size() < 2) return out;
     for (const Member& m : all)
-        if (m.settings.controller_port != 0)
+        if (m.settings.controller && m.settings.controller_port != 0)
             out += (out.empty() ? "" : ",") + std::to_string(m.folder.id()) + "@" +
                    address(m.settings.controller_port);
     return out;
@@ -123,7 +151,7 @@ base::Status can_start(const std::vector<Member>& starting) {
 base::Result<Started> start_broker(const Member& member, const std::string& voters,
                                    bool dies_with_parent) {
     const BrokerFolder& folder = member.folder;
-    RETURN_IF_ERROR(folder.prepare(voters.empty()));
+    RETURN_IF_ERROR(folder.prepare(voters.empty(), member.settings.controller));
     const uint64_t log_from = folder.log_bytes();
     std::error_code error;
     const std::string self = std::filesystem::read_symlink("/proc/self/exe", error);

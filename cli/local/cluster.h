@@ -6,6 +6,7 @@
 
 #include "base/function.h"
 #include "cli/local/folder.h"
+#include "cli/terminal/common.h"
 
 namespace cli::local {
 
@@ -20,6 +21,12 @@ struct Member {
 
 /// All that were ever started, by id, as they were started last.
 std::vector<Member> members(const std::vector<BrokerFolder>& folders);
+/// A broker to add to `all`, which is not empty: without the controller role, with the next id and
+/// ports, and with the options of the first. start_broker() creates its folder.
+base::Result<Member> next_member(const std::vector<Member>& all);
+/// `common`, with the addresses of those that run and the cluster's credentials.
+/// kFailedPrecondition: none runs.
+base::Result<Common> client_options(const std::vector<Member>& all, Common common);
 /// controller.quorum.voters of these; empty for a broker alone.
 std::string voters(const std::vector<Member>& all);
 /// Where the controller listener of a broker with this Kafka port is, if not told otherwise: 10,000

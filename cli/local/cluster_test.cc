@@ -18,6 +18,17 @@ TEST(Voters, AreAllThatListenForControllers) {
               "0@127.0.0.1:19092,1@127.0.0.1:19093,2@127.0.0.1:19094");
 }
 
+TEST(NextMember, HasTheNextIdAndPortsAndDoesNotVote) {
+    std::vector<Member> all{{BrokerFolder("/nowhere", 0), {9092, 19092, {"a=b"}}}};
+    all.push_back(*next_member(all));
+    EXPECT_EQ(all[1].folder.id(), 1);
+    EXPECT_EQ(all[1].settings.port, 9093);
+    EXPECT_EQ(all[1].settings.controller_port, 19093);
+    EXPECT_THAT(all[1].settings.set, testing::ElementsAre("a=b"));
+    EXPECT_EQ(voters(all), "0@127.0.0.1:19092");
+    EXPECT_FALSE(next_member({member(0, 0)}).ok()) << "it has no controller listener";
+}
+
 TEST(ControllerPort, IsFarFromTheKafkaPortAndNotWhereConnectionsTakeIt) {
     EXPECT_EQ(controller_port(9092), 19092);
     EXPECT_EQ(controller_port(22767), 32767);

@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -26,16 +27,17 @@ namespace {
 namespace fs = std::filesystem;
 constexpr std::string_view folder_prefix = "broker-";
 
-std::string properties_text(int32_t id, const std::string& data_path, bool alone) {
+std::string removed_path(const std::string& cluster_path) { return cluster_path + "/removed"; }
+
+std::string properties_text(int32_t id, const std::string& data_path, bool alone, bool controller) {
     const std::string number = std::to_string(id);
     std::string out =
         "# One broker of a local cluster; `moldau local` adds its addresses when it starts it.\n"
         "# This file is made once: edit it, then `moldau local restart " +
         number +
         "`.\n"
-        "process.roles=broker,controller\n"
-        "node.id=" +
-        number +
+        "process.roles=" +
+        (controller ? "broker,controller" : "broker") + "\nnode.id=" + number +
         "\n"
         "log.dirs=" +
         data_path + "\n";
@@ -59,12 +61,22 @@ BrokerFolder::BrokerFolder(const std::string& cluster_path, int32_t id)
       path_(cluster_path + "/" + std::string(folder_prefix) + std::to_string(id)),
       id_(id) {}
 
-base::Status BrokerFolder::prepare(bool alone) const {
+base::Status BrokerFolder::prepare(bool alone, bool controller) const {
     std::error_code error;
     fs::create_directories(data_path(), error);
     if (error) return base::internal("can't make " + data_path() + ": " + error.message());
     if (fs::exists(properties_path())) return base::ok();
-    return write_file(properties_path(), properties_text(id_, data_path(), alone), secret_mode);
+    return write_file(properties_path(), properties_text(id_, data_path(), alone, controller),
+                      secret_mode);
+}
+
+base::Status BrokerFolder::remove() const {
+    const std::string list = removed_path(cluster_path_);
+    RETURN_IF_ERROR(
+        write_file(list, base::read_file(list).value_or("") + std::to_string(id_) + "\n"));
+    std::error_code error;
+    fs::remove_all(path_, error);
+    return error ? base::internal("can't delete " + path_ + ": " + error.message()) : base::ok();
 }
 
 base::Result<std::string> BrokerFolder::write_overrides(const std::vector<std::string>& set) const {
@@ -93,6 +105,8 @@ base::Result<LaunchSettings> BrokerFolder::settings() const {
     out.port = json["port"];
     const auto controller = json.find("controller_port");  // not there in older files
     if (controller != json.end() && is_port(*controller)) out.controller_port = *controller;
+    const auto role = json.find("controller");  // likewise
+    if (role != json.end() && role->is_boolean()) out.controller = *role;
     for (const auto& one : json["set"])
         if (one.is_string()) out.set.push_back(one);
     return out;
@@ -101,7 +115,8 @@ base::Result<LaunchSettings> BrokerFolder::settings() const {
 base::Status BrokerFolder::remember(const LaunchSettings& settings, const Process& process) const {
     const nlohmann::json json{{"port", settings.port},
                               {"controller_port", settings.controller_port},
-                              {"set", settings.set}};
+                              {"set", settings.set},
+                              {"controller", settings.controller}};
     RETURN_IF_ERROR(write_file(path_ + "/launch.json", json.dump() + "\n", secret_mode));
     return write_file(path_ + "/broker.pid", process.text());
 }
@@ -171,6 +186,18 @@ base::Result<std::vector<BrokerFolder>> find_brokers(const std::string& cluster_
         return base::not_found("there is no local cluster in " + cluster_path +
                                "\nTo start one: moldau local start. To name its directory: --dir.");
     std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.id() < b.id(); });
+    return out;
+}
+
+base::Result<std::vector<BrokerFolder>> cluster_brokers(const std::string& cluster_path) {
+    ASSIGN_OR_RETURN(const auto found, find_brokers(cluster_path));
+    std::set<int32_t> removed;
+    std::ifstream in(removed_path(cluster_path));
+    for (int32_t id = 0; in >> id;) removed.insert(id);
+    for (const BrokerFolder& folder : found) removed.erase(folder.id());  // added again
+    std::vector<BrokerFolder> out;
+    for (int32_t id = 0; id <= found.back().id(); ++id)
+        if (!removed.contains(id)) out.emplace_back(cluster_path, id);
     return out;
 }
 

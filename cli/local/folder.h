@@ -16,6 +16,7 @@ struct LaunchSettings {
     uint16_t port = 0;             // of the Kafka protocol, on 127.0.0.1
     uint16_t controller_port = 0;  // of the gRPC listener there; 0: none
     std::vector<std::string> set;  // key=value, over server.properties
+    bool controller = true;        // false: process.roles=broker, and not among the voters
 };
 
 /// What `moldau local` keeps of one broker: DIR/broker-ID with
@@ -38,7 +39,9 @@ class BrokerFolder {
     std::string certificate_path() const { return path_ + "/node.pem"; }
 
     /// Makes the folder, and server.properties unless it is there; `alone`: as the only broker.
-    base::Status prepare(bool alone) const;
+    base::Status prepare(bool alone, bool controller = true) const;
+    /// Deletes the folder, and adds the id to DIR/removed so that cluster_brokers() omits it.
+    base::Status remove() const;
     /// Writes `set` for `serve --set-from`, readable by its owner alone; returns the path.
     base::Result<std::string> write_overrides(const std::vector<std::string>& set) const;
     base::Result<LaunchSettings> settings() const;
@@ -72,5 +75,8 @@ class CommandLock {
 
 /// The brokers that have a folder, by id. kNotFound: there is no cluster in that directory.
 base::Result<std::vector<BrokerFolder>> find_brokers(const std::string& cluster_path);
+/// The brokers that a start of the whole cluster starts: all ids up to the highest, also those
+/// whose folder was lost, except the removed ones. Fails as find_brokers() does.
+base::Result<std::vector<BrokerFolder>> cluster_brokers(const std::string& cluster_path);
 
 }  // namespace cli::local

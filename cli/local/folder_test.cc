@@ -39,6 +39,20 @@ TEST_F(FolderTest, BrokersAreFoundByNumber) {
     EXPECT_THAT(ids, testing::ElementsAre(0, 2, 10));
 }
 
+TEST_F(FolderTest, ALostFolderIsStartedAgainButARemovedOneIsNot) {
+    const auto ids = [this] {
+        std::vector<int32_t> out;
+        const auto folders = cluster_brokers(path_);
+        for (const BrokerFolder& folder : *folders) out.push_back(folder.id());
+        return out;
+    };
+    for (const int32_t id : {0, 2, 3}) ASSERT_TRUE(BrokerFolder(path_, id).prepare(false).ok());
+    ASSERT_TRUE(BrokerFolder(path_, 2).remove().ok());
+    EXPECT_THAT(ids(), testing::ElementsAre(0, 1, 3));
+    ASSERT_TRUE(BrokerFolder(path_, 2).prepare(false).ok());
+    EXPECT_THAT(ids(), testing::ElementsAre(0, 1, 2, 3));
+}
+
 TEST_F(FolderTest, ServerPropertiesAreTheUsersOnceMade) {
     const BrokerFolder folder(path_, 0);
     ASSERT_TRUE(folder.prepare(true).ok());

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <map>
+#include <utility>
 
 #include "absl/strings/str_replace.h"
 #include "cli/client/profile.h"
@@ -60,7 +61,7 @@ base::Status Foreground::start(Deadline deadline) {
         stop();
         return started;
     }
-    for (const BrokerFolder& folder : folders_) seen_.push_back(folder.process());
+    for (const BrokerFolder& folder : folders_) seen_[folder.id()] = folder.process();
     tell_ready();
     return base::ok();
 }
@@ -114,7 +115,9 @@ void Foreground::tell_ready() const {
 base::Status Foreground::watch() {
     constexpr std::chrono::milliseconds pause{200};
     for (;;) {
-        if (signals_.wait(pause)) break;
+        const bool interrupted = signals_.wait(pause).has_value();
+        refresh_folders();
+        if (interrupted) break;
         tell_changes();
         if (std::none_of(folders_.begin(), folders_.end(),
                          [](const BrokerFolder& f) { return f.has_pid_file(); })) {
@@ -132,24 +135,36 @@ base::Status Foreground::watch() {
     return base::ok();
 }
 
+void Foreground::refresh_folders() {
+    if (auto found = find_brokers(path_); found.ok()) folders_ = *std::move(found);
+}
+
 void Foreground::tell_changes() {
     std::map<pid_t, int> ended;
     for (const auto& [pid, status] : reap_children()) ended[pid] = status;
-    for (size_t i = 0; i < folders_.size(); ++i) {
-        const auto now = folders_[i].process();
-        if (now == seen_[i]) continue;
-        const int32_t id = folders_[i].id();
-        if (seen_[i]) {
-            const auto how = ended.find(seen_[i]->pid);
+    std::map<int32_t, std::optional<Process>> before = std::exchange(seen_, {});
+    for (const BrokerFolder& folder : folders_) {
+        const int32_t id = folder.id();
+        const auto now = seen_[id] = folder.process();
+        const auto known = before.extract(id);
+        if (known.empty()) {
+            if (now) std::printf("broker %d was added (process %d)\n", id, now->pid);
+            else seen_.erase(id);  // it is about to start
+            continue;
+        }
+        const std::optional<Process>& last = known.mapped();
+        if (now == last) continue;
+        if (last) {
+            const auto how = ended.find(last->pid);
             std::printf("broker %d ended%s%s\n", id, how == ended.end() ? "" : ": ",
                         how == ended.end() ? "" : ending_text(how->second).c_str());
-            if (!now && folders_[i].has_pid_file())
+            if (!now && folder.has_pid_file())
                 std::printf("  its log     %s\n  to start it %s local start %d --dir %s\n",
-                            folders_[i].log_path().c_str(), own_name().c_str(), id, path_.c_str());
+                            folder.log_path().c_str(), own_name().c_str(), id, path_.c_str());
         }
         if (now) std::printf("broker %d runs again (process %d)\n", id, now->pid);
-        seen_[i] = now;
     }
+    for (const auto& [id, process] : before) std::printf("broker %d was removed\n", id);
     std::fflush(stdout);
 }
 

@@ -1,4 +1,6 @@
 #pragma once
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,14 +25,15 @@ class Foreground {
     base::Status start_each(Deadline deadline);
     void tell_ready() const;
     void stop() const;
+    void refresh_folders();
     void tell_changes();
 
     Signals signals_;
     std::string path_;
     std::vector<Member> all_;
-    std::vector<BrokerFolder> folders_;  // of all_
+    std::vector<BrokerFolder> folders_;  // as last seen: brokers are added and removed
     bool detach_;
-    std::vector<std::optional<Process>> seen_;  // by index in folders_
+    std::map<int32_t, std::optional<Process>> seen_;  // by broker
 };
 
 }  // namespace cli::local

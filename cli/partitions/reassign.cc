@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "base/contains.h"
+#include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/partitions/disks.h"
 #include "kafka/messages/alter_partition_reassignments.h"
@@ -122,15 +123,40 @@ void print_moving(const std::vector<Moving>& moves, Format format) {
     else table.print();
 }
 
+base::Result<kafka::MetadataResponse> settle(const kafka::MetadataResponse& before,
+                                             const std::vector<Moving>& moves,
+                                             kafka::MetadataResponse after) {
+    std::map<std::pair<std::string, int32_t>, std::vector<int32_t>> earlier, targets;
+    for (const auto& t : before.topics)
+        for (const auto& p : t.partitions)
+            earlier[{t.name.value_or(""), p.partition_index}] = p.replica_nodes;
+    for (const Moving& m : moves) targets[{m.topic, m.partition}] = m.target();
+    for (auto& t : after.topics)
+        for (auto& p : t.partitions) {
+            const std::pair key(t.name.value_or(""), p.partition_index);
+            if (const auto target = targets.find(key); target != targets.end()) {
+                p.replica_nodes = target->second;
+                continue;
+            }
+            // A move that ended before the listing, or began after it, lengthens one of the lists.
+            const auto old = earlier.find(key);
+            if (old == earlier.end() || old->second.size() > p.replica_nodes.size()) continue;
+            if (old->second.size() < p.replica_nodes.size()) p.replica_nodes = old->second;
+            else if (!std::ranges::is_permutation(old->second, p.replica_nodes))
+                return absl::AbortedError(format_partition(key.first, key.second) + " is moving");
+        }
+    return after;
+}
+
 base::Result<kafka::MetadataResponse> settled_metadata(KafkaClient& client) {
-    ASSIGN_OR_RETURN(auto metadata, client.metadata(std::nullopt));
+    ASSIGN_OR_RETURN(const auto balance, balance_status_if_any(client));
+    ASSIGN_OR_RETURN(const auto before, client.metadata(std::nullopt));
     ASSIGN_OR_RETURN(const auto moves, moves_under_way(client, false));
-    for (const Moving& m : moves)
-        for (auto& t : metadata.topics)
-            for (auto& p : t.partitions)
-                if (t.name == m.topic && p.partition_index == m.partition)
-                    p.replica_nodes = m.target();
-    return metadata;
+    ASSIGN_OR_RETURN(auto after, client.metadata(std::nullopt));
+    std::erase_if(after.brokers, [&](const auto& b) {
+        return is_closed_state(balance_state_of(balance, b.node_id));
+    });
+    return settle(before, moves, std::move(after));
 }
 
 base::Status alter_moves(KafkaClient& client, const std::vector<Wanted>& wanted) {

@@ -41,7 +41,14 @@ base::Result<std::vector<Moving>> moves_under_way(KafkaClient&, bool progress);
 void print_moving(const std::vector<Moving>&, Format);
 
 /// Metadata of all topics as it will be after what moves now: without the replicas that go.
+/// Its brokers are those that may get new replicas.
 base::Result<kafka::MetadataResponse> settled_metadata(KafkaClient&);
+/// Its replicas, from the metadata before and after `moves` were listed. The balancer begins and
+/// ends moves at any time, and a plan that took a move's extra replica for a lasting one would
+/// raise the replication factor. kAborted: neither list of a partition is known to be settled.
+base::Result<kafka::MetadataResponse> settle(const kafka::MetadataResponse& before,
+                                             const std::vector<Moving>& moves,
+                                             kafka::MetadataResponse after);
 
 /// Begins moves; without a destination it ends the partition's move where it came from. What was
 /// refused is in the error, a line each; the others have begun.

@@ -66,6 +66,7 @@ void add_consume(CLI::App& app, Chosen& chosen);
 void add_group(CLI::App& app, Chosen& chosen);
 void add_transaction(CLI::App& app, Chosen& chosen);
 void add_broker(CLI::App& app, Chosen& chosen);
+void add_balance(CLI::App& app, Chosen& chosen);
 void add_cluster(CLI::App& app, Chosen& chosen);
 void add_controller(CLI::App& app, Chosen& chosen);
 void add_partition(CLI::App& app, Chosen& chosen);
@@ -84,6 +85,7 @@ void add_acl_explain(CLI::App& acl, Chosen& chosen);
 void add_broker_decommission(CLI::App& broker, Chosen& chosen);
 void add_broker_drain(CLI::App& broker, Chosen& chosen);  // also undrain and can-restart
 void add_cluster_features(CLI::App& cluster, Chosen& chosen);
+void add_cluster_resize(CLI::App& cluster, Chosen& chosen);
 void add_config_explain(CLI::App& config, Chosen& chosen);
 void add_config_migrate(CLI::App& config, Chosen& chosen);
 void add_controller_transfer(CLI::App& controller, Chosen& chosen);

@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdio>
 
 namespace cli {
@@ -23,29 +22,36 @@ void Progress::clear() {
 }
 
 void Progress::tell(const std::string& what, std::optional<int> percent) {
-    if (!on_terminal()) {
-        if (what != last_) std::fprintf(stderr, "%s\n", what.c_str());
-        last_ = what;
-        return;
-    }
-    last_ = what;
     std::string line = what;
     if (percent) {
-        if (!first_percent_) first_percent_ = percent;
+        if (!first_percent_) {
+            first_percent_ = percent;
+            begun_ = Clock::now();
+        }
         const auto taken = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - begun_);
         const std::string rest = rest_text(taken, *first_percent_, *percent);
-        line = bar_text(*percent) + "  " + what + (rest.empty() ? "" : "  " + rest);
+        if (!rest.empty()) line += "  " + rest;
     }
-    std::fprintf(stderr, "%s%s", kNewLine, line.c_str());
-    std::fflush(stderr);
+    if (on_terminal()) {
+        if (percent) line = bar_text(*percent) + "  " + line;
+        std::fprintf(stderr, "%s%s", kNewLine, line.c_str());
+        std::fflush(stderr);
+    } else if (what != last_) {
+        std::fprintf(stderr, "%s\n", line.c_str());
+    }
+    last_ = what;
+}
+
+std::string bar(int64_t value, int64_t max, int width) {
+    const int64_t full = max <= 0 ? 0 : value * width / max;
+    std::string out;
+    for (int i = 0; i < width; ++i) out += i < full ? "█" : "░";
+    return out;
 }
 
 std::string bar_text(int percent) {
     constexpr int width = 10;
-    const int full = std::clamp(percent, 0, 100) * width / 100;
-    std::string out = "[";
-    for (int i = 0; i < width; ++i) out += i < full ? "█" : "░";
-    return out + "] " + std::to_string(percent) + " %";
+    return "[" + bar(percent, 100, width) + "] " + std::to_string(percent) + " %";
 }
 
 std::string rest_text(std::chrono::seconds taken, int from, int to) {

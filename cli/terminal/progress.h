@@ -1,5 +1,6 @@
 #pragma once
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -24,9 +25,11 @@ class Progress {
 
     std::string last_;
     std::optional<int> first_percent_;
-    Clock::time_point begun_ = Clock::now();
+    Clock::time_point begun_;  // when `first_percent_` was reported
 };
 
+/// `width` blocks, of which the share `value / max` is filled, rounded down: "███░░".
+std::string bar(int64_t value, int64_t max, int width);
 /// "[████░░░░░░] 43 %"
 std::string bar_text(int percent);
 /// What is left of a way of which `from` to `to` percent took `taken`: "about 3 min left". Empty as
