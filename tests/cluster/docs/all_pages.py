@@ -23,7 +23,8 @@ PAGES = {
     "runbooks/debugging": [*cluster(), *ORDERS],
     "runbooks/disks": [*cluster(), *ORDERS],
     "runbooks/partitions": [*cluster("--brokers 5"), *ORDERS],
-    "runbooks/restart": [*cluster("--brokers 4"), *ORDERS],
+    "runbooks/restart": [*cluster(), *ORDERS],
+    "runbooks/scaling": [*cluster("--set balancer.settle.ms=1000"), *ORDERS],
     "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],
 }
 # For each example, a command that succeeds once the example has worked.
