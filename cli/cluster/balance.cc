@@ -58,10 +58,9 @@ base::Result<BalanceStatus> balance_status_if_any(KafkaClient& client) {
     return std::move(reply.status);
 }
 
-BalanceStatus balance_status_or_empty(KafkaClient& client) {
+BalanceStatus balance_status_or_empty(KafkaClient& client, int8_t query) {
     constexpr std::chrono::seconds timeout{1};
-    auto reply =
-        query_balancer(client, kafka::BalanceQuery::status, client.deadline_within(timeout));
+    auto reply = query_balancer(client, query, client.deadline_within(timeout));
     if (reply.ok()) return std::move(reply->status);
     client.disconnect();  // the response may still arrive
     return {};
@@ -97,8 +96,9 @@ std::vector<int32_t> brokers_in_state(const BalanceStatus& status, std::string_v
 
 void remove_pending_copies(const BalanceStatus& status, kafka::MetadataResponse& metadata) {
     std::map<std::pair<std::string, int32_t>, const BalanceStatus::Move*> copies;
-    for (const auto& move : status.moves)
-        if (!move.leadership) copies[{move.topic, move.partition}] = &move;
+    for (const auto* moves : {&status.moves, &status.planned})
+        for (const auto& move : *moves)
+            if (!move.leadership) copies.try_emplace({move.topic, move.partition}, &move);
     if (copies.empty()) return;
     for (auto& topic : metadata.topics)
         for (auto& p : topic.partitions) {

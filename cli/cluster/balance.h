@@ -8,7 +8,8 @@
 #include "cli/client/kafka_client.h"
 #include "kafka/messages/balance.h"
 
-// Requests to the controller's balancer. Its status may be about a second old.
+// Requests to the controller's balancer. The rows of its status may be about a second old, but its
+// state is never a verdict on brokers or options that have changed since.
 namespace cli {
 
 using kafka::BalanceStatus;
@@ -19,7 +20,7 @@ base::Result<BalanceStatus> balance_status(KafkaClient&,
 /// For commands that work on any cluster: the status is empty if there is no balancer.
 base::Result<BalanceStatus> balance_status_if_any(KafkaClient&);
 /// For commands that only annotate their output: also empty if the request fails or is slow.
-BalanceStatus balance_status_or_empty(KafkaClient&);
+BalanceStatus balance_status_or_empty(KafkaClient&, int8_t query = kafka::BalanceQuery::status);
 
 /// kFailedPrecondition, with the remedy: the balancer is off.
 base::Status require_balancer_on(const BalanceStatus&);
@@ -32,7 +33,8 @@ bool is_closed_state(std::string_view state);
 std::vector<int32_t> brokers_in_state(const BalanceStatus&, std::string_view state);
 
 /// Removes the replicas that the balancer is still copying. They are extra copies, so a partition
-/// is neither under-replicated nor under min ISR for lack of them.
+/// is neither under-replicated nor under min ISR for lack of them. Moves that have just begun
+/// are found only in a status with the plan.
 void remove_pending_copies(const BalanceStatus&, kafka::MetadataResponse&);
 
 }  // namespace cli

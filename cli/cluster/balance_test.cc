@@ -87,17 +87,17 @@ TEST(PendingCopies, AreRemovedOnlyWhileTheyAreExtraAndOutOfSync) {
     EXPECT_THAT(counted_replicas({0, 2}, {2}), ElementsAre(0, 2)) << "the status is outdated";
 }
 
-TEST(BalanceWatchTest, AStatusFromBeforeTheStartIsNotConclusive) {
-    BalanceWatch watch(at_second(0));
-    EXPECT_NE(watch.until_balanced(idle_status("balanced"), at_second(0))->what, "");
-    EXPECT_TRUE(watch.until_balanced(idle_status("off"), at_second(1)).ok());
-    EXPECT_THAT(base::message(watch.until_balanced(idle_status("off"), at_second(2)).status()),
+TEST(BalanceWatchTest, EndsWhenBalancedAndFailsWhenOff) {
+    BalanceWatch watch;
+    EXPECT_EQ(watch.until_balanced(idle_status("waiting"), at_second(0))->what,
+              "waiting: a broker is new");
+    EXPECT_THAT(base::message(watch.until_balanced(idle_status("off"), at_second(1)).status()),
                 HasSubstr("moldau balance resume"));
     EXPECT_EQ(watch.until_balanced(idle_status("balanced"), at_second(2))->what, "");
 }
 
 TEST(BalanceWatchTest, OnlyALastingStallFails) {
-    BalanceWatch watch(at_second(0));
+    BalanceWatch watch;
     EXPECT_TRUE(watch.until_balanced(idle_status("stalled"), at_second(0)).ok());
     EXPECT_TRUE(watch.until_balanced(moving_status(), at_second(9)).ok());
     EXPECT_TRUE(watch.until_balanced(idle_status("stalled"), at_second(10)).ok());
@@ -107,7 +107,7 @@ TEST(BalanceWatchTest, OnlyALastingStallFails) {
 }
 
 TEST(BalanceWatchTest, ProgressIsByBytesOrElseByMoves) {
-    BalanceWatch watch(at_second(0));
+    BalanceWatch watch;
     BalanceStatus status = moving_status();
     EXPECT_EQ(watch.until_balanced(status, at_second(0))->percent, 0);
     status.remaining_bytes = 256;
@@ -118,7 +118,7 @@ TEST(BalanceWatchTest, ProgressIsByBytesOrElseByMoves) {
 }
 
 TEST(BalanceWatchTest, ABrokerIsEmptyOnceMetadataAndStatusAgree) {
-    BalanceWatch watch(at_second(0));
+    BalanceWatch watch;
     BalanceStatus status = moving_status();
     EXPECT_THAT(watch.until_empty({1}, 0, status, at_second(5))->what,
                 HasSubstr("2 replicas on broker 1"));
@@ -129,7 +129,7 @@ TEST(BalanceWatchTest, ABrokerIsEmptyOnceMetadataAndStatusAgree) {
 }
 
 TEST(BalanceWatchTest, ACancelledRemovalEndsTheWait) {
-    BalanceWatch watch(at_second(0));
+    BalanceWatch watch;
     EXPECT_TRUE(watch.until_empty({1}, 2, idle_status("balanced"), at_second(0)).ok());
     EXPECT_THAT(
         base::message(watch.until_empty({1}, 2, idle_status("balanced"), at_second(10)).status()),

@@ -44,7 +44,7 @@ base::Status BalanceWatch::observe(const BalanceStatus& status, Time now) {
     max_bytes_ = std::max(max_bytes_, status.remaining_bytes);
     if (state_ == BalanceStatus::stalled && now - idle_since_ >= stall_timeout)
         return stall_error(status);
-    return now - start_ < max_status_age ? base::ok() : require_balancer_on(status);
+    return require_balancer_on(status);
 }
 
 std::optional<int> BalanceWatch::percent(const BalanceStatus& status) const {
@@ -56,8 +56,8 @@ std::optional<int> BalanceWatch::percent(const BalanceStatus& status) const {
 
 base::Result<Left> BalanceWatch::until_balanced(const BalanceStatus& status, Time now) {
     RETURN_IF_ERROR(observe(status, now));
-    if (state_ != BalanceStatus::balanced) return Left{balancer_activity(status), percent(status)};
-    return now - start_ < max_status_age ? Left{"waiting for a fresh status"} : Left{};
+    if (state_ == BalanceStatus::balanced) return Left{};
+    return Left{balancer_activity(status), percent(status)};
 }
 
 base::Result<Left> BalanceWatch::until_empty(const std::vector<int32_t>& brokers, int64_t replicas,
@@ -78,21 +78,17 @@ base::Result<Left> BalanceWatch::until_empty(const std::vector<int32_t>& brokers
 
 base::Result<BalanceStatus> wait_until_balanced(const Common& common, std::optional<Deadline> end,
                                                 int32_t min_brokers) {
-    using Clock = std::chrono::steady_clock;
-    std::optional<BalanceWatch> watch;  // starts once the brokers are in service
+    BalanceWatch watch;
     BalanceStatus status;
     const auto poll = [&](KafkaClient& client) -> base::Result<Left> {
         ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
         const auto active =
             std::ranges::count_if(cluster.brokers, [](const auto& b) { return !b.is_fenced; });
-        if (active < min_brokers) {
-            watch.reset();
+        if (active < min_brokers)
             return Left{std::to_string(active) + " of " + counted(min_brokers, "broker") +
                         " in service"};
-        }
-        if (!watch) watch.emplace(Clock::now());
         ASSIGN_OR_RETURN(status, balance_status(client));
-        return watch->until_balanced(status, Clock::now());
+        return watch.until_balanced(status, std::chrono::steady_clock::now());
     };
     RETURN_IF_ERROR(with_balancer_hint(look_until_done(common, end, poll)));
     return status;
@@ -100,12 +96,12 @@ base::Result<BalanceStatus> wait_until_balanced(const Common& common, std::optio
 
 base::Status wait_until_empty(const Common& common, std::optional<Deadline> end,
                               const std::vector<int32_t>& brokers) {
-    using Clock = std::chrono::steady_clock;
-    BalanceWatch watch(Clock::now());
+    BalanceWatch watch;
     const auto poll = [&](KafkaClient& client) -> base::Result<Left> {
         ASSIGN_OR_RETURN(const auto status, balance_status(client));
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
-        return watch.until_empty(brokers, replicas_on(brokers, metadata), status, Clock::now());
+        return watch.until_empty(brokers, replicas_on(brokers, metadata), status,
+                                 std::chrono::steady_clock::now());
     };
     return with_balancer_hint(look_until_done(common, end, poll));
 }

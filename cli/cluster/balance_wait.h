@@ -15,12 +15,8 @@ class BalanceWatch {
   public:
     using Time = std::chrono::steady_clock::time_point;
 
-    /// A status may predate a change by this much, so none is conclusive earlier.
-    static constexpr std::chrono::milliseconds max_status_age{1500};
     /// Stalls often end within seconds, as when a broker restarts or a load report arrives.
     static constexpr std::chrono::seconds stall_timeout{10};
-
-    explicit BalanceWatch(Time start) : start_(start), idle_since_(start) {}
 
     /// Both return kFailedPrecondition if the balancer is off or the stall lasts.
     base::Result<Left> until_balanced(const BalanceStatus&, Time now);
@@ -33,7 +29,6 @@ class BalanceWatch {
     base::Status observe(const BalanceStatus&, Time now);
     std::optional<int> percent(const BalanceStatus&) const;
 
-    Time start_;
     std::string state_;
     Time idle_since_;  // since the state is `state_`, and nothing moves
     int64_t max_moves_ = 0;

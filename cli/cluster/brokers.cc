@@ -67,7 +67,7 @@ base::Result<std::optional<std::string>> request_stop(KafkaClient& client, int32
     if (!rejection || rejection->code == unsupported_version || rejection->code == invalid_config)
         return std::nullopt;
     if (rejection->code == policy_violation)
-        return std::optional(rejection->message.value_or("the controller gives no reason"));
+        return std::optional(rejection->message.value_or("the controller refuses the stop"));
     return failure(rejection->code, rejection->message,
                    "can't request approval to stop " + rejection->owner);
 }
@@ -87,11 +87,12 @@ base::Status set_leaving(KafkaClient& client, const std::vector<int32_t>& leavin
         changes.push_back(broker_flag(id, config::broker_leaving, false));
     ASSIGN_OR_RETURN(const auto rejection, request_config_change(client, changes, validate_only));
     if (!rejection) return base::ok();
-    const std::string what = leaving.empty() ? "can't keep " + brokers_text(staying)
-                                             : "can't remove " + brokers_text(leaving);
     if (rejection->code == kafka::ErrorCode::policy_violation && rejection->message)
-        return base::precondition(what + ": " + *rejection->message + "\nNothing was changed.");
-    return failure(rejection->code, rejection->message, what);
+        return base::precondition(*rejection->message + "\nNothing was changed.");
+    // The controller unregisters a broker that has left, at any time.
+    if (rejection->code == kafka::ErrorCode::broker_id_not_registered)
+        return absl::AbortedError(rejection->owner + " is not registered");
+    return failure(rejection->code, rejection->message, "can't change which brokers leave");
 }
 
 int64_t replicas_on(const std::vector<int32_t>& ids, const kafka::MetadataResponse& metadata) {

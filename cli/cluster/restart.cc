@@ -34,7 +34,7 @@ bool RestartCheck::in_vain() const {
 }
 
 std::string RestartCheck::headline() const {
-    if (refusal) return "broker " + std::to_string(broker) + " may not stop yet: " + *refusal;
+    if (refusal) return *refusal;
     return counted(static_cast<int64_t>(blocked_by.size()), "partition") +
            " would have too few replicas in sync without broker " + std::to_string(broker);
 }

@@ -61,15 +61,11 @@ struct BalanceSwitch {
         return base::ok();
     }
 
-    /// Returns once the status shows the change, so that the next command sees it.
+    /// Returns the status from before the change.
     base::Result<BalanceStatus> apply(KafkaClient& client) const {
-        RETURN_IF_ERROR(balance_status(client).status());
+        ASSIGN_OR_RETURN(auto status, balance_status(client));
         RETURN_IF_ERROR(enable_balancer(client, enable));
-        return client.retry([&]() -> base::Result<BalanceStatus> {
-            ASSIGN_OR_RETURN(auto status, balance_status(client));
-            if ((status.state != BalanceStatus::off) == enable) return status;
-            return absl::AbortedError("the balancer is still " + balance_headline(status));
-        });
+        return status;
     }
 };
 

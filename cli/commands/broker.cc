@@ -163,7 +163,7 @@ struct BrokerUnregister {
         const bool repairs = !balance.state.empty() && balance.state != BalanceStatus::off;
         print_warning(
             brokers_text({id}) + " still has " + counted(replicas, "replica") + ". " +
-            (repairs ? "The balancer replaces them where another broker can take them (moldau "
+            (repairs ? "The balancer soon replaces them where another broker can take them (moldau "
                        "balance status)"
                      : "They stay out of sync until you move them (moldau partition move --from " +
                            std::to_string(id) + ")") +

@@ -101,8 +101,14 @@ struct Decommission {
     base::Status call_off() const {
         ASSIGN_OR_RETURN(const auto moving,
                          look(common, [&](KafkaClient& c) { return moves_from_it(c); }));
+        ASSIGN_OR_RETURN(const auto balance, look(common, balance_status_if_any));
         std::vector<Wanted> back;
-        for (const Moving& m : moving) back.push_back({m.topic, m.partition, std::nullopt});
+        // Cancelling a move of the balancer would pin its partition.
+        for (const Moving& m : moving)
+            if (std::ranges::none_of(balance.moves, [&](const auto& own) {
+                    return own.topic == m.topic && own.partition == m.partition;
+                }))
+                back.push_back({m.topic, m.partition, std::nullopt});
         if (!back.empty())
             RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return alter_moves(c, back); }));
         RETURN_IF_ERROR(look(common, [&](KafkaClient& c) { return close_off(c, false); }));

@@ -82,7 +82,8 @@ struct Drain {
             if (!wait || check->in_vain()) return Left{};
             if (check->can_restart()) {
                 // Only the controller knows which other brokers are about to stop.
-                check->refusal = "the controller has not approved it";
+                check->refusal =
+                    "the controller has not approved the stop";  // if the request fails
                 ASSIGN_OR_RETURN(check->refusal, request_stop(client, found.id));
                 return check->refusal ? Left{check->headline()} : Left{};
             }

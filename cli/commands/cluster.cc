@@ -52,13 +52,14 @@ struct ClusterStatus {
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
-        if (best->quorum) balance = balance_status_or_empty(client);
+        if (best->quorum) balance = balance_status_or_empty(client, kafka::BalanceQuery::plan);
         ASSIGN_OR_RETURN(auto metadata,
                          client.retry([&] { return client.metadata(std::nullopt); }));
         remove_pending_copies(balance, metadata);
         // A move may have begun since the status was read.
         if (!balance.state.empty() && !topics_out_of_sync(metadata).empty())
-            remove_pending_copies(balance_status_or_empty(client), metadata);
+            remove_pending_copies(balance_status_or_empty(client, kafka::BalanceQuery::plan),
+                                  metadata);
         ASSIGN_OR_RETURN(
             needed, client.retry([&] { return min_isr_of(client, topics_out_of_sync(metadata)); }));
         return metadata;

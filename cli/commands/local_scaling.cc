@@ -95,10 +95,9 @@ struct LocalRemove {
                 std::to_string(id) + ", or moldau controller replace " + std::to_string(id));
         ASSIGN_OR_RETURN(const auto status, balance_status(client));
         const auto registered = registered_broker(client, id).status();
-        if (absl::IsNotFound(registered) || balance_state_of(status, id) == "left")
-            return base::ok();
+        if (absl::IsNotFound(registered)) return base::ok();
         RETURN_IF_ERROR(registered);
-        RETURN_IF_ERROR(require_balancer_on(status));
+        if (balance_state_of(status, id) != "left") RETURN_IF_ERROR(require_balancer_on(status));
         return set_leaving(client, {id});
     }
 

@@ -14,6 +14,7 @@ from tests.harness.paths import BINARY
 from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.cluster_state import ALL, states
+from tests.support.web import Metrics
 from tests.support.workload import Workload
 
 TOPIC = "orders"
@@ -46,6 +47,12 @@ def balance_states(cluster: Cluster) -> dict[int, str]:
     return {b["broker"]: b["balance_state"] for b in cluster("broker", "list", "-o", "json").json}
 
 
+def failed_produces(cluster: Cluster, brokers: range) -> float:
+    """Includes those that the clients have retried, such as for too few in-sync replicas."""
+    counter = "kafka_server_brokertopicmetrics_failedproducerequests_total"
+    return sum(Metrics(cluster, broker)(counter, topic=TOPIC) for broker in brokers)
+
+
 def grow_to_six(cluster: Cluster) -> None:
     assert cluster.local("add", 3, "-o", "json").json == {"added": [3, 4, 5]}
     brokers = cluster("balance", "status", *WAIT, "-o", "json").json["brokers"]
@@ -63,6 +70,7 @@ def test_a_cluster_grows_heals_and_shrinks_under_load(tmp_path: pathlib.Path) ->
             wait_until(lambda: load.counts()["acknowledged"], "a record is acknowledged")
             grow_to_six(cluster)
 
+            assert failed_produces(cluster, range(6)) == 0
             cluster.local("kill", 5)
             wait_until(lambda: 5 not in replica_counts(cluster) and has_three_replicas_in_sync(cluster),
                        "the dead broker's replicas are replaced")
@@ -70,6 +78,7 @@ def test_a_cluster_grows_heals_and_shrinks_under_load(tmp_path: pathlib.Path) ->
             resized = cluster("cluster", "resize", 3, *WAIT)
             assert "no replica is left on brokers 3,4,5" in resized.out and "--replicas=3" in resized.out
             assert replica_counts(cluster) == dict.fromkeys(ALL, 12)
+            assert failed_produces(cluster, range(3)) == 0
             for broker in (5, 4, 3):
                 assert cluster.local("remove").out == f"removed broker {broker}\n"
             assert list(states(cluster)) == [row["broker"] for row in cluster.status()] == ALL
@@ -83,7 +92,7 @@ def test_a_cluster_grows_heals_and_shrinks_under_load(tmp_path: pathlib.Path) ->
 def test_a_paused_balancer_only_plans_and_unsafe_resizes_are_refused(tmp_path: pathlib.Path) -> None:
     with started(tmp_path, 3, *QUICK) as cluster:
         cluster("topic", "create", TOPIC, "-p", 4, "-r", 3)
-        assert "can't remove broker 2" in cluster("cluster", "resize", 2, code=ERROR).err
+        assert "broker 2 can't leave" in cluster("cluster", "resize", 2, code=ERROR).err
         assert "controller remove 2" in cluster.local("remove", code=ERROR).err
         assert "Start 1 more broker" in cluster("cluster", "resize", 4).out
 
@@ -112,7 +121,7 @@ def test_a_second_drain_waits_and_a_decommission_outlives_a_restart(tmp_path: pa
         assert any({3, 4} <= set(p["replicas"]) for p in partitions(cluster))
         cluster("broker", "drain", 3, *WAIT)
         second = cluster("broker", "drain", 4, "--wait", "--timeout", 2, "-o", "json", code=TIMEOUT)
-        assert "broker 4 may not stop yet" in second.err and not second.json["can_restart"]
+        assert "broker 4 can't stop yet" in second.err and not second.json["can_restart"]
         cluster("broker", "undrain", 3)
         cluster("broker", "drain", 4, *WAIT)
 
