@@ -48,7 +48,9 @@ int64_t traffic_of(const BrokerLoad& broker) {
 
 std::string load_cell(int64_t value, int64_t max, const std::string& label) {
     constexpr int width = 8;
-    return value < 0 ? kUnknownLoad : bar(value, max, width) + " " + label;
+    if (value < 0) return kUnknownLoad;
+    // Rounds to the nearest block, so that nearly equal loads look equal.
+    return bar(2 * width * value + max, 2 * width * max, width) + " " + label;
 }
 
 std::string disk_cell(const BrokerLoad& broker) {
