@@ -13,6 +13,7 @@ from tests.harness.paths import ROOT
 
 OVERLAYS = sorted(path.parent for path in DEPLOY.glob("kustomize/overlays/*/kustomization.yaml"))
 COMPONENTS = sorted(path.parent for path in DEPLOY.glob("kustomize/components/*/kustomization.yaml"))
+SCALING_POLICY = DEPLOY / "kustomize/scaling-policy"
 KUBERNETES = "1.35"
 # Of the Prometheus operator and cert-manager, whose schemas Kubernetes does not have.
 FOREIGN = ("ServiceMonitor", "PrometheusRule", "Issuer", "Certificate")
@@ -59,7 +60,7 @@ def validate(folder, texts):
 
 def test_kubernetes_knows_every_field(all_rendered, tmp_path):
     assert len(all_rendered) == len(OVERLAYS) + len(COMPONENTS)
-    validate(tmp_path, all_rendered)
+    validate(tmp_path, {**all_rendered, "scaling-policy": kustomize(SCALING_POLICY)})
 
 
 def test_a_field_that_kubernetes_does_not_know_is_found(tmp_path):
@@ -129,6 +130,7 @@ SAME = {
     "loadbalancer": (["external.type=LoadBalancer"], ["external-loadbalancer"]),
     "single": (["singleEndpoint=kafka.example.com:9092"], ["single-endpoint"]),
     "zone": (["rackFromZone=true"], ["rack-zone"]),
+    "machine": (["rackFromMachine=true"], ["rack-machine"]),
     "monitoring": (["monitoring=true"], ["monitoring"]),
     "tls": (["tls.secret=moldau-tls", "tls.certManager=true"], ["tls", "cert-manager"]),
     "tls-monitoring": (["tls.secret=moldau-tls", "monitoring=true"], ["monitoring", "tls"]),
@@ -191,7 +193,7 @@ def test_the_chart_takes_all_values(tmp_path):
     output(tool("helm"), "lint", "--strict", DEPLOY / "helm/moldau")
     text = helm("replicas=5", "oneNodePerMachine=true", "storage.class=fast", "image.pullSecrets={a}",
                 "pod.priorityClassName=high", r"config.log\.retention\.hours=24",
-                r"config.num\.partitions=3")
+                r"config.num\.partitions=3", "scalingPolicy=true")
     validate(tmp_path, {"chart": text})
     config = objects(text)["ConfigMap", "moldau"]["data"]
     assert config["KAFKA_LOG_RETENTION_HOURS"] == "24"
@@ -231,6 +233,47 @@ def test_two_releases_in_a_namespace_are_two_jobs():
         service = found["Service", f"{release}-nodes"]["metadata"]["labels"]
         assert service[monitor["jobLabel"]] == release
         assert monitor["selector"]["matchLabels"].items() <= service.items()
+
+
+def test_pods_state_how_many_of_them_are_voters(rendered):
+    """The scaling policy can't read the ConfigMap."""
+    found = objects(re.sub(r"moldau-[bcdfghkmt2456789]{10}\b", "moldau", rendered))
+    voters = found["ConfigMap", "moldau"]["data"]["KAFKA_CONTROLLER_QUORUM_VOTERS"]
+    for (kind, name), one in found.items():
+        if kind == "StatefulSet":
+            stated = one["spec"]["template"]["metadata"]["annotations"]["moldau/voters"]
+            assert stated == str(len(re.findall(rf"@{name}-\d+\.", voters))), name
+
+
+@pytest.mark.parametrize("controllers", [1, 5])
+def test_the_chart_s_pods_state_how_many_of_them_are_voters(controllers):
+    template, = pods(objects(helm("replicas=6", f"controllers={controllers}")))
+    assert template["metadata"]["annotations"]["moldau/voters"] == str(controllers)
+
+
+def test_another_number_of_replicas_restarts_no_pod():
+    values = ("tls.secret=moldau-tls", "tls.certManager=true", "external.type=NodePort", "scalingPolicy=true")
+    assert pods(objects(helm(*values))) == pods(objects(helm(*values, "replicas=20")))
+
+
+def test_the_scaling_policy_is_optional(rendered):
+    """It needs Kubernetes 1.30 and cluster-wide permissions. The chart's default is compared with the base."""
+    assert "admissionregistration" not in rendered
+
+
+def test_each_release_has_a_scaling_policy_for_its_own_pods():
+    shared = objects(kustomize(SCALING_POLICY))["ValidatingAdmissionPolicy", "moldau-scaling"]["spec"]
+    releases = {release: objects(helm("scalingPolicy=true", release=release)) for release in ("orders", "payments")}
+    for release, found in releases.items():
+        name = f"moldau-scaling.moldau.{release}"
+        assert found["ValidatingAdmissionPolicy", name]["spec"] == shared
+        binding = found["ValidatingAdmissionPolicyBinding", name]["spec"]
+        assert binding["policyName"] == name
+        assert binding["matchResources"]["namespaceSelector"]["matchLabels"] == {
+            "kubernetes.io/metadata.name": "moldau"}
+        selector = binding["paramRef"]["selector"]["matchLabels"].items()
+        assert [other for other, theirs in releases.items()
+                if selector <= pods(theirs)[0]["metadata"]["labels"].items()] == [release]
 
 
 def test_alerts_link_to_the_docs_that_the_chart_is_told():
@@ -315,10 +358,11 @@ def is_named(host, names):
     return host in names or (f"*.{rest}" in names and rest.count(".") >= 1 and label != "")
 
 
-@pytest.mark.parametrize("replicas", [3, 5])
+@pytest.mark.parametrize("replicas", [12, 13])
 def test_the_certificate_has_the_names_that_are_connected_to(replicas, tmp_path):
+    """That of the manifests suffices for `kubectl scale` up to twelve pods."""
     components = (DEPLOY / "kustomize/components" / name for name in ("tls", "cert-manager"))
-    text = (kustomize(overlay(tmp_path, *components)) if replicas == 3 else
+    text = (kustomize(overlay(tmp_path, *components)) if replicas == 12 else
             helm("tls.secret=moldau-tls", "tls.certManager=true", f"replicas={replicas}"))
     found = objects(re.sub(r"moldau-[bcdfghkmt2456789]{10}\b", "moldau", text))
     options = environment(found)

@@ -8,6 +8,9 @@ image:
 replicas: 3
 # The first so many pods decide together: 1, 3 or 5. Don't change it later on.
 controllers: 3
+# Rejects a lower number of replicas until those brokers have left the cluster. Needs Kubernetes 1.30, and permission
+# to create a ValidatingAdmissionPolicy, which is cluster-scoped.
+scalingPolicy: false
 
 # Options of the nodes, as docs/options.md names them: log.retention.hours: 24
 config: {}
@@ -27,6 +30,8 @@ resources:
 oneNodePerMachine: false
 # Replicas in different zones. Kubernetes 1.35, or the gate PodTopologyLabelsAdmission.
 rackFromZone: false
+# Replicas on different machines, even if pods share them. rackFromZone takes precedence.
+rackFromMachine: false
 # More of the pods' spec, as it is: nodeSelector, tolerations, priorityClassName.
 pod: {}
 

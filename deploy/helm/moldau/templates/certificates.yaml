@@ -53,7 +53,8 @@ spec:
     - {{ $service }}.svc
     - "*.{{ $nodes }}.{{ .Release.Namespace }}.svc"
     # Nodes connect to each other by these names. Each pod is listed, as a wildcard needs two dots after it.
-    {{- range $i := until (int .Values.replicas) }}
+    # There are at least twelve, so that new pods can join without a new certificate.
+    {{- range $i := until (int (max 12 .Values.replicas)) }}
     - {{ $.Release.Name }}-{{ $i }}.{{ $nodes }}
     {{- end }}
     - localhost

@@ -36,6 +36,8 @@ spec:
       annotations:
         # A change of the configuration rolls the pods.
         checksum/config: {{ include (print $.Template.BasePath "/config.yaml") . | sha256sum }}
+        # For the scaling policy: how many of these pods are in KAFKA_CONTROLLER_QUORUM_VOTERS.
+        moldau/voters: {{ quote .Values.controllers }}
         {{- if $https }}
         # On each pod, so that Prometheus scrapes old and new pods during an update.
         prometheus.io/scheme: https
@@ -112,6 +114,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            {{- else if .Values.rackFromMachine }}
+            - name: KAFKA_BROKER_RACK
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             {{- end }}
             - name: CLIENT_LISTENERS
               value: {{ join "," $listeners }}
@@ -161,7 +168,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # After a start, once every replica that the broker has is in sync again: an update waits for that
-          # before it takes the next pod.
+          # before it takes the next pod. A broker that has left the cluster is not ready.
           readinessProbe:
             httpGet:
               path: /readyz

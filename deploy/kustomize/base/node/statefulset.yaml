@@ -19,6 +19,9 @@ spec:
       labels:
         app.kubernetes.io/name: moldau
         app.kubernetes.io/component: broker
+      annotations:
+        # For the scaling policy: how many of these pods are in KAFKA_CONTROLLER_QUORUM_VOTERS.
+        moldau/voters: "3"
     spec:
       serviceAccountName: moldau
       automountServiceAccountToken: false
@@ -95,7 +98,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # After a start, once every replica that the broker has is in sync again: an update waits for that
-          # before it takes the next pod.
+          # before it takes the next pod. A broker that has left the cluster is not ready.
           readinessProbe:
             httpGet:
               path: /readyz

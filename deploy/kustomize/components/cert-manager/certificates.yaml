@@ -51,9 +51,19 @@ spec:
     - moldau.moldau.svc
     - "*.moldau-nodes.moldau.svc"
     # Nodes connect to each other by these names. Each pod is listed, as a wildcard needs two dots after it.
+    # There are twelve, so that new pods can join without a new certificate. Add to them for more pods.
     - moldau-0.moldau-nodes
     - moldau-1.moldau-nodes
     - moldau-2.moldau-nodes
+    - moldau-3.moldau-nodes
+    - moldau-4.moldau-nodes
+    - moldau-5.moldau-nodes
+    - moldau-6.moldau-nodes
+    - moldau-7.moldau-nodes
+    - moldau-8.moldau-nodes
+    - moldau-9.moldau-nodes
+    - moldau-10.moldau-nodes
+    - moldau-11.moldau-nodes
     - localhost
   ipAddresses:
     - 127.0.0.1

@@ -1,5 +1,5 @@
 # Clients outside the cluster reach each broker through a load balancer of its own. Set your DOMAIN, and point
-# moldau-0.DOMAIN, moldau-1.DOMAIN and so on at them. With more than three pods, add to services.yaml.
+# moldau-0.DOMAIN, moldau-1.DOMAIN and so on at them. Before you scale beyond three pods, add to services.yaml.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:

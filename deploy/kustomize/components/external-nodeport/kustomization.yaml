@@ -1,5 +1,5 @@
 # Clients outside the cluster connect to the machines themselves: port 31090 leads to moldau-0, 31091 to
-# moldau-1 and so on. With more than three pods, add to services.yaml.
+# moldau-1 and so on. Before you scale beyond three pods, add to services.yaml.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:

@@ -11,3 +11,17 @@ configMapGenerator:
     behavior: merge
     literals:
       - KAFKA_CONTROLLER_QUORUM_VOTERS=100@moldau-controller-0.moldau-nodes:19092,101@moldau-controller-1.moldau-nodes:19092,102@moldau-controller-2.moldau-nodes:19092
+patches:
+  - target:
+      kind: StatefulSet
+      labelSelector: app.kubernetes.io/component=broker
+    patch: |-
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata:
+        name: moldau
+      spec:
+        template:
+          metadata:
+            annotations:
+              moldau/voters: "0"

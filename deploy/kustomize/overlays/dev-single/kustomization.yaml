@@ -12,3 +12,14 @@ configMapGenerator:
     behavior: merge
     literals:
       - KAFKA_CONTROLLER_QUORUM_VOTERS=0@moldau-0.moldau-nodes:19092
+patches:
+  - patch: |-
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata:
+        name: moldau
+      spec:
+        template:
+          metadata:
+            annotations:
+              moldau/voters: "1"

@@ -1,0 +1,1 @@
+../../../kustomize/scaling-policy/policy.yaml
