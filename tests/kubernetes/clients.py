@@ -15,16 +15,16 @@ def bootstrap(port=9092):
     return ",".join(f"{name}.moldau-nodes:{port}" for name in PODS)
 
 
-def watcher(tls=None, **headers):
-    """`tls`: an SSLContext, where the HTTP port speaks TLS."""
+def get(pod, path, tls=None, timeout=30, **headers):
+    """JSON from a pod's HTTP port. `tls`: an SSLContext, where that port speaks TLS."""
     scheme = "https" if tls else "http"
+    request = urllib.request.Request(f"{scheme}://{pod}.moldau-nodes:9644{path}", headers=headers)
+    with urllib.request.urlopen(request, timeout=timeout, context=tls) as response:
+        return json.load(response)
 
-    def ask(pod, path):
-        request = urllib.request.Request(f"{scheme}://{pod}.moldau-nodes:9644{path}", headers=headers)
-        with urllib.request.urlopen(request, timeout=2, context=tls) as answer:
-            return json.load(answer)
 
-    return Watcher(PODS, ask)
+def watcher(tls=None, **headers):
+    return Watcher(PODS, lambda pod, path: get(pod, path, tls, timeout=2, **headers))
 
 
 @contextlib.contextmanager
