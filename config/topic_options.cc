@@ -153,7 +153,8 @@ std::vector<Option> safety() {
              "they are not in sync, as PARTITION:BROKER, separated by commas; * for all.")
             .of_replicas(),
         string(balancer_mode, "auto",
-               "Which partitions the balancer moves to even out the load: auto, all but those that "
+               "Which partitions the balancer moves between brokers to even out the load: auto, "
+               "all but those that "
                "were assigned explicitly; all; or off. Replicas on dead and leaving brokers are "
                "replaced in any case.")
             .one_of({"auto", "all", "off"})

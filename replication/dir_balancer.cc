@@ -129,6 +129,12 @@ void DirBalancer::apply_history(std::vector<dir_plan::Dir>& dirs) {
         const Moved& moved = entry.second;
         return now - moved.at >= (moved.failed ? failed_move_rest_ms : moved_rest_ms);
     });
+    // Several failures suggest that the target is at fault, not the replicas.
+    constexpr int max_failures = 3;
+    std::vector<int> failures(dirs.size());
+    for (const auto& [id, moved] : history_)
+        if (moved.failed && ++failures[moved.move.to] == max_failures)
+            dirs[moved.move.to].failed = true;
     for (dir_plan::Replica& replica : replicas_) {
         const auto found = history_.find(replica.id);
         if (found == history_.end()) continue;

@@ -35,6 +35,10 @@ struct DirMoves::Job {
     std::string name;
     base::InstantMs started_at = 0;
     std::shared_ptr<storage::FutureLog> future = nullptr;
+    uint64_t log_bytes = 0;  // at the last step
+    /// Appended since the move began, and not copied yet. It is not throttled, or a move that is
+    /// slower than the producers would never end.
+    uint64_t growth_bytes = 0;
 };
 
 DirMoves::DirMoves(io::Shards& shards, storage::Store& store, Partitions& partitions)
@@ -138,6 +142,7 @@ void DirMoves::begin(const TopicPartition& id) {
     auto future = partitions_.begin_move(id, job->to);
     if (!future.ok()) return fail(job, future.status());
     job->future = *std::move(future);
+    job->log_bytes = job->future->missing_bytes();
     step(job);
 }
 
@@ -168,10 +173,15 @@ Partition* DirMoves::resume(const JobPtr& job) {
 void DirMoves::step(const JobPtr& job) {
     if (resume(job) == nullptr) return;
     io::Shard& shard = partitions_.home(job->id);
-    throttle_.set_rate(bytes_per_s_, shard.now());
+    const uint64_t log_bytes = job->future->copied_bytes() + job->future->missing_bytes();
+    job->growth_bytes += log_bytes - std::min(log_bytes, job->log_bytes);
+    job->log_bytes = log_bytes;
+    throttle_.set_rate(is_pinned(job->id) ? bytes_per_s_ : balancer_bytes_per_s_, shard.now());
     if (const auto wait_ms = throttle_.wait_ms(shard.now()); wait_ms > 0)
         return step_later(job, std::min(wait_ms, move_poll_ms));
-    shards_.block([this, job, &shard, max_bytes = move_step_bytes(throttle_.rate())] {
+    const uint64_t max_bytes = std::min<uint64_t>(
+        move_step_bytes(throttle_.rate()) + job->growth_bytes, max_move_step_bytes);
+    shards_.block([this, job, &shard, max_bytes] {
         shard.post([this, job, bytes = copy(*job, max_bytes)] { on_copied(job, bytes); });
     });
 }
@@ -198,7 +208,9 @@ void DirMoves::on_copied(const JobPtr& job, const base::Result<uint64_t>& bytes)
     Partition* partition = resume(job);
     if (partition == nullptr) return;
     if (!bytes.ok()) return fail(job, bytes.status());
-    throttle_.spend(static_cast<int64_t>(*bytes), partition->shard().now());
+    const uint64_t unthrottled = std::min(*bytes, job->growth_bytes);
+    job->growth_bytes -= unthrottled;
+    throttle_.spend(static_cast<int64_t>(*bytes - unthrottled), partition->shard().now());
     if (!job->future->caught_up()) return step(job);
     partition->after_sync([this, job] { try_switch(job); });
 }

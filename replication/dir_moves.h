@@ -27,7 +27,10 @@ class DirMoves {
     ~DirMoves();
 
     /// Thread-safe. 0: unlimited.
-    void set_rate(int64_t bytes_per_s) { bytes_per_s_ = bytes_per_s; }
+    void set_rates(int64_t bytes_per_s, int64_t balancer_bytes_per_s) {
+        bytes_per_s_ = bytes_per_s;
+        balancer_bytes_per_s_ = balancer_bytes_per_s;
+    }
     /// On the first shard. Runs `then` there once no move runs or waits. For one caller.
     void when_idle(base::Function<void()> then);
 
@@ -88,6 +91,7 @@ class DirMoves {
     Partitions& partitions_;
     std::vector<std::unique_ptr<Local>> locals_;  // by shard
     std::atomic<int64_t> bytes_per_s_ = 0;
+    std::atomic<int64_t> balancer_bytes_per_s_ = 0;
     base::Throttle throttle_;  // used only by the running move
 
     std::deque<base::TopicPartition> queue_;

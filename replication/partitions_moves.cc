@@ -20,10 +20,13 @@ void Partitions::recover_moves() {
         const auto ids = stored_in(dir, storage::moving_suffix);
         if (!ids.ok()) continue;
         for (const auto& id : *ids) {
-            const auto at = place(id, dir);
-            if (const auto done = storage::recover_move(at); !done.ok())
+            std::vector<storage::Log::Place> places;
+            places.reserve(log_dirs_.size());
+            for (size_t other = 0; other < log_dirs_.size(); ++other)
+                places.push_back(place(id, other));
+            if (const auto done = storage::recover_move(places); !done.ok())
                 spdlog::error("failed to recover {} after an interrupted move: {}",
-                              storage::moving_directory(at), base::message(done));
+                              storage::moving_directory(places[dir]), base::message(done));
         }
     }
 }
@@ -31,7 +34,7 @@ void Partitions::recover_moves() {
 void Partitions::set_move_options(const MoveOptions& options) {
     for (size_t i = 0; i < shared_.size(); ++i)
         shared_[i]->set_cordoned(i < options.cordoned.size() && options.cordoned[i]);
-    moves_->set_rate(options.bytes_per_s);
+    moves_->set_rates(options.bytes_per_s, options.balancer_bytes_per_s);
     dir_balancer_->set_options(options);
 }
 

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/contains.h"
 #include "storage/future_log.h"
 #include "storage/journal/journal.h"
 #include "storage/lost_records.h"
@@ -16,19 +15,38 @@ namespace {
 
 std::string pinned_key(const base::TopicPartition& id) { return row_prefix(id) + "pinned"; }
 
-}  // namespace
-
-base::Status recover_move(const Log::Place& place) {
+/// Gives the copy the log's name if it has the marker. Returns whether the log is in this place.
+base::Result<bool> promote(const Log::Place& place, const std::string& marker) {
     io::Disk& disk = *place.disk;
     const std::string moving = moving_directory(place);
-    // The process may have died before the row that decides was synced.
-    RETURN_IF_ERROR(place.store->write({}, Store::Durability::synced));
-    ASSIGN_OR_RETURN(const auto marker, place.store->get(generation_key(place.id)));
-    // Unlike exists(), this reports a failure of the disk.
-    ASSIGN_OR_RETURN(const auto names, disk.list(moving));
-    if (!marker || !base::contains(names, *marker)) return disk.remove_all(moving);
+    if (!disk.exists(moving + "/" + marker)) return disk.exists(place.directory + "/" + marker);
     RETURN_IF_ERROR(disk.rename(moving, place.directory));
-    return disk.sync_directory(parent_of(place.directory));
+    RETURN_IF_ERROR(disk.sync_directory(parent_of(place.directory)));
+    return true;
+}
+
+}  // namespace
+
+base::Status recover_move(std::span<const Log::Place> places) {
+    Store& store = *places.front().store;
+    // The process may have died before the row that decides was synced.
+    RETURN_IF_ERROR(store.write({}, Store::Durability::synced));
+    ASSIGN_OR_RETURN(const auto marker, store.get(generation_key(places.front().id)));
+    if (marker) {
+        bool found = false;
+        for (const Log::Place& place : places) {
+            ASSIGN_OR_RETURN(const bool here, promote(place, *marker));
+            found = found || here;
+        }
+        if (!found)
+            return base::data_loss("the log's directory is missing, so its copy *" +
+                                   std::string(moving_suffix) +
+                                   " is kept: it may hold the only records");
+    }
+    for (const Log::Place& place : places)
+        if (place.disk->exists(moving_directory(place)))
+            RETURN_IF_ERROR(place.disk->remove_all(moving_directory(place)));
+    return base::ok();
 }
 
 base::Result<std::optional<std::string>> pinned_log_dir(const Store& store,
@@ -46,6 +64,9 @@ base::Status pin_log_dir(Store& store, const base::TopicPartition& id,
 
 base::Result<std::shared_ptr<FutureLog>> LogMove::begin(Log::Place to, uint64_t generation) {
     RETURN_IF_ERROR(log_.health_);
+    if (log_.place_.foreign_volume)
+        return base::precondition(
+            "the partition's directory is linked or mounted from another file system");
     RETURN_IF_ERROR(log_.make_place());
     RETURN_IF_ERROR(ensure_generation(generation));
     to.name = log_.place_.name;
@@ -87,8 +108,10 @@ base::Status LogMove::update(FutureLog& future) const {
 }
 
 base::Result<bool> LogMove::switch_to(FutureLog& future) {
+    // Before update(), which omits a snapshot that another thread is still writing.
+    const bool writing = log_.snapshot_files_.backlog() > 0;
     RETURN_IF_ERROR(update(future));
-    if (log_.in_flight_ || log_.snapshot_files_.backlog() > 0) return false;
+    if (log_.in_flight_ || writing) return false;
     if (future.missing_bytes() > max_switch_bytes) return false;
     base::Status ready = log_.ready_to_cut();
     if (ready.ok()) ready = sync_source();

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -33,9 +34,10 @@ inline std::string moving_directory(const Log::Place& place) {
     return place.directory + std::string(moving_suffix);
 }
 
-/// Resolves the moving_directory() that a crash has left: it gets the log's name if it is the log,
-/// and is removed otherwise. Call before the journal is replayed. Blocks.
-base::Status recover_move(const Log::Place&);
+/// Resolves the moving_directory() that a crash has left in any of a partition's places, one for
+/// each log directory. The one that is the log gets its name. Others are removed, unless the log
+/// itself is missing: that is kDataLoss. Call before the journal is replayed. Blocks.
+base::Status recover_move(std::span<const Log::Place>);
 
 /// The log directory that an operator has chosen for a partition. The row is removed with the log.
 base::Result<std::optional<std::string>> pinned_log_dir(const Store&, const base::TopicPartition&);

@@ -79,9 +79,8 @@ class LogMoveTest : public LogTest {
         log.reset();
         future.reset();
         rows = std::make_unique<StoreOnDisk>(*store, *disk);
-        for (size_t i = 0; i < dirs.size(); ++i) {
-            if (!disk->exists(moving_directory(place_in(i)))) continue;
-            ASSERT_EQ(recover_move(place_in(i)), base::ok());
+        if (disk->exists(directory(0) + ".moving") || disk->exists(directory(1) + ".moving")) {
+            ASSERT_EQ(recover_move(std::array{place_in(0), place_in(1)}), base::ok());
         }
         for (size_t i = 0; i < dirs.size(); ++i) {
             const auto directory_of = [i](const auto&) { return directory(i); };
@@ -367,6 +366,17 @@ TEST_F(LogMoveTest, AnOlderDirectoryAtTheDestinationIsKept) {
     EXPECT_TRUE(absl::IsFailedPrecondition(move()));
     ASSERT_EQ(future->clean_up(), base::ok());
     EXPECT_EQ(copies(), (Names{"a/p", "b/p"}));
+}
+
+TEST_F(LogMoveTest, TheOldCopyIsKeptIfTheNewDiskIsLostRightAfterTheSwitch) {
+    ASSERT_EQ(produce("abc"), base::ok());
+    ASSERT_EQ(begin(), base::ok());
+    ASSERT_EQ(copy(), base::ok());
+    ASSERT_TRUE(log->move().switch_to(*future).value());
+    log.reset();
+    ASSERT_EQ(disk->remove_all(directory(1)), base::ok());
+    EXPECT_TRUE(absl::IsDataLoss(recover_move(std::array{place_in(0), place_in(1)})));
+    EXPECT_EQ(copies(), Names{"a/p.moving"});
 }
 
 }  // namespace

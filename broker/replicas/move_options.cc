@@ -14,6 +14,8 @@ replication::MoveOptions move_options(const metadata::Image& image, const Settin
         .balance = configs.broker_bool(config::balancer_enable),
         .max_usage_percent =
             static_cast<int>(configs.broker_int(config::balancer_max_disk_percent))};
+    out.balancer_bytes_per_s =
+        std::min(out.bytes_per_s, configs.broker_int(config::balancer_throttle));
     for (const auto& dir : settings.log_dirs)
         out.cordoned.push_back(config::is_cordoned(configs, dir));
     return out;

@@ -73,7 +73,7 @@ bool Simulation::is_mass_outage() const {
            });
 }
 
-/// What holds for all that the balancer does to a partition.
+/// The invariants of every change that the balancer makes to a partition.
 void Simulation::check_change(const metadata::Image& before, const base::TopicPartition& id) {
     const metadata::Partition& old = *before.partition(id);
     const metadata::Partition& p = *image().partition(id);
