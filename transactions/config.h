@@ -18,7 +18,8 @@ struct Config {
 
     int32_t write_retry_ms = 200;  // before retrying a failed write that no client will retry
     /// How long the record that completes a transaction may wait for another one to share its
-    /// sync. No client waits for it: any request to the coordinator writes it at once.
+    /// sync. No client waits for it: a request that initializes a producer, adds partitions or ends
+    /// a transaction writes it at once. Describe, list and verify requests don't.
     int32_t complete_delay_ms = 50;
     /// The delay before a failed marker is resent.
     base::Backoff marker_backoff{.initial_ms = 20, .max_ms = 1'000};

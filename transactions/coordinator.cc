@@ -78,7 +78,6 @@ void Coordinator::unload(ErrorCode reason) {
     auto refused = transactions_->stop(clocks_.now(), reason);
     release(std::exchange(transactions_, std::make_unique<Transactions>(config_)));
     unflushed_.clear();
-    flush_at_.reset();
     written_.clear();
     carry_out(std::move(refused));
     requests_.refuse_all(reason);  // including those that wait for a busy id
