@@ -6,7 +6,7 @@
 
 #include "broker/monitor/cluster_json.h"
 #include "io/host.h"
-#include "metadata/drained.h"
+#include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -159,14 +159,32 @@ void add_staleness(const ControllerContact& contact, Problems& out) {
                 "");
 }
 
+/// Notes on the states that an operator has set.
+void add_broker_notes(const Image& image, Problems& out) {
+    Ids drained, leaving, left;
+    for (const auto& [id, broker] : image.brokers()) {
+        if (metadata::leaving(image, id))
+            (metadata::has_left(image, id) ? left : leaving).insert(id);
+        else if (!broker->fenced && metadata::drained(image, id)) drained.insert(id);
+    }
+    const auto note = [&](const Ids& ids, const char* state, const char* advice) {
+        if (ids.empty()) return;
+        out.note(capitalize(broker_phrase(ids)) + (ids.size() == 1 ? " is " : " are ") + state,
+                 advice, "");
+    };
+    note(drained, "drained.",
+         "It leads only what no other broker can. To end that: moldau broker undrain ID");
+    note(leaving, "leaving.",
+         "Keep it running until it is empty. To see how far: moldau balance status");
+    note(left, "empty, and can be removed.", "Once it has stopped, it is unregistered by itself.");
+}
+
 Json problems(const Image& image, const Totals& totals, const ControllerContact& contact) {
     Problems out;
     add_staleness(contact, out);
-    Ids fenced, drained;
-    for (const auto& [id, broker] : image.brokers()) {
-        if (broker->fenced) fenced.insert(id);
-        else if (metadata::drained(image, id)) drained.insert(id);
-    }
+    Ids fenced;
+    for (const auto& [id, broker] : image.brokers())
+        if (broker->fenced && !metadata::has_left(image, id)) fenced.insert(id);
     if (totals.offline > 0)
         out.bad(partition_phrase(totals.offline, "has", "have") + " no leader, and can't be used.",
                 leader_recovery_advice(totals), "partitions?state=offline");
@@ -206,11 +224,7 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
     if (totals.moving > 0)
         out.note(partition_phrase(totals.moving, "moves", "move") + " to other brokers.",
                  "To see how far: moldau partition status --watch", "");
-    if (!drained.empty())
-        out.note(capitalize(broker_phrase(drained)) + (drained.size() == 1 ? " is" : " are") +
-                     " drained.",
-                 "It leads only what no other broker can. To end that: moldau broker undrain ID",
-                 "");
+    add_broker_notes(image, out);
     if (totals.single_replica > 0 && image.brokers().size() > 1)
         out.note(partition_phrase(totals.single_replica, "has", "have") + " a single replica.",
                  "Nobody can take over if its broker dies. To give it more: moldau partition move "

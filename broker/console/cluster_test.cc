@@ -4,6 +4,7 @@
 
 #include "broker/console/testing.h"
 #include "broker/console/topics.h"
+#include "config/balancer_options.h"
 
 namespace broker::console {
 namespace {
@@ -53,6 +54,17 @@ TEST_F(ConsoleClusterTest, ReportsProblemsWithAdvice) {
     EXPECT_THAT(values(problems, "to_do"), testing::Each(testing::Not(IsEmpty())));
     EXPECT_THAT(problems[1]["to_do"].get<std::string>(), HasSubstr("on broker 2 are not in sync"));
     EXPECT_EQ(get_overview()["brokers"][2]["out_of_sync"], 4);
+}
+
+TEST_F(ConsoleClusterTest, AStoppedBrokerThatHasLeftIsNoFailure) {
+    constexpr base::BrokerId empty{3};
+    cluster.change([&](metadata::Delta& delta) {
+        TestCluster::replay(delta, metadata::broker_record(TestCluster::broker(empty, true)));
+    });
+    cluster.set_option(empty, config::broker_leaving, "true");
+    cluster.set_option(TestCluster::b2, config::broker_leaving, "true");
+    EXPECT_THAT(values(get_overview()["problems"], "what"),
+                ElementsAre("Broker 2 is leaving.", "Broker 3 is empty, and can be removed."));
 }
 
 TEST_F(ConsoleClusterTest, MakesNoClaimsWhileTheMetadataMayBeStale) {

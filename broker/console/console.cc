@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/console/acls.h"
+#include "broker/console/balance.h"
 #include "broker/console/configs.h"
 #include "broker/console/controllers.h"
 #include "broker/console/groups.h"
@@ -20,9 +21,10 @@
 namespace broker::console {
 
 // The files of page/ and base/theme/, embedded by CMake.
-extern const std::string_view api_js, charts_js, cluster_js, configs_js, console_css, console_html,
-    console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css, message_js,
-    messages_js, produce_js, reader_js, reset_js, security_js, status_js, topic_stats_js, topics_js;
+extern const std::string_view api_js, balance_js, charts_js, cluster_js, configs_js, console_css,
+    console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css,
+    message_js, messages_js, produce_js, reader_js, reset_js, security_js, status_js,
+    topic_stats_js, topics_js;
 
 namespace {
 
@@ -55,6 +57,7 @@ const http::Router<StaticRoute>& static_routes() {
             {"", {.status = 302, .headers = {{"Location", "console/"}}}},
             {"/", {.body = std::string(console_html), .type = "text/html; charset=utf-8"}},
             public_file("/api.js", api_js, kScript),
+            public_file("/balance.js", balance_js, kScript),
             public_file("/charts.js", charts_js, kScript),
             public_file("/cluster.js", cluster_js, kScript),
             public_file("/configs.js", configs_js, kScript),
@@ -136,6 +139,7 @@ const http::Router<Console::Route>& Console::api() {
         {"group", Route::none, &Console::with_query<describe_group>},
         {"configs", Route::none, &Console::with_query<describe_configs>},
         {"controllers", Route::cluster, &Console::serve_controllers},
+        {"balance", Route::cluster, &Console::serve_balance},
         {"produce", Route::none, &Console::with_body<produce>, Method::post},
     };
     static const http::Router<Route> all("/console/api/", routes);
@@ -310,6 +314,12 @@ void Console::serve_partitions(const RequestContext& context, Reply reply) {
 void Console::serve_controllers(const RequestContext& context, Reply reply) {
     if (contact_.controller < 0) return reply(no_quorum(settings_.cluster.voters));
     describe_controllers(context.session, std::move(reply));
+}
+
+void Console::serve_balance(const RequestContext& context, Reply reply) {
+    if (contact_.stale())
+        return reply(unknown_balance("this broker has no contact with an active controller"));
+    describe_balance(context.session, std::move(reply));
 }
 
 void Console::serve_timeline(const RequestContext&, Reply reply) {

@@ -71,6 +71,7 @@ class Console final : public ConsoleHandler {
     void serve_overview(const RequestContext&, Reply);
     void serve_topics(const RequestContext&, Reply);
     void serve_controllers(const RequestContext&, Reply);
+    void serve_balance(const RequestContext&, Reply);
     void serve_partitions(const RequestContext&, Reply);
     void serve_timeline(const RequestContext&, Reply);
     void serve_charts(const RequestContext&, Reply);

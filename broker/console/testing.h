@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,13 @@ class TestCluster {
                 row.isr = {b1, b0};
                 replay(delta, metadata::partition_record({1, topic}, row));
             }
+        });
+    }
+
+    const metadata::Delta& set_option(base::BrokerId id, const std::string& name,
+                                      const std::optional<std::string>& value) {
+        return change([&](metadata::Delta& delta) {
+            replay(delta, metadata::broker_config_record(id, name, value));
         });
     }
 

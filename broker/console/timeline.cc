@@ -7,7 +7,8 @@
 #include "base/broker_list.h"
 #include "base/contains.h"
 #include "broker/metrics/partition_changes.h"
-#include "metadata/drained.h"
+#include "metadata/broker_flags.h"
+#include "metadata/features.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -28,25 +29,109 @@ std::string leader_change_reason(const metadata::Image& image, const metadata::P
     return after.leader == after.replicas.front() ? "preferred" : "";
 }
 
+bool is_balancer_move(const metadata::Partition& p) { return p.move != metadata::MoveReason::none; }
+
+bool is_same_move(const metadata::Partition& a, const metadata::Partition& b) {
+    return is_balancer_move(a) && is_balancer_move(b) && a.adding_replicas == b.adding_replicas &&
+           a.removing_replicas == b.removing_replicas;
+}
+
+/// Whether the balancer's move of `p` adds or removes the broker's replica.
+bool is_moved(const metadata::Partition& p, base::BrokerId id) {
+    return is_balancer_move(p) &&
+           (base::contains(p.adding_replicas, id) || base::contains(p.removing_replicas, id));
+}
+
+bool has_finished_move(const metadata::Partition& before, const metadata::Partition& after) {
+    const auto is_replica = [&](base::BrokerId id) {
+        return base::contains(after.replicas, id) && !base::contains(after.adding_replicas, id);
+    };
+    return std::ranges::all_of(before.adding_replicas, is_replica) &&
+           std::ranges::none_of(before.removing_replicas, is_replica);
+}
+
+/// Whether the balancer has changed the preferred leader. An operator's change pins the partition.
+bool is_reordered(const metadata::Image& image, const metadata::Partition& before,
+                  const metadata::Partition& after) {
+    return before.replicas != after.replicas && !after.pinned && !before.is_reassigning() &&
+           !after.is_reassigning() &&
+           std::ranges::is_permutation(before.replicas, after.replicas) &&
+           metadata::balancer_served(image);
+}
+
+/// Whether the new leader only follows from a move, which the timeline shows instead.
+bool has_moved_leader(const metadata::Image& image, const metadata::Partition& before,
+                      const metadata::Partition& after) {
+    if (after.leader == metadata::kNoBroker || !image.active(before.leader)) return false;
+    return is_reordered(image, before, after) ||
+           (is_balancer_move(before) && !is_same_move(before, after));
+}
+
 }  // namespace
 
 void Timeline::apply(const metadata::Image& image, const metadata::Delta& delta,
                      base::TimestampMs now) {
     Entry entry{.at = now, .until = now};
-    for (const auto id : delta.brokers())
+    Entry moves{.at = now, .until = now, .has_moves = true};
+    for (const auto id : delta.brokers()) {
         compare(delta.base()->broker(id), image.broker(id), entry);
-    for (const auto id : delta.broker_configs()) {
-        const bool drained = metadata::drained(image, id);
-        if (drained != metadata::drained(*delta.base(), id))
-            ++entry.changes[{drained ? Kind::drained : Kind::undrained, id.value}];
+        compare_flags(*delta.base(), image, id, entry);
     }
+    for (const auto id : delta.broker_configs()) compare_flags(*delta.base(), image, id, entry);
     for (const auto& [id, change] : delta.topics()) {
         const auto topic = image.topic(id);
-        for (const auto index : change.partitions)
-            if (const auto* before = delta.base()->partition({id, index}))
-                compare(image, topic->name, *before, *topic->partition(index), entry);
+        for (const auto index : change.partitions) {
+            const auto* before = delta.base()->partition({id, index});
+            if (before == nullptr) continue;
+            const auto& after = *topic->partition(index);
+            compare(image, topic->name, *before, after, entry);
+            compare_moves(topic->name, *before, after, is_reordered(image, *before, after), moves);
+        }
     }
     add(std::move(entry));
+    add(std::move(moves));
+}
+
+void Timeline::compare_flags(const metadata::Image& before, const metadata::Image& after,
+                             base::BrokerId id, Entry& entry) {
+    if (after.broker(id) == nullptr) return;
+    const auto record = [&](bool (*flag)(const metadata::Image&, base::BrokerId), Kind set,
+                            Kind cleared) {
+        const bool is_set = flag(after, id);
+        if (is_set == flag(before, id)) return false;
+        entry.changes[{is_set ? set : cleared, id.value}] = 1;
+        return true;
+    };
+    record(metadata::drained, Kind::drained, Kind::undrained);
+    // A leaving broker is cordoned too.
+    if (!record(metadata::leaving, Kind::leaving, Kind::staying))
+        record(metadata::cordoned, Kind::cordoned, Kind::uncordoned);
+}
+
+void Timeline::compare_moves(const std::string& topic, const metadata::Partition& before,
+                             const metadata::Partition& after, bool reordered, Entry& entry) {
+    const auto add_example = [&](const std::string& text) {
+        ++entry.partitions;
+        if (entry.examples.size() < max_move_examples)
+            entry.examples.push_back(fmt::format("{}-{}: {}", topic, after.index, text));
+    };
+    const auto record = [&](Kind kind, const char* event, const metadata::Partition& p) {
+        ++entry.changes[{kind, -1, -1, std::string(metadata::describe(p.move))}];
+        add_example(fmt::format("move {} → {} {} ({})", base::broker_list(p.removing_replicas),
+                                base::broker_list(p.adding_replicas), event,
+                                metadata::name(p.move)));
+    };
+    if (reordered) {
+        ++entry.changes[{Kind::reordered}];
+        add_example(fmt::format("preferred leader {} → {}", before.replicas.front().value,
+                                after.replicas.front().value));
+    }
+    if (is_same_move(before, after)) return;
+    if (is_balancer_move(before)) {
+        if (has_finished_move(before, after)) record(Kind::move_finished, "finished", before);
+        else record(Kind::move_cancelled, "cancelled", before);
+    }
+    if (is_balancer_move(after)) record(Kind::move_begun, "begun", after);
 }
 
 void Timeline::compare(const metadata::Broker* before, const metadata::Broker* after,
@@ -66,7 +151,8 @@ void Timeline::compare(const metadata::Broker* before, const metadata::Broker* a
 void Timeline::compare(const metadata::Image& image, const std::string& topic,
                        const metadata::Partition& before, const metadata::Partition& after,
                        Entry& entry) {
-    const bool leader_changed = after.leader != before.leader;
+    const bool leader_changed =
+        after.leader != before.leader && !has_moved_leader(image, before, after);
     bool changed = leader_changed;
     if (leader_changed) {
         const auto kind = after.leader == metadata::kNoBroker            ? Kind::offline
@@ -76,13 +162,14 @@ void Timeline::compare(const metadata::Image& image, const std::string& topic,
                          kind == Kind::led ? leader_change_reason(image, before, after) : ""}];
     }
     for (const auto id : before.isr)
-        if (!base::contains(after.isr, id)) {
+        if (!base::contains(after.isr, id) &&
+            (base::contains(after.replicas, id) || !is_moved(before, id))) {
             ++entry.changes[{Kind::left, id.value, -1,
                              metrics::isr_shrink_reason(image, after, id)}];
             changed = true;
         }
     for (const auto id : after.isr)
-        if (!base::contains(before.isr, id)) {
+        if (!base::contains(before.isr, id) && !is_moved(before, id)) {
             ++entry.changes[{Kind::joined, id.value}];
             changed = true;
         }
@@ -114,21 +201,24 @@ void Timeline::expire(base::TimestampMs now) {
 
 /// Merges consecutive entries with the same changes, such as replicas that catch up one by one
 /// after a restart.
+bool Timeline::can_merge(const Entry& last, const Entry& next) {
+    if (next.has_moves) return last.has_moves && next.at - last.at < moves_window_ms;
+    const auto same = [](const auto& a, const auto& b) { return a.first == b.first; };
+    return next.partitions > 0 && next.at - last.until < merge_window_ms &&
+           std::ranges::equal(last.changes, next.changes, same);
+}
+
 void Timeline::add(Entry entry) {
     if (entry.changes.empty()) return;
-    const auto same = [](const auto& a, const auto& b) { return a.first == b.first; };
-    if (!entries_.empty() && entry.partitions > 0) {
+    if (!entries_.empty() && can_merge(entries_.back(), entry)) {
         auto& last = entries_.back();
-        if (entry.at - last.until < merge_window_ms &&
-            std::ranges::equal(last.changes, entry.changes, same)) {
-            for (const auto& [change, count] : entry.changes) last.changes[change] += count;
-            for (auto& example : entry.examples)
-                if (last.examples.size() < max_examples)
-                    last.examples.push_back(std::move(example));
-            last.partitions += entry.partitions;
-            last.until = entry.until;
-            return;
-        }
+        for (const auto& [change, count] : entry.changes) last.changes[change] += count;
+        for (auto& example : entry.examples)
+            if (last.examples.size() < (last.has_moves ? max_move_examples : max_examples))
+                last.examples.push_back(std::move(example));
+        last.partitions += entry.partitions;
+        last.until = entry.until;
+        return;
     }
     const auto now = entry.at;
     entries_.push_back(std::move(entry));
@@ -180,6 +270,22 @@ std::string Timeline::text_of(const Change& change, size_t partitions) {
                                                       : "fell behind");
         case Kind::joined:
             return fmt::format("{}: broker {} is back in sync", count, change.broker);
+        case Kind::leaving:
+            return name + " is leaving: its replicas move to other brokers";
+        case Kind::staying:
+            return name + " is no longer leaving";
+        case Kind::cordoned:
+            return name + " is cordoned: it gets no new replicas";
+        case Kind::uncordoned:
+            return name + " is no longer cordoned";
+        case Kind::move_begun:
+            return fmt::format("{}: a replica began to move, because {}", count, reason);
+        case Kind::move_finished:
+            return fmt::format("{}: a replica has moved, because {}", count, reason);
+        case Kind::move_cancelled:
+            return fmt::format("{}: cancelled a move that began because {}", count, reason);
+        case Kind::reordered:
+            return count + ": another preferred leader, to even out the leaders";
     }
     return "";
 }
@@ -192,8 +298,11 @@ const char* Timeline::level_of(const Change& change) {
             return "bad";
         case Kind::left:
             return change.reason == "moved" ? "info" : "warn";
+        case Kind::move_cancelled:
+            return "warn";
         case Kind::serving:
         case Kind::joined:
+        case Kind::move_finished:
             return "good";
         case Kind::controller:
             return change.broker < 0 ? "bad" : "info";
@@ -203,9 +312,11 @@ const char* Timeline::level_of(const Change& change) {
 }
 
 const char* Timeline::name_of(Kind kind) {
-    constexpr const char* names[] = {"started", "serving", "stopping",  "stopped",    "lost",
-                                     "removed", "drained", "undrained", "controller", "led",
-                                     "unclean", "offline", "left",      "joined"};
+    constexpr const char* names[] = {
+        "started",    "serving",       "stopping",       "stopped",  "lost",     "removed",
+        "drained",    "undrained",     "controller",     "led",      "unclean",  "offline",
+        "left",       "joined",        "leaving",        "staying",  "cordoned", "uncordoned",
+        "move_begun", "move_finished", "move_cancelled", "reordered"};
     return names[static_cast<size_t>(kind)];
 }
 
@@ -223,6 +334,7 @@ Json Timeline::json(base::TimestampMs now) {
                            {"until", entry.until},
                            {"changes", std::move(changes)},
                            {"partitions", entry.partitions},
+                           {"moves", entry.has_moves},
                            {"examples", entry.examples}});
     }
     return {{"now", now},

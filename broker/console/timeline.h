@@ -15,9 +15,9 @@
 
 namespace broker::console {
 
-/// The last hour's changes of brokers, leaders and ISRs, as this node has seen them. Pure. Its size
-/// is bounded: similar changes in quick succession are merged into one entry, which names only a
-/// few of its partitions.
+/// The last hour's changes of brokers, leaders and ISRs, and the balancer's moves, as this node has
+/// seen them. Pure. Its size is bounded: similar changes in quick succession are merged into one
+/// entry, which names only a few of its partitions.
 class Timeline {
   public:
     static constexpr base::TimestampMs retention_ms = 3'600'000;
@@ -25,6 +25,9 @@ class Timeline {
     static constexpr size_t max_examples = 20;
     /// Changes this far apart are not merged.
     static constexpr base::TimestampMs merge_window_ms = 5000;
+    /// The moves of this period share an entry, so that thousands don't evict the other entries.
+    static constexpr base::TimestampMs moves_window_ms = 60'000;
+    static constexpr size_t max_move_examples = 100;
 
     explicit Timeline(base::TimestampMs now) : since_(now) {}
 
@@ -51,6 +54,14 @@ class Timeline {
         offline,     // no leader; `before` is the previous one
         left,        // left the ISR
         joined,      // joined the ISR
+        leaving,     // broker.leaving was set
+        staying,     // broker.leaving was cleared
+        cordoned,    // without leaving
+        uncordoned,
+        move_begun,  // by the balancer; `reason` completes "because"
+        move_finished,
+        move_cancelled,
+        reordered,  // the balancer chose another preferred leader
     };
     struct Change {
         Kind kind{};
@@ -66,12 +77,18 @@ class Timeline {
         std::map<Change, size_t> changes;   // number of affected partitions, or 1
         std::vector<std::string> examples;  // some partitions, with their changes
         size_t partitions = 0;              // all changed partitions
+        bool has_moves = false;             // and no other changes
     };
 
     static void compare(const metadata::Broker* before, const metadata::Broker* after, Entry&);
     static void compare(const metadata::Image&, const std::string& topic,
                         const metadata::Partition& before, const metadata::Partition& after,
                         Entry&);
+    static void compare_flags(const metadata::Image& before, const metadata::Image& after,
+                              base::BrokerId, Entry&);
+    static void compare_moves(const std::string& topic, const metadata::Partition& before,
+                              const metadata::Partition& after, bool reordered, Entry&);
+    static bool can_merge(const Entry& last, const Entry& next);
     static std::string text_of(const Change&, size_t partitions);
     static const char* level_of(const Change&);
     static const char* name_of(Kind);

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "broker/console/testing.h"
+#include "config/balancer_options.h"
+#include "metadata/features.h"
 
 namespace broker::console {
 namespace {
@@ -81,6 +83,98 @@ TEST(ConsoleTimelineTest, KeepsAnHourAndBoundsTheEntries) {
     EXPECT_EQ(json["since"], 990);
     EXPECT_EQ(json["entries"].size(), 12u);
     EXPECT_EQ(json["entries"][0]["changes"][0]["level"], "bad");
+}
+
+/// One partition on brokers 0 and 1, in a cluster with a balancer.
+class ConsoleMovesTest : public testing::Test {
+  protected:
+    static constexpr base::BrokerId b0{0}, b1{1}, b2{2};
+
+    ConsoleMovesTest() {
+        cluster.change([&](metadata::Delta& delta) {
+            TestCluster::replay(delta, metadata::feature_record(metadata::kMetadataVersion,
+                                                                metadata::kLevelWithBalancer));
+            TestCluster::replay(delta, metadata::topic_record("t", {1, 1}));
+            TestCluster::replay(delta, metadata::partition_record({1, 1}, at_rest));
+        });
+    }
+    void set(const metadata::Partition& row, base::TimestampMs now = 0) {
+        const auto& changed = cluster.change([&](metadata::Delta& delta) {
+            TestCluster::replay(delta, metadata::partition_record({1, 1}, row));
+        });
+        timeline.apply(*cluster.image, changed, now);
+    }
+    void set_option(const char* name, const std::optional<std::string>& value) {
+        const auto& changed = cluster.set_option(b2, name, value);
+        timeline.apply(*cluster.image, changed, 0);
+    }
+    Json entries(base::TimestampMs now = 0) { return timeline.json(now)["entries"]; }
+
+    const metadata::Partition at_rest{.replicas = {b0, b1}, .isr = {b0, b1}, .leader = b0};
+    const metadata::Partition moving{.replicas = {b2, b1, b0},
+                                     .isr = {b0, b1},
+                                     .adding_replicas = {b2},
+                                     .removing_replicas = {b0},
+                                     .leader = b0,
+                                     .move = metadata::MoveReason::broker_leaving};
+    TestCluster cluster;
+    Timeline timeline{0};
+};
+
+TEST_F(ConsoleMovesTest, ShowsAMoveInsteadOfItsIsrAndLeaderChanges) {
+    set(moving);
+    set({.replicas = {b2, b1}, .isr = {b1, b2}, .leader = b2, .leader_epoch = 1});
+    const auto all = entries();
+    ASSERT_EQ(all.size(), 1u);
+    EXPECT_THAT(texts(all[0]),
+                ElementsAre("1 partition: a replica began to move, because its broker is leaving",
+                            "1 partition: a replica has moved, because its broker is leaving"));
+    EXPECT_EQ(all[0]["examples"], Json::array({"t-0: move 0 → 2 begun (broker-leaving)",
+                                               "t-0: move 0 → 2 finished (broker-leaving)"}));
+}
+
+TEST_F(ConsoleMovesTest, ShowsAFailureDuringAMove) {
+    set(moving);
+    auto shrunk = moving;
+    shrunk.isr = {b1};
+    shrunk.leader = b1;
+    set(shrunk);
+    EXPECT_THAT(texts(entries()[0]),
+                ElementsAre("1 partition: leader 0 → 1",
+                            "1 partition: broker 0 is no longer in sync, as it fell behind"));
+}
+
+TEST_F(ConsoleMovesTest, MergesThousandsOfMovesIntoAnEntryPerMinute) {
+    for (int64_t now = 0; now < 2 * Timeline::moves_window_ms; now += 100) {
+        set(moving, now);
+        set(at_rest, now);
+    }
+    const auto all = entries(2 * Timeline::moves_window_ms);
+    ASSERT_EQ(all.size(), 2u);
+    EXPECT_EQ(all[0]["examples"].size(), Timeline::max_move_examples);
+    EXPECT_EQ(texts(all[0]).back(),
+              "600 partitions: cancelled a move that began because its broker is leaving");
+}
+
+TEST_F(ConsoleMovesTest, DistinguishesTheBalancersLeadersFromAnOperators) {
+    set({.replicas = {b1, b0}, .isr = {b0, b1}, .leader = b1});
+    EXPECT_EQ(entries()[0]["examples"][0], "t-0: preferred leader 0 → 1");
+    set({.replicas = {b0, b1}, .isr = {b0, b1}, .leader = b0, .pinned = true});
+    const auto all = entries();
+    ASSERT_EQ(all.size(), 2u);
+    EXPECT_THAT(texts(all[0]), ElementsAre("1 partition: leader 1 → 0, the preferred one"));
+}
+
+TEST_F(ConsoleMovesTest, ShowsLeavingAndCordonedBrokers) {
+    set_option(config::broker_leaving, "true");
+    set_option(config::broker_leaving, std::nullopt);
+    set_option(config::cordoned_log_dirs, "*");
+    const auto all = entries();
+    ASSERT_EQ(all.size(), 3u);
+    EXPECT_THAT(texts(all[2]),
+                ElementsAre("Broker 2 is leaving: its replicas move to other brokers"));
+    EXPECT_THAT(texts(all[1]), ElementsAre("Broker 2 is no longer leaving"));
+    EXPECT_THAT(texts(all[0]), ElementsAre("Broker 2 is cordoned: it gets no new replicas"));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Cluster pages: problems, brokers, the last hour, controllers.
 import { getJson } from "./api.js";
+import { balancePanel, balanceProblems, getBalance } from "./balance.js";
 import { brokerCharts } from "./charts.js";
 import { configs } from "./configs.js";
 import { badge, el, link, named, number, panel, statCard, svg, table, time } from "./dom.js";
@@ -18,10 +19,11 @@ function problem({ level, what, to_do: todo, see }) {
 }
 
 export async function overview({ signal }) {
-  const [now, past, charts] = await Promise.all(["overview", "timeline", "charts"].map((route) => getJson(route, {}, signal)));
+  const [now, past, charts, balance] = await Promise.all([...["overview", "timeline", "charts"].map((route) => getJson(route, {}, signal)), getBalance(signal)]);
   const serving = now.brokers.filter((b) => b.state !== "fenced").length;
-  const problems = now.problems.length
-    ? now.problems.map(problem)
+  const found = [...now.problems, ...balanceProblems(balance)];
+  const problems = found.length
+    ? found.map(problem)
     : el("li", { class: "panel good" }, el("strong", {}, "All is well."), el("p", { class: "muted" }, "Every partition has a leader, and all replicas are in sync."));
   return {
     title: "Overview",
@@ -40,10 +42,16 @@ export async function overview({ signal }) {
           { text: "Out of sync", number: true }, { text: "Rack", wide: true }, { text: "Listeners", wide: true }],
         now.brokers.map((b) => [el("a", { href: link(["broker", b.broker]) }, `Broker ${b.broker}`), state(b.state),
           number(b.leads), number(b.replicas), number(b.out_of_sync), b.rack ? named(b.rack) : "–", b.listeners.join(", ")]))),
+      balancePanel(balance),
       panel("Last changes", past.entries.length ? events(past.entries.slice(0, 5)) : el("p", { class: "muted" }, "Nothing in the last hour."),
         past.entries.length > 5 && el("p", {}, el("a", { href: "#/timeline" }, "The whole hour"))),
     ],
   };
+}
+
+function examplesTitle({ examples, partitions, moves }) {
+  if (examples.length < partitions) return `${examples.length} of ${number(partitions)} ${moves ? "events" : "partitions"}`;
+  return moves ? "Moves" : "Partitions";
 }
 
 function events(entries) {
@@ -52,7 +60,7 @@ function events(entries) {
     el("div", {},
       el("ul", {}, entry.changes.map((change) => el("li", { class: change.level }, change.text))),
       entry.examples.length > 0 && el("details", { "data-key": entry.at },
-        el("summary", {}, entry.examples.length < entry.partitions ? `${entry.examples.length} of ${number(entry.partitions)} partitions` : "Partitions"),
+        el("summary", {}, examplesTitle(entry)),
         el("ul", {}, entry.examples.map((text) => el("li", {}, text))))))));
 }
 
@@ -112,6 +120,7 @@ export async function timeline({ signal }) {
       panel(null, el("div", { class: "lanes" }, brokers,
         lane("New leaders", marks(past, ["led", "unclean", "offline"]), past, "marks"),
         lane("Replicas in sync", marks(past, ["left", "joined"]), past, "marks"),
+        lane("Moves", marks(past, ["move_begun", "move_finished", "move_cancelled", "reordered"]), past, "marks"),
         el("span", {}), el("div", { class: "hours" }, el("span", {}, "60 minutes ago"), el("span", {}, "30"), el("span", {}, "now"))),
       el("p", { class: "muted" }, "Green: in service. Red: out of service. Grey: unknown.")),
       panel("What happened", past.entries.length ? events(past.entries) : el("p", { class: "muted" }, "No broker, leader or replica changed."),

@@ -46,7 +46,7 @@ def url(cluster, page=""):
 
 
 PAGES = {
-    "": ["All is well.", "Brokers in service", "Broker 2", "Only broker 0", "Consumer lag"],
+    "": ["All is well.", "Brokers in service", "Broker 2", "Only broker 0", "Consumer lag", "Disk used"],
     "topics": ["orders", "in sync", "1 internal topic is hidden"],
     "topic/orders": ["12345678901234567890", MARKUP, "no value", "00 01 02"],
     "topic/orders/partitions": ["Partition", "in sync"],
@@ -197,6 +197,21 @@ def test_a_chart_has_gaps_where_it_has_no_values(console):
             {"broker": 7, "interval_ms": 60_000, "lag_covers_cluster": False, "points": points})
     assert [part.count("L") for part in path.split("M")[1:]] == [1, 1, 1]
     assert "with a replica on broker 7" in text
+
+
+def test_the_load_shows_unknown_values_as_unknown_and_names_as_text(console):
+    broker = {"broker": 7, "state": "away", "replicas": 3, "leaders": 0, "bytes": None, "bytes_in_per_second": None,
+              "bytes_out_per_second": None, "disk_total_bytes": None, "disk_free_bytes": None}
+    stall = {"topic": MARKUP, "partition": 0, "broker": 7, "constraint": "no-room", "message": MARKUP}
+    status = {"state": "stalled", "detail": MARKUP, "brokers": [broker], "moves": [], "move_count": 0,
+              "planned_count": 0, "remaining_bytes": None, "stalls": [stall], "stall_count": 120}
+    with Browser() as browser:
+        browser.open(url(console))
+        text, images = browser.run("""return import('./balance.js').then(({ balancePanel }) => {
+            const panel = balancePanel(arguments[0]);
+            return [panel.textContent, panel.querySelectorAll('img').length] })""", status)
+    assert (text.count("unknown"), text.count(MARKUP), images) == (4, 3, 0)
+    assert "1 of 120" in text
 
 
 def test_a_lost_broker_is_reported(console):

@@ -277,6 +277,7 @@ def console_rows(topic: Topic) -> list[ConsoleRow]:
         row("overview", "describe cluster"),
         row("timeline", "describe cluster"),
         row("controllers", "describe cluster"),
+        row("balance", "describe cluster"),
         row("topics", "describe topic", omits=name),
         row("partitions", "describe topic", omits=name),
         row(f"partitions?topic={name}", "describe topic"),
