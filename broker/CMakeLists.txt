@@ -51,7 +51,7 @@ moldau_library(broker
         membership/stalls.cc
         metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc
         metrics/of_logs.cc metrics/of_partitions.cc metrics/of_process.cc metrics/of_security.cc
-        metrics/of_transactions.cc metrics/table.cc
+        metrics/of_balancer.cc metrics/of_transactions.cc metrics/table.cc
         monitor/cluster_json.cc monitor/history.cc monitor/http_auth.cc monitor/monitor.cc monitor/probes.cc
         monitor/routes.cc
         network/advertised_loopback.cc network/serve_admin.cc

@@ -95,7 +95,8 @@ QuorumFigures look_at(const controller::Service& service) {
             .leader = leader ? leader->id : -1,
             .vote = raft.vote() ? raft.vote()->id : -1,
             .high_watermark = raft.committed() + 1,
-            .log_end = raft.log().last() + 1};
+            .log_end = raft.log().last() + 1,
+            .balance = service.balance()};
 }
 
 DisksFigures look_at(const std::vector<std::string>& log_dirs) {

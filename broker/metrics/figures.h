@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "base/ids.h"
 #include "broker/shard/counters.h"
 #include "io/turns.h"
+#include "kafka/messages/balance.h"
 
 namespace controller {
 class Service;
@@ -76,6 +78,7 @@ struct QuorumFigures {
     int32_t vote = -1;
     int64_t high_watermark = 0;
     int64_t log_end = 0;
+    std::optional<kafka::BalanceStatus> balance = {};  // only on the active controller
 };
 
 /// The disk of a log directory.

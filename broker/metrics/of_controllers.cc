@@ -1,6 +1,7 @@
 // The cluster's metadata, and who decides on it. Most is told by the active controller alone, so
 // that a sum over all brokers is right.
 #include "broker/metrics/table.h"
+#include "metadata/broker_flags.h"
 
 namespace broker::metrics {
 
@@ -16,7 +17,8 @@ void tell_if_active(const Scrape& s, Samples& to, Value value) {
 
 size_t brokers(const Scrape& s, bool fenced) {
     size_t out = 0;
-    for (const auto& [id, broker] : s.image->brokers()) out += broker->fenced == fenced ? 1 : 0;
+    for (const auto& [id, broker] : s.image->brokers())
+        if (broker->fenced == fenced && !(fenced && metadata::has_left(*s.image, id))) ++out;
     return out;
 }
 
@@ -72,7 +74,7 @@ Section of_controllers() {
              Kind::gauge,
              "brokers",
              {},
-             "Registered brokers that are out of service.",
+             "Registered brokers that are out of service, except leaving ones without replicas.",
              [](const Scrape& s, Samples& to) { tell_if_active(s, to, brokers(s, true)); }},
             {"kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
              Kind::gauge,

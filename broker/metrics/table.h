@@ -44,6 +44,7 @@ Section of_certificates();
 Section of_groups();
 Section of_transactions();
 Section of_controllers();
+Section of_balancer();
 Section of_process();
 
 /// In seconds: the `unit` of histograms that count microseconds.

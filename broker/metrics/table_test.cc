@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "base/source_tree.h"
+#include "config/balancer_options.h"
 #include "metadata/delta.h"
 #include "metadata/records.h"
 
@@ -121,6 +122,44 @@ TEST_F(TableTest, TransactionsAreLateThatShouldHaveTimedOutBefore) {
     EXPECT_THAT(text(), HasSubstr("moldau_late_transaction_seconds 1.5\n"));
     settings.transactions.max_timeout_ms = 60'000;
     EXPECT_THAT(text(), HasSubstr("partitionswithlatetransactionscount 3")) << "of those led here";
+}
+
+TEST_F(TableTest, OnlyTheActiveControllerHasTheBalancersMetrics) {
+    observed.quorum.emplace();
+    EXPECT_THAT(text(), Not(HasSubstr("\nmoldau_balancer_")));
+    auto& status = observed.quorum->balance.emplace();
+    status.state = kafka::BalanceStatus::stalled;
+    status.moves.assign(2, {.reason = "disk-full"});
+    status.stall_count = 300;
+    const auto metrics = text();
+    EXPECT_THAT(metrics, HasSubstr("moldau_balancer_enabled 1\n"));
+    EXPECT_THAT(metrics, HasSubstr("moves_in_progress{reason=\"disk-full\"} 2\n"));
+    EXPECT_THAT(metrics, HasSubstr("moves_in_progress{reason=\"rack\"} 0\n"));
+    EXPECT_THAT(metrics, HasSubstr("moldau_balancer_stalled_replicas 300\n"));
+    EXPECT_THAT(metrics, HasSubstr("moldau_balancer_remaining_bytes Nan\n"));
+}
+
+TEST_F(TableTest, ABrokerThatHasLeftIsNotOutOfService) {
+    constexpr base::TopicId topic{1, 2};
+    metadata::Delta delta(metadata::Image::empty());
+    for (const int32_t id : {0, 1}) {
+        metadata::Broker broker;
+        broker.id = {id};
+        broker.fenced = true;
+        ASSERT_TRUE(delta.replay(metadata::broker_record(broker)).ok());
+        ASSERT_TRUE(
+            delta.replay(metadata::broker_config_record({id}, config::broker_leaving, "true"))
+                .ok());
+    }
+    ASSERT_TRUE(delta.replay(metadata::topic_record("orders", topic)).ok());
+    const metadata::Partition partition{.replicas = {{1}}, .isr = {{1}}, .leader = {1}};
+    ASSERT_TRUE(delta.replay(metadata::partition_record(topic, partition)).ok());
+    observed.image = delta.apply();
+    observed.active = true;
+    const auto metrics = text();
+    EXPECT_THAT(metrics, HasSubstr("fencedbrokercount 1\n"));
+    EXPECT_THAT(metrics, HasSubstr("moldau_balancer_leaving_replicas 1\n"));
+    EXPECT_THAT(metrics, HasSubstr("moldau_broker_leaving 1\n"));
 }
 
 TEST_F(TableTest, SendingAClientOnIsNoFailure) {

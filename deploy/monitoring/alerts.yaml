@@ -53,9 +53,12 @@ groups:
 
       - alert: MoldauNodeDown
         # Which targets are nodes is known from before; of one that has been down for long, from this alert.
+        # A broker that was leaving is expected to stop, once no replica is left on leaving brokers.
         expr: |-
           up == 0 and on (namespace, job, instance) (
             last_over_time(moldau_build_info[1h]) or last_over_time(ALERTS{alertname="MoldauNodeDown"}[1h]))
+          unless on (namespace, job, instance) (
+            last_over_time(moldau_broker_leaving[1d]) == 1 and on (namespace, job) moldau_balancer_leaving_replicas == 0)
         for: 5m
         labels:
           severity: warning
@@ -203,13 +206,24 @@ groups:
           summary: "{{ $value }} partitions on {{ $labels.instance }} can't be compacted, and grow"
           runbook_url: docs/runbooks/alerts.md#moldauuncleanablepartitions
 
+      # The balancer replaces each move that ends, so that their number may not change.
       - alert: MoldauReassignmentStuck
         expr: |-
           max by (namespace, job) (moldau_reassignments_in_progress) > 0
           and max by (namespace, job) (changes(moldau_reassignments_in_progress[30m])) == 0
+          unless on (namespace, job) delta(moldau_balancer_remaining_bytes[30m]) < 0
         for: 30m
         labels:
           severity: warning
         annotations:
           summary: "{{ $value }} partition reassignments are in progress, and none has completed for an hour"
           runbook_url: docs/runbooks/alerts.md#moldaureassignmentstuck
+
+      - alert: MoldauBalancerStalled
+        expr: max by (namespace, job) (moldau_balancer_stalled_replicas) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} replicas should leave their brokers, but the balancer can't move them"
+          runbook_url: docs/runbooks/alerts.md#moldaubalancerstalled

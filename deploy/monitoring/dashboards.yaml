@@ -145,6 +145,16 @@ moldau-failover:
     - title: Partitions that are being moved
       queries:
         partitions: max(moldau_reassignments_in_progress{JOB})
+    - title: Moves of the balancer
+      about: Stalled replicas should leave their brokers, but can't. moldau balance status has the causes.
+      queries:
+        in progress: sum(moldau_balancer_moves_in_progress{JOB})
+        planned: max(moldau_balancer_planned_moves{JOB})
+        stalled: max(moldau_balancer_stalled_replicas{JOB})
+    - title: Bytes that the balancer has left to copy
+      unit: bytes
+      queries:
+        remaining: max(moldau_balancer_remaining_bytes{JOB})
 
 moldau-topics:
   title: Moldau / Topics

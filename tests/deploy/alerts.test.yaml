@@ -354,8 +354,50 @@ tests:
         values: 0 4x100
       - series: moldau_reassignments_in_progress{job="moves", instance="0"}
         values: 200-1x100
+      - series: moldau_reassignments_in_progress{job="balances", instance="0"}
+        values: 8x100
+      - series: moldau_balancer_remaining_bytes{job="balances", instance="0"}
+        values: 90000-100x100
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 55m}
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 65m
         exp_samples: [{labels: '{alertname="MoldauReassignmentStuck", job="m"}', value: 1}]
+
+  - name: a stall of the balancer that lasts, and one that ends
+    interval: 1m
+    input_series:
+      - series: moldau_balancer_stalled_replicas{job="m", instance="0"}
+        values: 3x30
+      - series: moldau_balancer_stalled_replicas{job="brief", instance="0"}
+        values: 3x5 0x25
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 14m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="MoldauBalancerStalled", job="m"}', value: 1}]
+
+  - name: a leaving broker that stops when it is empty, and one that stops too early
+    interval: 1m
+    input_series:
+      - series: up{job="emptied", instance="3"}
+        values: 1x5 0x120
+      - series: moldau_build_info{job="emptied", instance="3"}
+        values: 1x5 stale
+      - series: moldau_broker_leaving{job="emptied", instance="3"}
+        values: 0 1x4 stale
+      - series: moldau_balancer_leaving_replicas{job="emptied", instance="0"}
+        values: 0 9x4 0x120
+      - series: up{job="early", instance="3"}
+        values: 1x5 0x120
+      - series: moldau_build_info{job="early", instance="3"}
+        values: 1x5 stale
+      - series: moldau_broker_leaving{job="early", instance="3"}
+        values: 0 1x4 stale
+      - series: moldau_balancer_leaving_replicas{job="early", instance="0"}
+        values: 0 9x30 0x94
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="MoldauNodeDown", job="early"}', value: 1}]
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 80m}
