@@ -18,11 +18,12 @@ moldau_embed(lab_texts lab
     ../base/theme/theme.css report/page.html report/report.css report/report.js
     scenario/ready/controller-killed.lab scenario/ready/disk-full.lab scenario/ready/leader-killed.lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
-    scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab)
+    scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab
+    scenario/ready/broker-gone-for-good.lab scenario/ready/scale-down.lab scenario/ready/scale-up.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
-        cluster/watch.cc
+        cluster/placement.cc cluster/watch.cc
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
@@ -32,7 +33,7 @@ moldau_library(lab
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
         report/write.cc
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
-        run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
+        run/resizing.cc run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
         scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
         scenario/ready.cc scenario/words.cc
         shims/power_loss.cc
@@ -62,7 +63,7 @@ moldau_test(lab_run_test
         cluster/leaders_test.cc cluster/reassignment_test.cc cluster/risks_test.cc faults/damage_test.cc
         faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
         load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
-        scenario/random_scenario_test.cc
+        cluster/placement_test.cc scenario/random_scenario_test.cc
     DEPS lab)
 
 # Tests with a fake broker in the process. The thread sanitizer skips them: it would have to compile all of the CLI,

@@ -43,7 +43,8 @@ declare -A lab_name=(
     [DamagedMetadata]=damage-metadata [FullMetadataDisk]=fill-metadata [LargeRequests]=large-requests
     [Silence]=silence [OneLate]=power-loss-one-late [OneDark]=power-loss-one-dark [OneBlank]=power-loss-one-blank
     [OneRestored]=power-loss-one-restored [OneDamaged]=power-loss-one-damaged [TwoAtOnce]=two-at-once
-    [ThreeAtOnce]=three-at-once [SlowNetwork]=slow-network [Imitations]=imitations)
+    [ThreeAtOnce]=three-at-once [SlowNetwork]=slow-network [Imitations]=imitations [Resize]=resize
+    [BrokerGone]=broker-gone)
 
 minutes=5 faults=random acks=all churn=1 transactions=1 imitations=1 report=build/chaos
 with=() more=()

@@ -33,6 +33,9 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
         case FaultAction::send_imitations:
         case FaultAction::damage_log:
         case FaultAction::large_requests:
+        case FaultAction::add:
+        case FaultAction::remove:
+        case FaultAction::destroy:
             return std::nullopt;
         default:
             request.action = FaultAction::start;

@@ -51,11 +51,13 @@ bool may_end(FaultAction action) {
     }
 }
 
+/// Only of the voters, as other brokers come and go.
 std::string addresses(const std::vector<cli::local::Member>& members,
                       uint16_t cli::local::LaunchSettings::*port) {
     std::string out;
     for (const cli::local::Member& one : members)
-        out += (out.empty() ? "" : ",") + ("127.0.0.1:" + std::to_string(one.settings.*port));
+        if (one.settings.controller)
+            out += (out.empty() ? "" : ",") + ("127.0.0.1:" + std::to_string(one.settings.*port));
     return out;
 }
 
@@ -76,8 +78,10 @@ base::Result<std::string> find_shim(const std::string& kind) {
 LocalCluster::LocalCluster(const std::string& path, const Setup& setup,
                            base::Function<bool()> interrupted)
     : path_(path), setup_(setup), interrupted_(std::move(interrupted)), random_(setup.seed) {
-    for (int32_t id = 0; id < setup.brokers; ++id) {
-        cli::local::LaunchSettings settings{.set = {"broker.rack=" + rack_of(id)}};
+    for (int32_t id = 0; id < setup.max_brokers; ++id) {
+        if (id >= setup.brokers) absent_.insert(id);
+        cli::local::LaunchSettings settings{.set = {"broker.rack=" + rack_of(id)},
+                                            .controller = id < setup.voters};
         if (setup.brokers == 2)
             for (const char* topic : {"offsets.topic", "transaction.state.log"})
                 settings.set.push_back(std::string(topic) + ".replication.factor=2");
@@ -97,7 +101,8 @@ LocalCluster::~LocalCluster() { kill(all()).IgnoreError(); }
 
 std::vector<int32_t> LocalCluster::all() const {
     std::vector<int32_t> out;
-    for (const cli::local::Member& one : members_) out.push_back(one.folder.id());
+    for (const cli::local::Member& one : members_)
+        if (!absent_.contains(one.folder.id())) out.push_back(one.folder.id());
     return out;
 }
 
@@ -112,6 +117,16 @@ load::GrpcAccess LocalCluster::grpc() const {
         out.trusted = cli::Authority::trust_path(path_);
         out.identity = path_ + "/admin.pem";  // where local::Security has it
     }
+    return out;
+}
+
+std::vector<Watch::Broker> LocalCluster::spares() const {
+    std::vector<Watch::Broker> out;
+    for (const int32_t id : absent_)
+        out.push_back({.node_id = id,
+                       .host = "127.0.0.1",
+                       .port = member(id).settings.port,
+                       .rack = rack_of(id)});
     return out;
 }
 
@@ -148,7 +163,7 @@ base::Status LocalCluster::start_all() {
     for (cli::local::Member& one : members_) {
         const int32_t id = one.folder.id();
         if (setup_.disk_faults) {
-            RETURN_IF_ERROR(one.folder.prepare(setup_.brokers == 1));
+            RETURN_IF_ERROR(one.folder.prepare(members_.size() == 1, one.settings.controller));
             RETURN_IF_ERROR(note_all_safe(notes(id), one.folder.data_path()));
         }
         if (setup_.clock_faults) RETURN_IF_ERROR(clock(id).make());
@@ -257,6 +272,12 @@ base::Status LocalCluster::lose_disks(const std::vector<int32_t>& brokers) {
     return base::ok();
 }
 
+base::Status LocalCluster::discard(const std::vector<int32_t>& brokers) {
+    RETURN_IF_ERROR(lose_disks(brokers));
+    absent_.insert(brokers.begin(), brokers.end());
+    return base::ok();
+}
+
 /// Kills the brokers as simultaneously as possible.
 base::Status LocalCluster::kill(const std::vector<int32_t>& brokers) {
     std::vector<cli::local::Process> ending;
@@ -281,8 +302,8 @@ void LocalCluster::reap() {
 base::Status LocalCluster::check_for_crashes() {
     for (const cli::local::Member& one : members_) {
         const int32_t id = one.folder.id();
-        if (one.folder.process() || may_end_.contains(id) || probe_failures_.contains(id) ||
-            has_refused_damage(id))
+        if (absent_.contains(id) || one.folder.process() || may_end_.contains(id) ||
+            probe_failures_.contains(id) || has_refused_damage(id))
             continue;
         may_end_.insert(id);
         reap();
@@ -437,6 +458,14 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
         case FaultAction::send_bulk:
         case FaultAction::send_imitations:
             return send_burst(request);
+        case FaultAction::add:
+            for (const int32_t id : request.brokers) absent_.erase(id);
+            return start(request.brokers);
+        case FaultAction::remove:
+            RETURN_IF_ERROR(stop(request.brokers));
+            return discard(request.brokers);
+        case FaultAction::destroy:
+            return discard(request.brokers);
     }
     return base::ok();
 }

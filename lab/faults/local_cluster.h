@@ -11,6 +11,7 @@
 
 #include "base/function.h"
 #include "cli/local/cluster.h"
+#include "lab/cluster/watch.h"
 #include "lab/faults/packets.h"
 #include "lab/faults/silence.h"
 #include "lab/faults/target.h"
@@ -25,6 +26,8 @@ class LocalCluster : public Target {
   public:
     struct Setup {
         int brokers = 3;
+        int voters = 3;       // the first of them
+        int max_brokers = 3;  // with those that are added later
         /// Whether to preload the shims that disk and clock faults require.
         bool disk_faults = false, clock_faults = false;
         bool damages_disks = false;        // the scenario uses FaultAction::damage_disk
@@ -42,9 +45,12 @@ class LocalCluster : public Target {
     std::string text() const override;
     const cli::Common& clients() const override { return clients_; }
     load::GrpcAccess grpc() const;
+    /// The brokers that can be added, as Metadata will list them.
+    std::vector<Watch::Broker> spares() const;
     base::Status check_supported(FaultAction) const override;
     base::Status execute(const ActionRequest&) override;
     std::vector<int32_t> ended() const override;
+    std::vector<int32_t> absent() const override { return {absent_.begin(), absent_.end()}; }
     base::Status check_for_crashes() override;
     std::optional<bool> has_hit_fault(FaultAction, int32_t broker) const override;
     bool is_led() const override;
@@ -64,6 +70,8 @@ class LocalCluster : public Target {
     base::Status stop(const std::vector<int32_t>& brokers) const;
     base::Status kill(const std::vector<int32_t>& brokers);
     base::Status lose_disks(const std::vector<int32_t>& brokers);
+    /// Deletes the brokers' data; nothing restarts them until they are added again.
+    base::Status discard(const std::vector<int32_t>& brokers);
     /// Collects the exit statuses of child processes.
     void reap();
     base::Status inject_disk_fault(const ActionRequest&);
@@ -95,7 +103,7 @@ class LocalCluster : public Target {
     /// Whether the broker has exited with an error message since its disk was damaged or restored.
     bool has_refused_damage(int32_t broker) const;
 
-    std::vector<int32_t> all() const;
+    std::vector<int32_t> all() const;  // except the absent ones
     const cli::local::Member& member(int32_t broker) const {
         return members_[static_cast<size_t>(broker)];
     }
@@ -107,7 +115,8 @@ class LocalCluster : public Target {
     std::string path_;
     Setup setup_;
     base::Function<bool()> interrupted_;
-    std::vector<cli::local::Member> members_;    // by id
+    std::vector<cli::local::Member> members_;  // by id
+    std::set<int32_t> absent_;
     std::map<int32_t, uint64_t> faults_before_;  // the shim's fault count when a disk fault began
     // The repairs that each broker had logged before its log was damaged.
     std::map<int32_t, size_t> repairs_before_;

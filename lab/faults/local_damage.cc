@@ -188,10 +188,12 @@ bool LocalCluster::is_healthy() const {
     const cli::Survey seen = cli::survey(*addresses, *access, timeout);
     auto client = cli::KafkaClient::connect(clients_, steady_clock::now() + timeout);
     if (!client.ok()) return false;
-    if (cli::health_of(seen, client->metadata(std::nullopt), {}).state() != cli::State::healthy)
-        return false;
+    cli::Health health = cli::health_of(seen, client->metadata(std::nullopt), {});
+    health.left = absent();  // a destroyed broker stays registered
+    if (health.state() != cli::State::healthy) return false;
     const cli::Witness* best = seen.best();
-    return members_.size() == 1 || (best->quorum && best->quorum->voters.size() == members_.size());
+    return members_.size() == 1 ||
+           (best->quorum && std::ssize(best->quorum->voters) == setup_.voters);
 }
 
 /// Acts like systemd or a kubelet: restarts a process that has exited, and kills one that fails

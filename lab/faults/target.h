@@ -59,6 +59,8 @@ class Target {
     virtual void on_interrupt() {}
     /// Brokers that are known to be down.
     virtual std::vector<int32_t> ended() const { return {}; }
+    /// Brokers that are not in the cluster: not added yet, removed or destroyed.
+    virtual std::vector<int32_t> absent() const { return {}; }
     /// Returns kInternal, with the exit status and the end of the log, if a broker has exited
     /// although no fault explains it. Each crash is reported once.
     virtual base::Status check_for_crashes() { return base::ok(); }

@@ -56,7 +56,7 @@ bool is_in_sync_at(const PartitionRun& partition, double moment) {
     const Leadership* last = nullptr;
     for (const Leadership& one : partition.leaderships)
         if (one.at <= moment) last = &one;
-    return last != nullptr && last->leader >= 0 && last->isr.size() == partition.replicas.size();
+    return last != nullptr && last->leader >= 0 && last->isr.size() >= partition.replicas.size();
 }
 
 /// The first moment from `from` on at which all replicas are in sync; -1: there is none.

@@ -120,6 +120,13 @@ struct RiskySetting {
     std::string explanation;
 };
 
+/// The replicas of all topics at the end of a run; -1: not counted.
+struct Placement {
+    /// The highest number on a broker minus the lowest.
+    int64_t replica_spread = -1, leader_spread = -1;
+    int64_t under_replicated = -1;  // partitions
+};
+
 enum class Verdict : uint8_t {
     kept,     // exit code 0
     broken,   // 1: the cluster broke a promise
@@ -149,6 +156,7 @@ struct Run {
     uint64_t anomaly_count = 0;        // the total
     int64_t lost = 0;  // acknowledged records that were missing in the end; -1: not all were read
     uint64_t committed = 0;  // transactions
+    Placement placement;
     Setup setup;
     Machine machine;
     std::vector<RiskySetting> risky_settings;  // only if records were lost

@@ -17,8 +17,6 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr double recovery_timeout_seconds = 120;
-
 }  // namespace
 
 Conductor::Conductor(const Scenario& scenario, Target& target,
@@ -50,6 +48,7 @@ base::Status Conductor::run(double min_seconds, bool ends_on_time) {
     base::Status status;
     do status = recover(run_once(max_seconds));
     while (status.ok() && recorder_.now() < min_seconds);
+    if (status.ok()) status = finish();
     // Undo the faults: clients finish quickly only if brokers are up, and an external cluster must
     // be left as it was. Ignore further signals, as a closed terminal sends several.
     if (absl::IsCancelled(status)) {
@@ -127,8 +126,12 @@ base::Status Conductor::dispatch(const Instruction& line) {
             return start(line.selector);
         case Verb::wait_progress:
             return wait_for_progress(line.seconds);
+        case Verb::wait_moving:
+            return wait_for_moves(line.seconds);
+        case Verb::wait_balanced:
+            return wait_until_balanced(line.seconds);
         default:
-            return inject(line);
+            return changes_brokers(line.verb) ? resize(line) : inject(line);
     }
 }
 
@@ -144,7 +147,7 @@ base::Status Conductor::wait_until(base::Function<bool()> reached, double second
     const bool must_be_led = !target_.is_external() && 2 * scenario_.min_isr > scenario_.replicas;
     while (!reached()) {
         if (must_be_led)
-            leaderless_.observe(recorder_.now(), watch_.now(), healthy_brokers(), all());
+            leaderless_.observe(recorder_.now(), watch_.now(), healthy_brokers(), voters());
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
         if (left.count() <= 0)
             return absl::DeadlineExceededError(what + " after " +
@@ -280,6 +283,9 @@ base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
             wait_until([&] { return reached(watch_.now()); }, effect_timeout_seconds, what);
         return absl::IsDeadlineExceeded(seen) ? base::precondition(base::message(seen)) : seen;
     };
+    // The balancer would undo the round trip while it is in progress.
+    RETURN_IF_ERROR(set_balancer_mode("off"));
+    if (runs_balancer()) RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
     for (const int32_t broker : brokers) {
         ASSIGN_OR_RETURN(const RoundTrip trip, plan_round_trip(broker, all(), watch_.now()));
         const auto are_at = [&](const std::vector<int32_t>& replicas) {
@@ -298,7 +304,8 @@ base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
         screen_.note("lab-" + std::to_string(trip.partition) + " left broker " +
                      std::to_string(broker) + " and came back");
     }
-    return base::ok();
+    // With the default mode, the partitions would never move to an added broker again.
+    return set_balancer_mode("all");
 }
 
 }  // namespace lab

@@ -6,6 +6,7 @@
 
 #include "base/function.h"
 #include "cli/terminal/signals.h"
+#include "kafka/messages/balance.h"
 #include "lab/cluster/watch.h"
 #include "lab/faults/target.h"
 #include "lab/run/recorder.h"
@@ -16,6 +17,7 @@ namespace lab {
 /// Executes a scenario line by line, and verifies that each fault takes effect.
 class Conductor {
   public:
+    /// The brokers include those that the scenario adds later.
     Conductor(const Scenario&, Target&, const std::vector<Watch::Broker>&, const Watch&,
               const load::Shared& load, Recorder&, LiveView&, cli::Signals&);
 
@@ -38,10 +40,13 @@ class Conductor {
     const std::string& failed() const { return failed_; }
     /// See LeaderlessTimer::finding().
     const std::string& leaderless() const { return leaderless_.finding(); }
+    /// At the end of a run without errors.
+    const Placement& placement() const { return placement_; }
 
   private:
     /// How long a fault, or its end, may take to become observable.
     static constexpr double effect_timeout_seconds = 60;
+    static constexpr double recovery_timeout_seconds = 120;
 
     /// A fault that has not been healed yet.
     struct ActiveFault {
@@ -92,12 +97,34 @@ class Conductor {
     base::Status undo();
     base::Status heal();
 
+    // In resizing.cc.
+    base::Status resize(const Instruction&);
+    base::Status change_brokers(Verb, const std::vector<int32_t>& brokers);
+    base::Status begin_removing(const std::vector<int32_t>& brokers);
+    base::Status remove(const std::vector<int32_t>& brokers);
+    base::Status destroy(const std::vector<int32_t>& brokers);
+    base::Status wait_for_balancer(base::Function<bool(const kafka::BalanceStatus&)> reached,
+                                   double seconds, const std::string& what);
+    base::Status wait_for_moves(double seconds);
+    base::Status wait_until_balanced(double seconds);
+    /// Whether the lab's own brokers run the balancer.
+    bool runs_balancer() const { return !target_.is_external() && scenario_.uses_balancer(); }
+    /// Sets balancer.mode of the load's topic, if runs_balancer().
+    base::Status set_balancer_mode(const char* mode);
+    /// Counts the replicas, and then ends all moves so that replicas can be compared.
+    base::Status finish();
+    /// Retries the request until it succeeds or times out. A signal interrupts it.
+    base::Status send_request(base::Function<base::Status(cli::KafkaClient&)>) const;
+
     // In target_selection.cc.
     base::Result<std::vector<int32_t>> find(const BrokerSelector&);
     base::Result<std::vector<int32_t>> leader(const std::string& partition) const;
     base::Result<std::vector<int32_t>> controller() const;
     base::Result<cli::KafkaClient> connect() const;
+    /// The brokers that are in the cluster now.
     std::vector<int32_t> all() const;
+    /// Those that the quorum depends on; all, in an external cluster.
+    std::vector<int32_t> voters() const;
     /// "broker 2, which led 3 partitions"
     std::string describe(const std::vector<int32_t>& brokers) const;
 
@@ -115,6 +142,7 @@ class Conductor {
     std::vector<int32_t> last_;         // the brokers that the last fault hit
     std::optional<size_t> last_start_;  // index in steps(); unset by a heal
     LeaderlessTimer leaderless_;
+    Placement placement_;
 };
 
 }  // namespace lab

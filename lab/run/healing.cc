@@ -57,7 +57,7 @@ bool Conductor::has_effect(const ActiveFault& active) const {
             [[fallthrough]];
         default:
             // Without a quorum the metadata can't show that a broker is down.
-            if (!target_.is_external() && !is_majority(healthy_brokers(), all()) &&
+            if (!target_.is_external() && !is_majority(healthy_brokers(), voters()) &&
                 std::ranges::none_of(active.request.brokers, [&](int32_t broker) {
                     return watch_.responding_since(broker).has_value();
                 }))

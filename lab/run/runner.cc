@@ -95,7 +95,7 @@ class Runner {
         RETURN_IF_ERROR(Conductor::check_actions(scenario_, *target_));
         ASSIGN_OR_RETURN(cli::KafkaClient client, cli::KafkaClient::connect(target_->clients()));
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
-        brokers_ = metadata.brokers;
+        brokers_.insert(brokers_.end(), metadata.brokers.begin(), metadata.brokers.end());
         std::ranges::sort(brokers_, {}, &Watch::Broker::node_id);
         RETURN_IF_ERROR(Conductor::check_selectors(scenario_, brokers_, client));
         if (settings_.against) announce_plan();
@@ -124,6 +124,7 @@ class Runner {
                                                            brokers_for(scenario_, settings_.seed),
                                                            [this] { return interrupted(); }));
         if (settings_.native) native_ = cluster->grpc();
+        brokers_ = cluster->spares();
         target_ = std::move(cluster);
         return base::ok();
     }
@@ -221,6 +222,7 @@ class Runner {
         ending_.failed = conductor.failed();
         ending_.leaderless = conductor.leaderless();
         run_.steps = conductor.steps();
+        run_.placement = conductor.placement();
         run_.seconds = recorder.now();
         if (!ending_.cut_short) {
             recorder.set_activity("reading everything once more");
@@ -291,7 +293,7 @@ class Runner {
     std::optional<TemporaryFolder> folder_;  // outlives the brokers in it
     std::unique_ptr<Target> target_;
     std::optional<load::GrpcAccess> native_;
-    std::vector<Watch::Broker> brokers_;
+    std::vector<Watch::Broker> brokers_;  // with those that are added later
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
     Ending ending_{.is_external = settings_.against.has_value()};

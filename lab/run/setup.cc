@@ -5,6 +5,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "config/balancer_options.h"
 #include "lab/faults/large_requests.h"
 
 namespace lab {
@@ -26,7 +27,10 @@ constexpr const char* segment_bytes = "65536";
 }  // namespace
 
 LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
-    LocalCluster::Setup out{.brokers = scenario.brokers, .seed = seed};
+    LocalCluster::Setup out{.brokers = scenario.brokers,
+                            .voters = scenario.voters,
+                            .max_brokers = scenario.max_brokers(),
+                            .seed = seed};
     out.secure = scenario.secure;
     out.disk_faults = has_any(scenario, {Verb::fill_disk, Verb::slow_disk, Verb::fail_disk,
                                          Verb::lose_power, Verb::fill_metadata});
@@ -43,6 +47,9 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
     }
     if (has_any(scenario, {Verb::large_requests}))
         out.options.push_back("queued.max.request.bytes=" + std::to_string(request_memory_bytes));
+    // Otherwise its moves would be attributed to the scenario's faults.
+    if (!scenario.uses_balancer())
+        out.options.push_back(config::balancer_enable + std::string("=false"));
     // This also applies to the topics that churn creates.
     out.options.push_back("default.replication.factor=" + std::to_string(scenario.replicas));
     out.options.insert(out.options.end(), scenario.options.begin(), scenario.options.end());

@@ -42,6 +42,12 @@ Scenario scenario_with(const std::string& line) {
     return parse_scenario("test", line + "\nload 1s\n").value();
 }
 
+TEST(SetupTest, TheBalancerRunsOnlyInScenariosThatUseIt) {
+    constexpr const char* off = "balancer.enable=false";
+    EXPECT_THAT(brokers_for(scenario_with("kill the leader"), 0).options, Contains(off));
+    EXPECT_THAT(brokers_for(scenario_with("add broker 3"), 0).options, Not(Contains(off)));
+}
+
 TEST(SetupTest, NamesTheClientOfTheLoad) {
     load::Options options;
     EXPECT_EQ(client_name(options), "librdkafka");

@@ -37,14 +37,26 @@ base::Result<std::vector<int32_t>> in_zone(const std::string& name,
         (racks.empty() ? "none has a rack" : "there are " + absl::StrJoin(racks, ", ")));
 }
 
-/// Resolves a selector whose result never changes: a broker id or a zone.
+std::vector<Watch::Broker> members_of(const Target& target, std::vector<Watch::Broker> brokers) {
+    const std::vector<int32_t> absent = target.absent();
+    std::erase_if(brokers,
+                  [&](const Watch::Broker& one) { return base::contains(absent, one.node_id); });
+    return brokers;
+}
+
+/// Resolves a selector that does not depend on roles: broker ids or a zone.
 base::Result<std::vector<int32_t>> brokers_named(const BrokerSelector& selector,
                                                  const std::vector<Watch::Broker>& brokers) {
     if (selector.kind == BrokerSelector::Kind::zone) return in_zone(selector.name, brokers);
     const std::vector<int32_t> all = ids_of(brokers);
-    if (base::contains(all, selector.id)) return std::vector{selector.id};
-    return base::precondition("there is no broker " + std::to_string(selector.id) + ", but " +
-                              cli::joined(all));
+    std::vector<int32_t> out;
+    for (int32_t id = selector.id;; ++id) {
+        if (!base::contains(all, id))
+            return base::precondition("there is no broker " + std::to_string(id) + ", but " +
+                                      cli::joined(all));
+        out.push_back(id);
+        if (id == selector.last_id) return out;
+    }
 }
 
 /// The name of the load's topic in scenarios, whatever its name in the cluster.
@@ -110,13 +122,20 @@ base::Status Conductor::check_selectors(const Scenario& scenario,
     return base::ok();
 }
 
-std::vector<int32_t> Conductor::all() const { return ids_of(brokers_); }
+std::vector<int32_t> Conductor::all() const { return ids_of(members_of(target_, brokers_)); }
+
+std::vector<int32_t> Conductor::voters() const {
+    std::vector<int32_t> out = all();
+    if (!target_.is_external())
+        std::erase_if(out, [&](int32_t id) { return id >= scenario_.voters; });
+    return out;
+}
 
 base::Result<std::vector<int32_t>> Conductor::find(const BrokerSelector& selector) {
     switch (selector.kind) {
         case BrokerSelector::Kind::broker:
         case BrokerSelector::Kind::zone:
-            return brokers_named(selector, brokers_);
+            return brokers_named(selector, members_of(target_, brokers_));
         case BrokerSelector::Kind::leader:
             return leader(selector.name);
         case BrokerSelector::Kind::follower: {

@@ -25,6 +25,11 @@ constexpr std::array first_faults{"slow the disk of WHO to 500ms\n",
 constexpr std::array further_faults{"kill WHO\n", "pause WHO\n", "silence WHO\n",
                                     "lose power of WHO\n"};
 
+/// They neither wait until all replicas are in sync, nor need their broker to have a replica.
+constexpr std::array faults_during_moves{"kill WHO\n",         "stop WHO\n",
+                                         "pause WHO\n",        "silence WHO\n",
+                                         "cut WHO from all\n", "lose power of WHO\n"};
+
 constexpr const char* await_service =
     "wait until led, at most 1m\nwait until flowing, at most 2m\n";
 
@@ -53,6 +58,22 @@ const char* harm_of(Fate fate, std::mt19937_64& random) {
     if (fate == Fate::blank) return "lose the disk of WHO\n";
     if (fate == Fate::restored) return "restore the disk of WHO\n";
     return fate == Fate::damaged ? pick_line(disk_damages, random) : "";
+}
+
+/// The brokers from `founders` on were added. They are the targets of the moves, or their sources.
+std::string fault_during_moves(int founders, int brokers, std::mt19937_64& random) {
+    const auto broker_in = [&](int first, int end) {
+        return "broker " + std::to_string(first + random() % static_cast<uint64_t>(end - first));
+    };
+    const std::array<std::string, 3> victims{"the controller", broker_in(0, founders),
+                                             broker_in(founders, brokers)};
+    const std::string& victim = victims[random() % victims.size()];
+    const char* fault =
+        random() % 8 == 0 ? "lose power of all\n" : pick_line(faults_during_moves, random);
+    // Some faults outlast the balancer's failure timeout.
+    const uint64_t away_ms = 750 * (random() % 9);
+    return "wait until moving, at most 2m\n" + apply_to(fault, victim) + "load " +
+           std::to_string(away_ms) + "ms\nheal\n" + await_service;
 }
 
 }  // namespace
@@ -92,6 +113,23 @@ std::string random_overlapping_faults(int count, int brokers, std::mt19937_64& r
         out += apply_to(std::string("lose power of WHO\n") + harm_of(fate, random), order[i]);
     }
     return out;
+}
+
+std::string random_resize(Resize resize, int brokers, std::mt19937_64& random) {
+    const int grown =
+        brokers + 1 + (resize == Resize::lose_one ? 0 : static_cast<int>(random() % 3));
+    const std::string added =
+        "brokers " + std::to_string(brokers) + " to " + std::to_string(grown - 1) + "\n";
+    const std::string await_balance = "wait until balanced, at most 5m\n";
+    std::string out = "wait until in sync, at most 2m\nadd " + added;
+    out += fault_during_moves(brokers, grown, random);
+    if (resize == Resize::lose_one)
+        return out + await_balance + "destroy " + added + "wait until moving, at most 2m\n" +
+               apply_to(pick_line(further_faults, random), "the controller") + short_load(random) +
+               "heal\n" + await_balance;
+    if (random() % 2 == 0) out += await_balance;  // or else the moves are still in progress
+    return out + "begin removing " + added + fault_during_moves(brokers, grown, random) +
+           "remove " + added;
 }
 
 }  // namespace lab

@@ -52,6 +52,11 @@ Measured recovery(const Run& run, Statistic statistic) {
     return measured_time(percentile(all, share_of(statistic)));
 }
 
+Measured measured_placement(int64_t count) {
+    if (count < 0) return {-1, "the run did not get as far as counting"};
+    return measured_count(static_cast<uint64_t>(count));
+}
+
 Measured measured(const Expectation& expectation, const Run& run) {
     switch (expectation.measure) {
         case Measure::lost:
@@ -71,6 +76,12 @@ Measured measured(const Expectation& expectation, const Run& run) {
             return latency(run, expectation.statistic);
         case Measure::recovery:
             return recovery(run, expectation.statistic);
+        case Measure::replica_spread:
+            return measured_placement(run.placement.replica_spread);
+        case Measure::leader_spread:
+            return measured_placement(run.placement.leader_spread);
+        case Measure::under_replicated:
+            return measured_placement(run.placement.under_replicated);
     }
     return {};
 }

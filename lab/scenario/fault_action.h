@@ -38,6 +38,9 @@ enum class FaultAction : uint8_t {
     free_bandwidth,   // undoes that limit
     send_bulk,
     send_imitations,
+    add,      // started with a blank disk, as a new member of the cluster
+    remove,   // a clean shutdown for good; its disk is deleted
+    destroy,  // killed for good, losing all data
 };
 
 /// Kinds of damage to the files of a broker that is down.
@@ -53,16 +56,40 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 30> action_names{
-    "start",          "stop",         "kill",
-    "pause",          "resume",       "cut",
-    "join",           "slow-disk",    "fail-disk",
-    "fill-disk",      "free-disk",    "lose-power",
-    "lose-disk",      "damage-log",   "damage-metadata",
-    "fill-metadata",  "move-clock",   "drop-requests",
-    "drop-answers",   "free-network", "large-requests",
-    "silence",        "launch",       "back-up-disk",
-    "restore-disk",   "damage-disk",  "slow-network",
-    "free-bandwidth", "send-bulk",    "send-imitations"};
+inline constexpr std::array<std::string_view, 33> action_names{
+    "start",
+    "stop",
+    "kill",
+    "pause",
+    "resume",
+    "cut",
+    "join",
+    "slow-disk",
+    "fail-disk",
+    "fill-disk",
+    "free-disk",
+    "lose-power",
+    "lose-disk",
+    "damage-log",
+    "damage-metadata",
+    "fill-metadata",
+    "move-clock",
+    "drop-requests",
+    "drop-answers",
+    "free-network",
+    "large-requests",
+    "silence",
+    "launch",
+    "back-up-disk",
+    "restore-disk",
+    "damage-disk",
+    "slow-network",
+    "free-bandwidth",
+    "send-bulk",
+    "send-imitations",
+    "add",
+    "remove",
+    "destroy",
+};
 
 }  // namespace lab

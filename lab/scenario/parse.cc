@@ -14,13 +14,15 @@ namespace {
 
 constexpr double seconds_per_day = 24 * 3600;
 constexpr double default_wait_seconds = 60;
+constexpr int max_local_brokers = 100;
 
 struct Setting {
     int Scenario::*member;
     int max;
 };
 constexpr std::array settings{
-    Phrase<Setting>{"brokers", {&Scenario::brokers, 100}},
+    Phrase<Setting>{"brokers", {&Scenario::brokers, max_local_brokers}},
+    Phrase<Setting>{"voters", {&Scenario::voters, max_local_brokers}},
     Phrase<Setting>{"partitions", {&Scenario::partitions, 10'000}},
     Phrase<Setting>{"replicas", {&Scenario::replicas, 100}},
     Phrase<Setting>{"min isr", {&Scenario::min_isr, 100}},
@@ -81,6 +83,10 @@ constexpr std::array verbs{
     VerbInfo{"send bulk of", Verb::send_bulk, FaultAction::send_bulk, "sent a bulk to "},
     VerbInfo{"send imitations", Verb::send_imitations, FaultAction::send_imitations,
              "sent imitations to "},
+    VerbInfo{"add", Verb::add, FaultAction::add, "added "},
+    VerbInfo{"begin removing", Verb::begin_removing, FaultAction::remove, "began to remove "},
+    VerbInfo{"remove", Verb::remove, FaultAction::remove, "removed "},
+    VerbInfo{"destroy", Verb::destroy, FaultAction::destroy, "destroyed "},
     VerbInfo{"start", Verb::start, FaultAction::launch, "started "},
     VerbInfo{"reassign partition of", Verb::reassign},
     VerbInfo{"heal", Verb::heal},
@@ -88,6 +94,8 @@ constexpr std::array verbs{
     VerbInfo{"wait until led", Verb::wait_leaders},
     VerbInfo{"wait until flowing", Verb::wait_progress},
     VerbInfo{"wait until it shows", Verb::wait_effects},
+    VerbInfo{"wait until moving", Verb::wait_moving},
+    VerbInfo{"wait until balanced", Verb::wait_balanced},
 };
 
 /// The phrases of Verb::damage_disk.
@@ -121,6 +129,9 @@ constexpr std::array measures{
     Phrase<Measure>{"gap", Measure::gap},
     Phrase<Measure>{"latency", Measure::latency},
     Phrase<Measure>{"recovery", Measure::recovery},
+    Phrase<Measure>{"replica spread", Measure::replica_spread},
+    Phrase<Measure>{"leader spread", Measure::leader_spread},
+    Phrase<Measure>{"under-replicated", Measure::under_replicated},
 };
 constexpr std::array statistics{
     Phrase<Statistic>{"p50", Statistic::p50},
@@ -195,12 +206,24 @@ base::Status expect_end(Words& words) {
                          "`");
 }
 
+/// "3 to 5"
+base::Result<BrokerSelector> parse_broker_range(Words& words) {
+    ASSIGN_OR_RETURN(const uint64_t first, parse_number(words, "a broker", 0, INT32_MAX));
+    if (!words.take("to")) return base::invalid(words.unknown("last broker", {"to 5"}));
+    ASSIGN_OR_RETURN(const uint64_t last, parse_number(words, "a broker", first, INT32_MAX));
+    return BrokerSelector{.kind = BrokerSelector::Kind::broker,
+                          .id = static_cast<int32_t>(first),
+                          .last_id = static_cast<int32_t>(last)};
+}
+
 base::Result<BrokerSelector> parse_selector(Words& words) {
+    if (words.take("brokers")) return parse_broker_range(words);
     const auto* kind = words.take_one(selector_kinds);
     if (kind == nullptr) return base::invalid(words.unknown("broker", texts(selector_kinds)));
     BrokerSelector out{.kind = kind->value};
     if (out.kind == BrokerSelector::Kind::broker) {
         ASSIGN_OR_RETURN(out.id, parse_number(words, "a broker", 0, INT32_MAX));
+        out.last_id = out.id;
     } else if (out.kind == BrokerSelector::Kind::zone ||
                (out.kind == BrokerSelector::Kind::leader && words.take("of"))) {
         if (words.empty())
@@ -230,6 +253,7 @@ class Parser {
     base::Status check_first_use(std::string_view setting);
     base::Status instruction(Words& words, Instruction one);
     base::Status details(Words& words, Instruction& to) const;
+    base::Status check_resize(const Instruction&) const;
     base::Status expectation(Words& words);
     base::Status reconcile_settings();
 
@@ -274,9 +298,10 @@ base::Status Parser::statement(Words& words) {
         out_.*phrase->value = true;
         return expect_end(words);
     }
-    if (const auto* verb = words.take_one(verbs)) return instruction(words, {.verb = verb->verb});
+    // Before the verbs, as some begin with `remove`.
     if (const auto* damage = words.take_one(damages))
         return instruction(words, {.verb = Verb::damage_disk, .damage = damage->value});
+    if (const auto* verb = words.take_one(verbs)) return instruction(words, {.verb = verb->verb});
     return base::invalid(words.unknown("step", line_starts(out_.instructions.empty())));
 }
 
@@ -319,6 +344,7 @@ base::Status Parser::setting(Words& words, const Phrase<Setting>& phrase) {
     ASSIGN_OR_RETURN(const uint64_t value,
                      parse_number(words, phrase.text, 1, static_cast<uint64_t>(phrase.value.max)));
     out_.*phrase.value.member = static_cast<int>(value);
+    if (!seen_settings_.contains("voters")) out_.voters = out_.brokers;
     return expect_end(words);
 }
 
@@ -337,6 +363,7 @@ base::Status Parser::broker_option() {
 base::Status Parser::instruction(Words& words, Instruction one) {
     one.text = text_;
     RETURN_IF_ERROR(details(words, one));
+    if (changes_brokers(one.verb)) RETURN_IF_ERROR(check_resize(one));
     RETURN_IF_ERROR(expect_end(words));
     out_.instructions.push_back(std::move(one));
     return base::ok();
@@ -392,6 +419,21 @@ base::Status Parser::details(Words& words, Instruction& to) const {
     return base::ok();
 }
 
+/// The voters stay the same for the whole run.
+base::Status Parser::check_resize(const Instruction& step) const {
+    const std::string verb(verb_info(step.verb).text);
+    if (step.selector.kind != BrokerSelector::Kind::broker)
+        return base::invalid("name the brokers by id: `" + verb + " broker 3`, or `" + verb +
+                             " brokers 3 to 5`");
+    if (step.selector.id < out_.voters)
+        return base::invalid("`" + verb + "` is not for voters, and broker " +
+                             std::to_string(step.selector.id) +
+                             " is one; name a higher id, or set fewer `voters`");
+    if (step.selector.last_id >= max_local_brokers)
+        return base::invalid("broker ids end at " + std::to_string(max_local_brokers - 1));
+    return base::ok();
+}
+
 base::Status Parser::expectation(Words& words) {
     Expectation one{.text = text_};
     const auto* statistic = words.take_one(statistics);
@@ -425,6 +467,9 @@ base::Status Parser::reconcile_settings() {
     if (out_.replicas > out_.brokers)
         return base::invalid(std::to_string(out_.replicas) +
                              " replicas need as many brokers, not " + std::to_string(out_.brokers));
+    if (out_.voters > out_.brokers)
+        return base::invalid(std::to_string(out_.voters) + " voters need as many brokers, not " +
+                             std::to_string(out_.brokers));
     if (out_.min_isr > out_.replicas)
         return base::invalid("a min isr of " + std::to_string(out_.min_isr) +
                              " needs as many replicas, not " + std::to_string(out_.replicas));
@@ -462,6 +507,19 @@ double Scenario::seconds() const {
     for (const Instruction& one : instructions)
         if (one.verb == Verb::load) sum += one.seconds;
     return sum;
+}
+
+int Scenario::max_brokers() const {
+    int out = brokers;
+    for (const Instruction& one : instructions)
+        if (one.verb == Verb::add) out = std::max(out, one.selector.last_id + 1);
+    return out;
+}
+
+bool Scenario::uses_balancer() const {
+    return std::ranges::any_of(instructions, [](const Instruction& one) {
+        return changes_brokers(one.verb) || one.verb >= Verb::wait_moving;
+    });
 }
 
 base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text) {

@@ -24,6 +24,7 @@ enum Need : uint8_t {
     pauses = 16,         // the platform can pause brokers
     controllers = 32,    // controllers are also brokers
     majority = 64,       // without any one broker, the others have a quorum and all records
+    all_zones = 128,     // each zone has a broker, so none is lost with an added one
 };
 
 struct FaultRecipe {
@@ -37,12 +38,20 @@ struct FaultRecipe {
     /// overlap.
     std::optional<Fate> fate{};
     int overlapping = 0;
+    std::optional<Resize> resize{};  // also instead of `lines`
 };
 constexpr FaultRecipe power_loss_with(std::string_view name, Fate fate) {
     return {.name = name, .lines = "", .needs = own_brokers | majority, .fate = fate};
 }
 constexpr FaultRecipe several_at_once(std::string_view name, int count) {
     return {.name = name, .lines = "", .needs = own_brokers | majority, .overlapping = count};
+}
+constexpr FaultRecipe resizing(std::string_view name, Resize resize, unsigned needs) {
+    return {.name = name,
+            .lines = "",
+            .needs = own_brokers | all_zones | needs,
+            .lasts = false,
+            .resize = resize};
 }
 constexpr std::array known_faults{
     FaultRecipe{"kill", "kill WHO", nothing, true, true},
@@ -97,7 +106,14 @@ constexpr std::array known_faults{
                 "lose power of all\nheal\nwait until flowing, at most 2m\n"
                 "lose power of all",
                 own_brokers},
+    resizing("resize", Resize::grow_and_shrink, nothing),
+    resizing("broker-gone", Resize::lose_one, majority),
 };
+/// The balancer acts within a fault's time, and its moves last long enough to be hit.
+constexpr const char* quick_balancer =
+    "option balancer.settle.ms=1000\n"
+    "option balancer.broker.failure.timeout.ms=4000\n"
+    "option balancer.throttle.bytes.per.second=2000000\n";
 constexpr std::string_view any_fault = "random";
 constexpr std::array<const char*, 3> selectors_to_hit{"the leader", "a follower", "the controller"};
 
@@ -118,6 +134,7 @@ unsigned unmet_needs(const RandomScenarioOptions& options, const Scenario& setti
     if (settings.replicas < 3 || 2 * settings.min_isr <= settings.replicas ||
         settings.min_isr == settings.replicas)
         out |= majority;
+    if (settings.brokers < 3) out |= all_zones;
     if (settings.retention > 0) out |= all_records;
     if (!options.pauses) out |= pauses;
     if (!options.controller_is_broker) out |= controllers;
@@ -158,6 +175,7 @@ std::string lines_of(const FaultRecipe& fault, const RandomScenarioOptions& opti
         random() % 4 == 0 && fault.may_skip_recovery && !options.is_external;
     std::string out = "load 1s\n";
     if (fault.fate) out += random_power_loss(*fault.fate, brokers, random);
+    else if (fault.resize) out += random_resize(*fault.resize, brokers, random);
     else if (fault.overlapping > 0)
         out += random_overlapping_faults(fault.overlapping, brokers, random);
     else out += absl::StrReplaceAll(fault.lines, {{"WHO", selector}}) + "\n";
@@ -173,9 +191,14 @@ std::string lines_of(const FaultRecipe& fault, const RandomScenarioOptions& opti
 base::Result<std::string> random_scenario(const RandomScenarioOptions& options) {
     constexpr double seconds_per_fault = 5;  // a lower bound, so that there are enough faults
     std::string out = "# Faults that were drawn, one after the other.\n";
+    const size_t settings_at = out.size();
     for (const std::string& one : options.settings) out += one + "\n";
     ASSIGN_OR_RETURN(const Scenario settings, parse_scenario("drawn", out + "load 1s\n"));
     ASSIGN_OR_RETURN(std::vector<Slot> slots, slots_of(options, settings));
+    // Before the user's options, which take precedence.
+    if (std::ranges::any_of(slots,
+                            [](const Slot& one) { return one.is_possible && one.fault.resize; }))
+        out.insert(settings_at, quick_balancer);
     std::mt19937_64 random(options.seed);
     std::ranges::shuffle(slots, random);
     const auto needed = static_cast<size_t>(options.minutes * 60 / seconds_per_fault);

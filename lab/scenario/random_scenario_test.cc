@@ -148,5 +148,32 @@ TEST(RandomScenarioTest, CompoundFaultsNeedAMajorityWithAllRecords) {
                     Not(HasSubstr("\nstart ")));
 }
 
+TEST(RandomScenarioTest, OnlyTheLabsOwnClustersAreResized) {
+    const std::string own = generate({.faults = {"random"}});
+    for (const char* one : {"\nadd ", "\nbegin removing ", "\ndestroy ", "balancer.settle.ms"})
+        EXPECT_THAT(own, HasSubstr(one));
+    for (const std::string& other : {generate({.faults = {"random"}, .is_external = true}),
+                                     generate({.faults = {"random"}, .settings = {"brokers 2"}})}) {
+        EXPECT_THAT(other, Not(HasSubstr("\nadd ")));
+        EXPECT_THAT(other, Not(HasSubstr("balance")));
+    }
+}
+
+TEST(RandomScenarioTest, EachResizeEndsWithTheBrokersThatItBeganWith) {
+    const auto scenario =
+        parse_scenario("drawn", generate({.faults = {"resize", "broker-gone"}, .minutes = 10}));
+    ASSERT_TRUE(scenario.ok());
+    int32_t last_id = 2;
+    for (const Instruction& one : scenario->instructions) {
+        if (one.verb == Verb::add) {
+            EXPECT_EQ(last_id, 2) << one.text;
+            last_id = one.selector.last_id;
+        }
+        EXPECT_LE(one.selector.last_id, last_id) << one.text;
+        if (one.verb == Verb::remove || one.verb == Verb::destroy) last_id = one.selector.id - 1;
+    }
+    EXPECT_EQ(last_id, 2);
+}
+
 }  // namespace
 }  // namespace lab

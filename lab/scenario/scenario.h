@@ -15,7 +15,7 @@ namespace lab {
 /// Selects the brokers that a fault hits: by id, or by their role at the time of the fault.
 struct BrokerSelector {
     enum class Kind : uint8_t {
-        broker,      // `id`
+        broker,      // `id` to `last_id`
         leader,      // of the most partitions, or of the partition `name`
         follower,    // the broker that leads the fewest partitions
         controller,  // the active one
@@ -24,7 +24,7 @@ struct BrokerSelector {
         same,  // the brokers that the last fault hit
     };
     Kind kind = Kind::same;
-    int32_t id = -1;
+    int32_t id = -1, last_id = -1;
     std::string name;  // of a partition, or of a rack
 };
 
@@ -55,6 +55,10 @@ enum class Verb : uint8_t {
     slow_network,     // to `megabytes` per second between brokers
     send_bulk,        // `megabytes` at once
     send_imitations,  // of journal frames, until they fill the journal
+    add,              // new brokers, which don't vote
+    begin_removing,   // marks brokers as leaving
+    remove,           // the same; then waits until they are empty, and stops them
+    destroy,          // killed for good, with its disk
     start,            // starts a broker that is down; other faults stay active
     reassign,         // moves a partition off the broker, and back with the broker as leader
     heal,             // undoes all faults so far: starts, resumes, joins, frees
@@ -62,7 +66,12 @@ enum class Verb : uint8_t {
     wait_leaders,     // until every partition has a leader
     wait_progress,    // until every partition acknowledges records
     wait_effects,     // until every fault so far has taken effect
+    wait_moving,      // until the balancer moves replicas, or has none left to move
+    wait_balanced,    // until it has none left to move, and all replicas are in sync
 };
+
+/// Whether the verb adds brokers to the cluster, or takes them out of it.
+constexpr bool changes_brokers(Verb verb) { return verb >= Verb::add && verb <= Verb::destroy; }
 
 /// A verb's phrase in a scenario and, for a fault, the action that it performs.
 struct VerbInfo {
@@ -91,7 +100,10 @@ enum class Measure : uint8_t {
     acknowledged,
     gap,
     latency,
-    recovery
+    recovery,
+    replica_spread,
+    leader_spread,
+    under_replicated,
 };
 enum class Statistic : uint8_t { p50, p99, longest };
 enum class Compare : uint8_t { less, at_most, equal, at_least, more };
@@ -108,6 +120,7 @@ struct Scenario {
     std::string name;
     std::string text;  // the whole file
     int brokers = 3;   // if the lab starts the cluster
+    int voters = 3;    // the first of them, which are also controllers
     int partitions = 6, replicas = 3, min_isr = 2;
     bool acks_all = true;
     int rate = 600;  // records per second
@@ -127,6 +140,10 @@ struct Scenario {
 
     /// The minimum duration: the sum of the load steps.
     double seconds() const;
+    /// The number of broker ids that it uses: those at the start, and those that it adds.
+    int max_brokers() const;
+    /// Whether it changes the brokers, or waits for the balancer.
+    bool uses_balancer() const;
 };
 
 /// Parses a scenario. Each error names its line and what is valid there. See docs/lab.md.

@@ -189,8 +189,29 @@ TEST(Scenario, ReadsDamageAndAmounts) {
     EXPECT_THAT(parse_error("slow the network of all"), HasSubstr("to 4 MB/s"));
 }
 
+TEST(Scenario, ParsesChangesOfBrokers) {
+    const Scenario s = parsed(
+        "voters 3\nbrokers 4\nadd brokers 4 to 6\nbegin removing broker 3\nwait until moving\n"
+        "remove broker 3\nremove a file of broker 0\ndestroy broker 6\nwait until balanced\n");
+    EXPECT_EQ(s.voters, 3);
+    EXPECT_EQ(s.max_brokers(), 7);
+    EXPECT_TRUE(s.uses_balancer());
+    EXPECT_EQ(s.instructions[3].verb, Verb::remove);
+    EXPECT_EQ(s.instructions[3].selector.last_id, 3);
+    EXPECT_EQ(s.instructions[4].verb, Verb::damage_disk);
+    EXPECT_EQ(parsed("brokers 5\nload 1s").voters, 5);
+}
+
+TEST(Scenario, RejectsChangesOfVoters) {
+    EXPECT_THAT(parse_error("brokers 4\nremove broker 3"), HasSubstr("set fewer `voters`"));
+    EXPECT_THAT(parse_error("destroy the leader"), HasSubstr("`destroy broker 3`"));
+    EXPECT_THAT(parse_error("voters 5\nload 1s"), HasSubstr("5 voters need as many brokers"));
+    EXPECT_THAT(parse_error("add brokers 5 to 3"), HasSubstr("from 5 to"));
+    EXPECT_THAT(parse_error("add broker 100"), HasSubstr("ids end at 99"));
+}
+
 TEST(Scenario, TheBuiltInScenariosAreValid) {
-    EXPECT_EQ(ready_scenarios().size(), 9U);
+    EXPECT_EQ(ready_scenarios().size(), 12U);
     for (const ReadyScenario& ready : ready_scenarios()) {
         const Scenario s = parsed(ready.text);
         EXPECT_TRUE(ready.text.starts_with("# ")) << ready.name;
@@ -223,6 +244,15 @@ TEST(Expectations, CountsCoverAllPartitions) {
     EXPECT_TRUE(judged("expect acknowledged = 180", run).met);
     EXPECT_FALSE(judged("expect acknowledged > 180", run).met);
     EXPECT_TRUE(judged("expect lost = 0", run).met);
+}
+
+TEST(Expectations, ThePlacementMustHaveBeenCounted) {
+    lab::Run run;
+    EXPECT_FALSE(judged("expect replica spread <= 1", run).met);
+    run.placement = {.replica_spread = 1, .leader_spread = 2, .under_replicated = 0};
+    EXPECT_TRUE(judged("expect replica spread <= 1", run).met);
+    EXPECT_FALSE(judged("expect leader spread <= 1", run).met);
+    EXPECT_TRUE(judged("expect under-replicated = 0", run).met);
 }
 
 TEST(Expectations, AnUnmeasuredExpectationIsMissed) {

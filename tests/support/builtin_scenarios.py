@@ -8,9 +8,12 @@ from tests.harness.paths import ROOT
 READY = sorted((ROOT / "lab/scenario/ready").glob("*.lab"))
 WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
 # The lab's error for each scenario that it can't run in containers or pods.
-REFUSED = {"disk-full": "fill-disk is not possible here, because",
+REFUSED = {"broker-gone-for-good": "destroy is possible only with brokers that the lab starts",
+           "disk-full": "fill-disk is not possible here, because",
            "power-loss": "lose-power is not possible here, because",
            "power-loss-one-stays-dark": "lose-power is not possible here, because",
+           "scale-down": "remove is possible only with brokers that the lab starts",
+           "scale-up": "add is possible only with brokers that the lab starts",
            "slow-disk": "slow-disk is not possible here, because",
            "zone-outage": "no broker is in zone b; none has a rack"}
 
