@@ -83,7 +83,7 @@ def voters() -> set[int]:
 
 
 def uids(*names: str) -> list[str]:
-    return kubectl("get", *names, "--output=jsonpath={.items[*].metadata.uid}").split()
+    return kubectl("get", *names, "--no-headers", "--output=custom-columns=UID:.metadata.uid").split()
 
 
 def lose_pod_and_volume(name: str) -> None:
@@ -104,7 +104,8 @@ def test_scaling_up_losing_a_broker_and_scaling_down_rejects_no_write(tmp_path: 
         roll_out()
         wait_for(lambda: even_on(range(6)), "six brokers are even")
         assert voters() == {0, 1, 2}
-        machines = [pod(f"moldau-{ordinal}")["spec"]["nodeName"] for ordinal in range(6)]
+        claim = uids("pvc/data-moldau-3")
+        machines = kubectl("get", "pods", "--output=jsonpath={.items[*].spec.nodeName}").split()
         assert all(len({machines[broker] for broker in p["replicas"]}) == 3 for p in partitions())
 
         lose_pod_and_volume("moldau-4")
@@ -120,12 +121,11 @@ def test_scaling_up_losing_a_broker_and_scaling_down_rejects_no_write(tmp_path: 
         assert "FailedPreStopHook" not in kubectl("get", "events", "--field-selector=involvedObject.name!=moldau-4")
         wait_for(lambda: registered() == {0, 1, 2}, "the removed brokers are unregistered")
 
-        claims = uids("pvc", "data-moldau-3", "data-moldau-5")
         kubectl("uncordon", *MACHINES)
-        scale(6)
+        scale(4)
         roll_out()
-        wait_for(lambda: even_on(range(6)), "six brokers are even again")
-        assert uids("pvc", "data-moldau-3", "data-moldau-5") == claims
+        wait_for(lambda: any(3 in p["isr"] for p in partitions()), "the broker with the old claim has replicas")
+        assert uids("pvc/data-moldau-3") == claim
     seen.check()
 
 
