@@ -251,7 +251,7 @@ TEST(ServerProperties, OfFeaturesThatAreOffHarmlessValuesAreIgnored) {
     auto p = read(
         "principal.builder.class=org.apache.kafka.common.security.authenticator."
         "DefaultKafkaPrincipalBuilder\nremote.log.storage.system.enable=false\n"
-        "cordoned.log.dirs=\n");
+        "config.providers=\n");
     ASSERT_TRUE(p.ok()) << p.status();
     EXPECT_EQ(p->ignored.size(), 3u);
     for (const char* wanted : {"principal.builder.class=X", "remote.log.storage.system.enable=true",

@@ -26,13 +26,13 @@ TEST(Features, ABrokerThatNamesNoneSupportsTheFirstLevelOnly) {
 }
 
 TEST(Features, ANewClusterHasTheNewestLevelsThatAllItsNodesSupport) {
-    EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 8}, {kTransactionVersion, 2}}));
+    EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 9}, {kTransactionVersion, 2}}));
     EXPECT_EQ(founding_levels({supported_features(), features_of_first_release()}),
               (Levels{{kMetadataVersion, 2}}));
 }
 
 TEST(Features, TransactionsAndSecurityNeedTheirLevels) {
-    for (const int16_t level : {1, 2, 3, 4, 5, 6, 7, 8}) {
+    for (const int16_t level : {1, 2, 3, 4, 5, 6, 7, 8, 9}) {
         Delta delta{Image::empty()};
         ASSERT_TRUE(delta.replay(feature_record(kMetadataVersion, level)).ok());
         EXPECT_EQ(transactions_served(*delta.apply()), level >= 3);
@@ -41,6 +41,7 @@ TEST(Features, TransactionsAndSecurityNeedTheirLevels) {
         EXPECT_EQ(group_configs_served(*delta.apply()), level >= 6);
         EXPECT_EQ(log_reports_served(*delta.apply()), level >= 7);
         EXPECT_EQ(audit_served(*delta.apply()), level >= 8);
+        EXPECT_EQ(balancer_served(*delta.apply()), level >= 9);
     }
     EXPECT_FALSE(transactions_served(*Image::empty()));
 }

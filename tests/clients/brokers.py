@@ -41,7 +41,7 @@ class BehindOneAddress(Moldau):
 
     def start(self):
         self.balancer = Balancer(self.port, range(self.cluster.port, self.cluster.port + self.cluster.brokers))
-        super().start(f"single.endpoint=localhost:{self.port}")
+        super().start(f"single.endpoint=localhost:{self.port}", "balancer.enable=false")
 
     def stop(self):
         super().stop()

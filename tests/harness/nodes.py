@@ -14,7 +14,7 @@ from typing import Any, Protocol, Self
 
 from tests.harness import folders, usage
 from tests.harness.children import spawn
-from tests.harness.command import version_of
+from tests.harness.command import OK, moldau, version_of
 from tests.harness.links import Network
 from tests.harness.ports import controller_port
 from tests.harness.waiting import until, wait_until
@@ -221,6 +221,12 @@ class Moldau(Nodes):
 
     def version(self) -> str:
         return version_of(self.binary)
+
+    def make(self, settings: str = "") -> None:
+        """Turns the balancer off, so that replicas stay where they are, as in Apache Kafka. `settings` may override."""
+        # Older releases reject the option.
+        has_balancer = moldau("config", "explain", "balancer.enable", program=self.binary).code == OK
+        super().make(("balancer.enable=false\n" if has_balancer else "") + settings)
 
 
 def healthy(nodes: Nodes) -> int:

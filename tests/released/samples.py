@@ -28,7 +28,8 @@ BROKER_OPTION, BROKER_VALUE = "log.roll.ms", "600000000"
 LARGEST_OPTION_BYTES = 30_000
 BROKER_KIND = 4
 DELETED = 12
-OPTIONS = (*sample_access.OPTIONS, *sample_compaction.OPTIONS, *sample_transactions.OPTIONS)
+OPTIONS = ("--set=balancer.enable=false",  # a sample records where its replicas are
+           *sample_access.OPTIONS, *sample_compaction.OPTIONS, *sample_transactions.OPTIONS)
 
 
 def write(folder: pathlib.Path, scratch: pathlib.Path) -> None:

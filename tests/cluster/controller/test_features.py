@@ -46,4 +46,4 @@ def test_the_transaction_version_goes_with_the_metadata_version(cluster):
     answer = cluster("cluster", "features", "upgrade", "-f", f"{TRANSACTIONS}=2", code=ERROR)
     assert f"{TRANSACTIONS} 2 needs {NAME} 3" in answer.err
     cluster("cluster", "features", "upgrade")
-    assert levels(cluster) == {NAME: (8, 8), TRANSACTIONS: (2, 2)}
+    assert levels(cluster) == {NAME: (9, 9), TRANSACTIONS: (2, 2)}

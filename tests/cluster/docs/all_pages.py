@@ -22,7 +22,7 @@ PAGES = {
     "runbooks/compaction": cluster(),
     "runbooks/debugging": [*cluster(), *ORDERS],
     "runbooks/disks": [*cluster(), *ORDERS],
-    "runbooks/partitions": [*cluster("--brokers 5"), *ORDERS],
+    "runbooks/partitions": [*cluster("--brokers 5", "--set balancer.enable=false"), *ORDERS],
     "runbooks/restart": [*cluster(), *ORDERS],
     "runbooks/scaling": [*cluster("--set balancer.settle.ms=1000"), *ORDERS],
     "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],

@@ -39,7 +39,7 @@ esac
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
     cluster = Cluster(tmp_path_factory.mktemp("platforms") / "cluster", brokers=len(BROKERS))
-    cluster.start()
+    cluster.start("--set=balancer.enable=false")  # its moves would be attributed to the lab's faults
     yield cluster
     cluster.close()
 

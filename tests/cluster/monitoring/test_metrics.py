@@ -20,7 +20,7 @@ COMMITTED = 60
 def three(tmp_path_factory):
     """Three brokers with a topic that a group has read a part of, and one without copies."""
     cluster = Cluster(tmp_path_factory.mktemp("metrics") / "three", brokers=3)
-    cluster.start()
+    cluster.start("--set=balancer.enable=false")  # the tests compare the metrics of leaders and followers
     cluster("topic", "create", "orders", "-p", 1, "-r", 3)
     cluster("topic", "create", "single", "-p", 3, "-r", 1)
     cluster.produce("orders", [str(i) for i in range(MESSAGES)])

@@ -27,7 +27,7 @@ def behind_one(tmp_path_factory):
     cluster.endpoint = f"localhost:{port}"
     cluster.balancer = Balancer(port, [cluster.port + b for b in ALL])
     cluster.start("--set", f"single.endpoint={cluster.endpoint}",
-                  "--set", "group.initial.rebalance.delay.ms=0")
+                  "--set", "group.initial.rebalance.delay.ms=0", "--set", "balancer.enable=false")
     yield cluster
     cluster.close()
     cluster.balancer.close()

@@ -171,7 +171,7 @@ def started(folder: pathlib.Path, messages: Any, single_endpoint: bool) -> Itera
     cluster = Cluster(folder / "cluster", brokers=len(BROKERS), secure=True)
     walk = Walk(cluster, messages)
     options = ["console.write=true", "group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1",
-               "transaction.state.log.num.partitions=1"]
+               "transaction.state.log.num.partitions=1", "balancer.enable=false"]
     if single_endpoint:
         options.append(f"single.endpoint={cluster.address()}")
     try:
