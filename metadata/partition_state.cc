@@ -34,6 +34,10 @@ std::vector<base::BrokerId> awaited_replicas(const Partition& p) {
 bool is_unclean_election(const Partition& before, const Partition& after) {
     if (after.leader == kNoBroker || after.leader == before.leader) return false;
     if (after.last_recovery != before.last_recovery) return !after.last_recovery.safe;
+    // A new replica may join the ISR, complete its reassignment and be elected in one change.
+    if (base::contains(before.adding_replicas, after.leader) && !after.is_reassigning() &&
+        !after.recovering)
+        return false;
     return !base::contains(before.isr, after.leader) && !base::contains(before.elr, after.leader);
 }
 

@@ -208,7 +208,7 @@ void alter_local_dirs(CallPtr call, AlterReplicaLogDirsRequest request,
     std::map<io::Shard*, std::vector<ReplicaMove>> by_shard;
     for (auto& move : check_moves(*call, request, response))
         by_shard[&call->services.partitions.home(move.id)].push_back(std::move(move));
-    if (by_shard.empty()) return reply(std::move(response));
+    if (by_shard.empty()) return reply(response);
     auto state =
         std::make_shared<State>(State{std::move(reply), std::move(response), by_shard.size()});
     for (auto& [shard, moves] : by_shard) {
@@ -218,7 +218,7 @@ void alter_local_dirs(CallPtr call, AlterReplicaLogDirsRequest request,
                 state->response.results[move.result].partitions[move.partition].error_code =
                     call->services.partitions.move(move.id, move.topic, move.log_dir);
             call->local.shard.post([state = std::move(state)] {
-                if (--state->pending == 0) state->reply(std::move(state->response));
+                if (--state->pending == 0) state->reply(state->response);
             });
         });
     }

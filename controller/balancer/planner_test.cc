@@ -250,6 +250,17 @@ TEST_F(PlannerTest, APartitionWithOneReplicaAcceptsWritesWhileItMoves) {
     EXPECT_FALSE(states.of(*cluster.image()->topic("t"), row()).under_min_isr);
 }
 
+TEST_F(PlannerTest, ElectingTheNewReplicaAsItsMoveCompletesIsNotUnclean) {
+    start(0, 1);
+    cluster.create("t", 1, 1);
+    cluster.configure(row().leader.value, config::broker_leaving, "true");
+    tick();
+    const metadata::Partition before = row();
+    catch_up();
+    ASSERT_NE(row().leader, before.leader);
+    EXPECT_FALSE(metadata::is_unclean_election(before, row()));
+}
+
 TEST_F(PlannerTest, UnregistersALeavingBrokerOnceItIsEmptyAndHasStopped) {
     start(0, 3);
     cluster.create("t", 4, 3);

@@ -24,7 +24,7 @@ MARKUP = "<img src=x onerror=alert(1)> \"'&amp; مرحبا 你好"
 def console(tmp_path_factory):
     """Three brokers with a topic, a group and messages whose names and contents are markup."""
     cluster = Cluster(tmp_path_factory.mktemp("console") / "cluster", brokers=3)
-    cluster.start("--set", "console.write=true")
+    cluster.start("--set", "console.write=true", "--set", "balancer.enable=false")
     cluster("topic", "create", "orders", "-p", 2, "-r", 3)
     producer = kafka.KafkaProducer(bootstrap_servers=cluster.address())
     values = [(0, b'{"id": 12345678901234567890}'), (0, MARKUP.encode()), (1, b"\x00\x01\x02"), (1, None)]

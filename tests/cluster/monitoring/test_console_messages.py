@@ -23,7 +23,7 @@ BAD_ORDER = {"key": b"order-\xff\x00", "value": '{"customer": "MÜLLER", "total"
 @pytest.fixture(scope="module")
 def console(tmp_path_factory):
     cluster = Cluster(tmp_path_factory.mktemp("messages") / "cluster", brokers=3)
-    cluster.start("--set", "console.write=true")
+    cluster.start("--set", "console.write=true", "--set", "balancer.enable=false")
     yield cluster
     cluster.close()
 
