@@ -276,6 +276,16 @@ base::Status Conductor::pause(const ActionRequest& request) {
 }
 
 base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
+    if (!runs_balancer()) return move_away_and_back(brokers);
+    // The balancer would undo the round trip while it is in progress.
+    RETURN_IF_ERROR(set_balancer_mode("off"));
+    RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
+    RETURN_IF_ERROR(move_away_and_back(brokers));
+    // With the default mode, the partitions would never move to an added broker again.
+    return set_balancer_mode("all");
+}
+
+base::Status Conductor::move_away_and_back(const std::vector<int32_t>& brokers) {
     const cli::Interruption interruption([this] { return signals_.wait({}).has_value(); });
     const std::string& topic = load_.options.topics.front();
     const auto wait_for = [&](const std::string& what, auto reached) {
@@ -283,9 +293,6 @@ base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
             wait_until([&] { return reached(watch_.now()); }, effect_timeout_seconds, what);
         return absl::IsDeadlineExceeded(seen) ? base::precondition(base::message(seen)) : seen;
     };
-    // The balancer would undo the round trip while it is in progress.
-    RETURN_IF_ERROR(set_balancer_mode("off"));
-    if (runs_balancer()) RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
     for (const int32_t broker : brokers) {
         ASSIGN_OR_RETURN(const RoundTrip trip, plan_round_trip(broker, all(), watch_.now()));
         const auto are_at = [&](const std::vector<int32_t>& replicas) {
@@ -304,8 +311,7 @@ base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
         screen_.note("lab-" + std::to_string(trip.partition) + " left broker " +
                      std::to_string(broker) + " and came back");
     }
-    // With the default mode, the partitions would never move to an added broker again.
-    return set_balancer_mode("all");
+    return base::ok();
 }
 
 }  // namespace lab

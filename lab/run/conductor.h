@@ -72,6 +72,7 @@ class Conductor {
     base::Status restart(const std::vector<int32_t>& brokers);
     base::Status pause(const ActionRequest&);
     base::Status reassign(const std::vector<int32_t>& brokers);
+    base::Status move_away_and_back(const std::vector<int32_t>& brokers);
     void report_remaining_faults();
     base::Status wait_in_sync(double seconds);
     base::Status wait_for_leaders(double seconds);
@@ -109,7 +110,7 @@ class Conductor {
     base::Status wait_until_balanced(double seconds);
     /// Whether the lab's own brokers run the balancer.
     bool runs_balancer() const { return !target_.is_external() && scenario_.uses_balancer(); }
-    /// Sets balancer.mode of the load's topic, if runs_balancer().
+    /// Sets balancer.mode of the load's topic.
     base::Status set_balancer_mode(const char* mode);
     /// Counts the replicas, and then ends all moves so that replicas can be compared.
     base::Status finish();

@@ -138,7 +138,6 @@ base::Status Conductor::wait_until_balanced(double seconds) {
 }
 
 base::Status Conductor::set_balancer_mode(const char* mode) {
-    if (!runs_balancer()) return base::ok();
     const cli::Alteration change{.owner = load_.options.topics.front(),
                                  .options = {{config::balancer_mode, mode}}};
     return send_request([&](cli::KafkaClient& client) {
