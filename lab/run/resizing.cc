@@ -1,6 +1,5 @@
 // The part of Conductor that adds and removes brokers, and waits for the balancer.
 #include <algorithm>
-#include <chrono>
 #include <optional>
 #include <utility>
 
@@ -19,16 +18,6 @@ namespace {
 using kafka::BalanceStatus;
 
 constexpr double emptying_timeout_seconds = 300;
-
-base::Result<BalanceStatus> fetch_balance(const cli::Common& clients) {
-    constexpr std::chrono::seconds timeout{2};
-    ASSIGN_OR_RETURN(
-        cli::KafkaClient client,
-        cli::KafkaClient::connect(clients, std::chrono::steady_clock::now() + timeout));
-    ASSIGN_OR_RETURN(BalanceStatus status, cli::balance_status(client));
-    RETURN_IF_ERROR(cli::require_balancer_on(status));
-    return status;
-}
 
 /// A condition for wait_for_balancer(). The state of an unregistered broker is empty.
 auto are_in_states(std::vector<int32_t> brokers, std::vector<std::string> states) {
@@ -104,20 +93,25 @@ base::Status Conductor::destroy(const std::vector<int32_t>& brokers) {
                       "a destroyed broker is still in an ISR");
 }
 
-/// A request may fail while a controller is elected, so only a cluster without a running balancer
-/// ends the wait early.
+/// A request may fail while a controller is elected, so only a signal, or a cluster without a
+/// running balancer, ends the wait early.
 base::Status Conductor::wait_for_balancer(base::Function<bool(const BalanceStatus&)> reached,
                                           double seconds, const std::string& what) {
-    base::Result<BalanceStatus> last;
+    BalanceStatus last;
+    base::Status fetched;
     const auto is_over = [&] {
-        last = fetch_balance(target_.clients());
-        return last.ok() ? reached(*last) : absl::IsFailedPrecondition(last.status());
+        fetched = send_request([&](cli::KafkaClient& client) -> base::Status {
+            ASSIGN_OR_RETURN(last, cli::balance_status(client));
+            return cli::require_balancer_on(last);
+        });
+        if (fetched.ok()) return reached(last);
+        return absl::IsFailedPrecondition(fetched) || absl::IsCancelled(fetched);
     };
     base::Status waited = wait_until(is_over, seconds, what);
-    if (waited.ok()) return last.status();
+    if (waited.ok()) return fetched;
     if (!absl::IsDeadlineExceeded(waited)) return waited;
-    std::string cause = last.ok() ? cli::balance_headline(*last) : base::message(last.status());
-    if (last.ok() && !last->stalls.empty()) cause += "; " + cli::stall_text(last->stalls.front());
+    std::string cause = fetched.ok() ? cli::balance_headline(last) : base::message(fetched);
+    if (fetched.ok() && !last.stalls.empty()) cause += "; " + cli::stall_text(last.stalls.front());
     return absl::DeadlineExceededError(base::message(waited) + "; balancer: " + cause);
 }
 
