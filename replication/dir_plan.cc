@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <ranges>
 #include <tuple>
 #include <vector>
 
@@ -48,12 +49,12 @@ class Planner {
     }
 
     std::optional<Move> relieve_fullest() const {
-        for (auto from = order_.rbegin(); from != order_.rend(); ++from) {
-            if (dirs_[*from].total_bytes == 0) continue;
+        for (const size_t from : std::views::reverse(order_)) {
+            if (dirs_[from].total_bytes == 0) continue;
             // A move that keeps the order of the two is preferred, as nothing has to move back.
-            std::optional<Move> best = largest_of(*from, Reason::uneven);
-            const bool above = source_usage(dirs_[*from]) > limit_;
-            if (!best && above) best = largest_of(*from, Reason::above_limit);
+            std::optional<Move> best = largest_of(from, Reason::uneven);
+            const bool above = source_usage(dirs_[from]) > limit_;
+            if (!best && above) best = largest_of(from, Reason::above_limit);
             if (!best) continue;
             if (above) best->reason = Reason::above_limit;
             return best;

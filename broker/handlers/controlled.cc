@@ -2,11 +2,13 @@
 // acts by what was decided.
 #include "broker/handlers/controlled.h"
 
+#include "base/contains.h"
 #include "broker/audit/topic.h"
 #include "broker/handlers/handlers.h"
 #include "broker/membership/controller_link.h"
 #include "broker/replicas/metadata_follower.h"
 #include "broker/requests/rights.h"
+#include "config/balancer_options.h"
 #include "io/shard.h"
 #include "metadata/internal_topics.h"
 
@@ -55,6 +57,32 @@ bool has_no_resources(const Request& request) {
     else return request.topics.empty();
 }
 
+/// Only a broker knows its log directories. As in Kafka, it checks the requests for itself.
+template <class Resource>
+std::optional<kafka::Error> why_not_cordoned(const Call& call, const Resource& resource) {
+    constexpr int8_t broker_resource = 4;
+    [[maybe_unused]] constexpr int8_t set_operation = 0, append_operation = 2;
+    const Settings& settings = call.services.settings;
+    if (resource.resource_type != broker_resource ||
+        resource.resource_name != std::to_string(settings.id.value))
+        return std::nullopt;
+    for (const auto& c : resource.configs) {
+        if (c.name != config::cordoned_log_dirs || !c.value) continue;
+        if constexpr (requires { c.config_operation; })
+            if (c.config_operation != set_operation && c.config_operation != append_operation)
+                continue;
+        const auto entries = base::split_list(*c.value);
+        if (entries.size() == 1 && entries.front() == config::all_log_dirs) continue;
+        for (const std::string& entry : entries)
+            if (!base::contains(settings.log_dirs, entry))
+                return kafka::Error{
+                    kafka::ErrorCode::invalid_request,
+                    "cordoned.log.dirs must be * alone, or list directories of log.dirs, which " +
+                        entry.substr(0, 200) + " is not"};
+    }
+    return std::nullopt;
+}
+
 /// Each topic or resource by itself.
 template <class Request, class Response>
 void change(CallPtr call, Request request, Reply<Response> reply) {
@@ -63,7 +91,11 @@ void change(CallPtr call, Request request, Reply<Response> reply) {
     if constexpr (requires { request.resources; })
         controller::take_refused_rows(
             request, &Request::resources,
-            [](const auto& resource) { return audit::why_configs_fixed(resource); }, refused);
+            [&](const auto& resource) {
+                const auto fixed = audit::why_configs_fixed(resource);
+                return fixed ? fixed : why_not_cordoned(*call, resource);
+            },
+            refused);
     if (has_no_resources(request) && !controller::resource_results(refused).empty())
         return reply(refused);
     ask_controller(

@@ -173,6 +173,13 @@ kafka::Outcome<size_t> destination(const Call& call, std::string_view path) {
     return *dir;
 }
 
+/// As Kafka does, even though the partition does not exist.
+ErrorCode remember_for_later(const Call& call, const std::string& topic, int32_t index,
+                             size_t log_dir) {
+    call.services.partitions.prefer_log_dir(topic, index, log_dir);
+    return ErrorCode::unknown_topic_or_partition;
+}
+
 /// Fills in the errors that are known on this shard, and returns the other replicas.
 std::vector<ReplicaMove> check_moves(const Call& call, const AlterReplicaLogDirsRequest& request,
                                      AlterReplicaLogDirsResponse& response) {
@@ -188,8 +195,9 @@ std::vector<ReplicaMove> check_moves(const Call& call, const AlterReplicaLogDirs
                 if (!to.ok()) error = to.error().code;
                 else if (topic.name.size() > max_moved_topic_name)
                     error = ErrorCode::invalid_topic_exception;
-                else if (known) moves.push_back({{known->id, index}, topic.name, *to, result, i});
-                else call.services.partitions.prefer_log_dir(topic.name, index, *to);
+                else if (known && known->partition(index))
+                    moves.push_back({{known->id, index}, topic.name, *to, result, i});
+                else error = remember_for_later(call, topic.name, index, *to);
             }
             ++result;
         }

@@ -189,7 +189,8 @@ TEST_F(AdminTest, LogDirectoriesHaveASizeAndKeepTheirReplicas) {
     const auto altered = client().call<kafka::AlterReplicaLogDirsResponse>(alter, 2);
     ASSERT_EQ(altered.results.size(), 2u);
     EXPECT_EQ(altered.results[0].partitions.at(0).error_code, ErrorCode::none);
-    EXPECT_EQ(altered.results[0].partitions.at(1).error_code, ErrorCode::replica_not_available);
+    EXPECT_EQ(altered.results[0].partitions.at(1).error_code,
+              ErrorCode::unknown_topic_or_partition);
     EXPECT_EQ(altered.results[1].partitions.at(0).error_code, ErrorCode::log_dir_not_found);
 }
 

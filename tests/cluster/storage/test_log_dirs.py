@@ -8,7 +8,7 @@ from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.log_dirs import alter_log_dir, describe_log_dirs
 from tests.support.wire import Body
 
-NONE, REPLICA_NOT_AVAILABLE, INVALID_ASSIGNMENT, LOG_DIR_NOT_FOUND = 0, 9, 39, 57
+NONE, UNKNOWN_PARTITION, INVALID_ASSIGNMENT, INVALID_REQUEST, LOG_DIR_NOT_FOUND = 0, 3, 39, 42, 57
 RATE = "replica.alter.log.dirs.io.max.bytes.per.second"
 ALL_TOPICS = ("orders", "__consumer_offsets", "__transaction_state")
 
@@ -21,14 +21,14 @@ def start(cluster, tmp_path):
     return dirs
 
 
-def configure(cluster, broker, name, value):
+def configure(cluster, broker, name, value, expected=NONE):
     """Sets an option of a broker, or of all if `broker` is empty."""
     def resource(body, _):
         body.i8(4).string(broker).array([name], lambda b, n: b.string(n).i8(0).string(str(value)))
     with cluster.connect() as connection:
         response = connection.call(Body("IncrementalAlterConfigs", 0).array([broker], resource).i8(0))
     response.i32()
-    assert response.array(lambda r: (r.i16(), r.string(), r.i8(), r.string()))[0][0] == NONE
+    assert response.array(lambda r: (r.i16(), r.string(), r.i8(), r.string()))[0][0] == expected
 
 
 def move(cluster, topic, path):
@@ -80,7 +80,7 @@ def test_replicas_and_coordinators_move_under_load(cluster, tmp_path):
     first, second = start(cluster, tmp_path)
     configure(cluster, "", "balancer.enable", "false")
     assert move(cluster, "orders", "/nowhere") == LOG_DIR_NOT_FOUND
-    assert move(cluster, "orders", second) == REPLICA_NOT_AVAILABLE
+    assert move(cluster, "orders", second) == UNKNOWN_PARTITION
     cluster("topic", "create", "orders", "-p", 1, "-c", "segment.bytes=2000")
     assert topics(cluster, second) == ["orders"]
     load = Transactions(cluster)
@@ -97,6 +97,8 @@ def test_replicas_and_coordinators_move_under_load(cluster, tmp_path):
         wait_until(lambda p=path: topics(cluster, p) == sorted(ALL_TOPICS), f"all are in {path}")
         load.wait_for_more()
 
+    for wrong in ("/nowhere", f"*,{first}"):
+        configure(cluster, "0", "cordoned.log.dirs", wrong, expected=INVALID_REQUEST)
     configure(cluster, "0", "cordoned.log.dirs", first)
     assert move(cluster, "orders", first) == INVALID_ASSIGNMENT
     cluster("topic", "create", "new", "-p", 5)
