@@ -154,9 +154,8 @@ std::vector<Option> safety() {
             .of_replicas(),
         string(balancer_mode, "auto",
                "Which partitions the balancer moves between brokers to even out the load: auto, "
-               "all but those that "
-               "were assigned explicitly; all; or off. Replicas on dead and leaving brokers are "
-               "replaced in any case.")
+               "all but those that have one replica or were assigned explicitly; all; or off. "
+               "Replicas on dead and leaving brokers are replaced in any case.")
             .one_of({"auto", "all", "off"})
             .own(),
     };

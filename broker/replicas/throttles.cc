@@ -120,7 +120,7 @@ void Throttled::add_moves(const metadata::Image& image, Throttles& out) const {
     for (const auto& id : moving_) {
         const auto& p = *image.partition(id);
         for (const BrokerId target : p.adding_replicas) {
-            if (base::contains(p.isr, target) || !image.active(target)) continue;
+            if (base::contains(p.isr, target)) continue;
             sources[target].insert(p.leader);
             if (p.leader != self_) continue;
             const auto inflow = inflows_.find(id);

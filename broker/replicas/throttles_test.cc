@@ -101,11 +101,8 @@ TEST_F(ThrottlesTest, ATopicThatGoesIsForgotten) {
 }
 
 TEST_F(ThrottlesTest, TheBalancersMovesShareTheTargetsRateAndOutrunTheirInflow) {
-    metadata::Broker target;
-    target.id = {3};
-    target.fenced = false;
-    decide({metadata::broker_record(target),
-            metadata::broker_config_record(metadata::kNoBroker,
+    // Broker 3 is fenced, as while it starts, and copies all the same.
+    decide({metadata::broker_config_record(metadata::kNoBroker,
                                            "balancer.throttle.bytes.per.second", "8000")});
     for (const int index : {0, 1}) {
         auto moving = row(index, {{1}, {2}});

@@ -48,7 +48,6 @@ struct ClusterResize {
 
     base::Result<Change> request(KafkaClient& client) const {
         ASSIGN_OR_RETURN(const auto status, balance_status(client));
-        RETURN_IF_ERROR(require_balancer_on(status));
         ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
         Change out{.to_start = size};
         for (const auto& broker : cluster.brokers) {
@@ -56,6 +55,8 @@ struct ClusterResize {
             (stays ? out.staying : out.leaving).push_back(broker.broker_id);
             if (stays && !broker.is_fenced) --out.to_start;
         }
+        // Calling a removal off needs no balancer.
+        if (!out.leaving.empty()) RETURN_IF_ERROR(require_balancer_on(status));
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
         out.replicas = replicas_on(out.leaving, metadata);
         RETURN_IF_ERROR(set_leaving(client, out.leaving, out.staying, dry_run));

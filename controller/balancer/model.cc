@@ -21,11 +21,11 @@ void erase_sorted(PartitionList& list, PartitionIndex p) {
     list.erase(std::ranges::lower_bound(list, p));
 }
 
-enum class Mode : uint8_t { all, unpinned, off };
+enum class Mode : uint8_t { all, automatic, off };
 
 Mode mode_of(const metadata::Topic& topic) {
     const auto found = topic.configs->find(config::balancer_mode);
-    if (found == topic.configs->end() || found->second == "auto") return Mode::unpinned;
+    if (found == topic.configs->end() || found->second == "auto") return Mode::automatic;
     return found->second == "all" ? Mode::all : Mode::off;
 }
 
@@ -51,9 +51,12 @@ bool is_healthy(const metadata::Partition& p) {
     });
 }
 
+/// An only copy stays, too: moving it changes the leader, which may lose the last acks=1 records.
+bool is_kept(const metadata::Partition& p) { return p.pinned || p.max_min_isr() == 1; }
+
 bool is_movable(const metadata::Partition& p, Mode mode) {
     if (p.is_reassigning() && p.move == metadata::MoveReason::none) return false;
-    return (mode == Mode::all || (mode == Mode::unpinned && !p.pinned)) && is_healthy(p);
+    return (mode == Mode::all || (mode == Mode::automatic && !is_kept(p))) && is_healthy(p);
 }
 
 using PartitionsByTopic = absl::flat_hash_map<base::TopicId, std::span<Partition>>;
@@ -147,7 +150,7 @@ void Model::add_replicas() {
             p.movable = is_movable(row, mode);
             p.busy = p.reassigning = row.is_reassigning();
             p.all_in_sync = row.isr.size() == row.replicas.size();
-            p.pinned = row.pinned;
+            p.kept = is_kept(row);
             for (const auto id : row.replicas) {
                 const BrokerIndex broker = find_or_add(id);
                 if (id == row.leader) p.leader = broker;

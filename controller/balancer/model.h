@@ -65,7 +65,7 @@ struct Partition {
     // Copied from `row`, so that passes over all partitions miss the cache less often:
     bool reassigning = false;
     bool all_in_sync = false;
-    bool pinned = false;
+    bool kept = false;  // in place, unless balancer.mode is `all`
     BrokerIndex leader = no_leader;
 
     bool has(BrokerIndex) const;

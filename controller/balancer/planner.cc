@@ -90,11 +90,12 @@ std::string uneven_note(const Model& model, const Settings& settings) {
             b.final_usage() > settings.max_disk_usage - spare_room_margin)
             return "the disk of broker " + std::to_string(b.id.value) +
                    " is too full for more replicas";
-    const auto pinned = std::ranges::count_if(
-        model.partitions, [](const Partition& p) { return !p.movable && p.pinned; });
-    if (pinned == 0) return {};
-    return std::to_string(pinned) +
-           " partitions stay where an operator has put them; balancer.mode=all releases a topic";
+    const auto kept = std::ranges::count_if(
+        model.partitions, [](const Partition& p) { return !p.movable && p.kept; });
+    if (kept == 0) return {};
+    return std::to_string(kept) +
+           " partitions stay where they are, as they have one replica or were placed by an "
+           "operator; balancer.mode=all releases a topic";
 }
 
 void set_state(BalanceStatus& status, const Schedule& schedule, const std::string& why_waiting) {

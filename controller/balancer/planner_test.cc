@@ -274,9 +274,9 @@ TEST_F(PlannerTest, UnregistersALeavingBrokerOnceItIsEmptyAndHasStopped) {
 
 TEST_F(PlannerTest, LeavesAnOperatorsAssignmentUntilTheTopicIsReleased) {
     start(0, 2);
-    cluster.create("t", 3, 1);
+    cluster.create("t", 3, 2);
     for (const int index : {0, 1, 2})
-        ASSERT_EQ(cluster.reassign("t", index, {{0}}), ErrorCode::none);
+        ASSERT_EQ(cluster.reassign("t", index, {{0, 1}}), ErrorCode::none);
     catch_up();
     EXPECT_EQ(run_until_idle(), 0);
     EXPECT_THAT(tick().status.detail, HasSubstr("3 partitions stay"));
@@ -284,17 +284,26 @@ TEST_F(PlannerTest, LeavesAnOperatorsAssignmentUntilTheTopicIsReleased) {
     EXPECT_EQ(run_until_idle(), 2);
 }
 
-TEST_F(PlannerTest, DoesNotRestartAMoveThatAnOperatorHasCancelled) {
+TEST_F(PlannerTest, LeavesAnOnlyCopyUntilTheTopicIsReleased) {
     start(0, 0);
     cluster.create("t", 2, 1);
     start(1, 1);
+    EXPECT_EQ(run_until_idle(), 0);
+    cluster.replay({metadata::topic_config_record("t", config::balancer_mode, "all")});
+    EXPECT_EQ(run_until_idle(), 1);
+}
+
+TEST_F(PlannerTest, DoesNotRestartAMoveThatAnOperatorHasCancelled) {
+    start(0, 1);
+    cluster.create("t", 2, 2);
+    start(2, 2);
     tick();
     const Plan plan = tick(settle_ms);
     ASSERT_EQ(plan.starting.size(), 1U);
     const int index = plan.starting.front().partition.index;
     ASSERT_EQ(cluster.reassign("t", index, std::nullopt), ErrorCode::none);
     run_until_idle();
-    EXPECT_THAT(row(index).replicas, ElementsAre(BrokerId{0}));
+    EXPECT_THAT(row(index).replicas, testing::UnorderedElementsAre(BrokerId{0}, BrokerId{1}));
 }
 
 TEST_F(PlannerTest, RelievesOneFullDiskAndReportsAStallIfAllAreFull) {

@@ -114,6 +114,7 @@ void Simulation::check_reason(const metadata::Image& before, const base::TopicPa
             if (!metadata::leaving(before, move.from)) fail("empties a broker that is not leaving");
             return;
         default:
+            if (old.replicas.size() == 1) fail("moves the only copy of " + name_of(id));
             if (old.pinned) fail("moves " + name_of(id) + ", which is pinned");
             if (old.is_reassigning()) fail("moves " + name_of(id) + " twice at a time");
             if (racks_of(move.replicas) < racks_of(old.replicas))
@@ -213,7 +214,7 @@ void Simulation::check_disks() {
 bool Simulation::is_plain() const {
     bool plain = status_.stall_count == 0;
     each_partition([&](const auto&, const metadata::Partition& p) {
-        plain = plain && !p.pinned && !p.is_reassigning() &&
+        plain = plain && !p.pinned && p.replicas.size() > 1 && !p.is_reassigning() &&
                 std::ranges::all_of(p.replicas,
                                     [&](BrokerId id) { return takes_replicas(image(), id); });
     });

@@ -35,7 +35,7 @@ void Simulation::scale_up() {
         tick();
     }
     come_to_rest();
-    if (racks_ > 0 || totals_.swaps > before.swaps) return;
+    if (racks_ > 0 || !is_plain() || totals_.swaps > before.swaps) return;
     uint64_t needed = 0;
     each_partition([&](const auto&, const metadata::Partition& p) {
         for (const BrokerId id : p.replicas) needed += id.value >= first_new ? 1 : 0;

@@ -102,6 +102,7 @@ def test_a_paused_balancer_only_plans_and_unsafe_resizes_are_refused(tmp_path: p
         assert {move["to"] for move in plan if not move["leadership"]} == {3}
         assert "balance resume" in cluster("balance", "status", *WAIT, code=ERROR).err
         assert "balance resume" in cluster("cluster", "resize", 3, code=ERROR).err
+        assert cluster("cluster", "resize", 4, "-o", "json").json["leaving"] == []
         assert 3 not in replica_counts(cluster)
 
         cluster("balance", "resume")
