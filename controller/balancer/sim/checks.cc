@@ -82,7 +82,8 @@ void Simulation::check_change(const metadata::Image& before, const base::TopicPa
         fail("touches an operator's move of " + name);
     if (target_of(p).size() != target_of(old).size())
         fail("changes the replication factor of " + name);
-    if (p.isr.size() < std::min(old.isr.size(), target_of(old).size()) ||
+    // An amended move may complete at once, which ends the replicas that it was removing anyway.
+    if (p.isr.size() < without(old.isr, old.removing_replicas).size() ||
         (p.leader == metadata::kNoBroker && old.leader != p.leader))
         fail("takes a copy of " + name + " away");
     const auto under_min_isr = [&](const metadata::Image& at, const metadata::Partition& row) {

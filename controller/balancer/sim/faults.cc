@@ -157,7 +157,8 @@ void Simulation::stop(BrokerId id) {
     world_.trace("stops broker %d", id.value);
     Node& node = nodes_.at(id);
     node.up = false;
-    node.down_since = brokers_changed_at_ = now_;
+    if (node.up_at_last_plan) node.down_since = now_;
+    brokers_changed_at_ = now_;
     cluster_.stop(id.value);
 }
 

@@ -109,6 +109,7 @@ void Simulation::report_loads() {
 void Simulation::balance() {
     const Plan plan = planner_->plan(cluster_.image(), reports_, now_);
     ++totals_.plans;
+    for (auto& [id, node] : nodes_) node.up_at_last_plan = node.up;
     if (plan.status.state != status_.state) active_ = true;
     status_ = plan.status;
     world_.trace("%s %s", status_.state.c_str(), status_.detail.c_str());

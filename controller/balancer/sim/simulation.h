@@ -45,7 +45,9 @@ class Simulation {
         int64_t disk_bytes = 0;
         int64_t other_bytes = 0;
         bool up = true;
+        /// A return that ends before the next plan does not interrupt an outage.
         base::InstantMs down_since = 0;
+        bool up_at_last_plan = false;
         bool muted = false;  // its reports get lost
     };
     struct Load {
