@@ -16,6 +16,9 @@ class SimShards : public io::Shards {
         for (size_t i = 0; i < shards; ++i) shards_.push_back(std::make_unique<SimShard>(*this, i));
     }
 
+    /// Work that is destroyed may post to any shard, so all must still exist.
+    ~SimShards() override { crash(); }
+
     size_t count() const override { return shards_.size(); }
     io::Shard& at(size_t index) override { return *shards_.at(index); }
     void block(base::Function<void()> work) override { pool_.push_back(std::move(work)); }
