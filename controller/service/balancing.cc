@@ -28,8 +28,9 @@ constexpr base::InstantMs max_plan_interval_ms = 5000;
 Balancing::Balancing(Service::Core& core, io::Shards& shards)
     : core_(core),
       shards_(shards),
-      planner_(
-          std::make_shared<balancer::Planner>(core.state().static_configs, core.state().self)) {}
+      planner_(std::make_shared<balancer::Planner>(core.state().static_configs, core.state().self)),
+      planned_at_(core.now()),
+      pause_ms_(min_plan_interval_ms) {}
 
 void Balancing::report(const kafka::ReportLoadRequest& request) {
     loads_[base::BrokerId{request.broker_id}] =
@@ -41,8 +42,7 @@ void Balancing::tick() {
     if (planning_ || !metadata::balancer_served(*image)) return;
     const auto now = core_.now();
     const bool unchanged = plan_ && plan_->image == image;
-    if (plan_ && now - planned_at_ < std::max(pause_ms_, unchanged ? idle_plan_interval_ms : 0))
-        return;
+    if (now - planned_at_ < std::max(pause_ms_, unchanged ? idle_plan_interval_ms : 0)) return;
     std::erase_if(loads_, [&](const auto& load) {
         const auto* broker = image->broker(load.first);
         return broker == nullptr || broker->epoch != load.second->broker_epoch;
