@@ -6,6 +6,7 @@
 #include "base/contains.h"
 #include "controller/balancer/actions.h"
 #include "controller/balancer/testing.h"
+#include "controller/decisions/rebalance.h"
 #include "metadata/partition_state.h"
 
 namespace balancer {
@@ -278,6 +279,7 @@ TEST_F(PlannerTest, LeavesAnOperatorsAssignmentUntilTheTopicIsReleased) {
     for (const int index : {0, 1, 2})
         ASSERT_EQ(cluster.reassign("t", index, {{0, 1}}), ErrorCode::none);
     catch_up();
+    cluster.replay(controller::rebalance(cluster.state(), 0).records);
     EXPECT_EQ(run_until_idle(), 0);
     EXPECT_THAT(tick().status.detail, HasSubstr("3 partitions stay"));
     cluster.replay({metadata::topic_config_record("t", config::balancer_mode, "all")});

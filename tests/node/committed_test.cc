@@ -85,7 +85,8 @@ TEST_F(CommittedTest, AbortedTransactionsAreReportedAfterARestart) {
     producer.end(false);
     producer.put("b");
     producer.end(true);
-    read(committed(3, 20'000));  // waits for the last marker
+    // Waits until the commit is recorded as complete; otherwise the start repeats its marker.
+    const Transactional successor(client());
     stop();
     start();  // the aborted transaction now comes from the store
     const auto got = read(committed(0));
