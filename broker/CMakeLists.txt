@@ -63,7 +63,7 @@ moldau_library(broker
     APART ${console_files}
     DEPS
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
-        quorum replication replication_streams groups transactions identity rights tls absl::flat_hash_map
+        quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
         CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog)
 target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")

@@ -12,6 +12,9 @@ class Partitions;
 namespace groups {
 class Coordinators;
 }
+namespace share {
+class StateClient;
+}
 namespace transactions {
 class Coordinators;
 }
@@ -43,6 +46,7 @@ struct Services {
     const Access& access;
     ClientUsage& usage;
     rpc::Forwarder& forwarder;
+    share::StateClient* share_state = nullptr;  // null only in tests of other handlers
 };
 
 }  // namespace broker

@@ -1,0 +1,4 @@
+moldau_library(share
+    SOURCES
+        types.cc
+    DEPS base kafka)
