@@ -258,7 +258,7 @@ def grpc_rows(topic: Topic) -> list[GrpcRow]:
     ]
 
 
-NODE_METHODS = {"Relay", "AddToTransaction", "WriteMarkers"}
+NODE_METHODS = {"Relay", "AddToTransaction", "WriteMarkers", "ShareState"}
 
 
 class ConsoleRow(NamedTuple):
