@@ -37,6 +37,7 @@ constexpr Rule kRules[] = {
     {"/moldau.broker.v1.Broker/ProduceStream", Audience::clients},
     {"/moldau.broker.v1.Broker/Relay", Audience::nodes},
     {"/moldau.broker.v1.Broker/ShareState", Audience::nodes},
+    {"/moldau.broker.v1.Broker/ShareConsume", Audience::clients},
     {"/moldau.broker.v1.Broker/WriteMarkers", Audience::nodes},
     {"/moldau.controller.v1.Controller/Call", Audience::nodes},
     {"/moldau.controller.v1.Controller/Join", Audience::nodes},

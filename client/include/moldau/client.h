@@ -16,4 +16,5 @@
 #include "moldau/error.h"
 #include "moldau/producer.h"
 #include "moldau/record.h"
+#include "moldau/share_consumer.h"
 #include "moldau/transaction.h"

@@ -54,6 +54,7 @@ class Error : public std::runtime_error {
         operation_not_attempted = 55,
         kafka_storage_error = 56,
         unknown_producer_id = 59,
+        group_id_not_found = 69,
         topic_deletion_disabled = 73,
         group_max_size_reached = 81,
         invalid_record = 87,
@@ -62,6 +63,9 @@ class Error : public std::runtime_error {
         producer_fenced = 90,
         unknown_topic_id = 100,
         transaction_abortable = 120,
+        invalid_record_state = 121,
+        share_session_not_found = 122,
+        invalid_share_session_epoch = 123,
     };
 
     Error(int code, const std::string& text) : std::runtime_error(text), code_(code) {}
