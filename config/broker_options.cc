@@ -7,6 +7,7 @@
 #include "config/balancer_options.h"
 #include "config/coordinator_options.h"
 #include "config/differences.h"
+#include "config/group_options.h"
 #include "config/security_options.h"
 #include "config/topic_options.h"
 
@@ -441,7 +442,7 @@ std::vector<Option> compaction() {
 base::OptionTable table() {
     std::vector<Option> all;
     for (auto part : {identity(), network(), topics(), logs(), compaction(), coordinator_options(),
-                      balancer_options(), security_options()})
+                      group_broker_options(), balancer_options(), security_options()})
         for (auto& option : part) all.push_back(std::move(option));
     return base::OptionTable(std::move(all));
 }

@@ -1,10 +1,15 @@
 #pragma once
+#include <vector>
+
 #include "base/options.h"
 
 namespace config {
 
-/// The group configs that Kafka's tools set. They are stored and described but have no effect:
-/// members of classic groups supply their own settings.
+/// The options of one group.
 const base::OptionTable& group_options();
+
+/// The broker options of consumer groups and share groups: defaults, their limits, and the share
+/// coordinator.
+std::vector<base::Option> group_broker_options();
 
 }  // namespace config

@@ -28,17 +28,15 @@ std::vector<Option> idle_log_options() {
 }
 
 std::vector<Option> idle_group_options() {
+    const char* const why = "groups live on the shards";
     std::vector<Option> out = {
-        int32("group.coordinator.cached.buffer.max.bytes", 1'048'588, "groups live on the shards")
-            .at_least(512 * 1024),
-        int32("share.coordinator.cached.buffer.max.bytes", 1'048'588, "share groups are not served")
-            .at_least(512 * 1024),
+        int32("group.coordinator.cached.buffer.max.bytes", 1'048'588, why).at_least(512 * 1024),
+        int32("share.coordinator.cached.buffer.max.bytes", 1'048'588, why).at_least(512 * 1024),
+        int32("group.streams.assignment.interval.ms", 1000, "streams groups are not served")
+            .at_least(0),
     };
-    for (const std::string kind : {"consumer", "share", "streams"}) {
-        const std::string why = "only the classic group protocol is served yet";
-        out.push_back(int32("group." + kind + ".assignment.interval.ms", 1000, why).at_least(0));
+    for (const std::string kind : {"consumer", "share", "streams"})
         out.push_back(boolean("group." + kind + ".assignor.offload.enable", true, why));
-    }
     return out;
 }
 

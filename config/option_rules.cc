@@ -16,8 +16,6 @@ constexpr std::string_view kNoTieredStorage = "tiered storage is not served";
 constexpr RestrictionRow kUnsupportedFeatures[] = {
     {"remote.storage.enable", "false", kNoTieredStorage},
     {"remote.log.storage.system.enable", "false", kNoTieredStorage},
-    {"errors.deadletterqueue.group.enable", "false", "share groups are not served"},
-    {"errors.deadletterqueue.topic.name", "", "share groups are not served"},
     {"config.providers", "", "it names Java classes"},
     {"principal.builder.class",
      "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",

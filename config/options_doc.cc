@@ -73,23 +73,12 @@ void list_idle_options(std::string& out) {
     }
 }
 
-void list_group_options(std::string& out) {
-    out +=
-        "## Group options\n\nKafka's tools also set group options. These are stored and shown, but "
-        "have no effect: only the\nclassic group protocol is supported so far.\n\n| Option | Type "
-        "| Default |\n|---|---|---|\n";
-    for (const auto& o : group_options().all()) {
-        const auto text = text_of(o);
-        out += "| `" + o.name + "` | " + text.type + " | " + text.fallback + " |\n";
-    }
-    out += "\n";
-}
-
 void describe(std::string& out, const Option& o) {
     const auto text = text_of(o);
     out += "### `" + o.name + "`\n\n" + o.doc + "\n\n";
     out += "- Type: " + text.type + "\n- Default: " + text.fallback;
-    if (o.scope != base::OptionScope::topic) out += "\n- Set: " + text.set;
+    if (o.scope != base::OptionScope::topic && o.scope != base::OptionScope::group)
+        out += "\n- Set: " + text.set;
     for (const auto& remark : text.remarks) out += "\n- " + remark;
     out += "\n\n";
 }
@@ -133,7 +122,8 @@ std::string options_markdown() {
     for (const auto& o : topic_options().all()) describe(out, o);
     out += "## Broker options\n\n";
     for (const auto& o : broker_options().all()) describe(out, o);
-    list_group_options(out);
+    out += "## Group options\n\n";
+    for (const auto& o : group_options().all()) describe(out, o);
     list_idle_options(out);
     return out;
 }

@@ -192,8 +192,7 @@ std::vector<Option> not_served() {
             .at_least(1)
             .without_effect("decompression has a fixed bound"),
         boolean("errors.deadletterqueue.group.enable", false,
-                "Whether share groups may write their dead letters to this topic.")
-            .without_effect("share groups are not served"),
+                "Whether share groups may write their dead letters to this topic."),
         int32("internal.segment.bytes", std::nullopt,
               "Replaces segment.bytes in Kafka's own tests.")
             .without_effect("segment.bytes may be as small as a test needs it"),

@@ -135,6 +135,11 @@ ConfigEntry ConfigView::topic(const Configs& own, std::string_view option) const
     return entry(known(topic_options(), option), own, ConfigSource::dynamic_topic);
 }
 
+ConfigEntry ConfigView::group(std::string_view group, std::string_view option) const {
+    return entry(known(group_options(), option), dynamic_.group_configs(group),
+                 ConfigSource::dynamic_group);
+}
+
 ConfigEntry ConfigView::entry(const base::Option& o, const Configs& own,
                               ConfigSource of_own) const {
     ConfigEntry e;
@@ -220,7 +225,7 @@ std::vector<ConfigEntry> ConfigView::all_cluster_wide() const {
 std::vector<ConfigEntry> ConfigView::all_group(std::string_view group) const {
     std::vector<ConfigEntry> out;
     for (const auto& o : group_options().all()) {
-        auto e = entry(o, dynamic_.group_configs(group), ConfigSource::dynamic_group);
+        auto e = this->group(group, o.name);
         if (e.value) out.push_back(std::move(e));
     }
     return out;
@@ -240,6 +245,15 @@ std::string ConfigView::topic_string(std::string_view t, std::string_view o) con
 }
 std::vector<std::string> ConfigView::topic_list(std::string_view t, std::string_view o) const {
     return typed<std::vector<std::string>>(topic(t, o));
+}
+bool ConfigView::group_bool(std::string_view g, std::string_view o) const {
+    return typed<bool>(group(g, o));
+}
+int64_t ConfigView::group_int(std::string_view g, std::string_view o) const {
+    return typed<int64_t>(group(g, o));
+}
+std::string ConfigView::group_string(std::string_view g, std::string_view o) const {
+    return typed<std::string>(group(g, o));
 }
 bool ConfigView::broker_bool(std::string_view o) const { return typed<bool>(broker(o)); }
 int64_t ConfigView::broker_int(std::string_view o) const { return typed<int64_t>(broker(o)); }

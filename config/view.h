@@ -54,6 +54,8 @@ class ConfigView {
     ConfigEntry topic(std::string_view topic, std::string_view option) const;
     /// The same for a topic that is yet to be, with these configs.
     ConfigEntry topic(const Configs& own, std::string_view option) const;
+    /// A group's option, one of group_options(). The group need not exist.
+    ConfigEntry group(std::string_view group, std::string_view option) const;
     /// An option of this broker.
     ConfigEntry broker(std::string_view option) const;
 
@@ -72,6 +74,9 @@ class ConfigView {
     double topic_double(std::string_view topic, std::string_view option) const;
     std::string topic_string(std::string_view topic, std::string_view option) const;
     std::vector<std::string> topic_list(std::string_view topic, std::string_view option) const;
+    bool group_bool(std::string_view group, std::string_view option) const;
+    int64_t group_int(std::string_view group, std::string_view option) const;
+    std::string group_string(std::string_view group, std::string_view option) const;
     bool broker_bool(std::string_view option) const;
     int64_t broker_int(std::string_view option) const;
     double broker_double(std::string_view option) const;

@@ -1,10 +1,11 @@
 moldau_library(kafka
     SOURCES
         codec.cc consumer_protocol.cc errors.cc header.cc negotiation.cc printable.cc rights.cc
-        messages/cluster.cc messages/data.cc messages/groups.cc messages/offsets.cc messages/transactions.cc
+        messages/cluster.cc messages/data.cc messages/groups.cc messages/offsets.cc messages/share.cc
+        messages/transactions.cc
     COLD
-        messages/admin.cc messages/brokers.cc messages/configs.cc messages/placement.cc messages/quorum.cc
-        messages/security.cc messages/topics.cc
+        messages/admin.cc messages/brokers.cc messages/configs.cc messages/group_admin.cc messages/placement.cc
+        messages/quorum.cc messages/security.cc messages/topics.cc
     DEPS base rights absl::strings)
 
 # Instantiates the templates of every message, which is slow, so the test programs share it.

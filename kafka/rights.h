@@ -173,6 +173,25 @@ inline constexpr auto api_rights = [] {
         {ApiKey::share_group_heartbeat, on_topic(describe)},  // for all subscribed topics
         {ApiKey::add_raft_voter, on_cluster(alter)},
         {ApiKey::remove_raft_voter, on_cluster(alter)},
+        {ApiKey::consumer_group_describe, on_group(describe)},
+        {ApiKey::consumer_group_describe, on_topic(describe)},
+        {ApiKey::share_group_describe, on_group(describe)},
+        {ApiKey::share_group_describe, on_topic(describe)},
+        {ApiKey::share_fetch, on_group(read)},
+        {ApiKey::share_fetch, on_topic(read)},
+        {ApiKey::share_acknowledge, on_group(read)},
+        {ApiKey::share_acknowledge, on_topic(read)},
+        {ApiKey::initialize_share_group_state, on_cluster(cluster_action)},
+        {ApiKey::read_share_group_state, on_cluster(cluster_action)},
+        {ApiKey::write_share_group_state, on_cluster(cluster_action)},
+        {ApiKey::delete_share_group_state, on_cluster(cluster_action)},
+        {ApiKey::read_share_group_state_summary, on_cluster(cluster_action)},
+        {ApiKey::describe_share_group_offsets, on_group(describe)},
+        {ApiKey::describe_share_group_offsets, on_topic(describe)},
+        {ApiKey::alter_share_group_offsets, on_group(read)},
+        {ApiKey::alter_share_group_offsets, on_topic(read)},
+        {ApiKey::delete_share_group_offsets, on_group(remove)},
+        {ApiKey::delete_share_group_offsets, on_topic(read)},
     });
 }();
 

@@ -16,7 +16,9 @@ base::Status needs_newer_version(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithBalancer}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithGroupProtocols}},
+                                   {kGroupVersion, {0, 1}},
+                                   {kShareVersion, {0, 2}},
                                    {kTransactionVersion, {0, 2}}};
     return features;
 }
@@ -64,6 +66,12 @@ bool audit_served(const Image& image) {
 bool balancer_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithBalancer;
 }
+
+bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }
+
+bool share_groups_served(const Image& image) { return level_of(image, kShareVersion) >= 1; }
+
+bool dead_letters_served(const Image& image) { return level_of(image, kShareVersion) >= 2; }
 
 Levels founding_levels(const std::vector<Features>& nodes) {
     Levels out;

@@ -24,6 +24,7 @@ namespace metadata {
 /// 7. log reports from replicas, and elections based on them
 /// 8. the audit topic, and ACLs with address ranges or Group: principals
 /// 9. the balancer's moves, pinned partitions, and leaving and cordoned brokers
+/// 10. the records of consumer groups (KIP-848) and share groups (KIP-932), and their state topic
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;
@@ -33,10 +34,15 @@ inline constexpr int16_t kLevelWithGroupConfigs = 6;
 inline constexpr int16_t kLevelWithLogReports = 7;
 inline constexpr int16_t kLevelWithAudit = 8;
 inline constexpr int16_t kLevelWithBalancer = 9;
+inline constexpr int16_t kLevelWithGroupProtocols = 10;
 
 /// Kafka's feature that selects the transaction protocol: at level 2, clients and coordinators
 /// follow KIP-890. Requires kLevelWithTransactions.
 inline const std::string kTransactionVersion = "transaction.version";
+/// Kafka's features that enable the consumer group protocol (level 1), share groups (level 1) and
+/// their dead letters (level 2). Both require kLevelWithGroupProtocols.
+inline const std::string kGroupVersion = "group.version";
+inline const std::string kShareVersion = "share.version";
 
 /// Feature name → the levels that a node supports.
 using Features = std::map<std::string, FeatureRange>;
@@ -63,6 +69,9 @@ bool log_reports_served(const Image&);
 /// Whether metadata.version enables the audit topic, address ranges and Group: principals.
 bool audit_served(const Image&);
 bool balancer_served(const Image&);
+bool consumer_groups_served(const Image&);
+bool share_groups_served(const Image&);
+bool dead_letters_served(const Image&);
 /// The levels for a new cluster: the highest that all of these nodes support.
 Levels founding_levels(const std::vector<Features>& nodes);
 

@@ -26,7 +26,10 @@ TEST(Features, ABrokerThatNamesNoneSupportsTheFirstLevelOnly) {
 }
 
 TEST(Features, ANewClusterHasTheNewestLevelsThatAllItsNodesSupport) {
-    EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 9}, {kTransactionVersion, 2}}));
+    EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 10},
+                                           {kTransactionVersion, 2},
+                                           {kGroupVersion, 1},
+                                           {kShareVersion, 2}}));
     EXPECT_EQ(founding_levels({supported_features(), features_of_first_release()}),
               (Levels{{kMetadataVersion, 2}}));
 }

@@ -7,6 +7,7 @@ namespace metadata {
 
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 inline constexpr std::string_view transactions_topic = "__transaction_state";
+inline constexpr std::string_view share_state_topic = "__share_group_state";
 inline constexpr std::string_view audit_topic = "__moldau_audit";
 
 /// How a topic is created, and what clients may do with it, whatever their ACLs allow. The defaults
@@ -16,7 +17,7 @@ struct TopicPolicy {
         by_client,
         on_first_use,    // when a request names or needs it
         by_audit_trail,  // with the partitions and configs of broker/audit/topic.cc
-        never,           // the name is reserved
+        when_needed,     // by the broker; naming it does not create it
     };
     enum class Writer : uint8_t { client, coordinator, audit_trail };
     struct Config {
@@ -26,7 +27,7 @@ struct TopicPolicy {
     };
 
     std::string_view name = {};
-    Creation creation = Creation::never;
+    Creation creation = Creation::when_needed;
     /// The broker options and topic configs that it is created with. The controller adds replicas
     /// up to the replication factor as brokers join.
     std::string_view partitions_option = {};
@@ -52,6 +53,15 @@ inline constexpr TopicPolicy::Config transactions_topic_configs[] = {
     {.name = "min.insync.replicas", .option = "transaction.state.log.min.isr"},
     {"unclean.leader.election.enable", "false"},
 };
+/// Updates build on earlier records, so nothing is compacted; the coordinator trims the log.
+inline constexpr TopicPolicy::Config share_state_topic_configs[] = {
+    {"cleanup.policy", "delete"},
+    {"retention.ms", "-1"},
+    {"retention.bytes", "-1"},
+    {.name = "segment.bytes", .option = "share.coordinator.state.topic.segment.bytes"},
+    {"compression.type", "producer"},
+    {.name = "min.insync.replicas", .option = "share.coordinator.state.topic.min.isr"},
+};
 
 inline constexpr TopicPolicy internal_topics[] = {
     {.name = offsets_topic,
@@ -69,7 +79,10 @@ inline constexpr TopicPolicy internal_topics[] = {
      .partitions_option = "transaction.state.log.num.partitions",
      .replication_factor_option = "transaction.state.log.replication.factor",
      .configs = transactions_topic_configs},
-    {.name = "__share_group_state"},
+    {.name = share_state_topic,
+     .partitions_option = "share.coordinator.state.topic.num.partitions",
+     .replication_factor_option = "share.coordinator.state.topic.replication.factor",
+     .configs = share_state_topic_configs},
 };
 
 inline constexpr TopicPolicy ordinary_topic{.creation = TopicPolicy::Creation::by_client,

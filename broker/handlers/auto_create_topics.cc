@@ -36,8 +36,7 @@ kafka::CreateTopicsRequest::CreatableTopic creatable_topic(const Call& call,
     topic.name = name;
     topic.num_partitions = -1;
     topic.replication_factor = -1;
-    if (const auto& policy = metadata::topic_policy(name);
-        policy.creation == metadata::TopicPolicy::Creation::on_first_use)
+    if (const auto& policy = metadata::topic_policy(name); !policy.partitions_option.empty())
         configure_internal_topic(topic, policy, call);
     return topic;
 }

@@ -3,8 +3,8 @@
 // notifying the application. Java consumers name the setting to change in either case.
 #include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
+#include "kafka/messages/all.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
-#include "kafka/messages/share_group_heartbeat.h"
 
 namespace broker::handlers {
 
@@ -53,5 +53,88 @@ void share_group_heartbeat(CallPtr call, kafka::ShareGroupHeartbeatRequest reque
     reject_heartbeat(*call, request, rights, std::move(reply),
                      "Share groups are not supported yet");
 }
+
+void consumer_group_describe(CallPtr, kafka::ConsumerGroupDescribeRequest,
+                             Reply<kafka::ConsumerGroupDescribeResponse> reply) {
+    reply(kafka::ConsumerGroupDescribeResponse{});
+}
+
+// ----
+
+void share_group_describe(CallPtr, kafka::ShareGroupDescribeRequest,
+                          Reply<kafka::ShareGroupDescribeResponse> reply) {
+    reply(kafka::ShareGroupDescribeResponse{});
+}
+
+// ----
+
+void share_fetch(CallPtr, kafka::ShareFetchRequest, Reply<kafka::ShareFetchResponse> reply) {
+    reply(kafka::ShareFetchResponse{});
+}
+
+// ----
+
+void share_acknowledge(CallPtr, kafka::ShareAcknowledgeRequest,
+                       Reply<kafka::ShareAcknowledgeResponse> reply) {
+    reply(kafka::ShareAcknowledgeResponse{});
+}
+
+// ----
+
+void initialize_share_group_state(CallPtr, kafka::InitializeShareGroupStateRequest,
+                                  Reply<kafka::InitializeShareGroupStateResponse> reply) {
+    reply(kafka::InitializeShareGroupStateResponse{});
+}
+
+// ----
+
+void read_share_group_state(CallPtr, kafka::ReadShareGroupStateRequest,
+                            Reply<kafka::ReadShareGroupStateResponse> reply) {
+    reply(kafka::ReadShareGroupStateResponse{});
+}
+
+// ----
+
+void write_share_group_state(CallPtr, kafka::WriteShareGroupStateRequest,
+                             Reply<kafka::WriteShareGroupStateResponse> reply) {
+    reply(kafka::WriteShareGroupStateResponse{});
+}
+
+// ----
+
+void delete_share_group_state(CallPtr, kafka::DeleteShareGroupStateRequest,
+                              Reply<kafka::DeleteShareGroupStateResponse> reply) {
+    reply(kafka::DeleteShareGroupStateResponse{});
+}
+
+// ----
+
+void read_share_group_state_summary(CallPtr, kafka::ReadShareGroupStateSummaryRequest,
+                                    Reply<kafka::ReadShareGroupStateSummaryResponse> reply) {
+    reply(kafka::ReadShareGroupStateSummaryResponse{});
+}
+
+// ----
+
+void describe_share_group_offsets(CallPtr, kafka::DescribeShareGroupOffsetsRequest,
+                                  Reply<kafka::DescribeShareGroupOffsetsResponse> reply) {
+    reply(kafka::DescribeShareGroupOffsetsResponse{});
+}
+
+// ----
+
+void alter_share_group_offsets(CallPtr, kafka::AlterShareGroupOffsetsRequest,
+                               Reply<kafka::AlterShareGroupOffsetsResponse> reply) {
+    reply(kafka::AlterShareGroupOffsetsResponse{});
+}
+
+// ----
+
+void delete_share_group_offsets(CallPtr, kafka::DeleteShareGroupOffsetsRequest,
+                                Reply<kafka::DeleteShareGroupOffsetsResponse> reply) {
+    reply(kafka::DeleteShareGroupOffsetsResponse{});
+}
+
+// ----
 
 }  // namespace broker::handlers

@@ -14,25 +14,29 @@
 #include "kafka/messages/all.h"
 
 // X(key, effect, name of its messages), for the requests of running producers and consumers.
-#define MOLDAU_DATA_APIS(X)                                 \
-    X(produce, appends, Produce)                            \
-    X(fetch, reads, Fetch)                                  \
-    X(list_offsets, reads, ListOffsets)                     \
-    X(metadata, reads, Metadata)                            \
-    X(offset_commit, changes, OffsetCommit)                 \
-    X(offset_fetch, reads, OffsetFetch)                     \
-    X(find_coordinator, reads, FindCoordinator)             \
-    X(join_group, changes, JoinGroup)                       \
-    X(heartbeat, reads, Heartbeat)                          \
-    X(leave_group, changes, LeaveGroup)                     \
-    X(sync_group, changes, SyncGroup)                       \
-    X(init_producer_id, changes, InitProducerId)            \
-    X(offset_for_leader_epoch, reads, OffsetForLeaderEpoch) \
-    X(add_partitions_to_txn, changes, AddPartitionsToTxn)   \
-    X(add_offsets_to_txn, changes, AddOffsetsToTxn)         \
-    X(end_txn, changes, EndTxn)                             \
-    X(write_txn_markers, changes, WriteTxnMarkers)          \
-    X(txn_offset_commit, changes, TxnOffsetCommit)
+#define MOLDAU_DATA_APIS(X)                                      \
+    X(produce, appends, Produce)                                 \
+    X(fetch, reads, Fetch)                                       \
+    X(list_offsets, reads, ListOffsets)                          \
+    X(metadata, reads, Metadata)                                 \
+    X(offset_commit, changes, OffsetCommit)                      \
+    X(offset_fetch, reads, OffsetFetch)                          \
+    X(find_coordinator, reads, FindCoordinator)                  \
+    X(join_group, changes, JoinGroup)                            \
+    X(heartbeat, reads, Heartbeat)                               \
+    X(leave_group, changes, LeaveGroup)                          \
+    X(sync_group, changes, SyncGroup)                            \
+    X(init_producer_id, changes, InitProducerId)                 \
+    X(offset_for_leader_epoch, reads, OffsetForLeaderEpoch)      \
+    X(add_partitions_to_txn, changes, AddPartitionsToTxn)        \
+    X(add_offsets_to_txn, changes, AddOffsetsToTxn)              \
+    X(end_txn, changes, EndTxn)                                  \
+    X(write_txn_markers, changes, WriteTxnMarkers)               \
+    X(txn_offset_commit, changes, TxnOffsetCommit)               \
+    X(consumer_group_heartbeat, changes, ConsumerGroupHeartbeat) \
+    X(share_group_heartbeat, changes, ShareGroupHeartbeat)       \
+    X(share_fetch, changes, ShareFetch)                          \
+    X(share_acknowledge, changes, ShareAcknowledge)
 
 // The same for all other requests. serve_admin.cc compiles them, as cold code.
 #define MOLDAU_ADMIN_APIS(X)                                                \
@@ -63,7 +67,6 @@
     X(add_raft_voter, changes, AddRaftVoter)                                \
     X(remove_raft_voter, changes, RemoveRaftVoter)                          \
     X(alter_replica_log_dirs, changes, AlterReplicaLogDirs)                 \
-    X(consumer_group_heartbeat, reads, ConsumerGroupHeartbeat)              \
     X(create_delegation_token, changes, CreateDelegationToken)              \
     X(renew_delegation_token, changes, RenewDelegationToken)                \
     X(expire_delegation_token, changes, ExpireDelegationToken)              \
@@ -78,7 +81,16 @@
     X(alter_client_quotas, changes, AlterClientQuotas)                      \
     X(alter_user_scram_credentials, changes, AlterUserScramCredentials)     \
     X(list_transactions, reads, ListTransactions)                           \
-    X(share_group_heartbeat, reads, ShareGroupHeartbeat)
+    X(consumer_group_describe, reads, ConsumerGroupDescribe)                \
+    X(share_group_describe, reads, ShareGroupDescribe)                      \
+    X(initialize_share_group_state, changes, InitializeShareGroupState)     \
+    X(read_share_group_state, changes, ReadShareGroupState)                 \
+    X(write_share_group_state, changes, WriteShareGroupState)               \
+    X(delete_share_group_state, changes, DeleteShareGroupState)             \
+    X(read_share_group_state_summary, reads, ReadShareGroupStateSummary)    \
+    X(describe_share_group_offsets, reads, DescribeShareGroupOffsets)       \
+    X(alter_share_group_offsets, changes, AlterShareGroupOffsets)           \
+    X(delete_share_group_offsets, changes, DeleteShareGroupOffsets)
 
 #define MOLDAU_SERVE(key, name) \
     serve_request<kafka::name##Request, kafka::name##Response, &handlers::key>

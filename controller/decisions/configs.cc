@@ -9,6 +9,7 @@
 #include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "config/group_options.h"
+#include "config/group_settings.h"
 #include "config/option_rules.h"
 #include "config/topic_options.h"
 #include "controller/decisions/elections.h"
@@ -163,6 +164,10 @@ std::optional<Error> apply(const State& state, const Resource& r, const ConfigCh
     }
     auto stored = checked(**option, value);
     if (!stored) return stored.error();
+    if (r.type == kGroupResource)
+        if (const auto valid = config::check_group_config(state.configs(), c.name, *stored);
+            !valid.ok())
+            return invalid_config(base::message(valid));
     next.insert_or_assign(c.name, *std::move(stored));
     return std::nullopt;
 }

@@ -31,6 +31,9 @@ Error refused(std::string why) { return {ErrorCode::invalid_update_version, std:
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithGroupProtocols &&
+        state.image.topic(metadata::share_state_topic))
+        return "the cluster has the state of share groups, which" + at + " does not maintain";
     if (level < metadata::kLevelWithAudit && metadata::audit_served(state.image) &&
         state.image.topic(metadata::audit_topic))
         return "the cluster has an audit trail, which" + at + " neither writes nor protects";
@@ -130,24 +133,25 @@ std::optional<Error> refused_update(const State& state, const std::vector<Quorum
     return std::nullopt;
 }
 
-/// Adds what follows from the new levels, or says why they don't go together.
-std::optional<Error> settle_transaction_version(const State& state,
-                                                const kafka::UpdateFeaturesRequest& request,
-                                                Records& records) {
+/// The feature needs a metadata.version of at least `needed`. Disables it if that falls below, or
+/// says why the new levels don't go together.
+std::optional<Error> settle_dependent(const State& state,
+                                      const kafka::UpdateFeaturesRequest& request,
+                                      const std::string& dependent, int16_t needed,
+                                      Records& records) {
     const auto after = [&](const std::string& feature) {
         const auto update = std::ranges::find(request.feature_updates, feature, &Update::feature);
         return update != request.feature_updates.end() ? update->max_version_level
                                                        : metadata::level_of(state.image, feature);
     };
-    const auto wanted = after(metadata::kTransactionVersion);
-    if (wanted == 0 || after(metadata::kMetadataVersion) >= metadata::kLevelWithTransactions)
-        return std::nullopt;
-    if (std::ranges::find(request.feature_updates, metadata::kTransactionVersion,
-                          &Update::feature) != request.feature_updates.end())
-        return refused(metadata::kTransactionVersion + " " + std::to_string(wanted) + " needs " +
-                       metadata::kMetadataVersion + " " +
-                       std::to_string(metadata::kLevelWithTransactions) + ": raise that, too");
-    records.push_back(metadata::feature_record(metadata::kTransactionVersion, 0));
+    const auto wanted = after(dependent);
+    if (wanted == 0 || after(metadata::kMetadataVersion) >= needed) return std::nullopt;
+    if (std::ranges::find(request.feature_updates, dependent, &Update::feature) !=
+        request.feature_updates.end())
+        return refused(dependent + " " + std::to_string(wanted) + " needs " +
+                       metadata::kMetadataVersion + " " + std::to_string(needed) +
+                       ": raise that, too");
+    records.push_back(metadata::feature_record(dependent, 0));
     return std::nullopt;
 }
 
@@ -176,8 +180,12 @@ Decision<kafka::UpdateFeaturesResponse> update_features(
         if (metadata::level_of(state.image, update.feature) != update.max_version_level)
             d.records.push_back(metadata::feature_record(update.feature, update.max_version_level));
     }
-    if (const auto error = settle_transaction_version(state, request, d.records))
-        return refuse(*error);
+    for (const auto& [feature, needed] :
+         {std::pair{metadata::kTransactionVersion, metadata::kLevelWithTransactions},
+          std::pair{metadata::kGroupVersion, metadata::kLevelWithGroupProtocols},
+          std::pair{metadata::kShareVersion, metadata::kLevelWithGroupProtocols}})
+        if (const auto error = settle_dependent(state, request, feature, needed, d.records))
+            return refuse(*error);
     if (request.validate_only) d.records.clear();
     return d;
 }

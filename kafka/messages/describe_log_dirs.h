@@ -53,6 +53,7 @@ struct DescribeLogDirsResponse {
         std::vector<DescribeLogDirsTopic> topics;
         int64_t total_bytes = -1;   // of the volume; -1: not known
         int64_t usable_bytes = -1;  // of the volume; -1: not known
+        bool is_cordoned = false;
 
         static void fields(auto& m, auto& f) {
             f("error_code", m.error_code);
@@ -60,6 +61,7 @@ struct DescribeLogDirsResponse {
             f("topics", m.topics);
             f("total_bytes", m.total_bytes, since(4));
             f("usable_bytes", m.usable_bytes, since(4));
+            f("is_cordoned", m.is_cordoned, since(5));
         }
         bool operator==(const DescribeLogDirsResult&) const = default;
     };

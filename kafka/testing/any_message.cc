@@ -184,6 +184,19 @@ void for_each_message(F&& f) {
     both.template operator()<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>();
     both.template operator()<AddRaftVoterRequest, AddRaftVoterResponse>();
     both.template operator()<RemoveRaftVoterRequest, RemoveRaftVoterResponse>();
+    both.template operator()<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>();
+    both.template operator()<ShareGroupDescribeRequest, ShareGroupDescribeResponse>();
+    both.template operator()<ShareFetchRequest, ShareFetchResponse>();
+    both.template operator()<ShareAcknowledgeRequest, ShareAcknowledgeResponse>();
+    both.template operator()<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>();
+    both.template operator()<ReadShareGroupStateRequest, ReadShareGroupStateResponse>();
+    both.template operator()<WriteShareGroupStateRequest, WriteShareGroupStateResponse>();
+    both.template operator()<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>();
+    both.template
+    operator()<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>();
+    both.template operator()<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>();
+    both.template operator()<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>();
+    both.template operator()<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>();
 }
 
 }  // namespace

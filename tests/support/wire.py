@@ -42,7 +42,7 @@ APIS = {
     "DescribeConfigs": (32, range(1, 5), 4),
     "AlterConfigs": (33, range(0, 3), 2),
     "AlterReplicaLogDirs": (34, range(1, 3), 2),
-    "DescribeLogDirs": (35, range(1, 5), 2),
+    "DescribeLogDirs": (35, range(1, 6), 2),
     "SaslAuthenticate": (36, range(0, 3), 2),
     "CreatePartitions": (37, range(0, 4), 2),
     "CreateDelegationToken": (38, range(1, 4), 2),
@@ -72,6 +72,18 @@ APIS = {
     "ShareGroupHeartbeat": (76, range(1, 2), 0),
     "AddRaftVoter": (80, range(0, 2), 0),
     "RemoveRaftVoter": (81, range(0, 1), 0),
+    "ConsumerGroupDescribe": (69, range(0, 2), 0),
+    "ShareGroupDescribe": (77, range(1, 2), 0),
+    "ShareFetch": (78, range(1, 3), 0),
+    "ShareAcknowledge": (79, range(1, 3), 0),
+    "InitializeShareGroupState": (83, range(0, 1), 0),
+    "ReadShareGroupState": (84, range(0, 1), 0),
+    "WriteShareGroupState": (85, range(0, 2), 0),
+    "DeleteShareGroupState": (86, range(0, 1), 0),
+    "ReadShareGroupStateSummary": (87, range(0, 2), 0),
+    "DescribeShareGroupOffsets": (90, range(0, 2), 0),
+    "AlterShareGroupOffsets": (91, range(0, 1), 0),
+    "DeleteShareGroupOffsets": (92, range(0, 1), 0),
 }
 
 
