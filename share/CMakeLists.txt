@@ -1,4 +1,4 @@
 moldau_library(share
     SOURCES
-        types.cc
-    DEPS base kafka)
+        types.cc partition/acquire.cc partition/in_flight.cc partition/share_partition.cc
+    DEPS base config kafka)
