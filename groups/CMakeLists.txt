@@ -1,5 +1,10 @@
 set(classic classic/describe.cc classic/group.cc classic/join.cc classic/rebalance.cc classic/sync.cc)
 
+moldau_library(group_assignment
+    SOURCES assignment/pools.cc assignment/range.cc assignment/simple.cc assignment/uniform.cc
+    DEPS base)
+moldau_test(group_assignment_test SOURCES assignment/assignor_test.cc DEPS group_assignment)
+
 moldau_library(groups
     SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc effects.cc groups.cc offsets.cc
             pending_offsets.cc records.cc ${classic}

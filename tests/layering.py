@@ -102,6 +102,7 @@ PURE = [
     r"broker/audit/(queue|\w*changes|results)",
     r"broker/(access/refresh_schedule|network/graceful_close|requests/leader_view)",
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|pending_offsets)",
+    r"groups/(assignment|share)/\w+",
     r"share/(types|partition/\w+)",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"(config|metadata)/\w+",
