@@ -44,6 +44,7 @@ moldau_library(broker
         handlers/delete_records.cc handlers/describe_client_quotas.cc handlers/describe_cluster.cc
         handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
         handlers/group_protocols.cc handlers/list_config_resources.cc handlers/log_dirs.cc handlers/sasl.cc
+        handlers/consumer_groups.cc
         handlers/security.cc handlers/transactions.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
@@ -55,7 +56,7 @@ moldau_library(broker
         monitor/cluster_json.cc monitor/history.cc monitor/http_auth.cc monitor/monitor.cc monitor/probes.cc
         monitor/routes.cc
         network/advertised_loopback.cc network/serve_admin.cc
-        node/node.cc node/node_service.cc node/start_check.cc
+        node/image_cluster.cc node/node.cc node/node_service.cc node/start_check.cc
         replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/donors.cc

@@ -1,4 +1,9 @@
 set(classic classic/describe.cc classic/group.cc classic/join.cc classic/rebalance.cc classic/sync.cc)
+set(consumer
+    consumer/classic_members.cc consumer/classic_protocol.cc consumer/describe.cc consumer/epochs.cc
+    consumer/heartbeat.cc consumer/migration.cc consumer/offset_rules.cc consumer/pattern_search.cc
+    consumer/reconcile.cc consumer/state.cc consumer/subscriptions.cc consumer/timers.cc
+    classic_requests.cc cluster.cc consumer_records.cc consumer_requests.cc journal.cc)
 
 moldau_library(group_assignment
     SOURCES assignment/pools.cc assignment/range.cc assignment/simple.cc assignment/uniform.cc
@@ -7,8 +12,8 @@ moldau_test(group_assignment_test SOURCES assignment/assignor_test.cc DEPS group
 
 moldau_library(groups
     SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc effects.cc groups.cc offsets.cc
-            pending_offsets.cc records.cc ${classic}
-    DEPS base io kafka records coordination spdlog::spdlog)
+            pending_offsets.cc records.cc ${classic} ${consumer}
+    DEPS base io kafka records coordination group_assignment PkgConfig::pc_re2 spdlog::spdlog)
 
 moldau_test(groups_test
     SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc
@@ -31,8 +36,8 @@ moldau_run(group_sim sim ${MOLDAU_SEEDS})
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} groups
     commits.cc groups.cc offsets.cc pending_offsets.cc)
 moldau_test(group_mutants_test
-    SOURCES mutants/mutants_test.cc effects.cc records.cc ${classic} ${mutated}
-    DEPS group_sim_parts sim_tests kafka spdlog::spdlog
+    SOURCES mutants/mutants_test.cc effects.cc records.cc ${classic} ${consumer} ${mutated}
+    DEPS group_sim_parts sim_tests kafka group_assignment PkgConfig::pc_re2 spdlog::spdlog
     LABELS sim)
 target_include_directories(group_mutants_test PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/mutated)
 # A mutant may cause warnings. The real core is compiled with all of them on.

@@ -6,8 +6,10 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "groups/classic/group.h"
+#include "groups/consumer/group.h"
 #include "groups/effects.h"
 #include "groups/offsets.h"
 
@@ -17,7 +19,7 @@ namespace groups {
 /// which are all that offsets, timers, listing and deletion need of it.
 class AnyGroup {
   public:
-    using Kind = std::variant<classic::Group>;
+    using Kind = std::variant<classic::Group, consumer::Group>;
 
     explicit AnyGroup(Kind kind) : kind_(std::move(kind)) {}
 
@@ -32,34 +34,34 @@ class AnyGroup {
     void tick(Turn& turn) {
         std::visit([&](auto& g) { g.tick(turn); }, kind_);
     }
-    /// Reports the outcome of one of the group's own writes.
-    void persisted(WriteId id, kafka::ErrorCode error, Turn& turn) {
-        std::visit([&](auto& g) { g.persisted(id, error, turn); }, kind_);
+    /// Some of its changes could not be written, and have been undone.
+    void undone(Turn& turn) {
+        std::visit([&](auto& g) { g.undone(turn); }, kind_);
     }
-    /// Fails all parked requests with `error`.
+    /// Reports the outcome of one of the group's own writes. Only classic groups have any.
+    void persisted(WriteId id, kafka::ErrorCode error, Turn& turn) {
+        if (auto* g = std::get_if<classic::Group>(&kind_)) g->persisted(id, error, turn);
+    }
+    /// Fails all parked requests with `error`. Only classic groups park any.
     void end(kafka::ErrorCode error, Turn& turn) {
-        std::visit([&](auto& g) { g.end(error, turn); }, kind_);
+        if (auto* g = std::get_if<classic::Group>(&kind_)) g->end(error, turn);
     }
     /// When tick() is due next, or `no_alarm`.
     base::InstantMs alarm() const {
         return std::visit([](auto& g) { return g.alarm(); }, kind_);
     }
 
-    kafka::ErrorCode check_commit(const std::string& member_id,
-                                  const std::optional<std::string>& instance_id, int32_t generation,
+    kafka::ErrorCode check_commit(const kafka::OffsetCommitRequest& request, int16_t version,
                                   Now now) {
-        return std::visit(
-            [&](auto& g) { return g.check_commit(member_id, instance_id, generation, now); },
-            kind_);
+        return std::visit([&](auto& g) { return g.check_commit(request, version, now); }, kind_);
     }
-    kafka::ErrorCode check_transactional_commit(const std::string& member_id,
-                                                const std::optional<std::string>& instance_id,
-                                                int32_t generation) const {
-        return std::visit(
-            [&](auto& g) {
-                return g.check_transactional_commit(member_id, instance_id, generation);
-            },
-            kind_);
+    kafka::ErrorCode check_commit(const kafka::TxnOffsetCommitRequest& request,
+                                  int16_t version) const {
+        return std::visit([&](auto& g) { return g.check_commit(request, version); }, kind_);
+    }
+    kafka::ErrorCode check_fetch(
+        const kafka::OffsetFetchRequest::OffsetFetchRequestGroup& request) const {
+        return std::visit([&](auto& g) { return g.check_fetch(request); }, kind_);
     }
     /// Whether the topic's offsets are in use, and must be kept.
     bool subscribed_to(const std::string& topic) const {
@@ -93,6 +95,10 @@ class AnyGroup {
         return std::visit([](auto& g) { return g.of_consumers(); }, kind_);
     }
 
+    /// The records that delete it.
+    std::vector<Record> tombstones() const {
+        return std::visit([](auto& g) { return g.tombstones(); }, kind_);
+    }
     /// In the state Empty, in which it may be deleted.
     bool is_empty() const {
         return std::visit([](auto& g) { return g.is_empty(); }, kind_);
@@ -103,7 +109,8 @@ class AnyGroup {
     }
     /// False while requests may be parked in it.
     bool is_settled() const {
-        return std::visit([](auto& g) { return g.is_settled(); }, kind_);
+        const auto* g = std::get_if<classic::Group>(&kind_);
+        return g == nullptr || g->is_settled();
     }
     /// Unused, and has never had a generation with members. Only offsets keep such a group.
     bool is_placeholder() const { return is_unused() && (generation() <= 0 || !protocol_type()); }

@@ -8,6 +8,8 @@
 
 #include "base/ids.h"
 #include "config/group_settings.h"
+#include "groups/partition_set.h"
+#include "kafka/messages/group_common.h"
 
 namespace groups {
 
@@ -43,10 +45,19 @@ class Cluster {
 /// A cluster without topics, with the default settings.
 const Cluster& empty_cluster();
 
+/// The partitions with the names of their topics. Those of deleted topics are left out.
+kafka::DescribedAssignment described(const PartitionSet&, const Cluster&);
+
 /// Mixes a value into a hash. The result is stored in the log, so it must not depend on the build.
 inline uint64_t mix_hash(uint64_t hash, uint64_t value) {
     hash = (hash ^ value) * 0x9e3779b97f4a7c15 + 1;
     return hash ^ (hash >> 29);
+}
+
+inline uint64_t hash_of(std::string_view text) {
+    uint64_t hash = 0;
+    for (const char c : text) hash = mix_hash(hash, static_cast<unsigned char>(c));
+    return hash;
 }
 
 /// A hash of the ids, partition counts and racks of those topics that exist; 0 if none does. A

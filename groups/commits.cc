@@ -45,6 +45,11 @@ void refuse_all(Answer::Body& body, ErrorCode why) {
         for (auto& r : groups->results) r.error_code = why;
     } else if (auto* marker = std::get_if<ErrorCode>(&body)) {
         *marker = why;
+    } else {
+        const auto replace = [why]<class Response>(Response& response) {
+            if constexpr (requires { response.error_code; }) response = Response{.error_code = why};
+        };
+        std::visit(replace, body);
     }
 }
 
@@ -112,6 +117,7 @@ kafka::OffsetFetchResponse single_group(
 
 Effects Groups::overdue(Now now, WriteId id) {
     Turn turn(now, last_write_);
+    journal_overdue(id, turn);
     const auto it = waiting_.find(id);
     if (it == waiting_.end() || it->second.request == 0) return std::move(turn.effects);
     auto response = it->second.response;
@@ -124,9 +130,7 @@ ErrorCode Groups::check_commit(const kafka::OffsetCommitRequest& request, int16_
                                Now now) {
     const auto it = groups_.find(request.group_id);
     const int32_t generation = request.generation_id_or_member_epoch;
-    if (it != groups_.end())
-        return it->second.group.check_commit(request.member_id, request.group_instance_id,
-                                             generation, now);
+    if (it != groups_.end()) return it->second.group.check_commit(request, version, now);
     // Who manages its own partitions makes the group by its first commit.
     if (generation < 0) return ErrorCode::none;
     return version >= 9 ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation;
@@ -140,8 +144,7 @@ ErrorCode Groups::check_commit(const kafka::TxnOffsetCommitRequest& request,
     if (group == nullptr && generation >= 0)
         return version >= 6 ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation;
     if (group != nullptr) {
-        const auto error = group->check_transactional_commit(request.member_id,
-                                                             request.group_instance_id, generation);
+        const auto error = group->check_commit(request, version);
         if (error != ErrorCode::none) return error;
     }
     return offsets_.pending().size() < config_->pending_offsets_max
@@ -213,6 +216,9 @@ Effects Groups::write_positions(Now now, const Request& request, RequestId to, E
 kafka::OffsetFetchResponse::OffsetFetchResponseGroup Groups::fetch(
     const kafka::OffsetFetchRequest::OffsetFetchRequestGroup& request, bool require_stable,
     const Offsets::Which& hidden) const {
+    if (const auto* group = find(request.group_id))
+        if (const auto e = group->check_fetch(request); e != ErrorCode::none)
+            return refuse(request, e);
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup response;
     response.group_id = request.group_id;
     const auto held = [&](const OffsetKey& key) {
@@ -260,8 +266,7 @@ kafka::OffsetFetchResponse::OffsetFetchResponseGroup Groups::fetch(
     return response;
 }
 
-WriteId Groups::bury(const std::vector<OffsetKey>& keys, const std::optional<std::string>& group,
-                     Turn& turn) {
+WriteId Groups::bury(const std::vector<OffsetKey>& keys, std::vector<Record> of_group, Turn& turn) {
     WriteId last = 0;
     size_t at = 0;
     do {
@@ -271,7 +276,7 @@ WriteId Groups::bury(const std::vector<OffsetKey>& keys, const std::optional<std
             records.push_back(tombstone(keys[at]));
             changes.push_back({keys[at], std::nullopt});
         }
-        if (at == keys.size() && group) records.push_back(tombstone(*group));
+        if (at == keys.size()) std::ranges::move(of_group, std::back_inserter(records));
         last = turn.write(std::move(records));
         offsets_.start(last, std::move(changes));
         if (at < keys.size()) waiting_.emplace(last, Waiting{0, {}, keys[at].group, {}});
@@ -308,7 +313,7 @@ Effects Groups::delete_offsets(Now now, const kafka::OffsetDeleteRequest& reques
         turn.answer(to, std::move(response));
         return std::move(turn.effects);
     }
-    const auto id = bury(keys, std::nullopt, turn);
+    const auto id = bury(keys, {}, turn);
     waiting_.emplace(id, Waiting{to, std::move(response), request.group_id, {}});
     return std::move(turn.effects);
 }
@@ -321,11 +326,13 @@ Effects Groups::delete_group(Now now, const std::string& id, RequestId to) {
     const auto* group = find(id);
     if (group == nullptr) result.error_code = ErrorCode::group_id_not_found;
     else if (!group->is_empty()) result.error_code = ErrorCode::non_empty_group;
+    // The removal of its last member may yet be undone. Clients retry.
+    else if (is_writing(id)) result.error_code = ErrorCode::coordinator_load_in_progress;
     if (result.error_code != ErrorCode::none) {
         turn.answer(to, std::move(response));
         return std::move(turn.effects);
     }
-    const auto write = bury(offsets_.keys_of(id), id, turn);
+    const auto write = bury(offsets_.keys_of(id), group->tombstones(), turn);
     waiting_.emplace(write, Waiting{to, std::move(response), id, take(id)});
     return std::move(turn.effects);
 }
@@ -335,14 +342,14 @@ Effects Groups::expire(Now now, const base::KeyRange& range) {
     for (const auto& id : ids_in(range)) {
         const auto& group = groups_.at(id).group;
         const auto expiry = group.offset_expiry();
-        if (!expiry) continue;
+        if (!expiry || is_writing(id)) continue;
         const auto old = offsets_.expired(id, *expiry, now.wall, config_->retention_ms);
         const bool nothing_left = old.size() == offsets_.keys_of(id).size();
         if (nothing_left && group.is_unused()) {
-            const auto write = bury(old, id, turn);
+            const auto write = bury(old, group.tombstones(), turn);
             waiting_.emplace(write, Waiting{0, {}, id, take(id)});
         } else if (!old.empty()) {
-            waiting_.emplace(bury(old, std::nullopt, turn), Waiting{0, {}, id, {}});
+            waiting_.emplace(bury(old, {}, turn), Waiting{0, {}, id, {}});
         }
     }
     return std::move(turn.effects);
@@ -354,7 +361,7 @@ Effects Groups::drop(Now now, const Offsets::Which& which, const base::KeyRange&
     for (auto& key : offsets_.keys_where(which, range)) keys[key.group].push_back(std::move(key));
     // Each write is some group's, which may have nothing left afterwards.
     for (const auto& [group, its_keys] : keys)
-        waiting_.emplace(bury(its_keys, std::nullopt, turn), Waiting{0, {}, group, {}});
+        waiting_.emplace(bury(its_keys, {}, turn), Waiting{0, {}, group, {}});
     return std::move(turn.effects);
 }
 

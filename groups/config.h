@@ -23,6 +23,8 @@ struct Config {
     /// Bounds on what peers may make one group hold; beyond them a join is refused with 81.
     size_t group_metadata_max_bytes = 16u << 20;  // protocol metadata of all members together
     size_t pending_members_max = 10'000;          // member ids given out and not yet joined with
+    /// Groups of one coordinator; beyond it, a heartbeat can't create another and gets 81.
+    size_t max_groups = 100'000;
     /// Positions that open transactions may hold in one coordinator; beyond it they are refused
     /// with 15, to be tried again when others have ended.
     size_t pending_offsets_max = 100'000;

@@ -70,6 +70,11 @@ struct Holdings {
     PartitionSet partitions;
     std::vector<int32_t> epochs;  // for each partition, the epoch in which it was assigned
 
+    /// Nullopt if the partition is not among them.
+    std::optional<int32_t> epoch_of(const base::TopicPartition&) const;
+    /// The partition must not be among them.
+    void add(const base::TopicPartition&, int32_t epoch);
+
     bool operator==(const Holdings&) const = default;
 };
 

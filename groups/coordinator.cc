@@ -13,20 +13,6 @@ namespace groups {
 using kafka::ErrorCode;
 using kafka::printable;
 
-namespace {
-
-/// A record's own lengths, timestamp and offset, at most.
-constexpr size_t record_overhead = 40;
-
-size_t size_of(const Write& write) {
-    size_t bytes = 0;
-    for (const auto& r : write.records)
-        bytes += r.key.size() + (r.value ? r.value->size() : 0) + record_overhead;
-    return bytes;
-}
-
-}  // namespace
-
 /// What a range of the log says of groups.
 class Coordinator::Records final : public coordination::ReplayBuffer {
   public:
@@ -66,11 +52,11 @@ Coordinator::Coordinator(int32_t index, std::unique_ptr<CoordinatorLog> log, io:
       config_(config),
       topics_(topics),
       environment_(environment),
-      groups_(std::make_unique<Groups>(config)) {}
+      groups_(std::make_unique<Groups>(config, topics.cluster(shard()))) {}
 
 void Coordinator::unload(ErrorCode why) {
     auto refused = groups_->end(environment_.now(), why);
-    release(std::exchange(groups_, std::make_unique<Groups>(config_)));
+    release(std::exchange(groups_, std::make_unique<Groups>(config_, topics_.cluster(shard()))));
     next_cleanup_ = {};
     foreign_ = 0;
     unflushed_.clear();
@@ -109,7 +95,8 @@ void Coordinator::serve(const Load& load) {
 
 void Coordinator::log(const GroupEvent& event) const {
     const auto label =
-        fmt::format("[group {} generation {}]", printable(event.group), event.generation);
+        fmt::format("[group {} {} {}]", printable(event.group),
+                    event.type == GroupType::classic ? "generation" : "epoch", event.generation);
     switch (event.kind) {
         case GroupEvent::preparing_rebalance:
             return spdlog::info("{} preparing rebalance: {}", label, printable(event.reason));
@@ -117,11 +104,21 @@ void Coordinator::log(const GroupEvent& event) const {
             return spdlog::info("{} stabilized with {} members", label, event.members);
         case GroupEvent::empty:
             return spdlog::info("{} is now empty", label);
+        case GroupEvent::converted:
+            return spdlog::info("{} converted to the {} protocol with {} members", label,
+                                event.type == GroupType::classic ? "classic" : "consumer",
+                                event.members);
+        case GroupEvent::too_large:
+            return spdlog::warn("[group {}] rejected a change: {}", printable(event.group),
+                                event.reason);
     }
 }
 
 void Coordinator::carry_out(Effects effects) {
-    for (const auto& event : effects.events) log(event);
+    for (const auto& event : effects.events) {
+        log(event);
+        if (event.kind == GroupEvent::stable) ++rebalances_[static_cast<size_t>(event.type)];
+    }
     for (auto& write : effects.writes) unflushed_.push_back(std::move(write));
     // What this turn of the loop brings goes to the log in one batch.
     if (!unflushed_.empty()) flush_soon();
@@ -166,7 +163,7 @@ void Coordinator::flush_batch(Now now) {
     while (!unflushed_.empty()) {
         const auto& next = unflushed_.front();
         if (next.marker || next.producer != producer) break;
-        if (!ids.empty() && builder.size() + size_of(next) > room) break;
+        if (!ids.empty() && builder.size() + size_of(next.records) > room) break;
         for (const auto& r : next.records)
             builder.add({.timestamp = now.wall,
                          .key = r.key,

@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <deque>
 #include <map>
 #include <memory>
@@ -21,6 +22,9 @@ namespace groups {
 using coordination::CoordinatorLog;
 using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 
+/// Completed rebalances, indexed by GroupType.
+using Rebalances = std::array<uint64_t, 3>;
+
 /// The world outside, replaceable in tests.
 struct Environment {
     virtual ~Environment() = default;
@@ -33,7 +37,7 @@ struct Environment {
 
 /// Coordinates the groups of one partition of __consumer_offsets: carries out the effects of
 /// Groups, and keeps the one timer that they need. Replies come on the shard, perhaps inside the
-/// call. Records of other kinds of groups are skipped.
+/// call. Records of unsupported types are skipped.
 class Coordinator final : public coordination::PartitionCoordinator {
   public:
     template <class Response>
@@ -46,6 +50,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     void sync(const kafka::SyncGroupRequest&, int16_t version, Reply<kafka::SyncGroupResponse>);
     void heartbeat(const kafka::HeartbeatRequest&, Reply<kafka::HeartbeatResponse>);
     void leave(const kafka::LeaveGroupRequest&, int16_t version, Reply<kafka::LeaveGroupResponse>);
+    void consumer_heartbeat(const kafka::ConsumerGroupHeartbeatRequest&, Caller,
+                            Reply<kafka::ConsumerGroupHeartbeatResponse>);
     void commit(const kafka::OffsetCommitRequest&, int16_t version,
                 Reply<kafka::OffsetCommitResponse>);
     /// In a transaction that is open in this partition, or was let in just now: appended before
@@ -59,12 +65,15 @@ class Coordinator final : public coordination::PartitionCoordinator {
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup fetch(
         const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, bool require_stable);
     kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version);
+    kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
+        const std::string& id) const;
     coordination::Page<ListedGroup> list(const kafka::ListGroupsRequest&,
                                          const std::string& from) const;
     /// Until it serves there is nothing to do: then what it has is compared with the topics.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
 
     const Groups& groups() const { return *groups_; }
+    const Rebalances& rebalances() const { return rebalances_; }
 
   private:
     class Records;
@@ -103,6 +112,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     Environment& environment_;
     std::unique_ptr<Groups> groups_;
     size_t foreign_ = 0;  // records of kinds that are not served here, skipped
+
+    Rebalances rebalances_ = {};  // of all incarnations
 
     RequestId last_request_ = 0;
     std::map<RequestId, base::Function<void(Answer::Body)>> waiting_;

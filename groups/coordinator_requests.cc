@@ -48,6 +48,14 @@ void Coordinator::leave(const kafka::LeaveGroupRequest& request, int16_t version
     carry_out(groups_->leave(environment_.now(), request, to, version));
 }
 
+void Coordinator::consumer_heartbeat(const kafka::ConsumerGroupHeartbeatRequest& request,
+                                     Caller caller,
+                                     Reply<kafka::ConsumerGroupHeartbeatResponse> reply) {
+    if (const auto e = serving(); e != ErrorCode::none) return reply({.error_code = e});
+    caller.request = expect(std::move(reply));
+    carry_out(groups_->consumer_heartbeat(environment_.now(), request, caller));
+}
+
 void Coordinator::commit(const kafka::OffsetCommitRequest& request, int16_t version,
                          Reply<kafka::OffsetCommitResponse> reply) {
     if (const auto e = serving(); e != ErrorCode::none) return reply(refuse(request, e));
@@ -97,6 +105,13 @@ kafka::DescribeGroupsResponse::DescribedGroup Coordinator::describe(const std::s
                                                                     int16_t version) {
     const auto e = serving();
     if (e == ErrorCode::none) return groups_->describe(id, version);
+    return {.error_code = e, .group_id = id};
+}
+
+kafka::ConsumerGroupDescribeResponse::DescribedGroup Coordinator::consumer_describe(
+    const std::string& id) const {
+    const auto e = serving();
+    if (e == ErrorCode::none) return groups_->consumer_describe(id);
     return {.error_code = e, .group_id = id};
 }
 

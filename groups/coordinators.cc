@@ -38,6 +38,17 @@ Coordinators::Coordinators(io::Shards& shards, const Config& config, const Topic
       topics_(topics),
       environment_(environment ? std::move(environment) : std::make_unique<RealEnvironment>()) {}
 
+Caller Coordinators::caller_of(ClientContext client, bool needs_member_id) {
+    Caller caller{.version = client.api_version,
+                  .client_id = std::move(client.client_id),
+                  .client_host = std::move(client.host),
+                  .may_describe = std::move(client.may_describe)};
+    if (needs_member_id)
+        caller.member_suffix =
+            base::Uuid::from_random(environment_->random(), environment_->random()).to_string();
+    return caller;
+}
+
 void Coordinators::join(io::Shard& from, kafka::JoinGroupRequest request, ClientContext client,
                         Reply<kafka::JoinGroupResponse> reply) {
     if (request.rebalance_timeout_ms < 0) request.rebalance_timeout_ms = request.session_timeout_ms;
@@ -47,21 +58,14 @@ void Coordinators::join(io::Shard& from, kafka::JoinGroupRequest request, Client
         if (c == nullptr)
             return reply(
                 {.error_code = ErrorCode::not_coordinator, .member_id = request.member_id});
-        const auto unique = base::Uuid::from_random(environment_->random(), environment_->random());
-        c->join(request,
-                Caller{.request = 0,
-                       .version = client.api_version,
-                       .client_id = client.client_id,
-                       .client_host = client.host,
-                       .member_suffix = unique.to_string()},
-                std::move(reply));
+        c->join(request, caller_of(std::move(client), request.member_id.empty()), std::move(reply));
     });
 }
 
 template <class Request, class Response, class Call>
 void Coordinators::ask(io::Shard& from, Request request, Reply<Response> reply, Call call) {
     const auto partition = partition_of(request.group_id);
-    at(partition, [request = std::move(request), call,
+    at(partition, [request = std::move(request), call = std::move(call),
                    reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
         if (c != nullptr) return call(*c, request, std::move(reply));
         if constexpr (requires { refuse(request, ErrorCode::not_coordinator); }) {
@@ -93,6 +97,16 @@ void Coordinators::leave(io::Shard& from, kafka::LeaveGroupRequest request,
     ask(from, std::move(request), std::move(reply),
         [version = client.api_version](Coordinator& c, const auto& request, auto reply) {
             c.leave(request, version, std::move(reply));
+        });
+}
+
+void Coordinators::consumer_heartbeat(io::Shard& from, kafka::ConsumerGroupHeartbeatRequest request,
+                                      ClientContext client,
+                                      Reply<kafka::ConsumerGroupHeartbeatResponse> reply) {
+    auto caller = caller_of(std::move(client), request.member_id.empty());
+    ask(from, std::move(request), std::move(reply),
+        [caller = std::move(caller)](Coordinator& c, const auto& request, auto reply) mutable {
+            c.consumer_heartbeat(request, std::move(caller), std::move(reply));
         });
 }
 
@@ -166,6 +180,19 @@ void Coordinators::describe(io::Shard& from, kafka::DescribeGroupsRequest reques
     gather<Group>(from, std::move(request.groups), one, std::move(done));
 }
 
+void Coordinators::consumer_describe(io::Shard& from, kafka::ConsumerGroupDescribeRequest request,
+                                     Reply<kafka::ConsumerGroupDescribeResponse> reply) {
+    using Group = kafka::ConsumerGroupDescribeResponse::DescribedGroup;
+    const auto one = [](Coordinator* c, const std::string& id, Reply<Group> put) {
+        if (c != nullptr) return put(c->consumer_describe(id));
+        put({.error_code = ErrorCode::not_coordinator, .group_id = id});
+    };
+    auto done = [reply = std::move(reply)](std::vector<Group> groups) mutable {
+        reply({.groups = std::move(groups)});
+    };
+    gather<Group>(from, std::move(request.group_ids), one, std::move(done));
+}
+
 void Coordinators::list(io::Shard& from, kafka::ListGroupsRequest request,
                         base::Function<bool(const ListedGroup&)> keep,
                         Reply<coordination::Listing<ListedGroup>> reply) {
@@ -198,6 +225,14 @@ void Coordinators::each_replayed(const io::Shard& here,
                                  const std::function<void(int32_t, const Groups&)>& visit) const {
     for (const auto& [index, coordinator] : on(here))
         if (coordinator->replayed()) visit(index, coordinator->groups());
+}
+
+Rebalances Coordinators::rebalances(const io::Shard& here) const {
+    Rebalances sum = {};
+    for (const auto& [index, coordinator] : on(here))
+        for (size_t type = 0; type < sum.size(); ++type)
+            sum[type] += coordinator->rebalances()[type];
+    return sum;
 }
 
 void Coordinators::topic_deleted(const std::string& topic, const base::Uuid& id) {

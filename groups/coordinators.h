@@ -18,6 +18,7 @@ struct ClientContext {
     std::string client_id;
     std::string host;  // as DescribeGroups shows it: "/10.0.0.7"
     int16_t api_version = 0;
+    TopicFilter may_describe = nullptr;  // for the patterns of ConsumerGroupHeartbeat
 };
 
 /// All coordinators of this broker: group id -> partition of __consumer_offsets -> coordinator, on
@@ -46,6 +47,8 @@ class Coordinators : public coordination::Directory<Coordinator> {
                    Reply<kafka::HeartbeatResponse>);
     void leave(io::Shard& from, kafka::LeaveGroupRequest, const ClientContext&,
                Reply<kafka::LeaveGroupResponse>);
+    void consumer_heartbeat(io::Shard& from, kafka::ConsumerGroupHeartbeatRequest, ClientContext,
+                            Reply<kafka::ConsumerGroupHeartbeatResponse>);
     void commit(io::Shard& from, kafka::OffsetCommitRequest, const ClientContext&,
                 Reply<kafka::OffsetCommitResponse>);
     /// Only in the call by which the transaction was let into the group's partition, on its shard.
@@ -62,6 +65,8 @@ class Coordinators : public coordination::Directory<Coordinator> {
                         Reply<kafka::OffsetDeleteResponse>);
     void describe(io::Shard& from, kafka::DescribeGroupsRequest, const ClientContext&,
                   Reply<kafka::DescribeGroupsResponse>);
+    void consumer_describe(io::Shard& from, kafka::ConsumerGroupDescribeRequest,
+                           Reply<kafka::ConsumerGroupDescribeResponse>);
     /// Of all that are led here, those for which `keep` holds; it is called on `from`.
     void list(io::Shard& from, kafka::ListGroupsRequest,
               base::Function<bool(const ListedGroup&)> keep,
@@ -73,6 +78,8 @@ class Coordinators : public coordination::Directory<Coordinator> {
     /// The same with those that follow closely, and each one's partition of the offsets topic.
     void each_replayed(const io::Shard& here,
                        const std::function<void(int32_t index, const Groups&)>& visit) const;
+    /// The sum over the coordinators of this shard; call on it.
+    Rebalances rebalances(const io::Shard& here) const;
     /// The topic is gone: so are all positions in it.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
 
@@ -81,6 +88,9 @@ class Coordinators : public coordination::Directory<Coordinator> {
     /// here.
     template <class Request, class Response, class Call>
     void ask(io::Shard& from, Request, Reply<Response>, Call call);
+
+    /// Draws a member id only if it is needed, as that is slow.
+    Caller caller_of(ClientContext, bool needs_member_id);
 
     const Config config_;
     const Topics& topics_;

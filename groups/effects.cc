@@ -1,8 +1,35 @@
 #include "groups/effects.h"
 
+#include <algorithm>
+#include <iterator>
+
 namespace groups {
 
 using kafka::ErrorCode;
+
+size_t size_of(const std::vector<Record>& records) {
+    constexpr size_t record_overhead = 40;  // its lengths, timestamp and offset
+    size_t bytes = 0;
+    for (const auto& r : records)
+        bytes += r.key.size() + (r.value ? r.value->size() : 0) + record_overhead;
+    return bytes;
+}
+
+void append(Effects& to, Effects more) {
+    std::ranges::move(more.answers, std::back_inserter(to.answers));
+    std::ranges::move(more.writes, std::back_inserter(to.writes));
+    std::ranges::move(more.events, std::back_inserter(to.events));
+}
+
+void Turn::change(Record record, Record previous) {
+    changes.records.push_back(std::move(record));
+    changes.previous.push_back(std::move(previous));
+}
+
+void Turn::change(Record record) {
+    Record tombstone{record.key, std::nullopt};
+    change(std::move(record), std::move(tombstone));
+}
 
 void Turn::answer(RequestId to, Answer::Body body) {
     if (to == 0) return;

@@ -1,8 +1,10 @@
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -11,6 +13,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "kafka/errors.h"
+#include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/heartbeat.h"
 #include "kafka/messages/join_group.h"
@@ -37,13 +40,19 @@ struct Now {
 /// The alarm of a group that has no deadline.
 inline constexpr base::InstantMs no_alarm = std::numeric_limits<base::InstantMs>::max();
 
-/// Who sent a join, and the unique part of the member id to give out, drawn by the shell.
+/// Whether a client may describe the topic. It may be called later, on any shard. Null: every
+/// topic.
+using TopicFilter = std::function<bool(std::string_view topic)>;
+
+/// Who sent a join or a heartbeat, and the unique part of the member id to give out, drawn by the
+/// shell.
 struct Caller {
     RequestId request = 0;
     int16_t version = 0;
     std::string client_id;
     std::string client_host;
     std::string member_suffix;
+    TopicFilter may_describe = nullptr;
 };
 
 /// A record of __consumer_offsets; no value: a tombstone.
@@ -53,6 +62,9 @@ struct Record {
 
     bool operator==(const Record&) const = default;
 };
+
+/// An upper bound on the bytes that the records take in a batch.
+size_t size_of(const std::vector<Record>&);
 
 /// A producer with a transaction open.
 struct Producer {
@@ -81,18 +93,22 @@ struct Answer {
         std::variant<kafka::JoinGroupResponse, kafka::SyncGroupResponse, kafka::HeartbeatResponse,
                      kafka::LeaveGroupResponse, kafka::OffsetCommitResponse,
                      kafka::TxnOffsetCommitResponse, kafka::OffsetDeleteResponse,
-                     kafka::DeleteGroupsResponse, kafka::ErrorCode>;  // the last: of a marker
+                     kafka::DeleteGroupsResponse, kafka::ConsumerGroupHeartbeatResponse,
+                     kafka::ErrorCode>;  // the last: of a marker
     RequestId to = 0;
     Body body;
 };
 
+enum class GroupType : uint8_t { classic, consumer, share };
+
 /// A step of a group's rebalance, for the log.
 struct GroupEvent {
-    enum Kind : uint8_t { preparing_rebalance, stable, empty } kind = empty;
+    enum Kind : uint8_t { preparing_rebalance, stable, empty, converted, too_large } kind = empty;
     std::string group;
-    int32_t generation = 0;  // while it prepares: the one that ends
+    int32_t generation = 0;  // or the group epoch; while a classic group prepares, the old one
     size_t members = 0;
     std::string reason = {};  // why it rebalances
+    GroupType type = GroupType::classic;
 
     bool operator==(const GroupEvent&) const = default;
 };
@@ -105,6 +121,15 @@ struct Effects {
     std::vector<GroupEvent> events;
 };
 
+/// Adds `more` at the end.
+void append(Effects& to, Effects more);
+
+/// Records that a group has applied to itself, and that must reach the log together.
+struct Changes {
+    std::vector<Record> records;
+    std::vector<Record> previous;  // the records that they replace, to undo them
+};
+
 /// One event being handled.
 class Turn {
   public:
@@ -113,9 +138,15 @@ class Turn {
     void answer(RequestId to, Answer::Body body);
     WriteId write(std::vector<Record> records, Producer in_transaction_of = {});
     WriteId write(const Marker&);
+    /// Reports a record that the group has applied; see Groups::stage().
+    void change(Record record, Record previous);
+    /// The same for a key that had no value.
+    void change(Record);
 
     const Now now;
     Effects effects;
+    Changes changes;
+    bool exhausted = false;  // it has done as much work as one event loop iteration may
 
   private:
     WriteId& last_write_;

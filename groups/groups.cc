@@ -13,11 +13,14 @@ void Groups::replay(AnyRecord record, Now now) {
     } else if (const auto* end = std::get_if<TransactionEnd>(&record)) {
         transaction_ended(*end, now);
     } else if (auto* group = std::get_if<GroupRecord>(&record)) {
+        if (!group->value && find_classic(group->key.group) == nullptr) return;
         erase(group->key.group);
         if (!group->value) return keep_group_of_offsets(group->key.group, now);
         AnyGroup restored(classic::Group(group->key.group, *config_, *group->value, now));
         const auto it = groups_.emplace(group->key.group, Entry{std::move(restored)}).first;
         set_alarm(it->first, it->second, it->second.group.alarm());
+    } else if (auto* consumer = std::get_if<consumer::ConsumerRecord>(&record)) {
+        replay_into<consumer::Group>(std::move(*consumer), now);
     }
 }
 
@@ -59,14 +62,27 @@ const AnyGroup* Groups::find(const std::string& id) const {
     return it == groups_.end() ? nullptr : &it->second.group;
 }
 
-const classic::Group* Groups::find_classic(const std::string& id) const {
-    const auto* group = find(id);
-    return group == nullptr ? nullptr : std::get_if<classic::Group>(&group->kind());
+std::optional<AnyGroup> Groups::replace(const std::string& id, AnyGroup group) {
+    auto previous = take(id);
+    groups_.emplace(id, Entry{std::move(group)});
+    return previous;
 }
 
-classic::Group* Groups::mutable_classic(const std::string& id) {
-    const auto it = groups_.find(id);
-    return it == groups_.end() ? nullptr : std::get_if<classic::Group>(&it->second.group.kind());
+std::string Groups::not_found_message(const std::string& id, std::string_view type) const {
+    if (!groups_.contains(id)) return "Group " + id + " not found.";
+    return "Group " + id + " is not a " + std::string(type) + " group.";
+}
+
+ErrorCode Groups::check_creation(const std::string& id) const {
+    // A write in flight may fail, and the group that it belongs to must then be there.
+    const auto* classic = find_classic(id);
+    const bool busy = (classic != nullptr && classic->writing()) ||
+                      std::ranges::any_of(waiting_, [&](const auto& write) {
+                          return write.second.removed && write.second.group == id;
+                      });
+    if (busy) return ErrorCode::coordinator_load_in_progress;
+    const bool full = !groups_.contains(id) && groups_.size() >= config_->max_groups;
+    return full ? ErrorCode::group_max_size_reached : ErrorCode::none;
 }
 
 void Groups::set_alarm(const std::string& id, Entry& entry, base::InstantMs alarm) {
@@ -101,7 +117,7 @@ void Groups::settle(const std::string& id, Turn& turn) {
     if (it == groups_.end()) return;
     const auto& group = it->second.group;
     if (group.is_placeholder() && !offsets_.any_of(id)) return erase(id);
-    set_alarm(id, it->second, group.alarm());
+    set_alarm(id, it->second, is_stalled(id) ? no_alarm : group.alarm());
     if (group.is_settled()) unsettled_.erase(id);
     else unsettled_.insert(id);
 }
@@ -124,90 +140,15 @@ void Groups::transaction_ended(const TransactionEnd& end, Now now) {
         offsets_changed(group, now);
 }
 
-Effects Groups::join(Now now, const kafka::JoinGroupRequest& request, const Caller& caller) {
-    Turn turn(now, last_write_);
-    auto refuse = [&](ErrorCode why) {
-        turn.answer(caller.request,
-                    kafka::JoinGroupResponse{.error_code = why, .member_id = request.member_id});
-        return std::move(turn.effects);
-    };
-    if (request.group_id.empty()) return refuse(ErrorCode::invalid_group_id);
-    if (request.session_timeout_ms < config_->min_session_timeout_ms ||
-        request.session_timeout_ms > config_->max_session_timeout_ms)
-        return refuse(ErrorCode::invalid_session_timeout);
-    if (!request.member_id.empty() && !groups_.contains(request.group_id))
-        return refuse(ErrorCode::unknown_member_id);
-    std::visit([&](classic::Group& group) { group.join(request, caller, turn); },
-               add(request.group_id, now).kind());
-    settle(request.group_id, turn);
-    return std::move(turn.effects);
-}
-
-Effects Groups::sync(Now now, const kafka::SyncGroupRequest& request, RequestId to,
-                     int16_t version) {
-    Turn turn(now, last_write_);
-    auto refuse = [&](ErrorCode why) {
-        turn.answer(to, kafka::SyncGroupResponse{.error_code = why});
-        return std::move(turn.effects);
-    };
-    if (request.group_id.empty()) return refuse(ErrorCode::invalid_group_id);
-    // KIP-559: from version 5 on the client says what it believes the group agreed on.
-    if (version >= 5 && (!request.protocol_type || !request.protocol_name))
-        return refuse(ErrorCode::inconsistent_group_protocol);
-    auto* group = mutable_classic(request.group_id);
-    if (group == nullptr) return refuse(ErrorCode::unknown_member_id);
-    group->sync(request, to, turn);
-    settle(request.group_id, turn);
-    return std::move(turn.effects);
-}
-
-Effects Groups::heartbeat(Now now, const kafka::HeartbeatRequest& request, RequestId to) {
-    Turn turn(now, last_write_);
-    auto* group = mutable_classic(request.group_id);
-    if (request.group_id.empty()) {
-        turn.answer(to, kafka::HeartbeatResponse{.error_code = ErrorCode::invalid_group_id});
-    } else if (group == nullptr) {
-        turn.answer(to, kafka::HeartbeatResponse{.error_code = ErrorCode::unknown_member_id});
-    } else {
-        group->heartbeat(request, to, turn);
-        settle(request.group_id, turn);
-    }
-    return std::move(turn.effects);
-}
-
-Effects Groups::leave(Now now, const kafka::LeaveGroupRequest& request, RequestId to,
-                      int16_t version) {
-    Turn turn(now, last_write_);
-    auto* group = mutable_classic(request.group_id);
-    if (group != nullptr && !request.group_id.empty()) {
-        group->leave(request, to, version, turn);
-        settle(request.group_id, turn);
-        return std::move(turn.effects);
-    }
-    kafka::LeaveGroupResponse response;
-    if (request.group_id.empty()) {
-        response.error_code = ErrorCode::invalid_group_id;
-    } else if (version <= 2) {
-        response.error_code = ErrorCode::unknown_member_id;
-    } else {
-        for (const auto& m : request.members) {
-            kafka::LeaveGroupResponse::MemberResponse one;
-            one.member_id = m.member_id;
-            one.group_instance_id = m.group_instance_id;
-            one.error_code = ErrorCode::unknown_member_id;
-            response.members.push_back(std::move(one));
-        }
-    }
-    turn.answer(to, std::move(response));
-    return std::move(turn.effects);
-}
-
 Effects Groups::persisted(Now now, WriteId id, ErrorCode error) {
     Turn turn(now, last_write_);
     offsets_.finish(id, error == ErrorCode::none);
     if (auto owner = owners_.extract(id); !owner.empty()) {
+        const auto journal = journals_.find(owner.mapped());
         const auto it = groups_.find(owner.mapped());
-        if (it != groups_.end()) it->second.group.persisted(id, error, turn);
+        if (journal != journals_.end() && journal->second.write == id)
+            journal_persisted(owner.mapped(), error, turn);
+        else if (it != groups_.end()) it->second.group.persisted(id, error, turn);
         settle(owner.mapped(), turn);
     }
     auto node = waiting_.extract(id);
@@ -227,14 +168,16 @@ Effects Groups::persisted(Now now, WriteId id, ErrorCode error) {
 }
 
 Effects Groups::tick(Now now) {
-    Turn turn(now, last_write_);
+    Effects effects;
     for (size_t left = max_groups_in_a_turn; left > 0 && alarm() <= now.instant; --left) {
         const std::string id = alarms_.begin()->second;
-        auto& entry = groups_.at(id);
-        entry.group.tick(turn);
-        settle(id, turn);
+        Turn turn(now, last_write_);
+        groups_.at(id).group.tick(turn);
+        stage(id, turn);
+        append(effects, std::move(turn.effects));
+        if (turn.exhausted) break;
     }
-    return std::move(turn.effects);
+    return effects;
 }
 
 Effects Groups::end(Now now, ErrorCode why) {
@@ -244,6 +187,8 @@ Effects Groups::end(Now now, ErrorCode why) {
         refuse_all(waiting.response, why);
         turn.answer(waiting.request, std::move(waiting.response));
     }
+    for (auto& [id, journal] : journals_)
+        for (auto& step : journal.steps) refuse_held(step, why, turn);
     turn.effects.writes.clear();
     return std::move(turn.effects);
 }
@@ -257,9 +202,16 @@ kafka::DescribeGroupsResponse::DescribedGroup Groups::describe(const std::string
     missing.group_state = "Dead";
     if (version >= 6) {
         missing.error_code = ErrorCode::group_id_not_found;
-        missing.error_message = "Group " + id + " not found.";
+        missing.error_message = not_found_message(id, "classic");
     }
     return missing;
+}
+
+std::map<std::pair<std::string_view, std::string_view>, size_t> Groups::counts() const {
+    std::map<std::pair<std::string_view, std::string_view>, size_t> counts;
+    for (const auto& [id, entry] : groups_)
+        ++counts[{entry.group.type_name(), entry.group.state_name()}];
+    return counts;
 }
 
 std::vector<kafka::ListGroupsResponse::ListedGroup> Groups::list(

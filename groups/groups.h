@@ -1,14 +1,17 @@
 #pragma once
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "base/key_range.h"
 #include "groups/any_group.h"
+#include "groups/cluster.h"
 #include "groups/config.h"
 #include "groups/effects.h"
 #include "groups/offsets.h"
@@ -32,7 +35,8 @@ class Groups {
     static constexpr size_t max_groups_in_a_turn = 250;
     static constexpr size_t max_positions_in_a_turn = 2'500;
 
-    explicit Groups(const Config& config) : config_(&config) {}
+    explicit Groups(const Config& config, const Cluster& cluster = empty_cluster())
+        : config_(&config), cluster_(&cluster) {}
 
     /// Records of the log, in order, over any time; then loaded(), once for each group, when it
     /// begins to serve. Nothing else before.
@@ -45,6 +49,7 @@ class Groups {
     Effects sync(Now, const kafka::SyncGroupRequest&, RequestId, int16_t version);
     Effects heartbeat(Now, const kafka::HeartbeatRequest&, RequestId);
     Effects leave(Now, const kafka::LeaveGroupRequest&, RequestId, int16_t version);
+    Effects consumer_heartbeat(Now, const kafka::ConsumerGroupHeartbeatRequest&, const Caller&);
     Effects commit(Now, const kafka::OffsetCommitRequest&, RequestId, int16_t version);
     /// Only while the producer's transaction is open, which the caller has made sure of.
     Effects commit(Now, const kafka::TxnOffsetCommitRequest&, RequestId, int16_t version);
@@ -62,6 +67,8 @@ class Groups {
         const Offsets::Which& hidden = nullptr) const;
     kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id,
                                                            int16_t version) const;
+    kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
+        const std::string& id) const;
     std::vector<kafka::ListGroupsResponse::ListedGroup> list(const kafka::ListGroupsRequest&,
                                                              const base::KeyRange& = {}) const;
 
@@ -81,7 +88,21 @@ class Groups {
 
     const AnyGroup* find(const std::string& id) const;
     /// Null also if the group is of another kind.
-    const classic::Group* find_classic(const std::string& id) const;
+    template <class Kind>
+    const Kind* find_kind(const std::string& id) const {
+        const auto* group = find(id);
+        return group == nullptr ? nullptr : std::get_if<Kind>(&group->kind());
+    }
+    const classic::Group* find_classic(const std::string& id) const {
+        return find_kind<classic::Group>(id);
+    }
+    const consumer::Group* find_consumer(const std::string& id) const {
+        return find_kind<consumer::Group>(id);
+    }
+    /// Whether the group has staged changes that are not committed yet.
+    bool is_writing(const std::string& id) const { return journals_.contains(id); }
+    /// The number of groups, by the names of their type and state.
+    std::map<std::pair<std::string_view, std::string_view>, size_t> counts() const;
     const Offsets& offsets() const { return offsets_; }
     size_t size() const { return groups_.size(); }
     WriteId last_write() const { return last_write_; }
@@ -99,9 +120,80 @@ class Groups {
         std::optional<TransactionEnd> end = {};
     };
 
+    /// The changes of one turn of a group, and the effects that wait for them.
+    struct Step {
+        Changes changes;
+        std::optional<AnyGroup> replaced;  // the group before, if the step changed its kind
+        std::vector<WriteId> own_writes;   // of a classic group; their records are in `changes`
+        Effects held;
+    };
+    /// A group's steps that are not committed. Only one write is in flight at a time, so that a
+    /// write that fails leaves no gap in the log.
+    struct Journal {
+        std::deque<Step> steps;
+        WriteId write = 0;  // 0: none in flight
+        size_t steps_in_write = 0;
+        bool overdue = false;  // requests are rejected and timers stand still until it ends
+    };
+
+    // journal.cc
+    /// Ends a turn that concerned the members of this group only. Writes the turn's changes
+    /// atomically, and holds back its effects until they and the group's earlier changes are
+    /// committed. Changes that exceed a batch, or whose write fails, are undone together with all
+    /// later ones, and their requests fail. `replaced`: the result of replace().
+    void stage(const std::string& id, Turn&, std::optional<AnyGroup> replaced = std::nullopt);
+    bool fits_in_batch(const Changes&) const;
+    void hold(const std::string& id, Turn&, std::optional<AnyGroup> replaced);
+    void write_next(const std::string& id, Turn&);
+    void journal_persisted(const std::string& id, kafka::ErrorCode, Turn&);
+    void journal_overdue(WriteId, Turn&);
+    void undo(const std::string& id, std::deque<Step>, kafka::ErrorCode, Turn&);
+    static void refuse_held(Step&, kafka::ErrorCode why, Turn&);
+    bool is_stalled(const std::string& id) const;
+    /// Answers with 15 if the group's write is overdue.
+    template <class Response>
+    bool reject_if_stalled(const std::string& id, RequestId to, Turn& turn) const {
+        if (!is_stalled(id)) return false;
+        turn.answer(to, Response{.error_code = kafka::ErrorCode::coordinator_not_available});
+        return true;
+    }
+
+    // classic_requests.cc
+    /// Calls `serve(group, turn)` with a classic or a consumer group, or else answers `unknown`.
+    template <class Response, class Serve>
+    Effects serve_classic(Now, const std::string& id, RequestId, Response unknown, Serve);
+
+    // consumer_requests.cc
+    void create_consumer_group(const kafka::ConsumerGroupHeartbeatRequest&, const Caller&, Turn&);
+    void downgrade_if_due(const std::string& id, Turn&);
+
+    template <class Kind>
+    Kind* mutable_kind(const std::string& id) {
+        const auto it = groups_.find(id);
+        return it == groups_.end() ? nullptr : std::get_if<Kind>(&it->second.group.kind());
+    }
+    /// Replays a record of a kind that has several. A value replaces a group of another kind.
+    template <class Kind, class KindRecord>
+    void replay_into(KindRecord record, Now now) {
+        const std::string id = record.group;
+        if (find_kind<Kind>(id) == nullptr) {
+            if (record.is_tombstone()) return;
+            replace(id, AnyGroup(Kind(id, *config_, *cluster_)));
+        }
+        auto& group = std::get<Kind>(groups_.at(id).group.kind());
+        group.replay(std::move(record));
+        if (!group.is_vacant()) return;
+        erase(id);
+        keep_group_of_offsets(id, now);
+    }
+    /// Returns the group that had the id before, if any.
+    std::optional<AnyGroup> replace(const std::string& id, AnyGroup);
+    /// Why no group with staged changes can take this id now (14, 81), or none.
+    kafka::ErrorCode check_creation(const std::string& id) const;
+    /// The message of error 69 for a request that needs a group of that type.
+    std::string not_found_message(const std::string& id, std::string_view type) const;
     /// Creates an empty classic group if there is none of that id.
     AnyGroup& add(const std::string& id, Now);
-    classic::Group* mutable_classic(const std::string& id);
     /// After an event of a group: notes whose the writes are, when it wants to be woken, and
     /// forgets it if it has never been more than a name.
     void settle(const std::string& id, Turn&);
@@ -121,10 +213,11 @@ class Groups {
     Effects write_positions(Now, const Request&, RequestId, kafka::ErrorCode error, Producer,
                             base::TimestampMs expire_timestamp);
     /// Tombstones in writes of a bounded size; those of the group last. Returns the last write.
-    WriteId bury(const std::vector<OffsetKey>&, const std::optional<std::string>& group, Turn&);
+    WriteId bury(const std::vector<OffsetKey>&, std::vector<Record> of_group, Turn&);
     std::optional<AnyGroup> take(const std::string& id);
 
     const Config* config_;
+    const Cluster* cluster_;
     std::map<std::string, Entry> groups_;
     Offsets offsets_;
     std::set<std::pair<base::InstantMs, std::string>> alarms_;
@@ -132,6 +225,7 @@ class Groups {
     WriteId last_write_ = 0;
     std::map<WriteId, std::string> owners_;  // writes of a group
     std::map<WriteId, Waiting> waiting_;     // our own
+    std::map<std::string, Journal> journals_;
 };
 
 /// Responses that refuse all of a request.
@@ -144,7 +238,8 @@ kafka::OffsetFetchResponse::OffsetFetchResponseGroup refuse(
 kafka::OffsetFetchRequest in_groups(const kafka::OffsetFetchRequest&);
 kafka::OffsetFetchResponse single_group(const kafka::OffsetFetchRequest& asked,
                                         kafka::OffsetFetchResponse::OffsetFetchResponseGroup);
-/// Sets the error of everything in a commit's or deletion's response that had none.
+/// Sets the error of everything in a commit's or deletion's response that had none. Any other
+/// response is replaced by the error.
 void refuse_all(Answer::Body&, kafka::ErrorCode why);
 
 }  // namespace groups

@@ -85,7 +85,8 @@ base::Result<T> read_value(base::View in) {
     if (!version) return base::invalid("a value without a version");
     if (!T::format.versions.has(*version))
         return base::invalid("a value of version " + std::to_string(*version));
-    return kafka::decode<T>(in, *version);
+    // Not the budget of a request of this size: a record is denser than the request that caused it.
+    return kafka::decode<T>(in, *version, kafka::Budget{});
 }
 
 }  // namespace groups::format

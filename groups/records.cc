@@ -1,7 +1,6 @@
 #include "groups/records.h"
 
-#include "base/endian.h"
-#include "kafka/codec.h"
+#include "groups/record_format.h"
 
 namespace groups::format {
 
@@ -31,13 +30,6 @@ struct OffsetValue {
         f("expire_timestamp", m.value.expire_timestamp, kafka::between(1, 1));
         f.tag(0, "topic_id", m.value.topic_id, since(4));
     }
-};
-
-struct GroupKey {
-    static constexpr Format format{{2, 2}};
-    groups::GroupKey value;
-
-    static void fields(auto& m, auto& f) { f("group", m.value.group); }
 };
 
 struct Member {
@@ -76,8 +68,11 @@ struct GroupValue {
 namespace kafka {
 MOLDAU_WIRE(groups::format::OffsetKey);
 MOLDAU_WIRE(groups::format::OffsetValue);
-MOLDAU_WIRE(groups::format::GroupKey);
 MOLDAU_WIRE(groups::format::GroupValue);
+MOLDAU_WIRE(groups::format::GroupIdKey);
+MOLDAU_WIRE(groups::format::NamedKey);
+MOLDAU_WIRE(groups::format::TargetEpochValue);
+MOLDAU_WIRE(groups::format::TargetValue);
 }  // namespace kafka
 
 namespace groups {
@@ -87,30 +82,6 @@ namespace {
 constexpr kafka::Version offset_key_version = 1;
 constexpr kafka::Version group_key_version = 2;
 constexpr kafka::Version group_value_version = 3;
-
-template <class T>
-base::Bytes versioned(const T& message, kafka::Version version) {
-    auto bytes = kafka::encode(message, version, sizeof(version)).bytes;
-    base::store_be(bytes.data(), version);
-    return bytes;
-}
-
-/// The version at the front, if there is one.
-std::optional<kafka::Version> take_version(base::View& in) {
-    if (in.size() < sizeof(kafka::Version)) return std::nullopt;
-    const auto version = base::load_be<kafka::Version>(in.data());
-    in = in.subspan(sizeof(version));
-    return version;
-}
-
-template <class T>
-base::Result<T> read_value(base::View in) {
-    const auto version = take_version(in);
-    if (!version) return base::invalid("a value without a version");
-    if (!T::format.versions.has(*version))
-        return base::invalid("a value of version " + std::to_string(*version));
-    return kafka::decode<T>(in, *version);
-}
 
 }  // namespace
 
@@ -123,7 +94,7 @@ Record to_record(const OffsetKey& key, const OffsetCommitValue& value) {
 Record to_record(const std::string& group, const GroupMetadataValue& value) {
     format::GroupValue message{value, {}};
     for (auto& m : message.value.members) message.members.push_back({std::move(m)});
-    return {versioned(format::GroupKey{{group}}, group_key_version),
+    return {versioned(format::GroupIdKey{group}, group_key_version),
             versioned(message, group_value_version)};
 }
 
@@ -132,29 +103,33 @@ Record tombstone(const OffsetKey& key) {
 }
 
 Record tombstone(const std::string& group) {
-    return {versioned(format::GroupKey{{group}}, group_key_version), std::nullopt};
+    return {versioned(format::GroupIdKey{group}, group_key_version), std::nullopt};
 }
 
 base::Result<AnyRecord> parse(base::View key, std::optional<base::View> value) {
-    const auto kind = take_version(key);
+    const auto kind = format::take_version(key);
     if (!kind || *kind < 0) return base::invalid("a key without a version");
     if (*kind <= offset_key_version) {
         ASSIGN_OR_RETURN(auto offset_key, kafka::decode<format::OffsetKey>(key, *kind));
         OffsetRecord record{std::move(offset_key.value), {}};
         if (value) {
-            ASSIGN_OR_RETURN(auto offset, read_value<format::OffsetValue>(*value));
+            ASSIGN_OR_RETURN(auto offset, format::read_value<format::OffsetValue>(*value));
             record.value = std::move(offset.value);
         }
         return record;
     }
     if (*kind == group_key_version) {
-        ASSIGN_OR_RETURN(auto group_key, kafka::decode<format::GroupKey>(key, *kind));
-        GroupRecord record{std::move(group_key.value), {}};
+        ASSIGN_OR_RETURN(auto group_key, kafka::decode<format::GroupIdKey>(key, *kind));
+        GroupRecord record{{std::move(group_key.group)}, {}};
         if (value) {
-            ASSIGN_OR_RETURN(auto group, read_value<format::GroupValue>(*value));
+            ASSIGN_OR_RETURN(auto group, format::read_value<format::GroupValue>(*value));
             for (auto& m : group.members) group.value.members.push_back(std::move(m.value));
             record.value = std::move(group.value);
         }
+        return record;
+    }
+    if (consumer::is_consumer_record(*kind)) {
+        ASSIGN_OR_RETURN(auto record, consumer::parse_record(*kind, key, value));
         return record;
     }
     return ForeignRecord{*kind};

@@ -12,6 +12,7 @@
 #include "base/status.h"
 #include "base/time.h"
 #include "base/uuid.h"
+#include "groups/consumer_records.h"
 #include "groups/effects.h"
 
 namespace groups {
@@ -77,7 +78,7 @@ struct GroupRecord {
     GroupKey key;
     std::optional<GroupMetadataValue> value;
 };
-/// A kind that Kafka's other group types write (key versions 3 and up).
+/// A type that is not supported, such as those of Kafka's streams groups.
 struct ForeignRecord {
     int16_t kind = 0;
 };
@@ -86,7 +87,8 @@ struct TransactionEnd {
     base::ProducerId producer{-1};
     bool committed = false;  // else aborted
 };
-using AnyRecord = std::variant<OffsetRecord, GroupRecord, ForeignRecord, TransactionEnd>;
+using AnyRecord = std::variant<OffsetRecord, GroupRecord, consumer::ConsumerRecord, ForeignRecord,
+                               TransactionEnd>;
 
 /// As Kafka 4 writes them: key 1 with value 4 (1 where the client asked for a retention of its
 /// own), key 2 with value 3.

@@ -125,9 +125,9 @@ TEST(GroupRecords, BytesThatAreNoRecordAreRefused) {
 }
 
 TEST(GroupRecords, KindsOfOtherGroupsAreToldApart) {
-    const auto record = parse(base::as_bytes(std::string_view("\0\3rest", 6)), std::nullopt);
+    const auto record = parse(base::as_bytes(std::string_view("\0\21rest", 6)), std::nullopt);
     ASSERT_TRUE(record.ok());
-    EXPECT_EQ(std::get<ForeignRecord>(*record).kind, 3);
+    EXPECT_EQ(std::get<ForeignRecord>(*record).kind, 17);
 }
 
 TEST(GroupRecords, SubscriptionsOfEveryVersionNameTheirTopics) {

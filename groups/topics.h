@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/uuid.h"
+#include "groups/cluster.h"
 
 namespace io {
 class Shard;
@@ -21,6 +22,8 @@ class Topics {
     /// one.
     virtual std::optional<base::Uuid> id_of(const io::Shard& here,
                                             const std::string& name) const = 0;
+    /// The same metadata, for use on that shard only. It outlives the coordinators.
+    virtual const Cluster& cluster(const io::Shard&) const { return empty_cluster(); }
 };
 
 }  // namespace groups

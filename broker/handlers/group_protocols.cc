@@ -35,16 +35,6 @@ void reject_heartbeat(const Call& call, const Request& request, const HeartbeatR
 
 }  // namespace
 
-void consumer_group_heartbeat(CallPtr call, kafka::ConsumerGroupHeartbeatRequest request,
-                              Reply<kafka::ConsumerGroupHeartbeatResponse> reply) {
-    constexpr auto api = ApiKey::consumer_group_heartbeat;
-    constexpr HeartbeatRights rights{kafka::right(api, Operation::read, ResourceType::group),
-                                     kafka::right(api, Operation::describe, ResourceType::topic)};
-    reject_heartbeat(
-        *call, request, rights, std::move(reply),
-        "The consumer group protocol is not supported yet: set group.protocol=classic");
-}
-
 void share_group_heartbeat(CallPtr call, kafka::ShareGroupHeartbeatRequest request,
                            Reply<kafka::ShareGroupHeartbeatResponse> reply) {
     constexpr auto api = ApiKey::share_group_heartbeat;
@@ -53,13 +43,6 @@ void share_group_heartbeat(CallPtr call, kafka::ShareGroupHeartbeatRequest reque
     reject_heartbeat(*call, request, rights, std::move(reply),
                      "Share groups are not supported yet");
 }
-
-void consumer_group_describe(CallPtr, kafka::ConsumerGroupDescribeRequest,
-                             Reply<kafka::ConsumerGroupDescribeResponse> reply) {
-    reply(kafka::ConsumerGroupDescribeResponse{});
-}
-
-// ----
 
 void share_group_describe(CallPtr, kafka::ShareGroupDescribeRequest,
                           Reply<kafka::ShareGroupDescribeResponse> reply) {

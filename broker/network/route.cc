@@ -14,6 +14,7 @@
 #include "broker/requests/rights.h"
 #include "kafka/messages/add_offsets_to_txn.h"
 #include "kafka/messages/add_partitions_to_txn.h"
+#include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/delete_records.h"
 #include "kafka/messages/describe_configs.h"
 #include "kafka/messages/describe_producers.h"
@@ -184,6 +185,7 @@ OF_ONE_GROUP(JoinGroup)
 OF_ONE_GROUP(SyncGroup)
 OF_ONE_GROUP(Heartbeat)
 OF_ONE_GROUP(LeaveGroup)
+OF_ONE_GROUP(ConsumerGroupHeartbeat)
 OF_ONE_GROUP(OffsetCommit)
 OF_ONE_GROUP(OffsetDelete)
 OF_ONE_GROUP(TxnOffsetCommit)

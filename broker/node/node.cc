@@ -195,6 +195,7 @@ base::Status Node::Parts::open_broker() {
 
 /// Of groups and of transactions, and what the latter need of others.
 void Node::Parts::open_coordinators() {
+    topics.create_clusters(settings);
     groups = std::make_unique<groups::Coordinators>(*shards, settings.groups, topics);
     producer_ids = std::make_unique<ProducerIds>(home(), *link, settings.id,
                                                  [this] { return registration->epoch(); });

@@ -15,6 +15,7 @@
 #include "broker/monitor/monitor.h"
 #include "broker/network/connections.h"
 #include "broker/network/kafka_client.h"
+#include "broker/node/image_cluster.h"
 #include "broker/node/node.h"
 #include "broker/node/transactions_outside.h"
 #include "broker/peers/forwarder.h"
@@ -50,9 +51,18 @@ class ShownTopics final : public groups::Topics {
         const auto topic = locals_[here.index()]->newest->topic(name);
         return topic ? std::optional(topic->id) : std::nullopt;
     }
+    const groups::Cluster& cluster(const io::Shard& here) const override {
+        return *clusters_[here.index()];
+    }
+    /// Call once the shards' state exists, and before any coordinator does.
+    void create_clusters(const Settings& settings) {
+        for (const auto& local : locals_)
+            clusters_.push_back(std::make_unique<ImageCluster>(*local, settings));
+    }
 
   private:
     const std::vector<std::unique_ptr<Local>>& locals_;
+    std::vector<std::unique_ptr<ImageCluster>> clusters_;  // by shard
 };
 
 /// In the order in which they depend on each other; what comes first is destroyed last. The shards
@@ -78,7 +88,7 @@ class Node::Parts {
     ClientUsage usage;
     std::unique_ptr<Access> access;
     std::vector<std::unique_ptr<Local>> locals;
-    const ShownTopics topics{locals};
+    ShownTopics topics{locals};
     std::unique_ptr<Directories> directories;
     std::unique_ptr<Monitor> monitor;
     std::unique_ptr<storage::Store> store;

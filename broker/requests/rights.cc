@@ -66,6 +66,17 @@ std::optional<kafka::Error> authorization_error(const Call& call, const kafka::R
     return controller::denial_error(right, code);
 }
 
+std::function<bool(std::string_view)> authorization_filter(const Call& call,
+                                                           const kafka::Right& right) {
+    const auto* authorizer = authorizer_for(call);
+    if (authorizer == nullptr) return nullptr;
+    return [authorizer = *authorizer, principal = call.principal, host = call.client_host,
+            right](std::string_view name) {
+        return kafka::decide(authorizer, {principal->name, host, principal->groups}, right, name)
+            .allowed;
+    };
+}
+
 controller::Requester requester_of(const Call& call) {
     using controller::AclCheck;
     const auto* authorizer = authorizer_for(call);

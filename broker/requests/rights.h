@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <optional>
 #include <string_view>
 
@@ -19,6 +20,10 @@ kafka::ErrorCode authorize(const Call&, const kafka::Right&,
 /// Like authorize(), with an error message that does not name the resource; nullopt if allowed.
 std::optional<kafka::Error> authorization_error(const Call&, const kafka::Right&,
                                                 std::string_view name = rights::kClusterName);
+
+/// is_authorized() for names that are known only later, on any thread, by today's ACLs. Null if the
+/// client may do everything.
+std::function<bool(std::string_view name)> authorization_filter(const Call&, const kafka::Right&);
 
 /// The identity with which the controller checks the client's rights again.
 controller::Requester requester_of(const Call&);

@@ -46,7 +46,7 @@ GroupMetadataValue Group::metadata(const std::map<std::string, base::Bytes>& ass
     value.protocol_type = protocol_type_.value_or("");
     value.generation = generation_;
     value.protocol = protocol_name_;
-    value.leader = leader_;
+    if (!must_rebalance_) value.leader = leader_;
     value.current_state_timestamp = state_since_;
     for (const auto& [id, m] : members_) {
         GroupMetadataValue::Member member{.member_id = id,

@@ -28,6 +28,18 @@ Group::Group(std::string id, const Config& config, const GroupMetadataValue& val
     leader_ = value.leader && members_.contains(*value.leader) ? value.leader : leader_;
     state_ = members_.empty() ? State::empty : State::stable;
     if (members_.empty()) leader_.reset();
+    must_rebalance_ = !members_.empty() && !value.leader;
+    read_subscriptions();
+}
+
+Group::Group(std::string id, const Config& config, int32_t generation, std::vector<Member> members,
+             bool must_rebalance, Now now)
+    : Group(std::move(id), config, now.wall, generation) {
+    for (auto& member : members) add(std::move(member));
+    protocol_type_ = "consumer";
+    protocol_name_ = select_protocol();
+    state_ = State::stable;
+    must_rebalance_ = must_rebalance;
     read_subscriptions();
 }
 
@@ -74,9 +86,10 @@ void Group::heartbeat(const kafka::HeartbeatRequest& request, RequestId to, Turn
     turn.answer(to, std::move(response));
 }
 
-ErrorCode Group::check_commit(const std::string& member_id,
-                              const std::optional<std::string>& instance_id, int32_t generation,
-                              Now now) {
+ErrorCode Group::check_commit(const kafka::OffsetCommitRequest& request, int16_t, Now now) {
+    const auto& member_id = request.member_id;
+    const auto& instance_id = request.group_instance_id;
+    const int32_t generation = request.generation_id_or_member_epoch;
     if (state_ == State::dead) return ErrorCode::coordinator_not_available;
     // An admin client, or a consumer that assigns itself its partitions.
     if (generation < 0 && state_ == State::empty) return ErrorCode::none;
@@ -88,9 +101,10 @@ ErrorCode Group::check_commit(const std::string& member_id,
     return ErrorCode::none;
 }
 
-ErrorCode Group::check_transactional_commit(const std::string& member_id,
-                                            const std::optional<std::string>& instance_id,
-                                            int32_t generation) const {
+ErrorCode Group::check_commit(const kafka::TxnOffsetCommitRequest& request, int16_t) const {
+    const auto& member_id = request.member_id;
+    const auto& instance_id = request.group_instance_id;
+    const int32_t generation = request.generation_id_or_member_epoch;
     if (state_ == State::dead) return ErrorCode::coordinator_not_available;
     if (generation < 0 && (state_ == State::empty || (member_id.empty() && !instance_id)))
         return ErrorCode::none;
@@ -98,33 +112,37 @@ ErrorCode Group::check_transactional_commit(const std::string& member_id,
     return generation == generation_ ? ErrorCode::none : ErrorCode::illegal_generation;
 }
 
+std::vector<kafka::LeaveGroupRequest::MemberIdentity> leaving_members(
+    const kafka::LeaveGroupRequest& request, int16_t version) {
+    if (version > 2) return request.members;
+    return {{.member_id = request.member_id}};
+}
+
+kafka::LeaveGroupResponse leave_response(const kafka::LeaveGroupRequest& request, int16_t version,
+                                         const std::vector<ErrorCode>& errors) {
+    if (version <= 2) return {.error_code = errors.front()};
+    kafka::LeaveGroupResponse response;
+    for (size_t i = 0; i < request.members.size(); ++i)
+        response.members.push_back({.member_id = request.members[i].member_id,
+                                    .group_instance_id = request.members[i].group_instance_id,
+                                    .error_code = errors[i]});
+    return response;
+}
+
 void Group::leave(const kafka::LeaveGroupRequest& request, RequestId to, int16_t version,
                   Turn& turn) {
-    kafka::LeaveGroupResponse response;
-    if (state_ == State::dead) {
-        response.error_code = ErrorCode::coordinator_not_available;
-        return turn.answer(to, std::move(response));
-    }
-    auto leaving = request.members;
-    if (version <= 2) {
-        leaving.resize(1);
-        leaving[0].member_id = request.member_id;
-    }
+    if (state_ == State::dead)
+        return turn.answer(
+            to, kafka::LeaveGroupResponse{.error_code = ErrorCode::coordinator_not_available});
+    const auto leaving = leaving_members(request, version);
     const kafka::LeaveGroupRequest::MemberIdentity* left = nullptr;
+    std::vector<ErrorCode> errors;
     for (const auto& member : leaving) {
         const size_t members_before = members_.size();
-        kafka::LeaveGroupResponse::MemberResponse one;
-        one.member_id = member.member_id;
-        one.group_instance_id = member.group_instance_id;
-        one.error_code = leave_one(member, turn);
+        errors.push_back(leave_one(member, turn));
         if (members_.size() < members_before) left = &member;
-        response.members.push_back(std::move(one));
     }
-    if (version <= 2) {
-        response.error_code = response.members[0].error_code;
-        response.members.clear();
-    }
-    turn.answer(to, std::move(response));
+    turn.answer(to, leave_response(request, version, errors));
     if (left == nullptr) return complete_join_if_all_joined(turn);
     const auto& id = left->member_id.empty() ? *left->group_instance_id : left->member_id;
     rebalance_or_complete({"left", id, left->reason.value_or("")}, turn);
@@ -251,7 +269,9 @@ void Group::reset_alarm() {
 void Group::resume(Turn& turn) {
     for (auto& [id, member] : members_) renew_session(member, turn.now);
     reset_alarm();
-    if (members_.size() > static_cast<size_t>(config_->max_size))
+    if (std::exchange(must_rebalance_, false))
+        prepare_rebalance({"converted from the consumer protocol"}, turn);
+    else if (members_.size() > static_cast<size_t>(config_->max_size))
         prepare_rebalance({"group.max.size exceeded"}, turn);
 }
 
@@ -273,11 +293,15 @@ void Group::persisted(WriteId id, ErrorCode error, Turn& turn) {
     // comes back, and its members time out.
 }
 
-void Group::end(ErrorCode why, Turn& turn) {
+void Group::refuse_parked(ErrorCode why, Turn& turn) {
     for (auto& [id, member] : members_) {
         refuse_join(member, why, turn);
         refuse_sync(member, why, turn);
     }
+}
+
+void Group::end(ErrorCode why, Turn& turn) {
+    refuse_parked(why, turn);
     transition(State::dead, turn);
     alarm_ = no_alarm;
 }

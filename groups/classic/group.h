@@ -14,6 +14,7 @@
 #include "groups/records.h"
 #include "kafka/errors.h"
 #include "kafka/messages/describe_groups.h"
+#include "kafka/messages/offset_fetch.h"
 
 namespace groups::classic {
 
@@ -36,6 +37,14 @@ struct Member {
     std::optional<base::InstantMs> session_deadline;  // none: a parked request keeps it alive
 };
 
+size_t metadata_bytes(const std::vector<Protocol>&);
+/// The members that a LeaveGroup of any version names.
+std::vector<kafka::LeaveGroupRequest::MemberIdentity> leaving_members(
+    const kafka::LeaveGroupRequest&, int16_t version);
+/// Its response, from the error of each of those.
+kafka::LeaveGroupResponse leave_response(const kafka::LeaveGroupRequest&, int16_t version,
+                                         const std::vector<kafka::ErrorCode>&);
+
 /// One group of the classic protocol (KIP-62, 345, 394, 559, 814): who its members are, which
 /// generation holds, who waits for what. Pure: time, requests and outcomes of writes come in;
 /// answers and records go out through the Turn.
@@ -52,6 +61,10 @@ class Group {
         : id_(std::move(id)), config_(&config), state_since_(now), generation_(generation) {}
     /// As it was written to the log; sessions count from now.
     Group(std::string id, const Config&, const GroupMetadataValue&, Now);
+    /// The successor of a consumer group. Its members must have a protocol in common. With
+    /// `must_rebalance`, resume() starts a rebalance.
+    Group(std::string id, const Config&, int32_t generation, std::vector<Member>,
+          bool must_rebalance, Now);
 
     // Requests. Each is answered through the turn, now or later; the shell has checked the group
     // id.
@@ -62,17 +75,18 @@ class Group {
 
     /// Whether this member may commit offsets now (none, 15, 22, 25, 27, 82); one that may has
     /// shown that it lives.
-    kafka::ErrorCode check_commit(const std::string& member_id,
-                                  const std::optional<std::string>& instance_id, int32_t generation,
-                                  Now);
+    kafka::ErrorCode check_commit(const kafka::OffsetCommitRequest&, int16_t version, Now);
     /// The same in a transaction, which keeps no session alive. Its commit may come while the group
     /// completes a rebalance, and older clients don't say which member they are.
-    kafka::ErrorCode check_transactional_commit(const std::string& member_id,
-                                                const std::optional<std::string>& instance_id,
-                                                int32_t generation) const;
+    kafka::ErrorCode check_commit(const kafka::TxnOffsetCommitRequest&, int16_t version) const;
+    static kafka::ErrorCode check_fetch(const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&) {
+        return kafka::ErrorCode::none;
+    }
     /// Its coordinator begins to serve: sessions count from now, however long ago it was replayed,
     /// and a group larger than the configured size must shrink.
     void resume(Turn&);
+    /// Its conversion to a consumer group could not be written.
+    void undone(Turn& turn) { resume(turn); }
     /// Carries out what is due. Nothing is before alarm().
     void tick(Turn&);
     /// No later than the earliest deadline; may be early. `no_alarm`: nothing waits.
@@ -80,6 +94,7 @@ class Group {
     /// What became of a write: none, or the log's error when it is certain that nothing was
     /// written.
     void persisted(WriteId, kafka::ErrorCode, Turn&);
+    void refuse_parked(kafka::ErrorCode why, Turn&);
     /// Deleted, or the coordinator leaves: refuses all that is parked with `why`.
     void end(kafka::ErrorCode why, Turn&);
 
@@ -106,6 +121,7 @@ class Group {
     /// The group as it goes to the log, with these assignments.
     GroupMetadataValue metadata(const std::map<std::string, base::Bytes>& assignments) const;
     std::map<std::string, base::Bytes> assignments() const;
+    std::vector<Record> tombstones() const { return {tombstone(id_)}; }
 
   private:
     struct AssignmentWrite {
@@ -211,6 +227,9 @@ class Group {
     base::InstantMs alarm_ = no_alarm;
     std::map<WriteId, Promise> writes_;
     WriteId newest_write_ = 0;
+    /// A downgrade has left the assignment incomplete. It is stored as a group without a leader, so
+    /// that a new coordinator rebalances too.
+    bool must_rebalance_ = false;
 };
 
 }  // namespace groups::classic

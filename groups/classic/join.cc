@@ -18,13 +18,13 @@ std::string_view client_reason(const kafka::JoinGroupRequest& request) {
     return request.reason ? std::string_view(*request.reason) : std::string_view();
 }
 
+}  // namespace
+
 size_t metadata_bytes(const std::vector<Protocol>& protocols) {
     size_t bytes = 0;
     for (const auto& p : protocols) bytes += p.name.size() + p.metadata.size();
     return bytes;
 }
-
-}  // namespace
 
 void Group::join(const kafka::JoinGroupRequest& request, const Caller& caller, Turn& turn) {
     auto refuse = [&](ErrorCode why) {

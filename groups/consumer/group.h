@@ -117,10 +117,6 @@ class Group {
   private:
     using Entry = Members::value_type;
     using Owned = std::optional<PartitionSet>;  // as a member reports them; nullopt: unchanged
-    struct Rejection {
-        kafka::ErrorCode error = kafka::ErrorCode::none;
-        std::string message = {};
-    };
     /// A member that joins or heartbeats, once its request has been checked.
     struct Update {
         std::string member_id;
@@ -128,23 +124,24 @@ class Group {
         std::optional<MemberMetadata> metadata;  // nullopt: unchanged
         Owned owned;
     };
-    /// When patterns were last resolved.
+    /// When the last search for a pattern began.
     struct PatternCheck {
         base::InstantMs at = 0;
-        uint64_t topic_set_hash = 0;
+        std::optional<uint64_t> topic_set;  // Cluster::topic_set_hash()
     };
+    static constexpr const char* pattern_matches_changed = "the topics of a pattern changed";
 
     // state.cc
     /// Applies the record, and returns the one that undoes it.
     ConsumerRecord apply(ConsumerRecord);
-    void write(const std::string& name, ConsumerRecord::Value, Turn&);
+    void write_value(const std::string& name, ConsumerRecord::Value, Turn&);
     template <class T>
     void write(const std::string& name, T value, Turn& turn) {
-        write(name, ConsumerRecord::Value(std::optional<T>(std::move(value))), turn);
+        write_value(name, std::optional<T>(std::move(value)), turn);
     }
     template <class T>
     void erase(const std::string& name, Turn& turn) {
-        write(name, ConsumerRecord::Value(std::optional<T>()), turn);
+        write_value(name, std::optional<T>(), turn);
     }
     void erase_member(const std::string& member_id, Turn&);
     void index(const CurrentAssignment&, bool held);
@@ -154,33 +151,37 @@ class Group {
                                   const std::optional<std::string>& instance_id) const;
     const config::ConsumerGroupSettings& settings() const;
 
-    // heartbeat.cc
-    std::optional<Rejection> check_join(const Heartbeat&, Update&) const;
-    std::optional<Rejection> check_epoch(const Heartbeat&, const Owned&) const;
-    std::optional<Rejection> check_bounds(const Update&) const;
+    // heartbeat.cc. A check returns the response that rejects the request.
+    std::optional<HeartbeatResponse> check_join(const Heartbeat&, Update&) const;
+    std::optional<HeartbeatResponse> check_epoch(const Heartbeat&, const Owned&) const;
+    std::optional<HeartbeatResponse> check_bounds(const Update&) const;
     const Member* existing(const Update&) const;
     HeartbeatResponse leave(const Heartbeat&, Turn&);
-    Member& update(Update, const Caller&, Turn&);
+    /// Returns whether the member's assigned partitions have changed.
+    bool update(Update, const Caller&, Turn&);
     void replace(const std::string& old_id, const std::string& new_id, Turn&);
-    int32_t next_interval_ms(Member&, Now) const;
 
     // epochs.cc
-    bool is_stale();
-    void refresh(const std::string& member_id, Turn&);
+    void refresh(Turn&);
     void bump_epoch(std::string reason, Turn&);
     void remove(const std::vector<std::string>& member_ids, std::string_view why, Turn&);
     int64_t target_delay_ms(Now) const;
     void update_target(const std::string& caller_id, Turn&);
     std::string_view assignor() const;
+    void report(GroupEvent::Kind, Turn&, std::string reason = {}) const;
     void report_if_stable(Turn&);
 
     // reconcile.cc
-    void reconcile(Entry&, const Owned&, bool subscription_changed, Turn&);
+    /// Returns whether the member's assigned partitions have changed.
+    bool reconcile(Entry&, const Owned&, bool subscription_changed, Turn&);
+    bool is_reconciled(const Member&) const;
     CurrentAssignment next_assignment(const Member&, const Owned&);
+    PartitionSet subscribed_part(const Member&, const PartitionSet&) const;
     bool awaits_held_partition(const Member&);
 
-    // patterns.cc
+    // subscriptions.cc
     const std::vector<std::string>& pattern_topics(const MemberMetadata&) const;
+    bool awaits_pattern(const Member&) const;
     bool subscribes(const MemberMetadata&, std::string_view topic) const;
     std::set<std::string_view> subscribed_topics() const;
     bool is_in_use(const std::string& pattern) const;
@@ -190,8 +191,11 @@ class Group {
 
     // timers.cc
     int32_t session_timeout_ms(const Entry&) const;
+    int32_t next_interval_ms(Entry&, Now) const;
     void renew_session(Entry&, int32_t next_heartbeat_ms, Now);
     void start_rebalance_timer(Member&, Now);
+    void start_missing_timers(Now);
+    void expire(base::InstantMs Member::*deadline, std::string_view why, Turn&);
     void wake_by(base::InstantMs deadline) { alarm_ = std::min(alarm_, deadline); }
 
     // classic_members.cc
@@ -199,10 +203,6 @@ class Group {
     kafka::ErrorCode check_classic(const std::string& member_id,
                                    const std::optional<std::string>& instance_id,
                                    int32_t generation) const;
-
-    // commits.cc
-    template <class Request>
-    kafka::ErrorCode check_commit_epoch(const Request&, const Member&) const;
 
     std::string id_;
     const Config* config_;

@@ -34,6 +34,13 @@ void check_again(const groups::GroupRecord& record) {
             kafka::read_subscription(member.subscription);
 }
 
+void check_again(const groups::consumer::ConsumerRecord& record) {
+    const auto written = groups::consumer::to_record(record);
+    const auto again = groups::parse(written.key, written.value);
+    CHECK(again.ok()) << again.status();
+    CHECK(std::get<groups::consumer::ConsumerRecord>(*again) == record);
+}
+
 void check_again(const groups::ForeignRecord&) {}
 void check_again(const groups::TransactionEnd&) { CHECK(false) << "a marker has no such record"; }
 
