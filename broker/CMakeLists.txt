@@ -45,6 +45,8 @@ moldau_library(broker
         handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
         handlers/group_protocols.cc handlers/list_config_resources.cc handlers/log_dirs.cc handlers/sasl.cc
         handlers/consumer_groups.cc
+        handlers/describe_share_group_offsets.cc handlers/end_offsets.cc handlers/share_group_offsets.cc
+        handlers/share_groups.cc handlers/share_state_calls.cc
         handlers/security.cc handlers/transactions.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc

@@ -12,6 +12,7 @@
 #include "groups/consumer/group.h"
 #include "groups/effects.h"
 #include "groups/offsets.h"
+#include "groups/share/group.h"
 
 namespace groups {
 
@@ -19,7 +20,7 @@ namespace groups {
 /// which are all that offsets, timers, listing and deletion need of it.
 class AnyGroup {
   public:
-    using Kind = std::variant<classic::Group, consumer::Group>;
+    using Kind = std::variant<classic::Group, consumer::Group, share::Group>;
 
     explicit AnyGroup(Kind kind) : kind_(std::move(kind)) {}
 

@@ -45,6 +45,8 @@ void refuse_all(Answer::Body& body, ErrorCode why) {
         for (auto& r : groups->results) r.error_code = why;
     } else if (auto* marker = std::get_if<ErrorCode>(&body)) {
         *marker = why;
+    } else if (auto* heartbeat = std::get_if<share::HeartbeatResult>(&body)) {
+        *heartbeat = share::HeartbeatResult::rejected(why);
     } else {
         const auto replace = [why]<class Response>(Response& response) {
             if constexpr (requires { response.error_code; }) response = Response{.error_code = why};
@@ -289,7 +291,8 @@ Effects Groups::delete_offsets(Now now, const kafka::OffsetDeleteRequest& reques
     kafka::OffsetDeleteResponse response;
     const auto* group = find(request.group_id);
     if (request.group_id.empty()) response.error_code = ErrorCode::invalid_group_id;
-    else if (group == nullptr) response.error_code = ErrorCode::group_id_not_found;
+    else if (group == nullptr || find_share(request.group_id) != nullptr)
+        response.error_code = ErrorCode::group_id_not_found;
     // What members of another protocol own can't be seen.
     else if (!group->is_empty() && !group->of_consumers())
         response.error_code = ErrorCode::non_empty_group;
@@ -328,6 +331,9 @@ Effects Groups::delete_group(Now now, const std::string& id, RequestId to) {
     else if (!group->is_empty()) result.error_code = ErrorCode::non_empty_group;
     // The removal of its last member may yet be undone. Clients retry.
     else if (is_writing(id)) result.error_code = ErrorCode::coordinator_load_in_progress;
+    // delete_share_offsets() has not succeeded.
+    else if (const auto* shared = find_share(id); shared != nullptr && shared->has_state())
+        result.error_code = ErrorCode::coordinator_not_available;
     if (result.error_code != ErrorCode::none) {
         turn.answer(to, std::move(response));
         return std::move(turn.effects);

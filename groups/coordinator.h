@@ -52,6 +52,11 @@ class Coordinator final : public coordination::PartitionCoordinator {
     void leave(const kafka::LeaveGroupRequest&, int16_t version, Reply<kafka::LeaveGroupResponse>);
     void consumer_heartbeat(const kafka::ConsumerGroupHeartbeatRequest&, Caller,
                             Reply<kafka::ConsumerGroupHeartbeatResponse>);
+    void share_heartbeat(const kafka::ShareGroupHeartbeatRequest&, Caller,
+                         Reply<share::HeartbeatResult>);
+    void alter_share_offsets(const share::OffsetsChange&, Reply<share::StateCall>);
+    void delete_share_offsets(const share::OffsetsDeletion&, Reply<share::StateCall>);
+    void finish_state_call(const share::StateCall&, Reply<share::StateCall>);
     void commit(const kafka::OffsetCommitRequest&, int16_t version,
                 Reply<kafka::OffsetCommitResponse>);
     /// In a transaction that is open in this partition, or was let in just now: appended before
@@ -67,6 +72,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version);
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
         const std::string& id) const;
+    kafka::ShareGroupDescribeResponse::DescribedGroup share_describe(const std::string& id) const;
+    share::InitializedPartitions share_partitions(const std::string& id) const;
     coordination::Page<ListedGroup> list(const kafka::ListGroupsRequest&,
                                          const std::string& from) const;
     /// Until it serves there is nothing to do: then what it has is compared with the topics.

@@ -56,6 +56,34 @@ void Coordinator::consumer_heartbeat(const kafka::ConsumerGroupHeartbeatRequest&
     carry_out(groups_->consumer_heartbeat(environment_.now(), request, caller));
 }
 
+void Coordinator::share_heartbeat(const kafka::ShareGroupHeartbeatRequest& request, Caller caller,
+                                  Reply<share::HeartbeatResult> reply) {
+    if (const auto e = serving(); e != ErrorCode::none) return reply(refuse(request, e));
+    caller.request = expect(std::move(reply));
+    carry_out(groups_->share_heartbeat(environment_.now(), request, caller));
+}
+
+void Coordinator::alter_share_offsets(const share::OffsetsChange& request,
+                                      Reply<share::StateCall> reply) {
+    if (const auto e = serving(); e != ErrorCode::none) return reply({.error_code = e});
+    const auto to = expect(std::move(reply));
+    carry_out(groups_->alter_share_offsets(environment_.now(), request, to));
+}
+
+void Coordinator::delete_share_offsets(const share::OffsetsDeletion& request,
+                                       Reply<share::StateCall> reply) {
+    if (const auto e = serving(); e != ErrorCode::none) return reply({.error_code = e});
+    const auto to = expect(std::move(reply));
+    carry_out(groups_->delete_share_offsets(environment_.now(), request, to));
+}
+
+void Coordinator::finish_state_call(const share::StateCall& request,
+                                    Reply<share::StateCall> reply) {
+    if (const auto e = serving(); e != ErrorCode::none) return reply({.error_code = e});
+    const auto to = expect(std::move(reply));
+    carry_out(groups_->finish_state_call(environment_.now(), request, to));
+}
+
 void Coordinator::commit(const kafka::OffsetCommitRequest& request, int16_t version,
                          Reply<kafka::OffsetCommitResponse> reply) {
     if (const auto e = serving(); e != ErrorCode::none) return reply(refuse(request, e));
@@ -113,6 +141,20 @@ kafka::ConsumerGroupDescribeResponse::DescribedGroup Coordinator::consumer_descr
     const auto e = serving();
     if (e == ErrorCode::none) return groups_->consumer_describe(id);
     return {.error_code = e, .group_id = id};
+}
+
+kafka::ShareGroupDescribeResponse::DescribedGroup Coordinator::share_describe(
+    const std::string& id) const {
+    const auto e = serving();
+    if (e == ErrorCode::none) return groups_->share_describe(id);
+    return {.error_code = e, .group_id = id};
+}
+
+share::InitializedPartitions Coordinator::share_partitions(const std::string& id) const {
+    if (const auto e = serving(); e != ErrorCode::none) return {.error_code = e};
+    const auto* group = groups_->find_share(id);
+    if (group == nullptr) return {};
+    return {.partitions = group->state_partitions().initialized};
 }
 
 coordination::Page<ListedGroup> Coordinator::list(const kafka::ListGroupsRequest& request,

@@ -110,6 +110,31 @@ void Coordinators::consumer_heartbeat(io::Shard& from, kafka::ConsumerGroupHeart
         });
 }
 
+void Coordinators::share_heartbeat(io::Shard& from, kafka::ShareGroupHeartbeatRequest request,
+                                   ClientContext client, Reply<share::HeartbeatResult> reply) {
+    ask(from, std::move(request), std::move(reply),
+        [caller = caller_of(std::move(client), false)](Coordinator& c, const auto& request,
+                                                       auto reply) mutable {
+            c.share_heartbeat(request, std::move(caller), std::move(reply));
+        });
+}
+
+void Coordinators::alter_share_offsets(io::Shard& from, share::OffsetsChange request,
+                                       Reply<share::StateCall> reply) {
+    ask(from, std::move(request), std::move(reply), std::mem_fn(&Coordinator::alter_share_offsets));
+}
+
+void Coordinators::delete_share_offsets(io::Shard& from, share::OffsetsDeletion request,
+                                        Reply<share::StateCall> reply) {
+    ask(from, std::move(request), std::move(reply),
+        std::mem_fn(&Coordinator::delete_share_offsets));
+}
+
+void Coordinators::finish_state_call(io::Shard& from, share::StateCall request,
+                                     Reply<share::StateCall> reply) {
+    ask(from, std::move(request), std::move(reply), std::mem_fn(&Coordinator::finish_state_call));
+}
+
 void Coordinators::commit(io::Shard& from, kafka::OffsetCommitRequest request,
                           const ClientContext& client, Reply<kafka::OffsetCommitResponse> reply) {
     ask(from, std::move(request), std::move(reply),
@@ -165,32 +190,47 @@ void Coordinators::delete_offsets(io::Shard& from, kafka::OffsetDeleteRequest re
         });
 }
 
-void Coordinators::describe(io::Shard& from, kafka::DescribeGroupsRequest request,
-                            const ClientContext& client,
-                            Reply<kafka::DescribeGroupsResponse> reply) {
-    using Group = kafka::DescribeGroupsResponse::DescribedGroup;
-    const auto one = [version = client.api_version](Coordinator* c, const std::string& id,
-                                                    Reply<Group> put) {
-        if (c != nullptr) return put(c->describe(id, version));
+template <class Response, class Describe>
+void Coordinators::describe_each(io::Shard& from, std::vector<std::string> ids,
+                                 Reply<Response> reply, Describe describe) {
+    using Group = typename Response::DescribedGroup;
+    const auto one = [describe](Coordinator* c, const std::string& id, Reply<Group> put) {
+        if (c != nullptr) return put(describe(*c, id));
         put({.error_code = ErrorCode::not_coordinator, .group_id = id});
     };
     auto done = [reply = std::move(reply)](std::vector<Group> groups) mutable {
         reply({.groups = std::move(groups)});
     };
-    gather<Group>(from, std::move(request.groups), one, std::move(done));
+    gather<Group>(from, std::move(ids), one, std::move(done));
+}
+
+void Coordinators::describe(io::Shard& from, kafka::DescribeGroupsRequest request,
+                            const ClientContext& client,
+                            Reply<kafka::DescribeGroupsResponse> reply) {
+    describe_each(from, std::move(request.groups), std::move(reply),
+                  [version = client.api_version](Coordinator& c, const std::string& id) {
+                      return c.describe(id, version);
+                  });
 }
 
 void Coordinators::consumer_describe(io::Shard& from, kafka::ConsumerGroupDescribeRequest request,
                                      Reply<kafka::ConsumerGroupDescribeResponse> reply) {
-    using Group = kafka::ConsumerGroupDescribeResponse::DescribedGroup;
-    const auto one = [](Coordinator* c, const std::string& id, Reply<Group> put) {
-        if (c != nullptr) return put(c->consumer_describe(id));
-        put({.error_code = ErrorCode::not_coordinator, .group_id = id});
-    };
-    auto done = [reply = std::move(reply)](std::vector<Group> groups) mutable {
-        reply({.groups = std::move(groups)});
-    };
-    gather<Group>(from, std::move(request.group_ids), one, std::move(done));
+    describe_each(from, std::move(request.group_ids), std::move(reply),
+                  std::mem_fn(&Coordinator::consumer_describe));
+}
+
+void Coordinators::share_describe(io::Shard& from, kafka::ShareGroupDescribeRequest request,
+                                  Reply<kafka::ShareGroupDescribeResponse> reply) {
+    describe_each(from, std::move(request.group_ids), std::move(reply),
+                  std::mem_fn(&Coordinator::share_describe));
+}
+
+void Coordinators::share_partitions(io::Shard& from, const std::string& id,
+                                    Reply<share::InitializedPartitions> reply) {
+    at(partition_of(id), [id, reply = reply_on(from, std::move(reply))](Coordinator* c) mutable {
+        if (c != nullptr) reply(c->share_partitions(id));
+        else reply({.error_code = ErrorCode::not_coordinator});
+    });
 }
 
 void Coordinators::list(io::Shard& from, kafka::ListGroupsRequest request,

@@ -3,6 +3,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/function.h"
 #include "coordination/directory.h"
@@ -49,6 +50,13 @@ class Coordinators : public coordination::Directory<Coordinator> {
                Reply<kafka::LeaveGroupResponse>);
     void consumer_heartbeat(io::Shard& from, kafka::ConsumerGroupHeartbeatRequest, ClientContext,
                             Reply<kafka::ConsumerGroupHeartbeatResponse>);
+    /// These may return a share::StateCall that is due. The caller must carry it out.
+    void share_heartbeat(io::Shard& from, kafka::ShareGroupHeartbeatRequest, ClientContext,
+                         Reply<share::HeartbeatResult>);
+    void alter_share_offsets(io::Shard& from, share::OffsetsChange, Reply<share::StateCall>);
+    void delete_share_offsets(io::Shard& from, share::OffsetsDeletion, Reply<share::StateCall>);
+    /// Returns the call once its results are committed.
+    void finish_state_call(io::Shard& from, share::StateCall, Reply<share::StateCall>);
     void commit(io::Shard& from, kafka::OffsetCommitRequest, const ClientContext&,
                 Reply<kafka::OffsetCommitResponse>);
     /// Only in the call by which the transaction was let into the group's partition, on its shard.
@@ -67,6 +75,10 @@ class Coordinators : public coordination::Directory<Coordinator> {
                   Reply<kafka::DescribeGroupsResponse>);
     void consumer_describe(io::Shard& from, kafka::ConsumerGroupDescribeRequest,
                            Reply<kafka::ConsumerGroupDescribeResponse>);
+    void share_describe(io::Shard& from, kafka::ShareGroupDescribeRequest,
+                        Reply<kafka::ShareGroupDescribeResponse>);
+    void share_partitions(io::Shard& from, const std::string& id,
+                          Reply<share::InitializedPartitions>);
     /// Of all that are led here, those for which `keep` holds; it is called on `from`.
     void list(io::Shard& from, kafka::ListGroupsRequest,
               base::Function<bool(const ListedGroup&)> keep,
@@ -88,6 +100,9 @@ class Coordinators : public coordination::Directory<Coordinator> {
     /// here.
     template <class Request, class Response, class Call>
     void ask(io::Shard& from, Request, Reply<Response>, Call call);
+    /// Gathers the descriptions that `describe(coordinator, id)` returns.
+    template <class Response, class Describe>
+    void describe_each(io::Shard& from, std::vector<std::string> ids, Reply<Response>, Describe);
 
     /// Draws a member id only if it is needed, as that is slow.
     Caller caller_of(ClientContext, bool needs_member_id);

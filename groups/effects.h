@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/time.h"
+#include "groups/share/messages.h"
 #include "kafka/errors.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/delete_groups.h"
@@ -94,6 +95,7 @@ struct Answer {
                      kafka::LeaveGroupResponse, kafka::OffsetCommitResponse,
                      kafka::TxnOffsetCommitResponse, kafka::OffsetDeleteResponse,
                      kafka::DeleteGroupsResponse, kafka::ConsumerGroupHeartbeatResponse,
+                     share::HeartbeatResult, share::StateCall,
                      kafka::ErrorCode>;  // the last: of a marker
     RequestId to = 0;
     Body body;

@@ -21,6 +21,8 @@ void Groups::replay(AnyRecord record, Now now) {
         set_alarm(it->first, it->second, it->second.group.alarm());
     } else if (auto* consumer = std::get_if<consumer::ConsumerRecord>(&record)) {
         replay_into<consumer::Group>(std::move(*consumer), now);
+    } else if (auto* share = std::get_if<share::ShareRecord>(&record)) {
+        replay_into<share::Group>(std::move(*share), now);
     }
 }
 

@@ -50,6 +50,12 @@ class Groups {
     Effects heartbeat(Now, const kafka::HeartbeatRequest&, RequestId);
     Effects leave(Now, const kafka::LeaveGroupRequest&, RequestId, int16_t version);
     Effects consumer_heartbeat(Now, const kafka::ConsumerGroupHeartbeatRequest&, const Caller&);
+    /// Answers with a share::HeartbeatResult.
+    Effects share_heartbeat(Now, const kafka::ShareGroupHeartbeatRequest&, const Caller&);
+    /// These three answer with a share::StateCall.
+    Effects alter_share_offsets(Now, const share::OffsetsChange&, RequestId);
+    Effects delete_share_offsets(Now, const share::OffsetsDeletion&, RequestId);
+    Effects finish_state_call(Now, const share::StateCall&, RequestId);
     Effects commit(Now, const kafka::OffsetCommitRequest&, RequestId, int16_t version);
     /// Only while the producer's transaction is open, which the caller has made sure of.
     Effects commit(Now, const kafka::TxnOffsetCommitRequest&, RequestId, int16_t version);
@@ -57,7 +63,8 @@ class Groups {
     /// or are forgotten. Answers with an ErrorCode.
     Effects end_transaction(Now, const Marker&, RequestId);
     Effects delete_offsets(Now, const kafka::OffsetDeleteRequest&, RequestId);
-    /// Answers with a DeleteGroupsResponse of one result.
+    /// Answers with a DeleteGroupsResponse of one result. A share group's offsets must have been
+    /// deleted before.
     Effects delete_group(Now, const std::string& id, RequestId);
 
     /// Positions as they are durable. With `require_stable`, those that an open transaction may
@@ -69,6 +76,7 @@ class Groups {
                                                            int16_t version) const;
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
         const std::string& id) const;
+    kafka::ShareGroupDescribeResponse::DescribedGroup share_describe(const std::string& id) const;
     std::vector<kafka::ListGroupsResponse::ListedGroup> list(const kafka::ListGroupsRequest&,
                                                              const base::KeyRange& = {}) const;
 
@@ -98,6 +106,9 @@ class Groups {
     }
     const consumer::Group* find_consumer(const std::string& id) const {
         return find_kind<consumer::Group>(id);
+    }
+    const share::Group* find_share(const std::string& id) const {
+        return find_kind<share::Group>(id);
     }
     /// Whether the group has staged changes that are not committed yet.
     bool is_writing(const std::string& id) const { return journals_.contains(id); }
@@ -167,6 +178,11 @@ class Groups {
     void create_consumer_group(const kafka::ConsumerGroupHeartbeatRequest&, const Caller&, Turn&);
     void downgrade_if_due(const std::string& id, Turn&);
 
+    // share_requests.cc
+    /// Answers with the result of `serve(group, turn)`. A new group is kept if that has changed it.
+    template <class Serve>
+    Effects serve_share(Now, const std::string& id, RequestId, bool may_create, Serve);
+
     template <class Kind>
     Kind* mutable_kind(const std::string& id) {
         const auto it = groups_.find(id);
@@ -233,6 +249,7 @@ kafka::OffsetCommitResponse refuse(const kafka::OffsetCommitRequest&, kafka::Err
 kafka::TxnOffsetCommitResponse refuse(const kafka::TxnOffsetCommitRequest&, kafka::ErrorCode why);
 kafka::OffsetFetchResponse::OffsetFetchResponseGroup refuse(
     const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, kafka::ErrorCode why);
+share::HeartbeatResult refuse(const kafka::ShareGroupHeartbeatRequest&, kafka::ErrorCode why);
 /// A request of OffsetFetch versions up to 7, which ask for one group, in the form of later ones;
 /// and the answer of that group in the form of the earlier.
 kafka::OffsetFetchRequest in_groups(const kafka::OffsetFetchRequest&);

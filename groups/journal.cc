@@ -42,6 +42,8 @@ void Groups::stage(const std::string& id, Turn& turn, std::optional<AnyGroup> re
         undo(id, std::move(steps), ErrorCode::message_too_large, turn);
         const auto explain = [&](auto& response) {
             if constexpr (requires { response.error_message; }) response.error_message = message;
+            if constexpr (requires { response.response; })
+                response.response.error_message = message;
         };
         for (auto& answer : turn.effects.answers) std::visit(explain, answer.body);
         turn.effects.events.push_back(

@@ -132,6 +132,10 @@ base::Result<AnyRecord> parse(base::View key, std::optional<base::View> value) {
         ASSIGN_OR_RETURN(auto record, consumer::parse_record(*kind, key, value));
         return record;
     }
+    if (share::is_share_record(*kind)) {
+        ASSIGN_OR_RETURN(auto record, share::parse_record(*kind, key, value));
+        return record;
+    }
     return ForeignRecord{*kind};
 }
 

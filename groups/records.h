@@ -14,6 +14,7 @@
 #include "base/uuid.h"
 #include "groups/consumer_records.h"
 #include "groups/effects.h"
+#include "groups/share/records.h"
 
 namespace groups {
 
@@ -87,8 +88,8 @@ struct TransactionEnd {
     base::ProducerId producer{-1};
     bool committed = false;  // else aborted
 };
-using AnyRecord = std::variant<OffsetRecord, GroupRecord, consumer::ConsumerRecord, ForeignRecord,
-                               TransactionEnd>;
+using AnyRecord = std::variant<OffsetRecord, GroupRecord, consumer::ConsumerRecord,
+                               share::ShareRecord, ForeignRecord, TransactionEnd>;
 
 /// As Kafka 4 writes them: key 1 with value 4 (1 where the client asked for a retention of its
 /// own), key 2 with value 3.

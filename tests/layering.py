@@ -106,7 +106,7 @@ PURE = [
     r"broker/(access/refresh_schedule|network/graceful_close|requests/leader_view)",
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|pending_offsets)",
     r"groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
-    r"groups/(assignment|share)/\w+",
+    r"groups/(assignment/\w+|share/\w+|share_requests)",
     r"share/(types|partition/\w+)",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"(config|metadata)/\w+",

@@ -7,8 +7,10 @@
 #include "controller/service/requests.h"
 #include "kafka/api.h"
 #include "kafka/messages/alter_replica_log_dirs.h"
+#include "kafka/messages/alter_share_group_offsets.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/delete_records.h"
+#include "kafka/messages/delete_share_group_offsets.h"
 #include "kafka/messages/offset_commit.h"
 #include "kafka/messages/offset_delete.h"
 #include "kafka/messages/write_txn_markers.h"
@@ -40,8 +42,10 @@
 /// recorded where the ACL is checked.
 #define MOLDAU_AUDITED_AT_BROKER(X) \
     X(AlterReplicaLogDirs)          \
+    X(AlterShareGroupOffsets)       \
     X(DeleteGroups)                 \
     X(DeleteRecords)                \
+    X(DeleteShareGroupOffsets)      \
     X(OffsetCommit)                 \
     X(OffsetDelete)                 \
     X(WriteTxnMarkers)

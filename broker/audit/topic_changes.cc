@@ -250,6 +250,30 @@ void describe(const kafka::OffsetDeleteRequest& request,
     }
 }
 
+void describe(const kafka::AlterShareGroupOffsetsRequest& request,
+              const kafka::AlterShareGroupOffsetsResponse& response, const ChangeSink& sink) {
+    Results results(response.error_code);
+    for (const auto& topic : response.responses)
+        for (const auto& partition : topic.partitions)
+            results.add(topic.topic_name, partition.partition_index, partition.error_code);
+    for (const auto& topic : request.topics) {
+        Change change{"group", request.group_id, {{"topic", topic.topic_name}}};
+        for (const auto& partition : topic.partitions)
+            change.details.emplace_back(fmt::format("offset.{}", partition.partition_index),
+                                        std::to_string(partition.start_offset));
+        if (!topic.partitions.empty()) sink.add(results.apply(topic.topic_name, std::move(change)));
+    }
+}
+
+void describe(const kafka::DeleteShareGroupOffsetsRequest& request,
+              const kafka::DeleteShareGroupOffsetsResponse& response, const ChangeSink& sink) {
+    Results results(response.error_code);
+    for (const auto& topic : response.responses) results.add(topic.topic_name, topic.error_code);
+    for (const auto& topic : request.topics)
+        sink.add(results.apply(topic.topic_name,
+                               {"group", request.group_id, {{"topic", topic.topic_name}}}));
+}
+
 /// One change for the whole request: equal events are folded, and would lose all topics but one.
 void describe(const kafka::OffsetCommitRequest& request,
               const kafka::OffsetCommitResponse& response, const ChangeSink& sink) {

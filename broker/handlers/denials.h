@@ -1,5 +1,6 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,17 +12,22 @@
 /// Helpers that put authorization errors into responses.
 namespace broker::handlers {
 
-/// Replies with the authorization error and returns true if the client lacks the right.
+/// Replies with the error and returns true if there is one.
 template <class Response>
-bool reply_if_denied(const Call& call, const kafka::Right& right, std::string_view name,
-                     Reply<Response>& reply) {
-    const auto why = authorization_error(call, right, name);
+bool reply_if_error(const std::optional<kafka::Error>& why, Reply<Response>& reply) {
     if (!why) return false;
     Response response;
     response.error_code = why->code;
     if constexpr (requires { response.error_message; }) response.error_message = why->message;
     reply(response);
     return true;
+}
+
+/// Replies with the authorization error and returns true if the client lacks the right.
+template <class Response>
+bool reply_if_denied(const Call& call, const kafka::Right& right, std::string_view name,
+                     Reply<Response>& reply) {
+    return reply_if_error(authorization_error(call, right, name), reply);
 }
 
 /// Removes the names that the client is not authorized for, and returns a response row for each.

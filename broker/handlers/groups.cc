@@ -3,6 +3,8 @@
 #include "broker/handlers/gather.h"
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/handlers.h"
+#include "broker/handlers/share_state_calls.h"
+#include "broker/handlers/when_all.h"
 #include "groups/coordinators.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/describe_groups.h"
@@ -95,10 +97,16 @@ void describe_own_groups(CallPtr call, kafka::DescribeGroupsRequest request,
                           });
 }
 
-void delete_own_groups(CallPtr call, kafka::DeleteGroupsRequest request,
+void delete_own_groups(const CallPtr& call, kafka::DeleteGroupsRequest request,
                        Reply<kafka::DeleteGroupsResponse> reply) {
-    pass_on(std::move(call), std::move(request), std::move(reply),
-            &groups::Coordinators::delete_groups);
+    const auto ids = request.groups_names;
+    const auto one_done = when_all(ids.size(), [call, request = std::move(request),
+                                                reply = std::move(reply)]() mutable {
+        pass_on(call, std::move(request), std::move(reply), &groups::Coordinators::delete_groups);
+    });
+    // A share group's state is deleted first. If that fails, so does the deletion of the group.
+    for (const auto& id : ids)
+        delete_share_state(call, {id, std::nullopt}, [one_done](const auto&) { one_done(); });
 }
 
 }  // namespace

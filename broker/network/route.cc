@@ -14,8 +14,10 @@
 #include "broker/requests/rights.h"
 #include "kafka/messages/add_offsets_to_txn.h"
 #include "kafka/messages/add_partitions_to_txn.h"
+#include "kafka/messages/alter_share_group_offsets.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/delete_records.h"
+#include "kafka/messages/delete_share_group_offsets.h"
 #include "kafka/messages/describe_configs.h"
 #include "kafka/messages/describe_producers.h"
 #include "kafka/messages/end_txn.h"
@@ -30,6 +32,7 @@
 #include "kafka/messages/offset_fetch.h"
 #include "kafka/messages/offset_for_leader_epoch.h"
 #include "kafka/messages/produce.h"
+#include "kafka/messages/share_group_heartbeat.h"
 #include "kafka/messages/sync_group.h"
 #include "kafka/messages/txn_offset_commit.h"
 #include "kafka/messages/write_txn_markers.h"
@@ -186,6 +189,9 @@ OF_ONE_GROUP(SyncGroup)
 OF_ONE_GROUP(Heartbeat)
 OF_ONE_GROUP(LeaveGroup)
 OF_ONE_GROUP(ConsumerGroupHeartbeat)
+OF_ONE_GROUP(ShareGroupHeartbeat)
+OF_ONE_GROUP(AlterShareGroupOffsets)
+OF_ONE_GROUP(DeleteShareGroupOffsets)
 OF_ONE_GROUP(OffsetCommit)
 OF_ONE_GROUP(OffsetDelete)
 OF_ONE_GROUP(TxnOffsetCommit)

@@ -24,7 +24,7 @@ int64_t heartbeat_due_ms(const Member& member, Now now) {
 void Group::refresh(Turn& turn) {
     const int64_t version = cluster_->version();
     if (std::exchange(seen_version_, version) == version) return;
-    erase<PartitionMetadata>({}, turn);
+    if (partition_metadata_) erase<PartitionMetadata>({}, turn);
     const auto epoch = epoch_.value_or(GroupEpoch{});
     if (epoch.metadata_hash != metadata_hash(*cluster_, subscribed_topics()))
         bump_epoch("subscribed topics changed", turn);
@@ -38,8 +38,7 @@ void Group::bump_epoch(std::string reason, Turn& turn) {
 }
 
 void Group::report(GroupEvent::Kind kind, Turn& turn, std::string reason) const {
-    turn.effects.events.push_back(
-        {kind, id_, epoch(), members_.size(), std::move(reason), GroupType::consumer});
+    turn.effects.events.push_back({kind, id_, epoch(), members_.size(), std::move(reason), type()});
 }
 
 void Group::report_if_stable(Turn& turn) {
@@ -70,7 +69,7 @@ int64_t Group::target_delay_ms(Now now) const {
     if (!target_epoch_ || target_epoch_->timestamp <= 0) return 0;
     // A timestamp in the future is from another clock, and must not delay the group.
     const int64_t age = now.wall - target_epoch_->timestamp;
-    return age < 0 ? 0 : std::max<int64_t>(settings().membership.assignment_interval_ms - age, 0);
+    return age < 0 ? 0 : std::max<int64_t>(membership().assignment_interval_ms - age, 0);
 }
 
 /// The assignor that most members ask for; of equals, the first in the settings.
@@ -80,6 +79,10 @@ std::string_view Group::assignor() const {
         return std::ranges::count_if(
             members_, [&](const Entry& e) { return e.second.metadata.assignor == name; });
     });
+}
+
+assignment::Output Group::assign(assignment::Input& input) const {
+    return assignor() == "range" ? assignment::range(input) : assignment::uniform(input);
 }
 
 /// Called for each heartbeat and join. No member could learn of a target earlier, so there is no
@@ -105,7 +108,7 @@ void Group::update_target(const std::string& caller_id, Turn& turn) {
         input.members.push_back({id, m.instance_id, topics, member.target.partitions,
                                  id == caller_id ? 0 : heartbeat_due_ms(member, turn.now)});
     }
-    auto targets = assignor() == "range" ? assignment::range(input) : assignment::uniform(input);
+    auto targets = assign(input);
     auto target = targets.begin();
     for (const auto& [id, member] : members_) {
         if (!member.has_target || member.target.partitions != *target)

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "groups/assignment/assignor.h"
 #include "groups/classic/group.h"
 #include "groups/cluster.h"
 #include "groups/config.h"
@@ -57,6 +58,11 @@ class Group {
 
     Group(std::string id, const Config& config, const Cluster& cluster)
         : id_(std::move(id)), config_(&config), cluster_(&cluster) {}
+    Group(const Group&) = default;
+    Group(Group&&) = default;
+    Group& operator=(const Group&) = default;
+    Group& operator=(Group&&) = default;
+    virtual ~Group() = default;
 
     /// Records may come in any order that compaction can leave.
     void replay(ConsumerRecord);
@@ -114,6 +120,24 @@ class Group {
     bool subscribed_to(const std::string& topic) const;
     std::optional<Offsets::Expiry> offset_expiry() const;
 
+  protected:
+    // The rules in which a share group differs.
+    virtual GroupType type() const { return GroupType::consumer; }
+    virtual Record encode(const ConsumerRecord& record) const { return to_record(record); }
+    virtual const config::MembershipSettings& membership() const { return settings().membership; }
+    virtual assignment::Output assign(assignment::Input&) const;
+    /// Whether some of the member's topics can't be assigned yet.
+    virtual bool awaits_topics(const Member& member) const { return awaits_pattern(member); }
+    virtual int64_t target_delay_ms(Now) const;
+
+    const Cluster& cluster() const { return *cluster_; }
+    std::set<std::string_view> subscribed_topics() const;
+    void bump_epoch(std::string reason, Turn&);
+    template <class T>
+    void write(const std::string& name, T value, Turn& turn) {
+        write_value(name, std::optional<T>(std::move(value)), turn);
+    }
+
   private:
     using Entry = Members::value_type;
     using Owned = std::optional<PartitionSet>;  // as a member reports them; nullopt: unchanged
@@ -135,10 +159,6 @@ class Group {
     /// Applies the record, and returns the one that undoes it.
     ConsumerRecord apply(ConsumerRecord);
     void write_value(const std::string& name, ConsumerRecord::Value, Turn&);
-    template <class T>
-    void write(const std::string& name, T value, Turn& turn) {
-        write_value(name, std::optional<T>(std::move(value)), turn);
-    }
     template <class T>
     void erase(const std::string& name, Turn& turn) {
         write_value(name, std::optional<T>(), turn);
@@ -163,9 +183,7 @@ class Group {
 
     // epochs.cc
     void refresh(Turn&);
-    void bump_epoch(std::string reason, Turn&);
     void remove(const std::vector<std::string>& member_ids, std::string_view why, Turn&);
-    int64_t target_delay_ms(Now) const;
     void update_target(const std::string& caller_id, Turn&);
     std::string_view assignor() const;
     void report(GroupEvent::Kind, Turn&, std::string reason = {}) const;
@@ -183,7 +201,6 @@ class Group {
     const std::vector<std::string>& pattern_topics(const MemberMetadata&) const;
     bool awaits_pattern(const Member&) const;
     bool subscribes(const MemberMetadata&, std::string_view topic) const;
-    std::set<std::string_view> subscribed_topics() const;
     bool is_in_use(const std::string& pattern) const;
     void forget_if_unused(const std::string& pattern, Turn&);
     bool resolve(const std::string& pattern, const Caller&, Turn&);

@@ -172,11 +172,11 @@ const Member* Group::existing(const Update& next) const {
 std::optional<Group::HeartbeatResponse> Group::check_bounds(const Update& next) const {
     if (!next.metadata) return std::nullopt;
     const Member* before = existing(next);
-    const int32_t max_size = settings().membership.max_size;
+    const int32_t max_size = membership().max_size;
     if (before == nullptr && std::ssize(members_) >= max_size)
-        return rejection(
-            ErrorCode::group_max_size_reached,
-            fmt::format("The group has reached group.consumer.max.size, {} members.", max_size));
+        return rejection(ErrorCode::group_max_size_reached,
+                         fmt::format("The group has reached group.{}.max.size, {} members.",
+                                     type() == GroupType::share ? "share" : "consumer", max_size));
     size_t bytes = member_bytes(next.member_id, *next.metadata);
     for (const auto& [id, member] : members_)
         if (&member != before) bytes += member_bytes(id, member.metadata);

@@ -61,8 +61,8 @@ void Group::replay(ConsumerRecord record) {
 
 void Group::write_value(const std::string& name, ConsumerRecord::Value value, Turn& turn) {
     ConsumerRecord record{id_, name, std::move(value)};
-    auto encoded = to_record(record);
-    auto previous = to_record(apply(std::move(record)));
+    auto encoded = encode(record);
+    auto previous = encode(apply(std::move(record)));
     if (encoded != previous) turn.change(std::move(encoded), std::move(previous));
 }
 
@@ -116,6 +116,7 @@ void Group::index(const CurrentAssignment& current, bool held) {
 }
 
 bool Group::is_held(const base::TopicPartition& partition) {
+    if (type() == GroupType::share) return false;  // its members share partitions
     if (held_) return held_->contains(partition);
     const auto& held = held_.emplace();
     for (const auto& [id, member] : members_) index(member.current, true);

@@ -8,7 +8,7 @@ namespace groups::consumer {
 
 int32_t Group::session_timeout_ms(const Entry& entry) const {
     const auto& classic = entry.second.metadata.classic;
-    return classic ? classic->session_timeout_ms : settings().membership.session_timeout_ms;
+    return classic ? classic->session_timeout_ms : membership().session_timeout_ms;
 }
 
 void Group::renew_session(Entry& entry, int32_t next_heartbeat_ms, Now now) {
@@ -29,9 +29,9 @@ int32_t Group::next_interval_ms(Entry& entry, Now now) const {
     constexpr int64_t min_interval_ms = 100;
     constexpr int64_t waited_per_interval = 8;
     auto& member = entry.second;
-    const int64_t normal = settings().membership.heartbeat_interval_ms;
+    const int64_t normal = membership().heartbeat_interval_ms;
     int64_t interval = normal;
-    if (member.current.state == MemberState::unreleased || awaits_pattern(member)) {
+    if (member.current.state == MemberState::unreleased || awaits_topics(member)) {
         member.waiting_since = std::min(member.waiting_since, now.instant);
         interval = (now.instant - member.waiting_since) / waited_per_interval;
     } else if (epoch() > assignment_epoch()) {
@@ -64,7 +64,7 @@ void Group::start_missing_timers(Now now) {
     for (auto& entry : members_) {
         auto& member = entry.second;
         if (member.session_deadline == no_alarm)
-            renew_session(entry, settings().membership.heartbeat_interval_ms, now);
+            renew_session(entry, membership().heartbeat_interval_ms, now);
         if (member.current.state == MemberState::unrevoked) start_rebalance_timer(member, now);
         else member.rebalance_deadline = no_alarm;
     }

@@ -41,6 +41,13 @@ void check_again(const groups::consumer::ConsumerRecord& record) {
     CHECK(std::get<groups::consumer::ConsumerRecord>(*again) == record);
 }
 
+void check_again(const groups::share::ShareRecord& record) {
+    const auto written = groups::share::to_record(record);
+    const auto again = groups::parse(written.key, written.value);
+    CHECK(again.ok()) << again.status();
+    CHECK(std::get<groups::share::ShareRecord>(*again) == record);
+}
+
 void check_again(const groups::ForeignRecord&) {}
 void check_again(const groups::TransactionEnd&) { CHECK(false) << "a marker has no such record"; }
 
