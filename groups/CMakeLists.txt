@@ -4,7 +4,7 @@ set(consumer
     consumer/heartbeat.cc consumer/migration.cc consumer/offset_rules.cc consumer/pattern_search.cc
     consumer/reconcile.cc consumer/state.cc consumer/subscriptions.cc consumer/timers.cc
     classic_requests.cc cluster.cc consumer_records.cc consumer_requests.cc journal.cc
-    share/group.cc share/records.cc share/state_calls.cc share_requests.cc)
+    share/group.cc share_records.cc share/state_calls.cc share_requests.cc)
 
 moldau_library(group_assignment
     SOURCES assignment/pools.cc assignment/range.cc assignment/simple.cc assignment/uniform.cc

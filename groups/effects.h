@@ -12,7 +12,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "groups/share/messages.h"
+#include "groups/share_messages.h"
 #include "kafka/errors.h"
 #include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/delete_groups.h"

@@ -14,7 +14,7 @@
 #include "base/uuid.h"
 #include "groups/consumer_records.h"
 #include "groups/effects.h"
-#include "groups/share/records.h"
+#include "groups/share_records.h"
 
 namespace groups {
 

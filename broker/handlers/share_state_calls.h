@@ -2,7 +2,7 @@
 #pragma once
 #include "base/function.h"
 #include "broker/requests/call.h"
-#include "groups/share/messages.h"
+#include "groups/share_messages.h"
 
 namespace broker::handlers {
 

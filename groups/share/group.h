@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "groups/consumer/group.h"
-#include "groups/share/messages.h"
-#include "groups/share/records.h"
+#include "groups/share_messages.h"
+#include "groups/share_records.h"
 #include "kafka/messages/share_group_describe.h"
 
 namespace groups::share {

@@ -1,4 +1,4 @@
-#include "groups/share/records.h"
+#include "groups/share_records.h"
 
 #include <utility>
 
