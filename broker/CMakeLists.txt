@@ -18,13 +18,14 @@ moldau_library(broker
         metrics/changes.cc metrics/figures.cc metrics/observed.cc
         network/audited.cc network/connection.cc network/connection_counts.cc network/connection_limits.cc
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
-        peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/transaction_calls.cc
+        peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/share_state_calls.cc peers/transaction_calls.cc
         replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
         replicas/throttles.cc replicas/traffic_rates.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
         requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
+        requests/share_state_caller.cc requests/share_state_links.cc rpc/share_state_stream.cc
         requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
         rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
         rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
@@ -47,6 +48,7 @@ moldau_library(broker
         handlers/consumer_groups.cc
         handlers/describe_share_group_offsets.cc handlers/end_offsets.cc handlers/share_group_offsets.cc
         handlers/share_groups.cc handlers/share_state_calls.cc
+        handlers/share_state.cc
         handlers/security.cc handlers/transactions.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
@@ -68,7 +70,7 @@ moldau_library(broker
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
-        CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog)
+        CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog share_coordinator)
 target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(broker_test

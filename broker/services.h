@@ -26,6 +26,7 @@ class ClientUsage;
 class ControllerLink;
 class MetadataFollower;
 class ProducerIds;
+class ShareStateLinks;
 class TransactionLinks;
 namespace rpc {
 class Forwarder;
@@ -46,7 +47,8 @@ struct Services {
     const Access& access;
     ClientUsage& usage;
     rpc::Forwarder& forwarder;
-    share::StateClient* share_state = nullptr;  // null only in tests of other handlers
+    ShareStateLinks& share_state_links;
+    share::StateClient* share_state;  // `share_state_links`, unless a test replaces it
 };
 
 }  // namespace broker

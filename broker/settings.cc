@@ -38,6 +38,17 @@ transactions::Config transaction_config(const config::ConfigView& view) {
     return out;
 }
 
+share::state::Config share_coordinator_config(const config::ConfigView& view) {
+    share::state::Config out;
+    out.updates_per_snapshot = static_cast<int32_t>(
+        view.broker_int("share.coordinator.snapshot.update.records.per.snapshot"));
+    out.cold_snapshot_interval_ms =
+        view.broker_int("share.coordinator.cold.partition.snapshot.interval.ms");
+    out.prune_interval_ms = view.broker_int("share.coordinator.state.topic.prune.interval.ms");
+    out.write_timeout_ms = view.broker_int("share.coordinator.write.timeout.ms");
+    return out;
+}
+
 ClusterSettings cluster_settings(const config::ServerProperties& properties,
                                  const config::ConfigView& view) {
     ClusterSettings out;
@@ -156,13 +167,11 @@ Settings settings_from(const config::ServerProperties& properties) {
         out.single_endpoint ? 0 : count("max.incremental.fetch.session.cache.slots");
     out.fetch_max_bytes = static_cast<uint32_t>(view.broker_int("fetch.max.bytes"));
     out.auto_create_topics = view.broker_bool("auto.create.topics.enable");
-    out.offsets_partitions = static_cast<int32_t>(view.broker_int("offsets.topic.num.partitions"));
     out.groups = group_config(view);
-    out.transactions_partitions =
-        static_cast<int32_t>(view.broker_int("transaction.state.log.num.partitions"));
     out.transactions = transaction_config(view);
     if (!out.differences.applies(config::Difference::wait_for_coordinator))
         out.transactions.load_timeout_ms = out.transactions.busy_timeout_ms = 0;
+    out.share_coordinator = share_coordinator_config(view);
     out.authorizer = authorizer_settings(view);
     out.quota_windows = {.count = static_cast<int>(view.broker_int("quota.window.num")),
                          .ms = view.broker_int("quota.window.size.seconds") * 1000};

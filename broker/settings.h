@@ -15,6 +15,7 @@
 #include "replication/scrub_options.h"
 #include "security/rights/authorizer.h"
 #include "security/rights/usage.h"
+#include "share/state/config.h"
 #include "storage/shared_sync.h"
 #include "transactions/config.h"
 
@@ -98,10 +99,9 @@ struct Settings {
     size_t fetch_sessions = 1000;  // max.incremental.fetch.session.cache.slots, for each shard
     uint32_t fetch_max_bytes = 55u << 20;  // fetch.max.bytes
     bool auto_create_topics = true;        // auto.create.topics.enable
-    int32_t offsets_partitions = 50;       // offsets.topic.num.partitions
     groups::Config groups;
-    int32_t transactions_partitions = 50;  // transaction.state.log.num.partitions
     transactions::Config transactions;
+    share::state::Config share_coordinator;
     /// authorizer.class.name, super.users, allow.everyone.if.no.acl.found; nothing: everybody may
     /// do everything.
     std::optional<rights::Authorizer::Settings> authorizer;

@@ -22,6 +22,11 @@ class ReplicaLog final : public CoordinatorLog {
                        AppendDone done) override {
         partition_.append_marker(marker, transaction_version, no_deadline, std::move(done));
     }
+    void delete_records(base::Offset offset) override {
+        // Nothing waits for the followers, and the caller repeats a failed deletion anyway.
+        constexpr std::chrono::seconds timeout{5};
+        partition_.delete_records(offset, timeout, [](const auto&) {});
+    }
     kafka::Outcome<storage::LogRead> read(base::Offset from, base::LeaderEpoch epoch,
                                           uint32_t max_bytes) const override {
         auto read = partition_.read({.offset = from,

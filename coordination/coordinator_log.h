@@ -31,6 +31,8 @@ class CoordinatorLog {
     /// The same for the end of a transaction: see storage::Log::append_marker.
     virtual void append_marker(const kafka::TransactionMarker&, int16_t transaction_version,
                                AppendDone done) = 0;
+    /// Moves the log start offset up to `offset`, if this replica leads and that is committed.
+    virtual void delete_records(base::Offset offset) = 0;
     /// Whole batches from `from`, below the high watermark; at least one if there is one. `epoch`:
     /// of the batch before them, as it was read; -1: none was. 1 if there is nothing at `from`, or
     /// the log has parted from what was read; 6 from a replica that neither leads nor follows.

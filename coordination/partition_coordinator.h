@@ -106,6 +106,7 @@ class PartitionCoordinator : public std::enable_shared_from_this<PartitionCoordi
     void flush_soon();
     void append(base::Bytes batch, std::vector<WriteId>);
     void append_marker(const kafka::TransactionMarker&, int16_t transaction_version, WriteId);
+    void delete_records(base::Offset below) { log_->delete_records(below); }
     /// Starts a sweep now, or after the running one.
     void start_sweep();
     /// Destroys the state of an ended incarnation, on the thread pool if it has many keys.

@@ -25,6 +25,8 @@ base::Status corruption_at(base::Offset offset, const std::string& reason) {
 /// parsing and replaying them.
 class ReplacedRecords {
   public:
+    explicit ReplacedRecords(bool enabled) : enabled_(enabled) {}
+
     /// First pass: call for each batch of the range, in order.
     base::Status scan(const kafka::BatchView& batch) {
         if (!is_eligible(batch)) return base::ok();
@@ -58,10 +60,12 @@ class ReplacedRecords {
   private:
     /// Transactional records take effect only at their marker, if ever. Coordinators don't
     /// compress.
-    static bool is_eligible(const kafka::BatchView& batch) {
-        return !batch.control() && !batch.transactional() && batch.codec() == kafka::Codec::none;
+    bool is_eligible(const kafka::BatchView& batch) const {
+        return enabled_ && !batch.control() && !batch.transactional() &&
+               batch.codec() == kafka::Codec::none;
     }
 
+    const bool enabled_;
     absl::flat_hash_map<std::string_view, size_t> last_;  // the number of each key's last record
     std::vector<bool> replaced_;                          // by record number
     size_t next_ = 0;
@@ -119,7 +123,7 @@ base::Result<Extent> read(const storage::LogRead& range, ReplayBuffer& buffer) {
             return base::data_loss("the file of a segment is shorter than its batches");
         extent.bytes += bytes_read;
     }
-    ReplacedRecords replaced;
+    ReplacedRecords replaced(!buffer.needs_every_record());
     RETURN_IF_ERROR(for_each_batch(parts, [&](const kafka::BatchView& batch) {
         if (!batch.crc_ok())
             return corruption_at(batch.base_offset(), "a batch fails its checksum");

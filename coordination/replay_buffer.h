@@ -14,6 +14,8 @@ namespace coordination {
 class ReplayBuffer {
   public:
     virtual ~ReplayBuffer() = default;
+    /// Whether a record still matters when a later one has the same key.
+    virtual bool needs_every_record() const { return false; }
     /// Adds a record, which has a key and is valid only during the call. Returns an error if the
     /// record does not belong in the topic, because skipping it would silently lose state.
     virtual base::Status add(const kafka::BatchView&, const kafka::Record&) = 0;
@@ -30,7 +32,8 @@ struct Extent {
 
 /// Reads and validates the batches of a range. Blocks, so call it on a pool thread. Returns
 /// kDataLoss for a batch that fails its checksum or can't be decompressed, and for a rejected
-/// record. As in compaction, a record may be omitted if a later one in the range has the same key.
+/// record. As in compaction, a record may be omitted if a later one in the range has the same key,
+/// unless the buffer needs every record.
 base::Result<Extent> read(const storage::LogRead&, ReplayBuffer& buffer);
 
 }  // namespace coordination

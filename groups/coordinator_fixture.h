@@ -64,6 +64,7 @@ class CountingLog final : public CoordinatorLog {
     uint64_t watch(base::Offset offset, base::Function<void()> wake) override {
         return of_->watch(offset, std::move(wake));
     }
+    void delete_records(base::Offset offset) override { of_->delete_records(offset); }
     void unwatch(uint64_t key) override { of_->unwatch(key); }
     bool leading() const override { return of_->leading(); }
     base::LeaderEpoch epoch() const override { return of_->epoch(); }

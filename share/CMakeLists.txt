@@ -2,3 +2,11 @@ moldau_library(share
     SOURCES
         types.cc partition/acquire.cc partition/in_flight.cc partition/share_partition.cc
     DEPS base config kafka)
+
+moldau_library(share_state
+    SOURCES state/batches.cc state/records.cc state/table.cc
+    DEPS share)
+
+moldau_library(share_coordinator
+    SOURCES state/coordinator.cc state/coordinators.cc
+    DEPS share_state io records coordination spdlog::spdlog)

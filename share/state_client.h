@@ -19,8 +19,9 @@ namespace share {
 ///
 /// These errors are final:
 /// - `fenced_leader_epoch`: a newer leader of the topic partition has read the state.
-/// - `fenced_state_epoch`: the state has been initialized with another epoch.
-/// - `invalid_request`: the state is not initialized or was deleted, or the request is malformed.
+/// - `fenced_state_epoch`: the state has been initialized again since the caller read it.
+/// - `invalid_request`: the state is not initialized or was deleted, or the request is malformed
+///   or exceeds a limit.
 /// - `unknown_topic_or_partition`: the topic partition does not exist.
 ///
 /// `coordinator_not_available` is the only other error: the call timed out, or the broker is

@@ -2,6 +2,7 @@
 #pragma once
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +25,8 @@ struct Key {
 
 /// `group:topicId:partition`, as FindCoordinator names it.
 std::string to_string(const Key&);
+/// The reverse; nullopt unless to_string() yields that text.
+std::optional<Key> parse_key(const std::string&);
 
 /// The values are Kafka's, on the wire and on disk. `acquired` is never stored.
 enum class DeliveryState : int8_t {
@@ -50,7 +53,8 @@ inline constexpr base::Offset kNoStartOffset = -1;
 struct StateSummary {
     /// Rises with each initialization.
     int32_t state_epoch = 0;
-    /// The highest leader epoch of the topic partition that has read the state.
+    /// The highest leader epoch of the topic partition that has read the state; -1: none since
+    /// the initialization.
     base::LeaderEpoch leader_epoch = 0;
     /// All records below it are finished.
     base::Offset start_offset = kNoStartOffset;

@@ -111,7 +111,7 @@ PURE = [
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|pending_offsets)",
     r"groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
     r"groups/(assignment/\w+|share/\w+|share_\w+)",
-    r"share/(types|partition/\w+)",
+    r"share/(types|partition/\w+|state/(batches|config|records|requests|table))",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"(config|metadata)/\w+",
     r"security/\w+/\w+",

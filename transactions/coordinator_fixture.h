@@ -81,6 +81,7 @@ class FailingLog final : public CoordinatorLog {
     uint64_t watch(base::Offset offset, base::Function<void()> wake) override {
         return inner_->watch(offset, std::move(wake));
     }
+    void delete_records(base::Offset offset) override { inner_->delete_records(offset); }
     void unwatch(uint64_t key) override { inner_->unwatch(key); }
     bool leading() const override { return inner_->leading(); }
     bool is_current() const override { return inner_->is_current(); }

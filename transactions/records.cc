@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "base/endian.h"
+#include "coordination/record_format.h"
 #include "kafka/codec.h"
 
 namespace transactions::format {
@@ -55,25 +55,8 @@ MOLDAU_WIRE(transactions::format::Value);
 
 namespace transactions {
 
-namespace {
-
-template <class T>
-base::Bytes versioned(const T& message, kafka::Version version) {
-    auto bytes = kafka::encode(message, version, sizeof(version)).bytes;
-    base::store_be(bytes.data(), version);
-    return bytes;
-}
-
-template <class T>
-base::Result<T> read(base::View in, const std::string& what) {
-    if (in.size() < sizeof(kafka::Version)) return base::invalid(what + " without a version");
-    const auto version = base::load_be<kafka::Version>(in.data());
-    if (!T::format.versions.has(version))
-        return base::invalid(what + " of unknown version " + std::to_string(version));
-    return kafka::decode<T>(in.subspan(sizeof(version)), version);
-}
-
-}  // namespace
+using coordination::read_versioned;
+using coordination::versioned;
 
 Record to_record(const std::string& transactional_id, const TransactionValue& value,
                  int16_t transaction_version) {
@@ -96,10 +79,10 @@ Record tombstone(const std::string& transactional_id) {
 }
 
 base::Result<TransactionRecord> parse(base::View key, std::optional<base::View> value) {
-    ASSIGN_OR_RETURN(auto id, read<format::Key>(key, "a key"));
+    ASSIGN_OR_RETURN(auto id, read_versioned<format::Key>(key, "a key"));
     TransactionRecord record{std::move(id.transactional_id), {}};
     if (!value) return record;
-    ASSIGN_OR_RETURN(auto message, read<format::Value>(*value, "a value"));
+    ASSIGN_OR_RETURN(auto message, read_versioned<format::Value>(*value, "a value"));
     if (message.value.state < State::empty || message.value.state > State::complete_abort)
         return base::invalid("a transaction of unknown state " +
                              std::to_string(static_cast<int>(message.value.state)));

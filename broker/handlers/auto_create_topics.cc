@@ -6,6 +6,7 @@
 #include "broker/membership/controller_link.h"
 #include "broker/requests/auditing.h"
 #include "broker/requests/cluster_view.h"
+#include "broker/requests/internal_topics.h"
 #include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
@@ -13,31 +14,14 @@ namespace broker {
 
 namespace {
 
-/// Unless the replication factor is set explicitly, it is capped at the number of brokers.
-void configure_internal_topic(kafka::CreateTopicsRequest::CreatableTopic& topic,
-                              const metadata::TopicPolicy& policy, const Call& call) {
-    const auto view = configs(call);
-    topic.num_partitions = static_cast<int32_t>(view.broker_int(policy.partitions_option));
-    int64_t replicas = view.broker_int(policy.replication_factor_option);
-    if (!view.broker_set(policy.replication_factor_option)) {
-        const auto brokers = static_cast<int64_t>(call.local.image->brokers().size());
-        replicas = std::min(replicas, std::max<int64_t>(brokers, 1));
-    }
-    topic.replication_factor = static_cast<int16_t>(replicas);
-    for (const auto& [name, value, option] : policy.configs)
-        topic.configs.push_back({std::string(name), option.empty()
-                                                        ? std::string(value)
-                                                        : std::to_string(view.broker_int(option))});
-}
-
 kafka::CreateTopicsRequest::CreatableTopic creatable_topic(const Call& call,
                                                            const std::string& name) {
+    if (const auto& policy = metadata::topic_policy(name); !policy.partitions_option.empty())
+        return internal_topic(policy, *call.local.image, configs(call));
     kafka::CreateTopicsRequest::CreatableTopic topic;
     topic.name = name;
     topic.num_partitions = -1;
     topic.replication_factor = -1;
-    if (const auto& policy = metadata::topic_policy(name); !policy.partitions_option.empty())
-        configure_internal_topic(topic, policy, call);
     return topic;
 }
 

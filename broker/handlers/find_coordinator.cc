@@ -6,12 +6,14 @@
 
 #include "broker/handlers/auto_create_topics.h"
 #include "broker/handlers/handlers.h"
+#include "broker/handlers/share_feature.h"
 #include "broker/replicas/awaited_elections.h"
 #include "broker/requests/known_leaders.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
+#include "share/types.h"
 
 namespace broker::handlers {
 
@@ -25,6 +27,7 @@ enum KeyType : int8_t { group = 0, transaction = 1, share_group = 2 };
 
 /// Whose partitions' leaders coordinate keys of this type.
 std::string_view topic_of(int8_t key_type) {
+    if (key_type == share_group) return metadata::share_state_topic;
     return key_type == transaction ? metadata::transactions_topic : metadata::offsets_topic;
 }
 
@@ -63,10 +66,14 @@ std::optional<kafka::Error> why_forbidden(const Call& call, int8_t key_type,
 }
 
 /// Why there is no coordinator for keys of this type; nothing if there is one.
-std::optional<std::pair<ErrorCode, const char*>> why_none(const Call& call, int8_t key_type) {
+std::optional<kafka::Error> why_none(const Call& call, int8_t key_type) {
     if (key_type == group) return std::nullopt;
-    if (key_type == share_group)
-        return {{ErrorCode::unsupported_version, "Share groups are not supported yet"}};
+    if (key_type == share_group) {
+        constexpr kafka::Version with_share_groups = 6;
+        if (call.version < with_share_groups)
+            return {{ErrorCode::invalid_request, "This type of key needs version 6"}};
+        return share_groups_error(call);
+    }
     if (key_type != transaction) return {{ErrorCode::invalid_request, "Unknown type of key"}};
     if (metadata::transactions_served(*call.local.newest)) return std::nullopt;
     // librdkafka searches on in silence after any error but those of authorization, and shows this
@@ -101,9 +108,9 @@ FindCoordinatorResponse::Coordinator locate(const Call& call, int8_t key_type,
     const auto* endpoint = broker != nullptr ? broker->endpoint(call.listener) : nullptr;
     if (endpoint == nullptr)
         return no_coordinator(key, ErrorCode::coordinator_not_available,
-                              key_type == transaction
-                                  ? "the id's partition of __transaction_state has no leader"
-                                  : "the group's partition of __consumer_offsets has no leader");
+                              (key_type == transaction ? "the id's" : "the group's") +
+                                  (" partition of " + std::string(topic_of(key_type))) +
+                                  " has no leader");
     return {
         .key = key, .node_id = broker->id.value, .host = endpoint->host, .port = endpoint->port};
 }
@@ -163,14 +170,16 @@ void find_coordinator(CallPtr call, FindCoordinatorRequest request,
     const int8_t type = request.key_type;
     std::vector<FindCoordinatorResponse::Coordinator> refused;
     std::erase_if(keys, [&](const std::string& key) {
-        const auto why = why_forbidden(*call, type, key);
+        auto why = why_forbidden(*call, type, key);
+        if (!why && type == share_group && !share::parse_key(key))
+            why = {ErrorCode::invalid_request, "The key must be groupId:topicId:partition"};
         if (why) refused.push_back(no_coordinator(key, why->code, why->message));
         return why.has_value();
     });
     if (keys.empty() && !refused.empty()) return reply(respond(*call, refused));
     if (const auto why = why_none(*call, type)) {
         for (const auto& key : keys)
-            refused.push_back(no_coordinator(key, why->first, why->second));
+            refused.push_back(no_coordinator(key, why->code, why->message));
         return reply(respond(*call, refused));
     }
     when_leaders_known(

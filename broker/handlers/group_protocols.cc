@@ -21,39 +21,4 @@ void share_acknowledge(CallPtr, kafka::ShareAcknowledgeRequest,
 
 // ----
 
-void initialize_share_group_state(CallPtr, kafka::InitializeShareGroupStateRequest,
-                                  Reply<kafka::InitializeShareGroupStateResponse> reply) {
-    reply(kafka::InitializeShareGroupStateResponse{});
-}
-
-// ----
-
-void read_share_group_state(CallPtr, kafka::ReadShareGroupStateRequest,
-                            Reply<kafka::ReadShareGroupStateResponse> reply) {
-    reply(kafka::ReadShareGroupStateResponse{});
-}
-
-// ----
-
-void write_share_group_state(CallPtr, kafka::WriteShareGroupStateRequest,
-                             Reply<kafka::WriteShareGroupStateResponse> reply) {
-    reply(kafka::WriteShareGroupStateResponse{});
-}
-
-// ----
-
-void delete_share_group_state(CallPtr, kafka::DeleteShareGroupStateRequest,
-                              Reply<kafka::DeleteShareGroupStateResponse> reply) {
-    reply(kafka::DeleteShareGroupStateResponse{});
-}
-
-// ----
-
-void read_share_group_state_summary(CallPtr, kafka::ReadShareGroupStateSummaryRequest,
-                                    Reply<kafka::ReadShareGroupStateSummaryResponse> reply) {
-    reply(kafka::ReadShareGroupStateSummaryResponse{});
-}
-
-// ----
-
 }  // namespace broker::handlers

@@ -12,6 +12,7 @@
 #include "broker/peers/forwarder.h"
 #include "broker/replicas/metadata_follower.h"
 #include "broker/replicas/testing.h"
+#include "broker/requests/share_state_links.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/shard/client_usage.h"
 #include "controller/service/testing.h"
@@ -42,8 +43,11 @@ class TestBroker {
         locals_.push_back(std::make_unique<Local>(shards_.at(0), settings_));
         partitions_ = std::make_unique<replication::Partitions>(shards_, disk_, store_,
                                                                 settings_.id, settings_.log_dirs);
-        follower_ = std::make_unique<MetadataFollower>(
-            settings_, shards_, shards_.at(0), *partitions_, groups_, transactions_, locals_);
+        share_state_ =
+            std::make_unique<ShareStateLinks>(settings_, shards_, locals_, controller_, forwarder_);
+        follower_ = std::make_unique<MetadataFollower>(settings_, shards_, shards_.at(0),
+                                                       *partitions_, groups_, transactions_,
+                                                       share_state_->coordinators(), locals_);
         links_ = std::make_unique<TransactionLinks>(settings_, shards_, locals_, *partitions_,
                                                     groups_, forwarder_);
         auto access = Access::open(settings_);
@@ -52,10 +56,12 @@ class TestBroker {
         controller_.stop();
         services_.emplace(Services{settings_, shards_, *partitions_, groups_, transactions_,
                                    *links_, controller_, *follower_, producer_ids_, memory_,
-                                   *access_, usage_, forwarder_});
+                                   *access_, usage_, forwarder_, *share_state_,
+                                   share_state_.get()});
         enter_service();
     }
     ~TestBroker() {
+        share_state_->stop();
         shards_.settle();
         links_->stop();
         forwarder_.stop();
@@ -140,6 +146,7 @@ class TestBroker {
     ClientUsage usage_{rights::Windows{}};
     std::vector<std::unique_ptr<Local>> locals_;
     std::unique_ptr<replication::Partitions> partitions_;
+    std::unique_ptr<ShareStateLinks> share_state_;
     std::unique_ptr<MetadataFollower> follower_;
     std::unique_ptr<TransactionLinks> links_;
     std::unique_ptr<Access> access_;

@@ -149,8 +149,9 @@ base::Status Node::Parts::open_broker() {
     connect_replicas();
     RETURN_IF_ERROR(partitions->finish_removals());
     open_coordinators();
-    follower = std::make_unique<MetadataFollower>(settings, *shards, home(), *partitions, *groups,
-                                                  *transactions, locals);
+    follower =
+        std::make_unique<MetadataFollower>(settings, *shards, home(), *partitions, *groups,
+                                           *transactions, share_state->coordinators(), locals);
     io::run_on(home(), [this] { elections_ = &follower->elections(); });
     registration->on_epoch([this](int64_t epoch) { follower->registered(epoch); });
     health = std::make_unique<Health>(*shards, *partitions, settings.cluster.stall,
@@ -174,9 +175,10 @@ base::Status Node::Parts::open_broker() {
             awaited = awaited || broker->in_controlled_shutdown;
         registration->caught_up_to(index, awaited);
     });
-    services = std::make_unique<Services>(
-        Services{settings, *shards, *partitions, *groups, *transactions, *transaction_links, *link,
-                 *follower, *producer_ids, memory, *access, usage, *forwarder});
+    services = std::make_unique<Services>(Services{settings, *shards, *partitions, *groups,
+                                                   *transactions, *transaction_links, *link,
+                                                   *follower, *producer_ids, memory, *access, usage,
+                                                   *forwarder, *share_state, share_state.get()});
     monitor->watch(*services, locals);
     connections = std::make_unique<Connections>(*services, locals);
     lost_leaders = std::make_unique<LostLeaders>(
@@ -193,7 +195,7 @@ base::Status Node::Parts::open_broker() {
     return base::ok();
 }
 
-/// Of groups and of transactions, and what the latter need of others.
+/// The coordinators of groups, transactions and share partitions, and their links to other brokers.
 void Node::Parts::open_coordinators() {
     topics.create_clusters(settings);
     groups = std::make_unique<groups::Coordinators>(*shards, settings.groups, topics);
@@ -211,6 +213,7 @@ void Node::Parts::open_coordinators() {
     transactions = std::make_unique<transactions::Coordinators>(*shards, settings.transactions,
                                                                 *transactions_outside);
     transaction_links->connect(*transactions);
+    share_state = std::make_unique<ShareStateLinks>(settings, *shards, locals, *link, *forwarder);
 }
 
 void Node::Parts::connect_replicas() {

@@ -24,6 +24,7 @@
 #include "broker/replicas/metadata_follower.h"
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
+#include "broker/requests/share_state_links.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/rpc/audit_writer.h"
 #include "broker/rpc/donors.h"
@@ -109,6 +110,7 @@ class Node::Parts {
     std::unique_ptr<TransactionLinks> transaction_links;
     std::unique_ptr<TransactionsOutside> transactions_outside;
     std::unique_ptr<transactions::Coordinators> transactions;
+    std::unique_ptr<ShareStateLinks> share_state;
     std::unique_ptr<MetadataFollower> follower;
     std::shared_ptr<LoadReporter> load_reporter;
     std::unique_ptr<Health> health;

@@ -179,6 +179,7 @@ base::Status Node::Parts::stop_broker() {
         connections->send_away();
     listeners.clear();
     transaction_links->stop();
+    share_state->stop();
     rpc_service->stop();
     monitor->close_console();
     if (console_client) console_client->stop();
@@ -197,6 +198,7 @@ base::Status Node::Parts::stop_broker() {
     };
     remove_all(*groups);
     remove_all(*transactions);
+    remove_all(share_state->coordinators());
     disconnect_replicas();
     RETURN_IF_ERROR(partitions->close());
     for (const auto& log_dir : settings.log_dirs)
@@ -217,6 +219,7 @@ base::Status Node::Parts::stop() {
     if (link) io::run_on(home(), [this] { link->stop(); });
     if (member) member->stop();
     follower.reset();
+    share_state.reset();
     transactions.reset();
     transactions_outside.reset();
     transaction_links.reset();

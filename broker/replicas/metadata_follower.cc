@@ -11,6 +11,7 @@
 #include "metadata/config_notes.h"
 #include "metadata/internal_topics.h"
 #include "replication/partitions.h"
+#include "share/state/coordinators.h"
 #include "spdlog/spdlog.h"
 #include "transactions/coordinators.h"
 
@@ -43,6 +44,7 @@ MetadataFollower::MetadataFollower(const Settings& settings, io::Shards& shards,
                                    replication::Partitions& partitions,
                                    groups::Coordinators& groups,
                                    transactions::Coordinators& transactions,
+                                   share::state::Coordinators& share_state,
                                    std::vector<std::unique_ptr<Local>>& locals)
     : settings_(settings),
       shards_(shards),
@@ -50,6 +52,7 @@ MetadataFollower::MetadataFollower(const Settings& settings, io::Shards& shards,
       partitions_(partitions),
       groups_(groups),
       transactions_(transactions),
+      share_state_(share_state),
       locals_(locals) {}
 
 void MetadataFollower::take(metadata::ImagePtr image,
@@ -296,6 +299,7 @@ void MetadataFollower::settle() {
         groups_.topic_deleted(topic->name, id);
         for (const auto& p : topic->partitions) remove(*topic, p->index);
     }
+    if (!change.delta->removed_topics().empty()) share_state_.topics_deleted();
     for (const auto& [id, topic_change] : change.delta->topics()) {
         const auto topic = change.image->topic(id);
         if (topic_change.configs && !topic_change.created) reconfigure(*change.image, *topic);
@@ -342,6 +346,8 @@ void MetadataFollower::remove(const metadata::Topic& topic, base::PartitionIndex
     if (topic.name == metadata::offsets_topic) groups_.remove(index, std::move(discard));
     else if (topic.name == metadata::transactions_topic)
         transactions_.remove(index, std::move(discard));
+    else if (topic.name == metadata::share_state_topic)
+        share_state_.remove(index, std::move(discard));
     else discard();
 }
 
@@ -364,23 +370,22 @@ void MetadataFollower::tell_coordinators(const metadata::Topic& topic,
                                          const std::set<base::PartitionIndex>& changed) {
     if (topic.name == metadata::offsets_topic) coordinate(groups_, topic, changed);
     else if (topic.name == metadata::transactions_topic) coordinate(transactions_, topic, changed);
+    else if (topic.name == metadata::share_state_topic) coordinate(share_state_, topic, changed);
 }
 
 /// How many partitions an internal topic has was decided when it was made.
 void MetadataFollower::note_partitions(const metadata::Topic& topic) const {
-    const bool of_groups = topic.name == metadata::offsets_topic;
-    if (!of_groups && topic.name != metadata::transactions_topic) return;
-    const std::string_view option =
-        of_groups ? "offsets.topic.num.partitions" : "transaction.state.log.num.partitions";
-    const auto configured = static_cast<size_t>(of_groups ? settings_.offsets_partitions
-                                                          : settings_.transactions_partitions);
-    if (configured != topic.partitions.size() && settings_.static_configs.contains(option))
+    const auto option = metadata::topic_policy(topic.name).partitions_option;
+    if (option.empty() || !settings_.static_configs.contains(option)) return;
+    const auto configured =
+        static_cast<size_t>(config::ConfigView(settings_.static_configs).broker_int(option));
+    if (configured != topic.partitions.size())
         spdlog::warn("[{}] has {} partitions, {}={} of this broker has no effect", topic.name,
                      topic.partitions.size(), option, configured);
 }
 
-/// The partitions of such a topic that this broker leads coordinate the groups or transactional ids
-/// that fall to them; of the others that are here their state is kept, to take over at once.
+/// The partitions of such a topic that this broker leads coordinate the keys that fall to them;
+/// of the others that are here their state is kept, to take over at once.
 template <class Coordinators>
 void MetadataFollower::coordinate(Coordinators& coordinators, const metadata::Topic& topic,
                                   const std::set<base::PartitionIndex>& changed) {

@@ -22,6 +22,9 @@ class Partitions;
 namespace groups {
 class Coordinators;
 }
+namespace share::state {
+class Coordinators;
+}
 namespace transactions {
 class Coordinators;
 }
@@ -48,7 +51,7 @@ class MetadataFollower {
 
     MetadataFollower(const Settings&, io::Shards&, io::Shard& home, replication::Partitions&,
                      groups::Coordinators&, transactions::Coordinators&,
-                     std::vector<std::unique_ptr<Local>>& locals);
+                     share::state::Coordinators&, std::vector<std::unique_ptr<Local>>& locals);
 
     /// What the controller tells its subscribers; on the home shard.
     void take(metadata::ImagePtr, std::shared_ptr<const metadata::Delta>);
@@ -124,6 +127,7 @@ class MetadataFollower {
     replication::Partitions& partitions_;
     groups::Coordinators& groups_;
     transactions::Coordinators& transactions_;
+    share::state::Coordinators& share_state_;
     std::vector<std::unique_ptr<Local>>& locals_;
     absl::flat_hash_set<base::TopicPartition> here_;  // opened, or being opened
     /// By an image these went to other brokers. They are deleted once one says so that knows this

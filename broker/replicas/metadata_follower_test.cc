@@ -11,6 +11,7 @@
 #include "metadata/internal_topics.h"
 #include "metadata/records.h"
 #include "replication/partitions.h"
+#include "share/state/coordinators.h"
 #include "storage/store/memory_store.h"
 #include "transactions/coordinators.h"
 
@@ -36,7 +37,7 @@ class MetadataFollowerTest : public testing::Test {
         partitions = std::make_unique<replication::Partitions>(shards, disk, store, settings.id,
                                                                settings.log_dirs);
         follower = std::make_unique<MetadataFollower>(settings, shards, shards.at(0), *partitions,
-                                                      groups, transactions, locals);
+                                                      groups, transactions, share_state, locals);
         register_broker();
     }
     /// A new process of broker 1.
@@ -130,6 +131,8 @@ class MetadataFollowerTest : public testing::Test {
     groups::Coordinators groups{shards, {}, topics};
     StubOutside outside;
     transactions::Coordinators transactions{shards, {}, outside};
+    StubShareEnvironment share_environment;
+    share::state::Coordinators share_state{shards, {}, share_environment};
     std::vector<std::unique_ptr<Local>> locals;
     std::unique_ptr<replication::Partitions> partitions;
     std::unique_ptr<MetadataFollower> follower;
@@ -281,7 +284,7 @@ TEST_F(MetadataFollowerTest, WhatATopicThatExistsHasHereNeverGoes) {
     partitions = std::make_unique<replication::Partitions>(shards, disk, store, settings.id,
                                                            settings.log_dirs);
     follower = std::make_unique<MetadataFollower>(settings, shards, shards.at(0), *partitions,
-                                                  groups, transactions, locals);
+                                                  groups, transactions, share_state, locals);
     bool done = false;
     follower->remove_strays({{topic}, 0}, [&] { done = true; });
     shards.settle();

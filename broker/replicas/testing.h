@@ -4,6 +4,7 @@
 #include <string>
 
 #include "groups/topics.h"
+#include "share/state/environment.h"
 #include "transactions/environment.h"
 
 /// Stubs for testing a broker in isolation.
@@ -26,6 +27,12 @@ class StubOutside final : public transactions::Environment {
     }
     bool exists(const io::Shard&, const transactions::Partition&) const override { return true; }
     int16_t transaction_version(const io::Shard&) const override { return 2; }
+};
+
+class StubShareEnvironment final : public share::state::Environment {
+  public:
+    bool exists(const io::Shard&, const base::TopicPartition&) const override { return true; }
+    base::TimestampMs wall_clock() const override { return 0; }
 };
 
 }  // namespace broker

@@ -48,5 +48,6 @@ BidiReactor* answer_produces(AdmittedCall);
 WriteReactor* answer_fetches(AdmittedCall, const grpc::ByteBuffer& request);
 WriteReactor* answer_member(AdmittedCall, const grpc::ByteBuffer& request);
 WriteReactor* answer_markers(AdmittedCall, const grpc::ByteBuffer& request);
+WriteReactor* answer_share_state(AdmittedCall, const grpc::ByteBuffer& request);
 
 }  // namespace broker::rpc

@@ -44,7 +44,7 @@ struct Service::State {
     const std::shared_ptr<const transport::Security> security;
     Gate gate{kMostCalls};
     Gate relays{kMostRelays};
-    Gate transactions{kMostCalls};  // of other brokers; however many calls of clients there are
+    Gate coordination{kMostCalls};  // of other brokers; however many calls of clients there are
     std::atomic<size_t> turn{0};
     // By shard; there while the gates are open.
     std::vector<std::unique_ptr<KafkaClient>> kafka;
@@ -64,7 +64,8 @@ using RawMethods = v1::Broker::WithRawCallbackMethod_Produce<
     v1::Broker::WithRawCallbackMethod_Fetch<v1::Broker::WithRawCallbackMethod_ProduceStream<
         v1::Broker::WithRawCallbackMethod_FetchStream<v1::Broker::WithRawCallbackMethod_Relay<
             v1::Broker::WithRawCallbackMethod_AddToTransaction<
-                v1::Broker::WithRawCallbackMethod_WriteMarkers<RawKafkaMethods>>>>>>>;
+                v1::Broker::WithRawCallbackMethod_WriteMarkers<
+                    v1::Broker::WithRawCallbackMethod_ShareState<RawKafkaMethods>>>>>>>>;
 
 /// The messages are taken as bytes: what can't be read is refused in our words, and what is large
 /// is not copied more often than need be.
@@ -138,12 +139,16 @@ class Service::Methods final : public RawMethods {
     UnaryReactor* AddToTransaction(grpc::CallbackServerContext* context,
                                    const grpc::ByteBuffer* request,
                                    grpc::ByteBuffer* reply) override {
-        return admit(state_.transactions, *context, answer_one, Method::add_to_transaction,
+        return admit(state_.coordination, *context, answer_one, Method::add_to_transaction,
                      *request, *reply);
     }
     WriteReactor* WriteMarkers(grpc::CallbackServerContext* context,
                                const grpc::ByteBuffer* request) override {
-        return admit(state_.transactions, *context, answer_markers, *request);
+        return admit(state_.coordination, *context, answer_markers, *request);
+    }
+    WriteReactor* ShareState(grpc::CallbackServerContext* context,
+                             const grpc::ByteBuffer* request) override {
+        return admit(state_.coordination, *context, answer_share_state, *request);
     }
 
   private:
@@ -197,7 +202,7 @@ void Service::open(Services& services, const std::vector<std::unique_ptr<Local>>
     }
     state_->gate.open();
     state_->relays.open();
-    state_->transactions.open();
+    state_->coordination.open();
 }
 
 void Service::stop() {
@@ -207,7 +212,7 @@ void Service::stop() {
     };
     state_->gate.close();
     state_->relays.close();
-    state_->transactions.close();
+    state_->coordination.close();
     for (auto& calls : state_->calls)
         calls->host.local.shard.post([&calls = *calls, end] {
             calls.closed = true;
@@ -219,7 +224,7 @@ void Service::stop() {
     for (auto& kafka : state_->kafka) kafka->stop();
     state_->gate.wait();
     state_->relays.wait();
-    state_->transactions.wait();
+    state_->coordination.wait();
     for (auto& calls : state_->calls)
         io::run_on(calls->host.local.shard, [&calls = *calls] { calls.abort_timer.reset(); });
 }

@@ -71,7 +71,6 @@ NodeTest::NodeTest() {
     settings_.log_dirs = {folder_ + "/data"};
     settings_.metadata_dir = settings_.log_dirs.front();
     settings_.shards = 2;
-    settings_.offsets_partitions = 2;
     settings_.static_configs = {{"offsets.topic.num.partitions", "2"},
                                 {"default.replication.factor", "1"}};
     settings_.groups.initial_rebalance_delay_ms = 0;

@@ -187,7 +187,6 @@ class TwoNodes : public testing::Test {
         s.metadata_dir = s.log_dirs.front();
         s.shards = 2;
         s.static_configs["offsets.topic.num.partitions"] = "1";
-        s.offsets_partitions = 1;
         auto node = broker::Node::start(s, std::move(on));
         CHECK(node.ok()) << node.status();
         return *std::move(node);

@@ -1,0 +1,20 @@
+#pragma once
+#include "base/ids.h"
+#include "base/time.h"
+
+namespace io {
+class Shard;
+}
+
+namespace share::state {
+
+/// The broker's services for share coordinators. It must outlive them.
+struct Environment {
+    virtual ~Environment() = default;
+
+    /// Whether the partition exists in the metadata of the calling shard.
+    virtual bool exists(const io::Shard& here, const base::TopicPartition&) const = 0;
+    virtual base::TimestampMs wall_clock() const = 0;
+};
+
+}  // namespace share::state
