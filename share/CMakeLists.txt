@@ -10,3 +10,7 @@ moldau_library(share_state
 moldau_library(share_coordinator
     SOURCES state/coordinator.cc state/coordinators.cc
     DEPS share_state io records coordination spdlog::spdlog)
+
+moldau_test(share_state_test
+    SOURCES state/batches_test.cc state/coordinator_test.cc state/records_test.cc state/table_test.cc
+    DEPS share_coordinator)
