@@ -25,11 +25,11 @@ moldau_library(broker
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
         requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
-        requests/share_state_caller.cc requests/share_state_links.cc rpc/share_state_stream.cc
+        requests/share_state_caller.cc requests/share_state_links.cc
         requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
         rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
         rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
-        rpc/markers_stream.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
+        rpc/result_streams.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
         rpc/service.cc rpc/unary.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
     COLD

@@ -1,4 +1,4 @@
-#pragma once
+// The calls between brokers whose results are streamed: WriteMarkers and ShareState.
 #include <grpcpp/support/byte_buffer.h>
 #include <grpcpp/support/server_callback.h>
 
@@ -6,10 +6,16 @@
 #include <utility>
 #include <vector>
 
+#include "broker/peers/share_state_calls.h"
+#include "broker/peers/transaction_calls.h"
+#include "broker/requests/share_state_links.h"
+#include "broker/requests/transaction_links.h"
 #include "broker/rpc/server_call.h"
 #include "io/transport/convert.h"
 
 namespace broker::rpc {
+
+namespace {
 
 /// Serves a call whose request has many independent parts. No part waits for another, and results
 /// that are ready together are sent in one message: `encode(std::vector<Result>)`.
@@ -69,5 +75,55 @@ class ResultStream : public ServerCall<WriteReactor> {
     bool sending_ = false;
     const std::shared_ptr<bool> active_ = std::make_shared<bool>(true);  // false once finished
 };
+
+/// Serves a WriteMarkers call.
+class MarkersStream final : public ResultStream<MarkerWritten> {
+  public:
+    using ResultStream::ResultStream;
+
+  private:
+    void serve() override {
+        read_request(request_, read_markers, [this](const auto& markers) { write(markers); });
+    }
+
+    void write(const std::vector<MarkerToWrite>& markers) {
+        expect(markers.size());
+        auto& writer = host().services.transaction_links.writer();
+        for (size_t i = 0; i < markers.size(); ++i) {
+            const auto topic = host().local.newest->topic(markers[i].partition.topic);
+            if (topic) writer.write(shard(), topic->name, markers[i], result_callback(i));
+            else result_callback(i)(kafka::ErrorCode::unknown_topic_or_partition);
+        }
+    }
+};
+
+/// Serves a ShareState call from another broker to the share coordinators on this one.
+class ShareStateStream final : public ResultStream<ShareStateResult> {
+  public:
+    using ResultStream::ResultStream;
+
+  private:
+    void serve() override {
+        read_request(request_, read_share_state_requests,
+                     [this](auto requests) { submit(std::move(requests)); });
+    }
+
+    void submit(std::vector<share::state::Request> requests) {
+        expect(requests.size());
+        auto& coordinators = host().services.share_state_links.coordinators();
+        for (size_t i = 0; i < requests.size(); ++i)
+            coordinators.submit(shard(), std::move(requests[i]), result_callback(i));
+    }
+};
+
+}  // namespace
+
+WriteReactor* answer_markers(AdmittedCall call, const grpc::ByteBuffer& request) {
+    return (new MarkersStream(std::move(call), request))->start();
+}
+
+WriteReactor* answer_share_state(AdmittedCall call, const grpc::ByteBuffer& request) {
+    return (new ShareStateStream(std::move(call), request))->start();
+}
 
 }  // namespace broker::rpc
