@@ -30,7 +30,7 @@ moldau_library(broker
         rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
         rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
         rpc/result_streams.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
-        rpc/service.cc rpc/unary.cc
+        rpc/service.cc rpc/share_messages.cc rpc/share_sessions.cc rpc/share_stream.cc rpc/unary.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
     COLD
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
@@ -63,7 +63,7 @@ moldau_library(broker
         node/image_cluster.cc node/node.cc node/node_service.cc node/start_check.cc
         replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
-        rpc/donors.cc
+        rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
         settings.cc
     APART ${console_files}
     DEPS
@@ -93,6 +93,7 @@ moldau_test(broker_test
         requests/transaction_gate_test.cc requests/transaction_links_test.cc requests/tunnel_test.cc
         rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_translation_test.cc
         rpc/message_test.cc rpc/produce_queues_test.cc rpc/replies_test.cc
+        rpc/consumer_member_test.cc rpc/share_messages_test.cc rpc/share_sessions_test.cc
         shard/client_usage_test.cc shard/coalesced_request_test.cc shard/decision_cache_test.cc shard/departures_test.cc
         shard/fetch_session_test.cc shard/log_limiter_test.cc shard/topic_waits_test.cc
     DEPS broker

@@ -48,22 +48,23 @@ base::Result<base::Bytes> read_whole_response(
 
 }  // namespace
 
+struct KafkaClient::Connection {
+    std::optional<base::BrokerId> broker;  // empty: it serves one request, which is routed
+    std::shared_ptr<Relay> relay = nullptr;
+    std::weak_ptr<PendingRequest> request = {};  // the latest
+};
+
 class KafkaClient::PendingRequest final : public Responder,
                                           public std::enable_shared_from_this<PendingRequest> {
   public:
-    PendingRequest(KafkaClient& client, Done done) : client_(client), done_(std::move(done)) {}
+    PendingRequest(KafkaClient& client, std::shared_ptr<Connection> connection, Done done)
+        : client_(client), connection_(std::move(connection)), done_(std::move(done)) {}
 
     void begin(const Caller& caller, const base::Bytes& bytes, std::chrono::milliseconds timeout) {
         auto& local = client_.local_;
-        relay_ = std::make_shared<Relay>(
-            client_.services_, local,
-            rpc::RelayedClient{caller.address, HttpSettings::kListener, caller.principal},
-            Relay::Events{.room = [] { return true; },
-                          .lost =
-                              [weak = weak_from_this()](const std::string& why) {
-                                  if (const auto self = weak.lock())
-                                      self->finish(base::unavailable(why));
-                              }});
+        if (connection_->relay == nullptr) connection_->relay = open_relay(caller);
+        connection_->request = weak_from_this();
+        relay_ = connection_->relay;
         watch(timeout);
         Frame frame = frame_of(base::View(bytes).subspan(kafka::frame_size_bytes));
         const auto request = kafka::read_request(frame.bytes);
@@ -76,9 +77,12 @@ class KafkaClient::PendingRequest final : public Responder,
                                             .listener = HttpSettings::kListener,
                                             .principal = caller.principal,
                                             .frame = std::move(frame),
-                                            .relay = relay_});
+                                            .relay = connection_->broker ? nullptr : relay_});
         quota_.emplace(*call_, std::nullopt).start(nullptr, [this, request = *request](bool) {
             const RequestTime time(call_);
+            const auto to = connection_->broker;
+            if (to && *to != client_.services_.settings.id)
+                return relay_->pass_on(*to, std::move(call_->frame), shared_from_this());
             dispatch(request, call_, shared_from_this());
         });
     }
@@ -106,18 +110,32 @@ class KafkaClient::PendingRequest final : public Responder,
         const auto self = shared_from_this();
         client_.pending_.erase(self);
         quota_->cancel();
-        relay_->close();
+        if (!connection_->broker || !response.ok())
+            std::exchange(connection_->relay, nullptr)->close();
         std::exchange(done_, nullptr)(std::move(response));
         // Deferred, because this may be running inside the timer or the relay.
         client_.local_.shard.post([self] {
             self->timer_.reset();
             self->relay_.reset();
+            self->connection_.reset();
             self->quota_.reset();
             self->call_.reset();
         });
     }
 
   private:
+    std::shared_ptr<Relay> open_relay(const Caller& caller) {
+        auto lost = [weak = std::weak_ptr(connection_)](const std::string& why) {
+            const auto connection = weak.lock();
+            if (const auto request = connection ? connection->request.lock() : nullptr)
+                request->finish(base::unavailable(why));
+        };
+        return std::make_shared<Relay>(
+            client_.services_, client_.local_,
+            rpc::RelayedClient{caller.address, HttpSettings::kListener, caller.principal},
+            Relay::Events{.room = [] { return true; }, .lost = std::move(lost)});
+    }
+
     /// Enforces the timeout, and gives up on fenced brokers: one that hangs may never respond.
     void watch(std::chrono::milliseconds timeout) {
         constexpr std::chrono::milliseconds check_interval{1000};
@@ -134,6 +152,7 @@ class KafkaClient::PendingRequest final : public Responder,
     }
 
     KafkaClient& client_;
+    std::shared_ptr<Connection> connection_;
     Done done_;
     std::unique_ptr<io::Timer> timer_;
     std::shared_ptr<Relay> relay_;
@@ -145,15 +164,21 @@ KafkaClient::KafkaClient(Services& services, Local& local) : services_(services)
 
 KafkaClient::~KafkaClient() = default;
 
+std::shared_ptr<KafkaClient::Connection> KafkaClient::connect(base::BrokerId broker) {
+    return std::make_shared<Connection>(Connection{.broker = broker});
+}
+
 void KafkaClient::send(const Caller& caller, base::Bytes request, Done done,
-                       std::chrono::milliseconds timeout) {
-    local_.shard.post(
-        [this, caller, request = std::move(request), done = std::move(done), timeout]() mutable {
-            if (stopped_) return done(base::unavailable(kBrokerStopping));
-            const auto pending = std::make_shared<PendingRequest>(*this, std::move(done));
-            pending_.insert(pending);
-            pending->begin(caller, request, timeout);
-        });
+                       std::chrono::milliseconds timeout, std::shared_ptr<Connection> connection) {
+    if (connection == nullptr) connection = std::make_shared<Connection>();
+    local_.shard.post([this, caller, request = std::move(request), done = std::move(done), timeout,
+                       connection = std::move(connection)]() mutable {
+        if (stopped_) return done(base::unavailable(kBrokerStopping));
+        const auto pending =
+            std::make_shared<PendingRequest>(*this, std::move(connection), std::move(done));
+        pending_.insert(pending);
+        pending->begin(caller, request, timeout);
+    });
 }
 
 void KafkaClient::stop() {

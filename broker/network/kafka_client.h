@@ -25,12 +25,20 @@ class KafkaClient {
     /// Receives the response without its size prefix, or an error.
     using Done = base::Function<void(base::Result<base::Bytes>)>;
 
+    /// A lasting connection to one broker, for requests whose session ends with their connection.
+    /// It carries one request at a time, is reopened after a failure, and is destroyed on the
+    /// shard.
+    struct Connection;
+    static std::shared_ptr<Connection> connect(base::BrokerId);
+
     KafkaClient(Services&, Local&);
     ~KafkaClient();
 
     /// `request` is a whole frame. `done` is called once, never inline, on the shard. Thread-safe.
+    /// Without a connection, the request determines the broker.
     void send(const Caller&, base::Bytes request, Done done,
-              std::chrono::milliseconds timeout = std::chrono::seconds(10));
+              std::chrono::milliseconds timeout = std::chrono::seconds(10),
+              std::shared_ptr<Connection> = nullptr);
     /// Fails all pending and future requests. Blocks; must not be called on the shard.
     void stop();
 

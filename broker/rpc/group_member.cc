@@ -5,10 +5,9 @@
 
 #include "broker/peers/proto_messages.h"
 #include "broker/rpc/kafka_translation.h"
-#include "controller/decisions/names.h"
 #include "kafka/consumer_assignment.h"
 #include "kafka/consumer_protocol.h"
-#include "kafka/header.h"
+#include "kafka/grpc_member.h"
 #include "kafka/messages/leave_group.h"
 #include "proto/broker.pb.h"
 
@@ -20,45 +19,24 @@ using std::chrono::milliseconds;
 namespace {
 
 constexpr size_t kMaxJoinBytes = 256 << 10;
-/// The coordinator removes a member that sends no heartbeat for this long.
-constexpr milliseconds kSessionTimeout{10'000};
-constexpr milliseconds kHeartbeatInterval{2000};
-/// Clients abandon a broker that stalls for longer, and rejoin through another one.
-constexpr milliseconds kClientFailoverTimeout{3000};
-/// How long the group waits for a member to rejoin.
-constexpr milliseconds kRebalanceTimeout{60'000};
-/// JoinGroup and SyncGroup wait for the other members; all other requests use the shorter timeout.
-constexpr milliseconds kJoinTimeout = kRebalanceTimeout + kSessionTimeout,
-                       kCoordinatorTimeout{10'000};
-/// A join that keeps being rejected for this long fails.
-constexpr milliseconds kJoinRetryTimeout = 2 * kRebalanceTimeout;
-
-template <class Response>
-Response decode_group_response(const base::Result<base::Bytes>& bytes, kafka::Version version) {
-    if (bytes.ok()) {
-        if (auto response = kafka::decode_response<Response>(*bytes, version); response.ok())
-            return *std::move(response);
-    }
-    Response failed;
-    failed.error_code = ErrorCode::network_exception;
-    return failed;
-}
+/// JoinGroup and SyncGroup wait for the other members.
+constexpr milliseconds kJoinTimeout =
+    member_rebalance_timeout + milliseconds(kafka::grpc_session_timeout_ms);
 
 }  // namespace
 
 base::Result<GroupJoinRequest> read_join_group(base::View message) {
     ASSIGN_OR_RETURN(const auto in,
                      parse_proto<moldau::broker::v1::JoinGroupRequest>(message, kMaxJoinBytes));
-    if (in.topics().empty()) return base::invalid("topics are required");
-    RETURN_IF_ERROR(check_topic_count(static_cast<size_t>(in.topics_size())));
-    RETURN_IF_ERROR(check_string_length(in.group_id()));
-    RETURN_IF_ERROR(check_string_length(in.member_id()));
-    // The other members parse these names too, and some clients fail on an invalid one.
-    for (const auto& topic : in.topics())
-        if (const auto reason = controller::refused_name(topic)) return base::invalid(*reason);
-    std::vector<std::string> topics(in.topics().begin(), in.topics().end());
-    return GroupJoinRequest{
-        .group = in.group_id(), .topics = std::move(topics), .member_id = in.member_id()};
+    GroupJoinRequest out{.group = in.group_id(),
+                         .topics = {in.topics().begin(), in.topics().end()},
+                         .member_id = in.member_id(),
+                         .incremental = in.incremental(),
+                         .generation = in.generation_id()};
+    RETURN_IF_ERROR(check_subscription(out.group, out.topics));
+    RETURN_IF_ERROR(check_string_length(out.member_id));
+    for (const auto& row : in.owned()) out.owned[row.topic()].push_back(row.partition());
+    return out;
 }
 
 base::Bytes encode(const Assignment& assignment) {
@@ -67,6 +45,7 @@ base::Bytes encode(const Assignment& assignment) {
     out.set_member_id(assignment.member_id);
     out.set_generation_id(assignment.generation);
     out.set_revoked(assignment.revoked);
+    out.set_incremental(assignment.incremental);
     for (const auto& [topic, indexes] : assignment.partitions)
         for (const auto index : indexes) {
             auto& row = *out.add_partitions();
@@ -76,7 +55,7 @@ base::Bytes encode(const Assignment& assignment) {
     return serialize_proto(out);
 }
 
-GroupMember::GroupMember(std::unique_ptr<Broker> broker, GroupJoinRequest request,
+GroupMember::GroupMember(std::shared_ptr<MemberBroker> broker, GroupJoinRequest request,
                          AssignmentCallback on_assignment)
     : broker_(std::move(broker)),
       join_request_(std::move(request)),
@@ -88,9 +67,9 @@ template <class Response, class Request>
 void GroupMember::send(const Request& request, kafka::Version version, milliseconds timeout,
                        void (GroupMember::*on_response)(const Response&)) {
     broker_->send(
-        kafka::encode_request(0, "grpc", request, version).bytes,
+        member_frame(request, version),
         [self = shared_from_this(), version, on_response](const base::Result<base::Bytes>& bytes) {
-            ((*self).*on_response)(decode_group_response<Response>(bytes, version));
+            ((*self).*on_response)(decode_member_response<Response>(bytes, version));
         },
         timeout);
 }
@@ -101,14 +80,14 @@ void GroupMember::join() {
         [self = shared_from_this()](const base::Result<base::Bytes>&) {
             if (!self->ended_) self->send_join();
         },
-        kCoordinatorTimeout);
+        member_request_timeout);
 }
 
 void GroupMember::send_join() {
     kafka::JoinGroupRequest request;
     request.group_id = join_request_.group;
-    request.session_timeout_ms = static_cast<int32_t>(kSessionTimeout.count());
-    request.rebalance_timeout_ms = static_cast<int32_t>(kRebalanceTimeout.count());
+    request.session_timeout_ms = kafka::grpc_session_timeout_ms;
+    request.rebalance_timeout_ms = static_cast<int32_t>(member_rebalance_timeout.count());
     request.member_id = assignment_.member_id;
     request.protocol_type = "consumer";
     request.protocols.push_back(
@@ -145,7 +124,7 @@ std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> GroupMember::as
         subscribed = kafka::read_subscription(member.metadata).value_or(std::vector<std::string>{});
         for (const auto& topic : subscribed)
             if (const auto [row, is_new] = partition_counts_.try_emplace(topic); is_new)
-                row->second = broker_->partition_count(topic);
+                row->second = partition_count(topic);
     }
     std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> out;
     for (const auto& [member, partitions] : kafka::assign_ranges(topics, partition_counts_))
@@ -171,18 +150,24 @@ void GroupMember::on_sync_response(const kafka::SyncGroupResponse& response) {
 }
 
 void GroupMember::schedule_heartbeat() {
-    timer_ = broker_->shard().after(kHeartbeatInterval, [this] { send_heartbeat(); });
+    timer_ = broker_->shard().after(member_heartbeat_interval, [this] { send_heartbeat(); });
+}
+
+/// Returns 0 if the topic does not exist.
+int32_t GroupMember::partition_count(const std::string& name) const {
+    const auto topic = broker_->topic(name);
+    return topic ? static_cast<int32_t>(topic->partitions.size()) : 0;
 }
 
 bool GroupMember::partition_counts_changed() const {
     return std::ranges::any_of(partition_counts_, [this](const auto& row) {
-        return broker_->partition_count(row.first) != row.second;
+        return partition_count(row.first) != row.second;
     });
 }
 
 void GroupMember::send_heartbeat() {
     const auto now = broker_->shard().now();
-    if (assignment_.revoked && now - revoked_at_ > kRebalanceTimeout.count())
+    if (assignment_.revoked && now - revoked_at_ > member_rebalance_timeout.count())
         return fail(ErrorCode::unknown_member_id);
     // The member that made the assignment is the one to notice new partitions.
     if (partition_counts_changed()) revoke();
@@ -192,7 +177,7 @@ void GroupMember::send_heartbeat() {
     request.group_id = join_request_.group;
     request.generation_id = assignment_.generation;
     request.member_id = assignment_.member_id;
-    send<kafka::HeartbeatResponse>(request, 4, kCoordinatorTimeout,
+    send<kafka::HeartbeatResponse>(request, 4, member_request_timeout,
                                    &GroupMember::on_heartbeat_response);
 }
 
@@ -224,7 +209,7 @@ void GroupMember::on_rejected(ErrorCode error) {
     const bool is_retriable = error == ErrorCode::unknown_member_id ||
                               error == ErrorCode::illegal_generation ||
                               error == ErrorCode::rebalance_in_progress || kafka::retriable(error);
-    if (!is_retriable || now - *rejected_since_ > kJoinRetryTimeout.count()) return fail(error);
+    if (!is_retriable || now - *rejected_since_ > join_retry_timeout.count()) return fail(error);
     if (error == ErrorCode::unknown_member_id) assignment_.member_id.clear();
     timer_ = broker_->shard().after(milliseconds(retry_backoff.delay_ms(retries_++)),
                                     [this] { join(); });
@@ -246,7 +231,7 @@ void GroupMember::end(bool will_rejoin) {
 /// through another broker by now, with the same member id.
 bool GroupMember::is_stalled() const {
     return last_response_at_ &&
-           broker_->shard().now() - *last_response_at_ > kClientFailoverTimeout.count();
+           broker_->shard().now() - *last_response_at_ > client_failover_timeout.count();
 }
 
 /// Returns false if the member was already stopped.
@@ -258,10 +243,8 @@ bool GroupMember::stop() {
 void GroupMember::leave() {
     if (assignment_.member_id.empty()) return;
     broker_->send(
-        kafka::encode_request(0, "grpc",
-                              leave_group_request(join_request_.group, assignment_.member_id), 5)
-            .bytes,
-        [self = shared_from_this()](const base::Result<base::Bytes>&) {}, kCoordinatorTimeout);
+        member_frame(leave_group_request(join_request_.group, assignment_.member_id), 5),
+        [self = shared_from_this()](const base::Result<base::Bytes>&) {}, member_request_timeout);
 }
 
 }  // namespace broker::rpc

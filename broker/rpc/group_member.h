@@ -10,8 +10,7 @@
 #include "base/function.h"
 #include "base/ids.h"
 #include "base/status.h"
-#include "broker/network/kafka_client.h"
-#include "broker/rpc/operation.h"
+#include "broker/rpc/member_broker.h"
 #include "io/shard.h"
 #include "kafka/errors.h"
 #include "kafka/messages/heartbeat.h"
@@ -20,10 +19,16 @@
 
 namespace broker::rpc {
 
+using PartitionsByTopic = std::map<std::string, std::vector<base::PartitionIndex>, std::less<>>;
+
 struct GroupJoinRequest {
     std::string group;
     std::vector<std::string> topics;
     std::string member_id;  // empty for a new member
+    /// The client can follow a ConsumerMember. Only that uses the other two.
+    bool incremental = false;
+    int32_t generation = 0;
+    PartitionsByTopic owned = {};
 };
 /// Fails with kInvalidArgument if the message is malformed or invalid.
 base::Result<GroupJoinRequest> read_join_group(base::View message);
@@ -33,31 +38,20 @@ struct Assignment {
     kafka::Error error = {};  // if set, the client is no longer a member
     std::string member_id = {};
     int32_t generation = -1;
-    std::map<std::string, std::vector<base::PartitionIndex>, std::less<>> partitions = {};
-    bool revoked = false;  // the group is about to rebalance
+    PartitionsByTopic partitions = {};
+    bool revoked = false;      // the client must join again
+    bool incremental = false;  // the client may keep reading `partitions` meanwhile
 };
 base::Bytes encode(const Assignment&);
 
-/// A consumer group member that acts for a gRPC client: it joins the group, assigns partitions if
-/// it is chosen as the group's leader, and sends heartbeats. Runs on its Broker's shard.
+/// A classic group member that acts for a gRPC client: it joins the group, assigns partitions if it
+/// is chosen as the group's leader, and sends heartbeats. Runs on its broker's shard.
 class GroupMember : public std::enable_shared_from_this<GroupMember> {
   public:
-    /// Sends requests with the client's principal. Lives until the last response arrives, which may
-    /// be after end().
-    class Broker {
-      public:
-        virtual ~Broker() = default;
-        virtual io::Shard& shard() = 0;
-        /// Same contract as KafkaClient's.
-        virtual void send(base::Bytes request, KafkaClient::Done,
-                          std::chrono::milliseconds timeout) = 0;
-        /// Returns 0 if the topic does not exist.
-        virtual int32_t partition_count(const std::string& topic) const = 0;
-    };
     using AssignmentCallback = base::Function<void(const Assignment&)>;
     /// `on_assignment` runs once with the assigned partitions and again when they are revoked, or
     /// one last time with an error. It never runs after end().
-    GroupMember(std::unique_ptr<Broker>, GroupJoinRequest, AssignmentCallback on_assignment);
+    GroupMember(std::shared_ptr<MemberBroker>, GroupJoinRequest, AssignmentCallback on_assignment);
 
     void join();
     /// Called when the gRPC call ends. Leaves the group, unless the client is expected to rejoin
@@ -82,9 +76,10 @@ class GroupMember : public std::enable_shared_from_this<GroupMember> {
     void leave();
     std::vector<kafka::SyncGroupRequest::SyncGroupRequestAssignment> assign_partitions(
         const kafka::JoinGroupResponse&);
+    int32_t partition_count(const std::string& name) const;
     bool partition_counts_changed() const;
 
-    const std::unique_ptr<Broker> broker_;
+    const std::shared_ptr<MemberBroker> broker_;
     const GroupJoinRequest join_request_;
     AssignmentCallback on_assignment_;
     Assignment assignment_;

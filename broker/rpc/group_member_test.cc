@@ -2,12 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include <deque>
-
-#include "io/fake_shards.h"
+#include "broker/rpc/member_fixture.h"
 #include "kafka/consumer_protocol.h"
-#include "kafka/header.h"
-#include "kafka/messages/find_coordinator.h"
 #include "kafka/messages/leave_group.h"
 #include "proto/broker.pb.h"
 
@@ -22,61 +18,23 @@ using testing::SizeIs;
 
 using Indexes = std::vector<base::PartitionIndex>;
 
-/// Fakes the member's broker. Each test responds in place of the coordinator.
-class GroupMemberTest : public testing::Test {
+class GroupMemberTest : public MemberFixture {
   protected:
-    struct PendingRequest {
-        base::Bytes frame;
-        KafkaClient::Done done;
-    };
-    class Broker final : public GroupMember::Broker {
-      public:
-        explicit Broker(GroupMemberTest& test) : test_(test) {}
-        ~Broker() override { test_.broker_destroyed_ = true; }
-        io::Shard& shard() override { return test_.shards_.at(0); }
-        void send(base::Bytes request, KafkaClient::Done done, milliseconds) override {
-            test_.requests_.push_back({std::move(request), std::move(done)});
-        }
-        int32_t partition_count(const std::string& topic) const override {
-            const auto found = test_.topics_.find(topic);
-            return found == test_.topics_.end() ? 0 : found->second;
-        }
-
-      private:
-        GroupMemberTest& test_;
-    };
-
-    void SetUp() override { start_member(""); }
+    void SetUp() override {
+        set_topic("orders", {0, 0, 0});
+        set_topic("returns", {0});
+        start_member("");
+    }
     void start_member(const std::string& member_id) {
         assignments_.clear();
         requests_.clear();
         member_ = std::make_shared<GroupMember>(
-            std::make_unique<Broker>(*this), GroupJoinRequest{"readers", {"orders"}, member_id},
+            broker(), GroupJoinRequest{"readers", {"orders"}, member_id},
             [this](const Assignment& assignment) { assignments_.push_back(assignment); });
         broker_destroyed_ = false;
         member_->join();
     }
 
-    /// Responds to the next request, which must be of type `Request`, and returns it.
-    template <class Request, class Response>
-    Request respond(const Response& response) {
-        EXPECT_FALSE(requests_.empty()) << "nothing is asked";
-        if (requests_.empty()) return {};
-        auto pending = std::move(requests_.front());
-        requests_.pop_front();
-        const auto frame = base::View(pending.frame).subspan(kafka::frame_size_bytes);
-        const auto head = kafka::read_request(frame);
-        EXPECT_EQ(head->api->key, Request::api.key) << head->api->name;
-        if (head->api->key != Request::api.key) return {};
-        const auto version = head->header.api_version;
-        auto request = kafka::decode<Request>(head->body, version);
-        const auto bytes = kafka::encode_response(0, response, version).bytes;
-        pending.done(base::Bytes(bytes.begin() + kafka::frame_size_bytes, bytes.end()));
-        return *std::move(request);
-    }
-    void find_coordinator() {
-        respond<kafka::FindCoordinatorRequest>(kafka::FindCoordinatorResponse{});
-    }
     kafka::JoinGroupRequest join(ErrorCode error, const std::string& member_id) {
         kafka::JoinGroupResponse response;
         response.error_code = error;
@@ -105,11 +63,7 @@ class GroupMemberTest : public testing::Test {
         EXPECT_EQ(request.generation_id, 4);
     }
 
-    io::FakeShards shards_;
-    std::map<std::string, int32_t> topics_{{"orders", 3}, {"returns", 1}};
     std::vector<Assignment> assignments_;
-    bool broker_destroyed_ = false;  // the member has no request in flight
-    std::deque<PendingRequest> requests_;
     std::shared_ptr<GroupMember> member_;
 };
 
@@ -184,7 +138,7 @@ TEST_F(GroupMemberTest, NewPartitionsTriggerARebalance) {
     join_as_leader({{"orders", 0}});
     heartbeat(ErrorCode::none);
     EXPECT_THAT(assignments_, SizeIs(1));
-    topics_["returns"] = 2;
+    set_topic("returns", {0, 0});
     heartbeat(ErrorCode::none);
     ASSERT_THAT(assignments_, SizeIs(2));
     EXPECT_TRUE(assignments_[1].revoked);

@@ -4,47 +4,15 @@
 #include <deque>
 #include <utility>
 
-#include "broker/requests/rights.h"
+#include "broker/rpc/consumer_member.h"
 #include "broker/rpc/group_member.h"
-#include "broker/rpc/kafka_call.h"
 #include "broker/rpc/reply_memory.h"
 #include "broker/rpc/server_call.h"
+#include "metadata/features.h"
 
 namespace broker::rpc {
 
 namespace {
-
-/// Applies the check that a Kafka consumer's Metadata request would: DESCRIBE on each topic.
-std::optional<kafka::Error> check_topics_visible(const Call& call,
-                                                 const std::vector<std::string>& topics) {
-    constexpr auto describe_topic = kafka::right(
-        kafka::ApiKey::metadata, rights::Operation::describe, rights::ResourceType::topic);
-    for (const auto& topic : topics)
-        if (auto error = authorization_error(call, describe_topic, topic)) return error;
-    return std::nullopt;
-}
-
-/// Counts as an active call until the member's last request completes.
-class MemberBroker final : public GroupMember::Broker {
-  public:
-    MemberBroker(Host& host, const Client& client, std::shared_ptr<const Pass> pass)
-        : pass_(std::move(pass)), host_(host), client_info_(client_info_of(client)) {}
-
-    io::Shard& shard() override { return host_.local.shard; }
-    void send(base::Bytes request, KafkaClient::Done done,
-              std::chrono::milliseconds timeout) override {
-        host_.kafka.send(client_info_, std::move(request), std::move(done), timeout);
-    }
-    int32_t partition_count(const std::string& name) const override {
-        const auto topic = host_.local.image->topic(name);
-        return topic ? static_cast<int32_t>(topic->partitions.size()) : 0;
-    }
-
-  private:
-    const std::shared_ptr<const Pass> pass_;
-    Host& host_;
-    const KafkaClient::Caller client_info_;
-};
 
 /// Serves a JoinGroup call. The client is a member of the group for as long as the call lasts.
 class GroupStream final : public ServerCall<WriteReactor> {
@@ -81,13 +49,25 @@ class GroupStream final : public ServerCall<WriteReactor> {
     void join(GroupJoinRequest request) {
         if (auto error = check_topics_visible(*call_of(host(), client_), request.topics))
             return notify({.error = *std::move(error)});
+        if (!request.incremental || !metadata::consumer_groups_served(*host().local.image))
+            return join_classic(std::move(request));
+        consumer_member_ = std::make_shared<ConsumerMember>(
+            member_broker(host(), client_, pass()), request,
+            [this](const Assignment& assignment) { notify(assignment); },
+            [this, request] { join_classic(request); });
+        consumer_member_->join();
+    }
+
+    void join_classic(GroupJoinRequest request) {
         member_ = std::make_shared<GroupMember>(
-            std::make_unique<MemberBroker>(host(), client_, pass()), std::move(request),
+            member_broker(host(), client_, pass()), std::move(request),
             [this](const Assignment& assignment) { notify(assignment); });
         member_->join();
     }
 
     void notify(const Assignment& assignment) {
+        // Each incremental assignment supersedes the earlier ones.
+        if (assignment.incremental) pending_.clear();
         pending_.push_back(assignment);
         failed_ = assignment.error.code != kafka::ErrorCode::none;
         write();
@@ -115,13 +95,15 @@ class GroupStream final : public ServerCall<WriteReactor> {
     void on_finish() override {
         reservation_.cancel();
         if (member_) member_->end(will_rejoin_);
+        if (consumer_member_) consumer_member_->end(will_rejoin_);
     }
 
     grpc::ByteBuffer request_;
     ReplyReservation reservation_;
     ReplyMemory reply_memory_;
     std::shared_ptr<GroupMember> member_;
-    std::deque<Assignment> pending_;  // at most two
+    std::shared_ptr<ConsumerMember> consumer_member_;  // stopped if there is a member_
+    std::deque<Assignment> pending_;                   // at most three
     grpc::ByteBuffer reply_;
     bool writing_ = false;
     bool will_rejoin_ = false;

@@ -158,6 +158,12 @@ base::Result<Request> commit_request(const v1::OffsetCommitRequest& input) {
     ASSIGN_OR_RETURN(out.topics, group_by_topic<Topic>(input.offsets(), add_row));
     return out;
 }
+/// Clients know one error for a stale generation, whichever protocol their group uses.
+ErrorCode commit_error(ErrorCode code) {
+    const bool stale =
+        code == ErrorCode::stale_member_epoch || code == ErrorCode::group_id_not_found;
+    return stale ? ErrorCode::illegal_generation : code;
+}
 template <class Response>
 v1::OffsetCommitReply commit_reply(const Response& response) {
     v1::OffsetCommitReply out;
@@ -166,7 +172,7 @@ v1::OffsetCommitReply commit_reply(const Response& response) {
             auto& row = *out.add_offsets();
             row.set_topic(topic.name);
             row.set_partition(partition.partition_index);
-            set_reply_error(row, partition.error_code);
+            set_reply_error(row, commit_error(partition.error_code));
         }
     return out;
 }
@@ -325,7 +331,7 @@ base::Result<TranslatedRequest> translate_offset_commit(base::View message) {
             return base::invalid("producer_id and producer_epoch require a transactional_id");
         ASSIGN_OR_RETURN(const auto request, commit_request<kafka::OffsetCommitRequest>(input));
         return make_translation<kafka::OffsetCommitResponse>(
-            {.id = input.group_id()}, request, 8, commit_reply<kafka::OffsetCommitResponse>);
+            {.id = input.group_id()}, request, 9, commit_reply<kafka::OffsetCommitResponse>);
     }
     ASSIGN_OR_RETURN(auto request, commit_request<kafka::TxnOffsetCommitRequest>(input));
     RETURN_IF_ERROR(copy_producer(input, request));

@@ -47,6 +47,7 @@ UnaryReactor* answer_one(AdmittedCall, Method, const grpc::ByteBuffer& request,
 BidiReactor* answer_produces(AdmittedCall);
 WriteReactor* answer_fetches(AdmittedCall, const grpc::ByteBuffer& request);
 WriteReactor* answer_member(AdmittedCall, const grpc::ByteBuffer& request);
+BidiReactor* answer_share_consumer(AdmittedCall);
 WriteReactor* answer_markers(AdmittedCall, const grpc::ByteBuffer& request);
 WriteReactor* answer_share_state(AdmittedCall, const grpc::ByteBuffer& request);
 

@@ -43,22 +43,6 @@ std::string text_of(std::string_view key) {
     return out;
 }
 
-void put_record(base::Bytes& out, base::Bytes& scratch, const kafka::Record& record) {
-    using Record = v1::Record;
-    scratch.clear();
-    if (record.key) base::put_field(scratch, Record::kKeyFieldNumber, *record.key);
-    if (record.value) base::put_field(scratch, Record::kValueFieldNumber, *record.value);
-    for (const auto& header : record.headers) {
-        base::Bytes one;
-        base::put_field(one, v1::Header::kKeyFieldNumber, text_of(header.key));
-        if (header.value) base::put_field(one, v1::Header::kValueFieldNumber, *header.value);
-        base::put_field(scratch, Record::kHeadersFieldNumber, one);
-    }
-    base::put_field(scratch, Record::kTimestampMsFieldNumber, record.timestamp);
-    base::put_field(scratch, Record::kOffsetFieldNumber, record.offset);
-    base::put_field(out, v1::FetchReply::kRecordsFieldNumber, scratch);
-}
-
 /// Decodes records from batches into a reply, from an offset on, until there is no more room.
 class Decoder {
   public:
@@ -98,7 +82,7 @@ class Decoder {
                 next_ = record.offset;
                 return false;
             }
-            put_record(out_, scratch_, record);
+            put_record(out_, v1::FetchReply::kRecordsFieldNumber, record, scratch_);
         }
         if (!reader.ok()) return base::data_loss(std::string(reader.error()));
         return true;
@@ -164,6 +148,23 @@ FetchBytes failed(FetchHead told, ErrorCode code, const base::Status& why) {
 
 }  // namespace
 
+void put_record(base::Bytes& out, uint32_t number, const kafka::Record& record,
+                base::Bytes& scratch) {
+    using Record = v1::Record;
+    scratch.clear();
+    if (record.key) base::put_field(scratch, Record::kKeyFieldNumber, *record.key);
+    if (record.value) base::put_field(scratch, Record::kValueFieldNumber, *record.value);
+    for (const auto& header : record.headers) {
+        base::Bytes one;
+        base::put_field(one, v1::Header::kKeyFieldNumber, text_of(header.key));
+        if (header.value) base::put_field(one, v1::Header::kValueFieldNumber, *header.value);
+        base::put_field(scratch, Record::kHeadersFieldNumber, one);
+    }
+    base::put_field(scratch, Record::kTimestampMsFieldNumber, record.timestamp);
+    base::put_field(scratch, Record::kOffsetFieldNumber, record.offset);
+    base::put_field(out, number, scratch);
+}
+
 base::Bytes encode(const AppendOutcome& outcome, base::PartitionIndex partition) {
     const bool appended = outcome.error.code == ErrorCode::none;
     v1::ProduceReply out;
@@ -212,14 +213,20 @@ FetchBytes encode(const FetchHead& told) {
 }
 
 RenderRoom RenderRoom::first(const FetchAsk& ask, const std::vector<storage::FileSlice>& slices) {
-    constexpr size_t least = 64 << 10;
-    RenderRoom out;
-    for (const auto& slice : slices) out.files += slice.size;
-    if (ask.form == Form::batches) return out;
-    out.batch = std::clamp(out.files, least, kMostDecompressedBytes);
-    out.reply = std::min<size_t>(ask.max_bytes, least + 8 * out.files);
+    size_t files = 0;
+    for (const auto& slice : slices) files += slice.size;
+    auto out = ask.form == Form::batches ? RenderRoom{} : for_records(files, ask.max_bytes);
+    out.files = files;
     return out;
 }
+
+RenderRoom RenderRoom::for_records(size_t batch_bytes, size_t max_reply_bytes) {
+    constexpr size_t min_bytes = 64 << 10;
+    return {.batch = std::clamp(batch_bytes, min_bytes, kMostDecompressedBytes),
+            .reply = std::min(max_reply_bytes, min_bytes + 8 * batch_bytes)};
+}
+
+bool RenderRoom::can_grow() const { return batch < kMostDecompressedBytes; }
 
 RenderRoom RenderRoom::more() const {
     RenderRoom out = *this;
@@ -236,8 +243,7 @@ std::optional<FetchBytes> render(const FetchAsk& ask, FetchHead told,
     if (!buffer.ok()) return failed(told, ErrorCode::kafka_storage_error, buffer.status());
     if (ask.form == Form::batches) return batches_of(told, *std::move(buffer));
     auto decoded = records_of(ask, told, *buffer, room);
-    if (absl::IsResourceExhausted(decoded.status()) && room.batch < kMostDecompressedBytes)
-        return std::nullopt;
+    if (absl::IsResourceExhausted(decoded.status()) && room.can_grow()) return std::nullopt;
     return decoded.ok() ? *std::move(decoded)
                         : failed(told, ErrorCode::corrupt_message, decoded.status());
 }

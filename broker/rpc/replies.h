@@ -8,6 +8,7 @@
 #include "broker/rpc/asks.h"
 #include "kafka/errors.h"
 #include "kafka/messages/fetch.h"
+#include "kafka/records/records.h"
 
 /// The replies of proto/broker.proto. Pure but for reading the files of what is fetched.
 namespace broker::rpc {
@@ -15,6 +16,9 @@ namespace broker::rpc {
 base::Bytes encode(const AppendOutcome&, base::PartitionIndex);
 /// Of another broker. kInvalidArgument if it can't be read.
 base::Result<AppendOutcome> read_produce_reply(base::View);
+
+/// Appends a Record message as the field `number`. `scratch` saves allocations.
+void put_record(base::Bytes& out, uint32_t number, const kafka::Record&, base::Bytes& scratch);
 
 /// A FetchReply but for its records.
 struct FetchHead {
@@ -46,6 +50,9 @@ struct RenderRoom {
     size_t reply = 0;
 
     static RenderRoom first(const FetchAsk&, const std::vector<storage::FileSlice>&);
+    /// To decode this many bytes of batches.
+    static RenderRoom for_records(size_t batch_bytes, size_t max_reply_bytes);
+    bool can_grow() const;
     RenderRoom more() const;
     size_t all() const { return files + 2 * batch + reply; }
 };

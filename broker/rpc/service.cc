@@ -52,7 +52,8 @@ struct Service::State {
     Connections* connections = nullptr;  // likewise
 };
 
-using RawLeaveGroup = v1::Broker::WithRawCallbackMethod_LeaveGroup<v1::Broker::Service>;
+using RawLeaveGroup = v1::Broker::WithRawCallbackMethod_LeaveGroup<
+    v1::Broker::WithRawCallbackMethod_ShareConsume<v1::Broker::Service>>;
 using RawKafkaMethods = v1::Broker::WithRawCallbackMethod_Metadata<
     v1::Broker::WithRawCallbackMethod_InitProducerId<v1::Broker::WithRawCallbackMethod_ListOffsets<
         v1::Broker::WithRawCallbackMethod_JoinGroup<v1::Broker::WithRawCallbackMethod_OffsetCommit<
@@ -101,6 +102,9 @@ class Service::Methods final : public RawMethods {
     UnaryReactor* LeaveGroup(grpc::CallbackServerContext* context, const grpc::ByteBuffer* request,
                              grpc::ByteBuffer* reply) override {
         return answer(Method::leave_group, *context, *request, *reply);
+    }
+    BidiReactor* ShareConsume(grpc::CallbackServerContext* context) override {
+        return admit(state_.gate, *context, answer_share_consumer);
     }
     UnaryReactor* OffsetCommit(grpc::CallbackServerContext* context,
                                const grpc::ByteBuffer* request, grpc::ByteBuffer* reply) override {

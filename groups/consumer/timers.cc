@@ -3,12 +3,14 @@
 
 #include "groups/consumer/group.h"
 #include "groups/consumer/pattern_search.h"
+#include "kafka/grpc_member.h"
 
 namespace groups::consumer {
 
 int32_t Group::session_timeout_ms(const Entry& entry) const {
-    const auto& classic = entry.second.metadata.classic;
-    return classic ? classic->session_timeout_ms : membership().session_timeout_ms;
+    if (const auto& classic = entry.second.metadata.classic) return classic->session_timeout_ms;
+    return kafka::is_grpc_member(entry.first) ? kafka::grpc_session_timeout_ms
+                                              : membership().session_timeout_ms;
 }
 
 void Group::renew_session(Entry& entry, int32_t next_heartbeat_ms, Now now) {

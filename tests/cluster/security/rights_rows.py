@@ -249,6 +249,8 @@ def grpc_rows(topic: Topic) -> list[GrpcRow]:
         row("InitProducerId", "write topic", {}, error=31),
         row("EndTransaction", "write id", transaction),
         row("JoinGroup", "read group, describe topic", {"group_id": "joined", "topics": [topic.name]}),
+        row("ShareConsume", "read group, describe topic",
+            {"group_id": "queued", "topics": [topic.name], "max_records": 1, "max_wait_ms": 2000}),
         row("LeaveGroup", "read group", {"group_id": GROUP, "member_id": "member"}),
         row("OffsetCommit", "read group, read topic", {"group_id": GROUP, "offsets": offsets}),
         row("OffsetCommit", "write id, read group, read topic", {"group_id": GROUP, "offsets": offsets, **transaction}),
