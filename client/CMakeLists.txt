@@ -17,10 +17,11 @@ add_library(moldau_client_parts OBJECT
     cluster/links.cc cluster/liveness.cc cluster/loop.cc cluster/notifier.cc
     cluster/request.cc cluster/watchdog.cc
     consumer/consumer.cc consumer/fetched.cc consumer/membership.cc consumer/reader.cc consumer/reader_positions.cc
-    consumer/reader_start.cc consumer/record_cursor.cc consumer/released_abi.cc consumer/reply_stream.cc consumer/topics.cc
+    consumer/reader_start.cc consumer/record_cursor.cc consumer/released_abi.cc consumer/reply_stream.cc
+    consumer/share_consumer.cc consumer/share_reader.cc consumer/topics.cc
     producer/batch.cc producer/coordinator.cc producer/outbox.cc producer/produce_stream.cc producer/producer.cc
     producer/record_buffer.cc producer/send_queue.cc producer/sender.cc producer/transaction.cc
-    wire/messages.cc)
+    wire/messages.cc wire/share_messages.cc)
 moldau_together(moldau_client_parts)
 add_library(moldau_client_common OBJECT ${common})
 moldau_together(moldau_client_common)
@@ -55,8 +56,10 @@ endif()
 moldau_test(client_test
     SOURCES
         cluster/addresses_test.cc cluster/cluster_test.cc cluster/errors_test.cc cluster/fake_broker.cc
-        cluster/fake_cluster.cc cluster/fake_groups.cc cluster/fake_partition.cc cluster/liveness_test.cc
-        cluster/topic_id_test.cc consumer/consumer_test.cc consumer/fetched_test.cc failover_test.cc
+        cluster/fake_cluster.cc cluster/fake_groups.cc cluster/fake_partition.cc cluster/fake_queue.cc
+        cluster/liveness_test.cc
+        cluster/topic_id_test.cc consumer/consumer_test.cc consumer/fetched_test.cc
+        consumer/share_consumer_test.cc failover_test.cc
         producer/batch_test.cc producer/producer_test.cc producer/send_queue_test.cc producer/transaction_test.cc
         wire/messages_test.cc
         ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc ${CMAKE_SOURCE_DIR}/storage/producer_states.cc ${CMAKE_SOURCE_DIR}/storage/producers.cc

@@ -191,6 +191,7 @@ class FakeBroker final : public v1::Broker::Service {
                            grpc::ServerWriter<v1::JoinGroupReply>* stream) override {
         std::unique_lock lock(state_.mutex);
         const int disconnects = state_.disconnects;
+        if (state_.assigned) return join_incrementally(lock, *context, *request, *stream);
         const int generation = state_.groups.rebalance(request->group_id());
         ++state_.joins;
         v1::JoinGroupReply reply;
@@ -214,6 +215,32 @@ class FakeBroker final : public v1::Broker::Service {
             stream->Write(reply);
         }
         return kBroken;
+    }
+
+    grpc::Status ShareConsume(
+        grpc::ServerContext* context,
+        grpc::ServerReaderWriter<v1::ShareConsumeReply, v1::ShareConsumeRequest>* stream) override {
+        std::unique_lock lock(state_.mutex);
+        if (state_.is_old_release) return Service::ShareConsume(context, stream);
+        const int disconnects = state_.disconnects;
+        const auto member = ++state_.next_id;
+        auto status = grpc::Status::OK;
+        lock.unlock();
+        for (v1::ShareConsumeRequest request; stream->Read(&request);) {
+            lock.lock();
+            const bool broken = !wait(lock, *context, disconnects) || hangs(lock, *context);
+            auto reply = broken ? v1::ShareConsumeReply() : state_.queue.consume(member, request);
+            if (state_.rejections.second > 0) {
+                --state_.rejections.second;
+                respond(reply, state_.rejections.first);
+            }
+            lock.unlock();
+            if (broken) status = kBroken;
+            if (broken || !stream->Write(reply)) break;
+        }
+        lock.lock();
+        state_.queue.release(member);
+        return status;
     }
 
     grpc::Status LeaveGroup(grpc::ServerContext* context, const v1::LeaveGroupRequest* request,
@@ -241,6 +268,33 @@ class FakeBroker final : public v1::Broker::Service {
     }
 
   private:
+    grpc::Status join_incrementally(std::unique_lock<std::mutex>& lock,
+                                    const grpc::ServerContext& context,
+                                    const v1::JoinGroupRequest& request,
+                                    grpc::ServerWriter<v1::JoinGroupReply>& stream) {
+        const int disconnects = state_.disconnects;
+        ++state_.joins;
+        state_.owned.clear();
+        for (const auto& row : request.owned()) state_.owned.push_back(row.partition());
+        std::optional<std::vector<int>> sent;
+        do {
+            if (sent == state_.assigned) continue;
+            v1::JoinGroupReply reply;
+            reply.set_member_id("member");
+            reply.set_generation_id(state_.groups.generation(request.group_id()));
+            reply.set_incremental(true);
+            reply.set_revoked(sent.has_value());
+            sent = state_.assigned;
+            for (const int partition : sent.value_or(std::vector<int>())) {
+                auto& row = *reply.add_partitions();
+                row.set_topic(request.topics(0));
+                row.set_partition(partition);
+            }
+            stream.Write(reply);
+        } while (wait(lock, context, disconnects));
+        return kBroken;
+    }
+
     /// Waits for a state change. Returns false if the call has ended.
     bool wait(std::unique_lock<std::mutex>& lock, const grpc::ServerContext& context,
               int disconnects_before) {

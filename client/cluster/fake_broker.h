@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "client/cluster/fake_cluster.h"
 #include "client/cluster/fake_groups.h"
 #include "client/cluster/fake_partition.h"
+#include "client/cluster/fake_queue.h"
 
 namespace grpc {
 class Service;
@@ -60,6 +62,10 @@ struct FakeState {
     bool frozen = false;
     int timed_out = 0;
     int joins = 0;
+    /// Of the incremental member; if unset, groups use the classic protocol.
+    std::optional<std::vector<int>> assigned;
+    std::vector<int> owned;  // according to the last JoinGroup request
+    FakeQueue queue;
     size_t max_batch_bytes = std::numeric_limits<size_t>::max();
     int too_large = 0;
 

@@ -51,6 +51,21 @@ void FakeCluster::remove(const std::string& topic) {
     state_->changed.notify_all();
 }
 
+void FakeCluster::assign(std::vector<int> partitions) {
+    const std::scoped_lock lock(state_->mutex);
+    state_->assigned = std::move(partitions);
+}
+
+std::vector<int> FakeCluster::owned() const {
+    const std::scoped_lock lock(state_->mutex);
+    return state_->owned;
+}
+
+void FakeCluster::enqueue(const std::string& value) {
+    const std::scoped_lock lock(state_->mutex);
+    state_->queue.add(value);
+}
+
 void FakeCluster::grow(const std::string& topic, int partitions) { create(topic, partitions); }
 
 void FakeCluster::set_known_partitions(const std::string& topic, int partitions) {

@@ -57,9 +57,16 @@ class FakeCluster {
     void apply_delayed_commit();
     /// The group assigns its partitions to other members, and then back.
     void rebalance(const std::string& group);
+    /// From now on groups are incremental, and their member gets these partitions of its first
+    /// topic. Only rebalance() starts a new generation.
+    void assign(std::vector<int> partitions);
+    /// The partitions that the last JoinGroup request reported as owned.
+    std::vector<int> owned() const;
+    /// Adds a record to the only queue, which all share groups read as partition 0 of "jobs".
+    void enqueue(const std::string& value);
     /// The number of LeaveGroup requests.
     int leaves() const;
-    /// From now on the brokers act like a release without LeaveGroup and bundles.
+    /// From now on the brokers act like a release without LeaveGroup, ShareConsume and bundles.
     void downgrade();
     /// Breaks the connections of consumers.
     void disconnect_consumers();

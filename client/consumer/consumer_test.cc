@@ -322,6 +322,44 @@ TEST_F(ConsumerTest, ASeekToATimeAfterSubscribeTakesEffectToo) {
     EXPECT_THAT(read(consumer, 1), ElementsAre("new"));
 }
 
+TEST_F(ConsumerTest, KeepsItsOtherPartitionsWhenOneIsRevoked) {
+    fake.assign({0, 1});
+    const auto consumer = member_of_two_partitions();
+    fake.rebalance("readers");
+    fake.rebalance("readers");
+    fake.assign({0});
+    while (fake.joins() < 2) ASSERT_TRUE(consumer->poll(milliseconds(10)).empty());
+    EXPECT_THAT(fake.owned(), ElementsAre(0));
+    EXPECT_EQ(consumer->position("orders", 0), 1) << "although nothing was committed";
+    EXPECT_FALSE(consumer->commit()) << "the next owner reads partition 1 again";
+    EXPECT_EQ(fake.committed("readers", "orders", 0), 1);
+    EXPECT_EQ(fake.committed("readers", "orders", 1), -1);
+}
+
+TEST_F(ConsumerTest, ASeekAfterSubscribeAppliesToTheWholeFirstGeneration) {
+    fake.create("orders", 3);
+    moldau::Producer producer(cluster);
+    for (const int32_t partition : {0, 1, 2})
+        for (const int64_t time : {1000, 3000})
+            producer
+                .deliver("orders", {.value = time == 1000 ? "old" : "new",
+                                    .partition = partition,
+                                    .timestamp_ms = time})
+                .get();
+    fake.assign({});
+    moldau::Consumer consumer(cluster, {.group = "readers"});
+    consumer.subscribe({"orders"});
+    consumer.seek("orders", std::chrono::system_clock::time_point(milliseconds(2000)));
+    while (fake.joins() < 1) consumer.poll(milliseconds(10));
+    fake.assign({0});
+    EXPECT_THAT(read(consumer, 1), ElementsAre("new"));
+    fake.assign({0, 1});
+    EXPECT_THAT(read(consumer, 1), ElementsAre("new"));
+    fake.rebalance("readers");
+    fake.assign({0, 1, 2});
+    EXPECT_THAT(read(consumer, 2), ElementsAre("old", "new"));
+}
+
 TEST_F(ConsumerTest, WaitsForATopicThatIsCreatedLater) {
     moldau::Consumer whole(cluster, {.wait_for_topics = true}),
         one(cluster, {.wait_for_topics = true});

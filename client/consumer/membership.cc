@@ -11,15 +11,18 @@ namespace client {
 
 namespace {
 
-/// If no broker has responded by then, report an error: the address may be wrong.
-constexpr base::InstantMs kFirstResponseTimeoutMs = 30'000;
-/// Short, because closing a consumer blocks on it.
-constexpr std::chrono::seconds kLeaveTimeout{3};
 /// A broker in a controlled shutdown is omitted by the others too, but ends the call itself.
 /// Cancelling the call before that would remove the member from the group.
 constexpr base::InstantMs kIsolationGraceMs = 2000;
 /// How long a member keeps reading while it reconnects. Its session may expire after that.
 constexpr base::InstantMs kResumeTimeoutMs = 5000;
+
+/// Whether no other member can have owned the partitions that this one keeps.
+bool is_continuation(const Member& before, const JoinReply& reply) {
+    if (reply.member.id != before.id || reply.member.generation < before.generation) return false;
+    // In the classic protocol every generation has its own assignment, so none may be missed.
+    return reply.incremental || reply.member.generation <= before.generation + 1;
+}
 
 }  // namespace
 
@@ -42,7 +45,7 @@ void Membership::leave() {
                       {.operation = "the end of a membership",
                        .method = method::leave_group,
                        .body = leave_request(group_, member_.id)},
-                      read_status_reply, monotonic_after(kLeaveTimeout));
+                      read_status_reply, monotonic_after(leave_timeout));
     } catch (const moldau::Error&) {
         // The coordinator removes the member anyway after ten seconds.
     }
@@ -58,10 +61,11 @@ void Membership::pause(base::InstantMs until) {
 void Membership::drop_assignment() {
     partitions_.clear();
     assigned_ = false;
+    first_generation_.reset();
     resume_by_.reset();
 }
 
-/// Rejoins through another broker, keeping the assignment for kResumeTimeoutMs.
+/// Rejoins, possibly through another broker, keeping the assignment for kResumeTimeoutMs.
 Membership::Event Membership::reconnect(base::InstantMs at, base::InstantMs now) {
     streams_.close(stream_);
     join_at_ = at;
@@ -92,10 +96,14 @@ Membership::Event Membership::receive(base::InstantMs now) {
         const auto link = links_->link_for(-1);
         address_ = link.address;
         isolated_since_.reset();
-        stream_ = streams_.open(link, method::join_group, join_request(group_, topics_, member_));
+        stream_ = streams_.open(link, method::join_group,
+                                join_request(group_, topics_, member_, partitions_));
     }
-    if (const auto message = stream_->take()) {
-        const auto reply = read_join_reply(message->whole());
+    if (auto message = stream_->take()) {
+        auto reply = read_join_reply(message->whole());
+        // Later replies supersede an incremental one, and a rejoin needs the latest generation.
+        while (reply.ok() && reply->incremental && (message = stream_->take()))
+            reply = read_join_reply(message->whole());
         if (reply.ok()) return handle_reply(*reply, now);
         return handle_reply({.error = error_of(reply.status())}, now);
     }
@@ -110,19 +118,21 @@ Membership::Event Membership::handle_reply(const JoinReply& reply, base::Instant
         pause(now + reopen_backoff.delay_ms(failures_++));
         return Event::lost;
     }
-    // Every generation has its own assignment: resume only if this member has missed none.
-    const bool resumed = resume_by_ && reply.member.id == member_.id &&
-                         reply.member.generation >= member_.generation &&
-                         reply.member.generation <= member_.generation + 1;
+    const bool resumed = assigned_ && is_continuation(member_, reply);
     member_ = reply.member;
     failures_ = 0;
-    if (reply.revoked) {
+    if (reply.revoked && !reply.incremental) {
         pause(now);
         return Event::lost;
     }
     partitions_ = reply.partitions;
     assigned_ = true;
+    if (!resumed) first_generation_.reset();
+    if (!first_generation_ && (!reply.incremental || !partitions_.empty()))
+        first_generation_ = member_.generation;
     resume_by_.reset();
+    // The next poll() reports the missing partitions as given up, after the caller dropped them.
+    if (reply.revoked) reconnect(now, now);
     return resumed ? Event::resumed : Event::assigned;
 }
 
@@ -131,7 +141,7 @@ Membership::Event Membership::handle_failure(const base::Status& status, base::I
     const auto retry_at = now + reopen_backoff.delay_ms(failures_++);
     const auto cause = error_of(status);
     const bool unreachable =
-        !links_->has_reached_any() && now - connecting_since_ > kFirstResponseTimeoutMs;
+        !links_->has_reached_any() && now - connecting_since_ > first_response_timeout_ms;
     if (kafka::retriable(cause.code) && !unreachable) return reconnect(retry_at, now);
     pause(retry_at);
     error_ = error("group " + group_, cause);

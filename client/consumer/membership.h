@@ -30,14 +30,17 @@ class Membership {
     bool includes(std::string_view topic) const {
         return std::ranges::find(topics_, topic) != topics_.end();
     }
-    /// Whether partitions() is its assignment, which may be empty.
-    bool assigned() const { return assigned_; }
+    /// Whether partitions() is its assignment, which may be empty. An incremental one counts from
+    /// its first partition on, as a new member waits for others to give some up.
+    bool assigned() const { return assigned_ && first_generation_.has_value(); }
+    /// Whether partitions that arrive now still belong to the first assignment.
+    bool in_first_generation() const { return first_generation_ == member_.generation; }
 
     enum class Event : uint8_t { none, assigned, resumed, lost };
     /// Joins and rejoins as needed, and returns one event per call. After `assigned`, partitions()
     /// belong to this member; after `lost`, none do. `resumed` is like `assigned`, but follows a
-    /// change of broker: no other member has owned the partitions that it keeps. Throws if the
-    /// group rejects the member.
+    /// change of broker or an incremental rebalance: no other member has owned the partitions that
+    /// it keeps. Throws if the group rejects the member.
     Event poll(base::InstantMs now);
     const std::vector<GroupOffset>& partitions() const { return partitions_; }
     /// Empty before the first join.
@@ -65,6 +68,7 @@ class Membership {
     Member member_;
     std::vector<GroupOffset> partitions_;
     bool assigned_ = false;
+    std::optional<int32_t> first_generation_;        // since it last lost all partitions
     std::optional<base::InstantMs> isolated_since_;  // of the broker at address_
     std::optional<base::InstantMs> resume_by_;       // while it reconnects with its assignment
     std::optional<moldau::Error> error_;             // for the next poll() to throw

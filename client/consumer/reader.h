@@ -71,8 +71,9 @@ class Reader final : public Positions {
     /// A seek() that waits for an assignment.
     struct Seek {
         std::string topic;
-        std::optional<int32_t> partition = {};  // empty: all, and `target` is a time in ms
+        std::optional<int32_t> partition = {};  // empty: all
         int64_t target = 0;
+        bool to_time = false;  // `target` is a time in ms, not an offset
     };
     /// The end offsets of a topic's partitions, for ConsumerOptions::start.
     struct EndOffsets {
@@ -87,9 +88,10 @@ class Reader final : public Positions {
     bool awaits_partitions(std::string_view topic) const;
     void defer(Seek);
     void apply_deferred();
+    void repeat_first_seeks(const GroupOffset& added);
     base::Offset end_or_oldest(std::string_view topic, int32_t partition);
     void seek_to(Source&, base::Offset to);
-    void seek_to_time(std::string_view topic, int64_t time_ms);
+    void seek_to_time(std::string_view topic, std::optional<int32_t> partition, int64_t time_ms);
 
     // Assignment and committed offsets; in reader_positions.cc.
     static void check_offset(std::string_view topic, int32_t partition, base::Offset);
@@ -132,7 +134,8 @@ class Reader final : public Positions {
     Membership membership_;
     std::map<std::string, size_t> whole_topics_;  // assigned in full: the partition count so far
     std::vector<Source> sources_;
-    std::vector<Seek> deferred_;  // in the order of the calls
+    std::vector<Seek> deferred_;     // in the order of the calls
+    std::vector<Seek> first_seeks_;  // applied to an assignment that may still be incomplete
     std::map<std::string, EndOffsets> end_offsets_;
     size_t next_source_ = 0;  // round robin
     Committed fetched_positions_;

@@ -79,6 +79,7 @@ void Reader::drop_all() {
         close(source);
     }
     sources_.clear();
+    first_seeks_.clear();
     position_fetch_.reset();
     topics_.invalidate();
 }
@@ -95,7 +96,8 @@ void Reader::drop_unassigned() {
         lost_partitions_ = lost_partitions_ || source.returned;
         close(source);
     }
-    std::erase_if(sources_, is_unassigned);
+    // A pending response could predate the commits of a partition's next owner.
+    if (std::erase_if(sources_, is_unassigned) > 0) position_fetch_.reset();
 }
 
 void Reader::subscribe(std::vector<std::string> topics) {
@@ -121,9 +123,14 @@ void Reader::poll_group(base::InstantMs now) {
     for (auto event = membership_.poll(now); event != Membership::Event::none;
          event = membership_.poll(now)) {
         event == Membership::Event::resumed ? drop_unassigned() : drop_all();
+        if (!membership_.in_first_generation()) first_seeks_.clear();
         for (const auto& row : membership_.partitions())
-            if (find(row.topic, row.partition) == nullptr)
+            if (find(row.topic, row.partition) == nullptr) {
+                // The topic may have been recreated since this consumer last read it.
+                topics_.invalidate(row.topic);
                 add({.topic = row.topic, .partition = row.partition, .has_position = false});
+                repeat_first_seeks(row);
+            }
     }
     if (membership_.subscribed() && membership_.join_at() > now) wake_by(membership_.join_at());
 }

@@ -63,10 +63,20 @@ void Reader::apply_deferred() {
             ++seek;
             continue;
         }
-        if (!seek->partition) seek_to_time(seek->topic, seek->target);
-        else if (auto* source = find(seek->topic, *seek->partition)) seek_to(*source, seek->target);
+        if (seek->to_time) seek_to_time(seek->topic, seek->partition, seek->target);
+        else if (auto* source = find(seek->topic, seek->partition.value_or(-1)))
+            seek_to(*source, seek->target);
+        if (membership_.in_first_generation()) first_seeks_.push_back(*seek);
         seek = deferred_.erase(seek);
     }
+}
+
+/// The partitions of an incremental assignment arrive as their previous owners give them up.
+void Reader::repeat_first_seeks(const GroupOffset& added) {
+    for (const auto& seek : first_seeks_)
+        if (seek.topic == added.topic &&
+            seek.partition.value_or(added.partition) == added.partition)
+            deferred_.push_back({seek.topic, added.partition, seek.target, seek.to_time});
 }
 
 void Reader::seek(std::string_view topic, int32_t partition, base::Offset to) {
@@ -81,12 +91,13 @@ void Reader::seek(std::string_view topic, int32_t partition, base::Offset to) {
 
 void Reader::seek(std::string_view topic, int64_t time_ms) {
     apply_deferred();
-    if (awaits_partitions(topic)) return defer({.topic = std::string(topic), .target = time_ms});
+    if (awaits_partitions(topic))
+        return defer({.topic = std::string(topic), .target = time_ms, .to_time = true});
     // A member of a group may have no partition of the topic.
     if (!membership_.subscribed() &&
         std::ranges::none_of(sources_, [&](const Source& one) { return one.topic == topic; }))
         throw not_assigned("topic " + std::string(topic));
-    seek_to_time(topic, time_ms);
+    seek_to_time(topic, std::nullopt, time_ms);
 }
 
 /// All records of a topic that does not exist yet count as new.
@@ -102,9 +113,11 @@ void Reader::seek_to(Source& source, base::Offset to) {
     source.open_at = 0;
 }
 
-void Reader::seek_to_time(std::string_view topic, int64_t time_ms) {
+void Reader::seek_to_time(std::string_view topic, std::optional<int32_t> partition,
+                          int64_t time_ms) {
     for (auto& source : sources_) {
-        if (source.topic != topic) continue;
+        if (source.topic != topic || partition.value_or(source.partition) != source.partition)
+            continue;
         // In this order, so that a record which arrives in between is not skipped.
         const auto end = offset_at(topic, source.partition, moldau::newest);
         const auto found = offset_at(topic, source.partition, std::max<int64_t>(0, time_ms));

@@ -25,17 +25,30 @@ class ReplyCall final : public ReplyStream,
     ReplyCall(Link link, std::shared_ptr<Notifier> notifier)
         : link_(std::move(link)), notifier_(std::move(notifier)) {}
 
-    void start(std::shared_ptr<ReplyCall> self, const char* method, const base::Bytes& request) {
+    void start(std::shared_ptr<ReplyCall> self, const char* method,
+               const base::Bytes* only_request) {
         self_ = std::move(self);
-        request_ = buffer_of(request);
         grpc::GenericStub(link_.channel).PrepareBidiStreamingCall(&context_, method, {}, this);
         AddHold();
-        StartWriteLast(&request_, {});
+        if (only_request != nullptr) {
+            request_ = buffer_of(*only_request);
+            StartWriteLast(&request_, {});
+        }
         reading_ = true;
         StartRead(&incoming_);
         StartCall();
     }
 
+    void send(const base::Bytes& request) override {
+        const std::scoped_lock lock(mutex_);
+        unsent_.push_back(buffer_of(request));
+        write();
+    }
+    void end_requests() override {
+        const std::scoped_lock lock(mutex_);
+        ends_requests_ = true;
+        write();
+    }
     std::optional<Received> take() override {
         grpc::ByteBuffer next;
         {
@@ -59,6 +72,11 @@ class ReplyCall final : public ReplyStream,
         if (!reading_) release();
     }
 
+    void OnWriteDone(bool ok) override {
+        const std::scoped_lock lock(mutex_);
+        writing_ = !ok;
+        write();
+    }
     void OnReadDone(bool ok) override {
         {
             const std::scoped_lock lock(mutex_);
@@ -88,6 +106,14 @@ class ReplyCall final : public ReplyStream,
         reading_ = true;
         StartRead(&incoming_);
     }
+    void write() {
+        if (writing_ || released_ || (unsent_.empty() && !ends_requests_)) return;
+        writing_ = true;
+        if (unsent_.empty()) return StartWritesDone();
+        request_.Swap(&unsent_.front());
+        unsent_.pop_front();
+        StartWrite(&request_);
+    }
     void release() {
         if (!std::exchange(released_, true)) RemoveHold();
     }
@@ -101,6 +127,9 @@ class ReplyCall final : public ReplyStream,
     mutable std::mutex mutex_;
     std::deque<grpc::ByteBuffer> arrived_;
     std::optional<base::Status> ended_;
+    std::deque<grpc::ByteBuffer> unsent_;
+    bool ends_requests_ = false;
+    bool writing_ = false;  // stays set once nothing more can be written
     bool reading_ = false;
     bool closed_ = false;
     bool released_ = false;
@@ -126,7 +155,14 @@ std::shared_ptr<ReplyStream> ReplyStreams::open(const Link& link, const char* me
                                                 const base::Bytes& request) {
     all_ended();
     const auto call = std::make_shared<ReplyCall>(link, notifier_);
-    call->start(call, method, request);
+    call->start(call, method, &request);
+    return call;
+}
+
+std::shared_ptr<ReplyStream> ReplyStreams::open(const Link& link, const char* method) {
+    all_ended();
+    const auto call = std::make_shared<ReplyCall>(link, notifier_);
+    call->start(call, method, nullptr);
     return call;
 }
 

@@ -1,4 +1,5 @@
 #pragma once
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -14,11 +15,18 @@ namespace client {
 
 /// The delay before a consumer reopens a call that has failed.
 inline constexpr base::Backoff reopen_backoff{.initial_ms = 10, .max_ms = 1000};
+/// If no broker has responded to a member by then, it reports an error: the address may be wrong.
+inline constexpr base::InstantMs first_response_timeout_ms = 30'000;
+/// Short, because closing a consumer blocks on it.
+inline constexpr std::chrono::seconds leave_timeout{3};
 
-/// A server-streaming call that prefetches two replies. Thread-safe.
+/// A streaming call that prefetches two replies. Thread-safe.
 class ReplyStream {
   public:
     virtual ~ReplyStream() = default;
+    /// Neither may follow end_requests().
+    virtual void send(const base::Bytes& request) = 0;
+    virtual void end_requests() = 0;
     /// The next reply, if one has arrived.
     virtual std::optional<Received> take() = 0;
     /// The final status, once the call has ended and all its replies were taken.
@@ -37,6 +45,8 @@ class ReplyStreams {
     ~ReplyStreams();
     ReplyStreams(const ReplyStreams&) = delete;
 
+    std::shared_ptr<ReplyStream> open(const Link&, const char* method);
+    /// For a method that takes one request.
     std::shared_ptr<ReplyStream> open(const Link&, const char* method, const base::Bytes& request);
     /// Closes the stream and resets the pointer.
     void close(std::shared_ptr<ReplyStream>&);

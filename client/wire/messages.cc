@@ -4,6 +4,7 @@
 
 #include "base/endian.h"
 #include "base/protobuf.h"
+#include "client/wire/fields.h"
 
 namespace client {
 
@@ -12,20 +13,6 @@ namespace {
 using base::FieldReader;
 using base::put_bytes_head;
 using base::put_field;
-
-base::Status unreadable() { return base::data_loss("the broker's reply can't be read"); }
-
-kafka::ErrorCode code_in(const FieldReader& fields) {
-    return static_cast<kafka::ErrorCode>(fields.int32());
-}
-
-/// Calls `visit` for each field. Returns false if the message is malformed.
-template <class Visit>
-bool each_field(const Pieces& message, Visit visit) {
-    FieldReader fields(message);
-    while (fields.next()) visit(fields);
-    return fields.ok();
-}
 
 constexpr size_t kUuidBytes = 16;
 
@@ -111,10 +98,14 @@ bool parse_offset(base::View message, std::vector<GroupOffset>& out) {
     return valid;
 }
 
-/// Parses the error fields that several replies begin with.
-void parse_error(const FieldReader& f, kafka::Error& error) {
-    if (f.number() == 1) error.code = code_in(f);
-    if (f.number() == 2) error.message = f.text();
+void put_offsets(base::Bytes& out, uint32_t number, const std::vector<GroupOffset>& rows) {
+    for (const auto& row : rows) {
+        base::Bytes one;
+        put_field(one, 1, row.topic);
+        put_field(one, 2, row.partition);
+        put_field(one, 3, row.offset);
+        put_field(out, number, one);
+    }
 }
 
 bool parse_produce_reply(base::View message, std::vector<ProduceReply>& out) {
@@ -255,11 +246,14 @@ base::Result<OffsetAt> read_offset(base::View message) {
 }
 
 base::Bytes join_request(std::string_view group, const std::vector<std::string>& topics,
-                         const Member& member) {
+                         const Member& member, const std::vector<GroupOffset>& owned) {
     base::Bytes out;
     put_field(out, 1, group);
     for (const auto& topic : topics) put_field(out, 2, topic);
     put_field(out, 3, member.id);
+    put_field(out, 4, 1);  // incremental
+    put_field(out, 5, member.generation);
+    put_offsets(out, 6, owned);
     return out;
 }
 
@@ -273,6 +267,7 @@ base::Result<JoinReply> read_join_reply(base::View message) {
         if (f.number() == 4) out.member.generation = f.int32();
         if (f.number() == 5) valid = valid && parse_offset(f.bytes(), out.partitions);
         if (f.number() == 6) out.revoked = f.int64() != 0;
+        if (f.number() == 7) out.incremental = f.int64() != 0;
     });
     if (!complete || !valid) return unreadable();
     return out;
@@ -288,13 +283,7 @@ base::Bytes leave_request(std::string_view group, std::string_view member_id) {
 base::Bytes encode(const GroupPositions& positions, const TransactionRef& transaction) {
     base::Bytes out;
     put_field(out, 1, positions.group);
-    for (const auto& row : positions.offsets) {
-        base::Bytes one;
-        put_field(one, 1, row.topic);
-        put_field(one, 2, row.partition);
-        put_field(one, 3, row.offset);
-        put_field(out, 2, one);
-    }
+    put_offsets(out, 2, positions.offsets);
     if (!positions.member.id.empty()) {
         put_field(out, 3, positions.member.id);
         put_field(out, 4, positions.member.generation);

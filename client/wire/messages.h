@@ -119,13 +119,15 @@ struct Member {
     std::string id;
     int32_t generation = -1;
 };
+/// `owned` are the partitions that the member still reads.
 base::Bytes join_request(std::string_view group, const std::vector<std::string>& topics,
-                         const Member&);
+                         const Member&, const std::vector<GroupOffset>& owned = {});
 struct JoinReply {
     kafka::Error error;
     Member member;
     std::vector<GroupOffset> partitions;
-    bool revoked = false;  // a rebalance is about to begin
+    bool revoked = false;      // the member must join again
+    bool incremental = false;  // it may keep reading `partitions` meanwhile
 };
 base::Result<JoinReply> read_join_reply(base::View);
 base::Bytes leave_request(std::string_view group, std::string_view member_id);

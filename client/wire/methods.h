@@ -15,5 +15,6 @@ inline constexpr char metadata[] = "/moldau.broker.v1.Broker/Metadata";
 inline constexpr char offset_commit[] = "/moldau.broker.v1.Broker/OffsetCommit";
 inline constexpr char offset_fetch[] = "/moldau.broker.v1.Broker/OffsetFetch";
 inline constexpr char produce_stream[] = "/moldau.broker.v1.Broker/ProduceStream";
+inline constexpr char share_consume[] = "/moldau.broker.v1.Broker/ShareConsume";
 
 }  // namespace client::method
