@@ -226,6 +226,8 @@ class Group(Topic):
         self.left = []  # members
         self.end = 3  # the log end offset
         self.generations = itertools.count(1)
+        self.assigned = None  # the partitions of an incremental member; None: the group is classic
+        self.owned = []  # according to the last JoinGroup request
 
     def recreate(self, partitions):
         super().recreate(partitions)
@@ -239,10 +241,19 @@ class Group(Topic):
     def unary_stream(self, *_):
         def join(request):
             self.calls.append(Membership())
+            self.owned = sorted(row.partition for row in request.owned)
+            if self.assigned is not None:
+                self.assign(*self.assigned, revoked=False)
+                return self.calls[-1]
             self.send_reply(generation_id=next(self.generations), partitions=[
                 {"topic": "topic", "partition": partition} for partition in range(self.partitions)])
             return self.calls[-1]
         return join
+
+    def assign(self, *partitions, revoked=True):
+        self.assigned = partitions
+        self.send_reply(generation_id=5 * next(self.generations), incremental=True, revoked=revoked,
+                        partitions=[{"topic": "topic", "partition": partition} for partition in partitions])
 
     def send_reply(self, **reply):
         self.calls[-1].replies.put(METHODS["JoinGroup"].reply(member_id="member", **reply))

@@ -38,6 +38,20 @@ def test_revoked_partitions_are_dropped_immediately_and_resume_at_the_committed_
         assert (group.committed, len(group.calls)) == ({0: 3}, 2)
 
 
+def test_an_incremental_member_gives_up_a_partition_and_keeps_reading_the_other(read):
+    group = Group(partitions=2)
+    group.assigned = 0, 1
+    with read(group, "topic", group="readers") as consumer:
+        lost = next(consumer).partition
+        group.assign(1 - lost)
+        assert all(group.calls[0].handled.acquire(timeout=60) for _ in range(2))
+        assert next(consumer)[1:3] == (1 - lost, 0)
+        assert group.owned == [1 - lost]
+        group.assign(0, 1)
+        assert all(group.calls[1].handled.acquire(timeout=60) for _ in range(2))
+        assert [next(consumer)[1:3] for _ in range(3)] == [(1 - lost, 1), (1 - lost, 2), (lost, 0)]
+
+
 def test_close_leaves_the_group_even_during_a_rebalance(read):
     group = Group()
     with read(group, "topic", group="readers") as consumer:

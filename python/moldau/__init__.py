@@ -15,8 +15,16 @@ from moldau.consumer import Consumer
 from moldau.errors import Error
 from moldau.producer import Position, Producer
 from moldau.serialization import DeserializationError, Record
+from moldau.share_consumer import ShareConsumer, ShareRecord
+from moldau.share_reader import AcknowledgeResult, AcknowledgeType
 from moldau.tls import Tls
 
+ACCEPT = AcknowledgeType.ACCEPT
+RELEASE = AcknowledgeType.RELEASE
+REJECT = AcknowledgeType.REJECT
+RENEW = AcknowledgeType.RENEW
+
 __version__ = "0.3.0"  # as in CMakeLists.txt
-__all__ = ["NEWEST", "OLDEST", "Consumer", "DeserializationError", "Error", "Position", "Producer", "Record", "Tls",
-           "__version__", "create_topic"]
+__all__ = ["ACCEPT", "NEWEST", "OLDEST", "REJECT", "RELEASE", "RENEW", "AcknowledgeResult", "AcknowledgeType",
+           "Consumer", "DeserializationError", "Error", "Position", "Producer", "Record", "ShareConsumer",
+           "ShareRecord", "Tls", "__version__", "create_topic"]

@@ -7,7 +7,8 @@ import functools
 import queue
 import threading
 import time
-from collections.abc import Callable, Iterable
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 import grpc
@@ -28,7 +29,28 @@ _WAIT_SECONDS = 30.0  # how long a fetch waits for records
 _LEADER_SECONDS = 60.0  # extra time for a fetch while the partition has no leader
 _FETCHES_PER_CONNECTION = 100
 _ATTEMPT_SECONDS = 10.0  # after this, the request goes to another broker
-_LEAVE_SECONDS = 3.0
+LEAVE_SECONDS = 3.0
+
+
+class ExclusiveUse:
+    """Rejects concurrent use. Two threads would steal each other's records, and commit unprocessed ones."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.lock = threading.RLock()
+        self._cluster = cluster
+
+    @contextlib.contextmanager
+    def __call__(self) -> Iterator[None]:
+        self._cluster.check_not_inherited()
+        if not self.lock.acquire(blocking=False):
+            raise RuntimeError("another thread is using this consumer. To do: give each thread its own")
+        try:
+            yield
+        except ValueError:
+            self._cluster.check_open()  # if another thread closed it, gRPC may have raised this
+            raise
+        finally:
+            self.lock.release()
 
 
 class RecurringCall:
@@ -144,6 +166,7 @@ class Member(RecurringCall):
         self.generation = 0
         self.revoked = False  # a rebalance is about to begin
         self.must_rejoin = False  # as a new member
+        self.updates: deque[tuple[Any, Any]] = deque(maxlen=1)  # the latest incremental reply, after its call
 
     def __str__(self) -> str:
         return f"group {self.group}"
@@ -157,9 +180,12 @@ class Member(RecurringCall):
     def is_due(self, now: float) -> bool:
         return bool(self.topics) and super().is_due(now)
 
-    def begin(self, cluster: Cluster, completions: Completions) -> None:
+    def begin(self, cluster: Cluster, completions: Completions, owned: Iterable[TopicPartition]) -> None:
+        """The group may give all partitions but the `owned` ones to other members."""
         self.revoked = False
-        request = METHODS["JoinGroup"].request(group_id=self.group, topics=self.topics, member_id=self.id)
+        request = METHODS["JoinGroup"].request(
+            group_id=self.group, topics=self.topics, member_id=self.id, incremental=True, generation_id=self.generation,
+            owned=[{"topic": topic, "partition": partition} for topic, partition in owned])
         self.address, self.call = cluster.start(lambda channel: METHODS["JoinGroup"].on(channel)(request),
                                                 number=MEMBERSHIP)
         # gRPC offers only a blocking iterator for streamed replies.
@@ -174,12 +200,15 @@ class Member(RecurringCall):
         member_id, self.id = self.id, ""
         if member_id:
             with contextlib.suppress(Error):  # the coordinator removes the member anyway after ten seconds
-                cluster.call("LeaveGroup", {"group_id": self.group, "member_id": member_id}, timeout=_LEAVE_SECONDS)
+                cluster.call("LeaveGroup", {"group_id": self.group, "member_id": member_id}, timeout=LEAVE_SECONDS)
 
     def _receive_replies(self, call: Any, completions: Completions) -> None:
         try:
             for reply in call:
-                self.revoked = reply.revoked
+                if reply.incremental:
+                    self.updates.append((call, reply))
+                else:
+                    self.revoked = reply.revoked
                 completions.put((self, call, functools.partial(lambda it: it, reply)))
         except grpc.RpcError:
             completions.put((self, call, call.result))

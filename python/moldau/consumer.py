@@ -16,7 +16,7 @@ from moldau.cluster import Cluster, TopicMetadata
 from moldau.errors import Error
 from moldau.links import Closed
 from moldau.reader import Reader
-from moldau.serialization import Key, Record, Value, check_callable, deserialize
+from moldau.serialization import Key, Record, Value, check_callable, check_topics, deserialize
 from moldau.tls import Tls
 
 _RESETS = {None: None, "earliest": OLDEST, "latest": NEWEST}
@@ -53,10 +53,7 @@ class Consumer(Generic[Key, Value]):
         check_callable(key_deserializer=key_deserializer, value_deserializer=value_deserializer)
         if auto_offset_reset not in _RESETS:
             raise ValueError(f"auto_offset_reset is {auto_offset_reset!r}; give 'earliest', 'latest' or None")
-        for topic in topics:
-            if not isinstance(topic, (str, bytes)):
-                raise TypeError(f"{topic!r} is no name of a topic; give each as an argument of its own, such as "
-                                "Consumer(brokers, 'one', 'two')")
+        check_topics(topics, "Consumer")
         self._cluster = Cluster(brokers, tls, long_polls=True)
         self._isolation = "READ_UNCOMMITTED" if read_uncommitted else "READ_COMMITTED"
         self._max_block = max_block

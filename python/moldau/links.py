@@ -40,7 +40,7 @@ _RETRIABLE = frozenset((
     grpc.StatusCode.INTERNAL,  # gRPC's code for a connection lost mid-message
 ))
 LOG = logging.getLogger("moldau")
-MEMBERSHIP = -1  # the number of the connection that is reserved for the JoinGroup call
+MEMBERSHIP = -1  # the number of the connection that is reserved for the JoinGroup or ShareConsume call
 
 
 class Closed(ValueError):

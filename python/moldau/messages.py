@@ -26,6 +26,10 @@ class Method(NamedTuple):
         connect = channel.unary_stream if self.many_replies else channel.unary_unary
         return connect(self.path, self.request.SerializeToString, self.reply.FromString)
 
+    def streaming_on(self, channel: Any) -> Any:
+        """Like on(), but the callable takes an iterator of requests."""
+        return channel.stream_stream(self.path, self.request.SerializeToString, self.reply.FromString)
+
 
 def _methods() -> dict[str, Method]:
     pool = descriptor_pool.DescriptorPool()

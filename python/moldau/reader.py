@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import contextlib
 import math
 import queue
-import threading
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 from moldau import errors
@@ -16,6 +14,7 @@ from moldau.calls import (
     NEWEST,
     OLDEST,
     Completions,
+    ExclusiveUse,
     Member,
     MetadataLookup,
     PositionFetch,
@@ -26,7 +25,7 @@ from moldau.calls import (
 from moldau.cluster import Cluster
 from moldau.errors import Error
 from moldau.links import LOG
-from moldau.serialization import DeserializationError, Record
+from moldau.serialization import DeserializationError, Record, record_of
 
 _MAX_FETCH_BYTES = 1 << 20
 _METADATA_MAX_AGE_SECONDS = 60.0  # then check for new partitions and brokers
@@ -42,6 +41,7 @@ class Reader:
         """`reset` is OLDEST or NEWEST, for a partition without a valid position. With None, it starts at OLDEST and
         raises Error if the position is out of range."""
         self.member = member
+        self.exclusive = ExclusiveUse(cluster)
         self.subscribed: set[str] = set()  # topics that are waited for while they don't exist
         self.sources: dict[TopicPartition, Source] = {}
         self.whole_topics: set[str] = set()  # topics assigned with all their partitions
@@ -56,7 +56,6 @@ class Reader:
         # later end.
         self._first_offsets: dict[tuple[bytes, int], int] = {}
         self._interrupted: dict[TopicPartition, Source] = {}  # their state when the JoinGroup call was lost
-        self._use_lock = threading.RLock()
         self._completions: Completions = queue.SimpleQueue()
         self._positions = PositionFetch(member.group)
         self._lookups: dict[str, MetadataLookup] = {}  # by topic
@@ -66,22 +65,8 @@ class Reader:
         self._source = Source("", 0)
         self._next_offset = 0
 
-    @contextlib.contextmanager
-    def exclusive(self) -> Iterator[None]:
-        """Rejects concurrent use. Two threads would steal each other's records, and commit unprocessed ones."""
-        self._cluster.check_not_inherited()
-        if not self._use_lock.acquire(blocking=False):
-            raise RuntimeError("another thread is using this consumer. To do: give each thread its own")
-        try:
-            yield
-        except ValueError:
-            self._cluster.check_open()  # if another thread closed it, gRPC may have raised this
-            raise
-        finally:
-            self._use_lock.release()
-
     def next(self) -> Record[Any, Any]:
-        while not self._records or self.member.revoked:
+        while not self._records or self.member.revoked or self.member.updates:
             with self.exclusive():
                 self._receive(math.inf)
         record = self._peek()
@@ -135,12 +120,7 @@ class Reader:
         self._source.position = record.offset + 1 if self._records else self._next_offset
 
     def _peek(self) -> Record:
-        source, record = self._source, self._records[0]
-        return Record(source.topic, source.partition, record.offset, record.timestamp_ms,
-                      record.key if record.HasField("key") else None,
-                      record.value if record.HasField("value") else None,
-                      tuple((header.key, header.value if header.HasField("value") else None)
-                            for header in record.headers) if record.headers else ())
+        return record_of(self._source.topic, self._source.partition, self._records[0])
 
     def _stop(self, source: Source) -> None:
         source.end()
@@ -165,6 +145,8 @@ class Reader:
                 self.member.end()
             if self.member.must_rejoin:
                 self.member.leave(self._cluster)
+            if self.member.updates:
+                self._handle_update(*self.member.updates.popleft())
             wake = min(deadline, self._begin_calls())
             if self._records:
                 return
@@ -193,11 +175,12 @@ class Reader:
         tps = [tp for tp, source in self.sources.items() if source.topic_id and not source.has_position]
         if tps and self._positions.is_due(now):
             self._positions.begin(self._cluster, self._completions, tps)
-        others: list[Member | MetadataLookup] = [self.member, *self._lookups.values()]
-        for owner in others:
-            if owner.is_due(now):
-                owner.begin(self._cluster, self._completions)
-        owners = (self._positions, *others, *self.sources.values())
+        if self.member.is_due(now):
+            self.member.begin(self._cluster, self._completions, self.sources.keys() | self._interrupted.keys())
+        for lookup in self._lookups.values():
+            if lookup.is_due(now):
+                lookup.begin(self._cluster, self._completions)
+        owners = (self._positions, self.member, *self._lookups.values(), *self.sources.values())
         return min([self._refresh_at, *(owner.retry_at for owner in owners if owner.retry_at > now)])
 
     def _handle_result(self, owner: RecurringCall, result: Callable[[], Any]) -> None:
@@ -212,7 +195,7 @@ class Reader:
             self._handle_metadata(owner, reply)
         elif owner is self._positions:
             self._handle_offsets(reply)
-        else:
+        elif not reply.incremental:
             self._handle_join(reply)
 
     def _handle_error(self, owner: RecurringCall, error: Error) -> None:
@@ -251,14 +234,31 @@ class Reader:
             source.position = reply.next_offset
         source.next = reply.next_offset
 
+    def _handle_update(self, call: Any, reply: Any) -> None:
+        """Applies an incremental assignment. The next JoinGroup call reports the partitions that it has dropped."""
+        if call is not self.member.call:
+            return
+        self.member.failures = 0
+        self._handle_join(reply)
+        if reply.revoked:
+            self.member.end()
+
     def _handle_join(self, reply: Any) -> None:
         """Applies the group's assignment."""
-        # If no generation was missed, no other member can have read the partitions that this one keeps.
-        continuous = reply.member_id == self.member.id and reply.generation_id - self.member.generation in (0, 1)
+        # Whether no other member can have read the partitions that this one keeps. In the classic protocol every
+        # generation has its own assignment, so none may be missed.
+        newer = reply.generation_id - self.member.generation
+        continuous = reply.member_id == self.member.id and newer >= 0 and (reply.incremental or newer <= 1)
         interrupted, self._interrupted = self._interrupted if continuous else {}, {}
         self.member.id, self.member.generation = reply.member_id, reply.generation_id
+        kept = {(row.topic, row.partition) for row in reply.partitions} if continuous else set()
+        for tp in self.sources.keys() - kept:
+            self._stop(self.sources.pop(tp))
+            self._positions.end()  # its reply could predate the commits of the partition's next owner
         for row in reply.partitions:
             tp = row.topic, row.partition
+            if tp in self.sources:
+                continue
             before = interrupted.get(tp)
             self.sources[tp] = (Source(*tp, before.position, before.topic_id, before.explicit)
                                 if before is not None and before.has_position else Source(*tp))

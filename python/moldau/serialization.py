@@ -87,6 +87,22 @@ def check_callable(**functions: object) -> None:
             raise TypeError(f"{name} is {function!r}, but must be a function of one argument")
 
 
+def check_topics(topics: tuple[object, ...], consumer: str) -> None:
+    for topic in topics:
+        if not isinstance(topic, (str, bytes)):
+            raise TypeError(f"{topic!r} is no name of a topic; give each as an argument of its own, such as "
+                            f"{consumer}(brokers, 'one', 'two')")
+
+
+def record_of(topic: str, partition: int, message: Any) -> Record:
+    """Converts a Record message of proto/broker.proto."""
+    return Record(topic, partition, message.offset, message.timestamp_ms,
+                  message.key if message.HasField("key") else None,
+                  message.value if message.HasField("value") else None,
+                  tuple((header.key, header.value if header.HasField("value") else None)
+                        for header in message.headers) if message.headers else ())
+
+
 def deserialize(record: Record, key_deserializer: Callable[[bytes], Any] | None,
                 value_deserializer: Callable[[bytes], Any] | None) -> Record[Any, Any]:
     part = "key"

@@ -1,0 +1,100 @@
+"""gRPC clients in groups of the consumer protocol (KIP-848) and in share groups (KIP-932)."""
+
+from collections.abc import Iterator
+
+import moldau
+import pytest
+
+from tests.harness.local import Cluster
+from tests.harness.ports import controller_port
+from tests.harness.waiting import wait_until
+
+SETTINGS = ["group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1",
+            "share.coordinator.state.topic.num.partitions=1"]
+
+
+@pytest.fixture(scope="module")
+def brokers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    cluster = Cluster(tmp_path_factory.mktemp("new-groups") / "cluster", brokers=3)
+    cluster.start(*(f"--set={setting}" for setting in SETTINGS))
+    yield cluster
+    cluster.close()
+
+
+def address(cluster: Cluster, broker: int = 0) -> str:
+    return f"127.0.0.1:{controller_port(cluster.port + broker)}"
+
+
+def fill(cluster: Cluster, topic: str, partitions: int, count: int) -> None:
+    """Creates the topic, with `count` records in each partition."""
+    moldau.create_topic(address(cluster), topic, partitions=partitions, replication_factor=3)
+    with moldau.Producer(address(cluster), compression_type="gzip") as producer:
+        for number in range(count * partitions):
+            producer.send(topic, str(number), partition=number % partitions, headers={"number": str(number)})
+
+
+def worker(cluster: Cluster, topic: str, broker: int = 0, **options: int) -> moldau.ShareConsumer:
+    cluster("group", "config", topic, "--set", "share.auto.offset.reset=earliest")
+    return moldau.ShareConsumer(address(cluster, broker), topic, group=topic, **options)
+
+
+def take(consumer: moldau.Consumer | moldau.ShareConsumer, count: int) -> list:
+    records: list = []
+    wait_until(lambda: records.extend(consumer.poll(0.1)) or len(records) >= count, f"{count} records have arrived")
+    return records
+
+
+def failures(consumer: moldau.ShareConsumer) -> list[moldau.AcknowledgeResult]:
+    return [result for result in consumer.commit() if result.error]
+
+
+def test_a_member_keeps_its_position_in_the_partition_that_it_keeps(brokers: Cluster) -> None:
+    fill(brokers, "orders", partitions=2, count=3)
+    with moldau.Consumer(address(brokers), "orders", group="readers") as first:
+        take(first, 6)  # and commits nothing
+        with moldau.Consumer(address(brokers, 1), "orders", group="readers") as second:
+            again: list = []
+            wait_until(lambda: again.extend(first.poll(0.05)) or second.poll(0.05), "the second has a partition")
+            assert again == []
+            assert sorted(first.assignment() + second.assignment()) == [("orders", 0), ("orders", 1)]
+            (_, kept), = first.assignment()
+            first.commit()
+            assert (first.committed("orders", kept), first.committed("orders", 1 - kept)) == (3, None)
+        assert [record[1:3] for record in take(first, 3)] == [(1 - kept, offset) for offset in range(3)]
+
+
+def test_a_queue_is_read_from_all_leaders_and_records_are_retried(brokers: Cluster) -> None:
+    fill(brokers, "jobs", partitions=3, count=2)
+    with worker(brokers, "jobs", max_poll_records=1) as first:
+        records = sorted(take(first, 6), key=lambda record: record.value)
+        assert [(record.value, record.headers, record.delivery_count) for record in records] == [
+            (b"%d" % number, (("number", b"%d" % number),), 1) for number in range(6)]
+        for record, outcome in zip(records, (moldau.ACCEPT, moldau.REJECT, moldau.RELEASE, moldau.RENEW, moldau.ACCEPT)):
+            first.acknowledge(record, outcome)
+        assert [result.error for result in first.commit()] == [None] * 5
+        released, = take(first, 1)
+        assert (released.value, released.delivery_count) == (b"2", 2)
+        first.acknowledge(records[0])
+        assert [result.error.code for result in failures(first)] == [moldau.errors.INVALID_RECORD_STATE]
+        first.acknowledge(released)
+    with worker(brokers, "jobs", broker=1) as second:
+        assert sorted((record.value, record.delivery_count) for record in take(second, 2)) == [(b"3", 2), (b"5", 2)]
+
+
+def test_a_queue_goes_on_when_the_clients_broker_dies(brokers: Cluster) -> None:
+    """That broker is also the group's coordinator, and a leader."""
+    fill(brokers, "mails", partitions=3, count=4)
+    with moldau.Consumer(address(brokers), group="any") as first:
+        first.committed("any", 0)  # creates the offsets topic
+    victim = brokers("topic", "describe", "__consumer_offsets", "-o", "json").json[0]["partitions"][0]["leader"]
+    with worker(brokers, "mails", victim) as consumer:
+        held = take(consumer, 12)
+        for record in held[:5]:
+            consumer.acknowledge(record)
+        assert failures(consumer) == []
+        brokers.local("kill", victim)
+        again = take(consumer, 7)
+        assert sorted(record.value for record in again) == sorted(record.value for record in held[5:])
+        for record in again:
+            consumer.acknowledge(record)
+        assert failures(consumer) == []
