@@ -9,7 +9,7 @@
 
 Each event is processed exactly once: the results and the consumer's offsets are committed in one transaction.
 Events with the same key stay in order. To scale a service, start more processes, each with a different --instance.
-A malformed event is reported and skipped; retries.py shows how to keep such events in a topic instead.
+A malformed event is reported and skipped; retries.py shows how a share group keeps such events in a topic instead.
 """
 
 import argparse

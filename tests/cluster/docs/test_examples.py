@@ -17,6 +17,7 @@ import pytest
 
 from tests.harness.local import Cluster
 from tests.harness.paths import ROOT
+from tests.harness.ports import controller_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 
 EXAMPLES = ROOT / "examples/kafka"
@@ -81,11 +82,13 @@ def kill(kafka: Cluster, when: str, program: str, *arguments: object) -> None:
 
 
 @contextlib.contextmanager
-def running(kafka: Cluster, program: str, *arguments: object) -> Iterator[subprocess.Popen]:
+def running(kafka: Cluster, program: str, *arguments: object, grpc: bool = False) -> Iterator[subprocess.Popen]:
     """Runs the program until Ctrl-C. Restores SIGINT first, which is ignored in the background of a script."""
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    with subprocess.Popen([PYTHON, EXAMPLES / program, *map(str, arguments), "--brokers", kafka.address()],
-                          stdout=subprocess.PIPE, text=True) as process:
+    brokers = f"127.0.0.1:{controller_port(kafka.port)}" if grpc else kafka.address()
+    with subprocess.Popen([PYTHON, EXAMPLES / program, *map(str, arguments), "--brokers", brokers],
+                          env={**os.environ, "PYTHONPATH": str(ROOT / "python")}, stdout=subprocess.PIPE,
+                          text=True) as process:
         try:
             yield process
             assert process.poll() is None, "it has ended by itself"
@@ -211,7 +214,11 @@ def test_payments_are_booked_once(kafka: Cluster, tmp_path: pathlib.Path) -> Non
 
 
 def test_a_failed_event_is_retried_and_then_dead_lettered(kafka: Cluster) -> None:
-    kafka("topic", "create", "events", "events-retry", "events-dead")
+    kafka("topic", "create", "events")
+    kafka("topic", "create", "dlq.events", "--set", "errors.deadletterqueue.group.enable=true")
+    kafka("group", "config", "events-hook", *(f"--set={setting}" for setting in (
+        "share.auto.offset.reset=earliest", "share.delivery.count.limit=3", "share.redelivery.backoff.ms=100",
+        "errors.deadletterqueue.topic.name=dlq.events", "errors.deadletterqueue.copy.record.enable=true")))
     failures = {"late": 2, "never": 1000}
     delivered: dict[str, set[str]] = {}
 
@@ -222,18 +229,12 @@ def test_a_failed_event_is_retried_and_then_dead_lettered(kafka: Cluster) -> Non
         delivered.setdefault(body, set()).add(key)
         return 200
 
-    send(kafka, "events", "one", "never", "late", "two", headers={"sender": "ann"})
-    with serving(handle) as url:
-        kill(kafka, "before Producer commit_transaction 1", "retries.py", "events", url)
-        with running(kafka, "retries.py", "events", url, "--delay", 0.1), \
-                running(kafka, "retries.py", "events-retry", url, "--delay", 0.1):
-            wait_for_group(kafka, "events-hook", "events")
-            wait_until(lambda: read(kafka, "events-dead") and "late" in delivered, "all are done or dead")
+    send(kafka, "events", "one", "never", "late", "two")
+    with serving(handle) as url, running(kafka, "retries.py", "events", url, grpc=True):
+        wait_until(lambda: read(kafka, "dlq.events") and len(delivered) == 3, "all are done or dead")
     assert delivered == {"one": {"events-0-0"}, "late": {"events-0-2"}, "two": {"events-0-3"}}
-    dead, = read(kafka, "events-dead")
-    headers = dict(dead.headers())
-    assert (dead.value(), headers["sender"], headers["retry-attempts"]) == (b"never", b"ann", b"3")
-    assert b"503" in headers["retry-error"]
+    assert [record.value() for record in read(kafka, "dlq.events")] == [b"never"]
+    assert failures["never"] == 1000 - 3
 
 
 def test_trips_are_booked_whole_or_not_at_all(kafka: Cluster) -> None:
