@@ -150,6 +150,11 @@ TEST(KafkaTranslation, GroupsCommittedOffsetsByTopic) {
     response.topics[0].partitions.pop_back();
     translated_reply<v1::OffsetCommitReply>(*translated, response, retriable);
     EXPECT_EQ(retriable, ErrorCode::none) << "nobody makes the topic by waiting";
+    response.topics[0].partitions[0].error_code = ErrorCode::stale_member_epoch;
+    EXPECT_EQ(translated_reply<v1::OffsetCommitReply>(*translated, response, retriable)
+                  .offsets(0)
+                  .error_code(),
+              static_cast<int32_t>(ErrorCode::illegal_generation));
 }
 
 TEST(KafkaTranslation, AMemberLeavesByItsId) {

@@ -20,7 +20,7 @@ class TakeRecordsTest : public testing::Test {
         batches_.insert(batches_.end(), batch.begin(), batch.end());
     }
     void add(base::Offset first, int count, kafka::Codec codec = kafka::Codec::none) {
-        kafka::BatchBuilder builder({.codec = codec});
+        kafka::BatchBuilder builder({.compression = {codec}});
         for (int i = 0; i < count; ++i) builder.add(1, "", std::string(100, 'x'));
         add(first, std::move(builder).build());
     }
