@@ -15,6 +15,7 @@ moldau_library(broker
         handlers/init_producer_id.cc handlers/list_offsets.cc handlers/metadata.cc handlers/offset_fetch.cc
         handlers/offset_for_leader_epoch.cc handlers/offsets.cc handlers/produce.cc handlers/producer_ids.cc
         handlers/write_txn_markers.cc
+        handlers/share_acknowledge.cc handlers/share_fetch.cc handlers/share_requests.cc
         metrics/changes.cc metrics/figures.cc metrics/observed.cc
         network/audited.cc network/connection.cc network/connection_counts.cc network/connection_limits.cc
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
@@ -31,6 +32,7 @@ moldau_library(broker
         rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
         rpc/result_streams.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
         rpc/service.cc rpc/share_messages.cc rpc/share_sessions.cc rpc/share_stream.cc rpc/unary.cc
+        rpc/broker_produce.cc rpc/share_environment.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
     COLD
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
@@ -44,7 +46,7 @@ moldau_library(broker
         handlers/api_versions.cc handlers/auto_create_topics.cc handlers/controlled.cc handlers/delegation_tokens.cc
         handlers/delete_records.cc handlers/describe_client_quotas.cc handlers/describe_cluster.cc
         handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
-        handlers/group_protocols.cc handlers/list_config_resources.cc handlers/log_dirs.cc handlers/sasl.cc
+        handlers/list_config_resources.cc handlers/log_dirs.cc handlers/sasl.cc
         handlers/consumer_groups.cc
         handlers/describe_share_group_offsets.cc handlers/end_offsets.cc handlers/share_group_offsets.cc
         handlers/share_groups.cc handlers/share_state_calls.cc
@@ -56,7 +58,7 @@ moldau_library(broker
         membership/stalls.cc
         metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc
         metrics/of_logs.cc metrics/of_partitions.cc metrics/of_process.cc metrics/of_security.cc
-        metrics/of_balancer.cc metrics/of_transactions.cc metrics/table.cc
+        metrics/of_balancer.cc metrics/of_share_groups.cc metrics/of_transactions.cc metrics/table.cc
         monitor/cluster_json.cc monitor/history.cc monitor/http_auth.cc monitor/monitor.cc monitor/probes.cc
         monitor/routes.cc
         network/advertised_loopback.cc network/serve_admin.cc
@@ -68,6 +70,7 @@ moldau_library(broker
     APART ${console_files}
     DEPS
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
+        share_leader
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
         CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog share_coordinator)
@@ -77,6 +80,7 @@ moldau_test(broker_test
     SOURCES
         settings_test.cc
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
+        handlers/share_fetch_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc
         membership/call_outcome_test.cc membership/clean_stop_test.cc membership/controller_link_test.cc
         membership/initial_users_test.cc membership/older_controller_test.cc membership/session_test.cc

@@ -13,8 +13,9 @@ namespace groups {
 class Coordinators;
 }
 namespace share {
+class Leaders;
 class StateClient;
-}
+}  // namespace share
 namespace transactions {
 class Coordinators;
 }
@@ -48,7 +49,8 @@ struct Services {
     ClientUsage& usage;
     rpc::Forwarder& forwarder;
     ShareStateLinks& share_state_links;
-    share::StateClient* share_state;  // `share_state_links`, unless a test replaces it
+    share::StateClient* share_state;          // `share_state_links`, unless a test replaces it
+    share::Leaders* share_leaders = nullptr;  // set later, as it depends on the others
 };
 
 }  // namespace broker

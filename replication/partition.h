@@ -196,6 +196,8 @@ class Partition {
         uint64_t bytes_out = 0;
     };
     const Traffic& traffic() const { return traffic_; }
+    /// For records that are sent to a client without read().
+    void count_bytes_out(uint64_t bytes) { traffic_.bytes_out += bytes; }
     const base::TopicPartition& id() const { return id_; }
     storage::Log& log() { return *log_; }
     const storage::Log& log() const { return *log_; }

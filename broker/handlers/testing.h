@@ -22,6 +22,8 @@
 #include "metadata/delta.h"
 #include "metadata/records.h"
 #include "replication/partitions.h"
+#include "share/leader/leaders.h"
+#include "share/leader/testing.h"
 #include "storage/store/memory_store.h"
 #include "transactions/coordinators.h"
 
@@ -58,9 +60,14 @@ class TestBroker {
                                    *links_, controller_, *follower_, producer_ids_, memory_,
                                    *access_, usage_, forwarder_, *share_state_,
                                    share_state_.get()});
+        share_leaders_.emplace(share::ServedPartition::Dependencies{shards_, *partitions_,
+                                                                    share_state, share_environment},
+                               share::Sessions::Options{.max_sessions = 2});
+        services_->share_leaders = &*share_leaders_;
         enter_service();
     }
     ~TestBroker() {
+        share_leaders_->stop(shards_.at(0));
         share_state_->stop();
         shards_.settle();
         links_->stop();
@@ -70,6 +77,7 @@ class TestBroker {
     }
 
     Local& local() { return *locals_.front(); }
+    io::FakeShards& shards() { return shards_; }
 
     /// Applies records as if the controller had committed them.
     void commit(const std::vector<metadata::v1::Record>& records) {
@@ -107,6 +115,8 @@ class TestBroker {
     }
 
     Principal client{.name = "User:ann"};
+    share::FakeStateClient share_state;  // of the share partitions that it leads
+    share::FakeEnvironment share_environment;
 
   private:
     void enter_service() {
@@ -150,6 +160,7 @@ class TestBroker {
     std::unique_ptr<MetadataFollower> follower_;
     std::unique_ptr<TransactionLinks> links_;
     std::unique_ptr<Access> access_;
+    std::optional<share::Leaders> share_leaders_;
     std::optional<Services> services_;
     metadata::ImagePtr image_ = metadata::Image::empty();
 };

@@ -9,6 +9,7 @@
 #include "io/process.h"
 #include "io/shard.h"
 #include "replication/partitions.h"
+#include "share/leader/leaders.h"
 #include "transactions/coordinators.h"
 
 namespace broker::metrics {
@@ -83,6 +84,7 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
                         .timed_out = transactions.timed_out,
                         .refused_ids = transactions.refused_ids,
                         .used = transactions.used};
+    out.shares = services.share_leaders->stats(local.shard, ShardFigures::most_positions);
     out.cpu_seconds = io::thread_cpu_seconds();
     out.longest_turn = io::longest_turn();
     return figures;

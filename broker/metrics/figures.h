@@ -13,6 +13,7 @@
 #include "broker/shard/counters.h"
 #include "io/turns.h"
 #include "kafka/messages/balance.h"
+#include "share/leader/stats.h"
 
 namespace controller {
 class Service;
@@ -69,6 +70,7 @@ struct ShardFigures {
     std::vector<Position> positions;
     size_t left_out = 0;  // groups and positions beyond
     TransactionFigures transactions;
+    share::LeaderStats shares;
 };
 
 /// Of this node's part in the controllers' quorum.

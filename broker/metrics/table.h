@@ -42,6 +42,7 @@ Section of_clients();
 Section of_security();
 Section of_certificates();
 Section of_groups();
+Section of_share_groups();
 Section of_transactions();
 Section of_controllers();
 Section of_balancer();

@@ -311,7 +311,8 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
                                             .family = family_,
                                             .leader_view = leader_view_,
                                             .refused_batches = refused_batches_,
-                                            .relay = relay_});
+                                            .relay = relay_,
+                                            .close_hook = close_hook_});
     const bool limited = (!login_ || login_->principal()) && limits_request_time(*call);
     const auto slot =
         std::make_shared<Slot>(shared_from_this(), ticket, *request.api, limited ? call : nullptr);
@@ -481,6 +482,7 @@ void Connection::close(const std::string& why) {
     held_.reset();
     if (relay_) relay_->close();
     if (login_) login_->stop();
+    if (close_hook_->run) close_hook_->run();
     stream_->close();
     frames_.drop();  // requests in progress keep this object alive
     // Deferred, because the caller may be running inside this connection.

@@ -114,6 +114,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     const std::shared_ptr<LeaderView> leader_view_ = std::make_shared<LeaderView>();
     const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that difference is disabled
     std::shared_ptr<Relay> relay_;                           // null unless requests are relayed
+    const std::shared_ptr<CloseHook> close_hook_ = std::make_shared<CloseHook>();
     GracefulClose closing_;
     std::unique_ptr<io::Timer> close_delay_;
     bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in progress

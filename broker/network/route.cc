@@ -32,6 +32,8 @@
 #include "kafka/messages/offset_fetch.h"
 #include "kafka/messages/offset_for_leader_epoch.h"
 #include "kafka/messages/produce.h"
+#include "kafka/messages/share_acknowledge.h"
+#include "kafka/messages/share_fetch.h"
 #include "kafka/messages/share_group_heartbeat.h"
 #include "kafka/messages/sync_group.h"
 #include "kafka/messages/txn_offset_commit.h"
@@ -53,7 +55,10 @@ Elsewhere unless_here(const Call& call, base::BrokerId id) {
 // What requests call the same differently; see also name_of().
 template <class Topic>
 TopicRef ref_of(const Topic& topic, bool by_id) {
-    if constexpr (requires { topic.topic_id; }) return {name_of(topic), topic.topic_id, by_id};
+    if constexpr (
+        !requires { topic.name; } && !requires { topic.topic; })
+        return {{}, topic.topic_id, true};
+    else if constexpr (requires { topic.topic_id; }) return {name_of(topic), topic.topic_id, by_id};
     else return {name_of(topic), {}, false};
 }
 template <class Topic>
@@ -130,6 +135,17 @@ bool all_in_sync_here(const Call& call, const kafka::FetchRequest& request, bool
     return all;
 }
 
+/// Later requests of a share session need not name any partition, so they follow its first.
+template <class Request>
+Elsewhere share_session_broker(const Call& call, const Request& request) {
+    base::BrokerId& broker = call.relay->share_session_broker();
+    if (request.share_session_epoch != 0)
+        return broker.value < 0 ? leader(call, request.topics) : unless_here(call, broker);
+    const Elsewhere found = leader(call, request.topics);
+    broker = found.value_or(call.services.settings.id);
+    return found;
+}
+
 }  // namespace
 
 Elsewhere who_answers(const Call& call, const kafka::ProduceRequest& request) {
@@ -165,6 +181,13 @@ Elsewhere who_answers(const Call& call, const kafka::FetchRequest& request) {
     if (!found) return found;
     const bool here = call.version >= follower_fetching && all_in_sync_here(call, request, by_id);
     return here ? std::nullopt : found;
+}
+
+Elsewhere who_answers(const Call& call, const kafka::ShareFetchRequest& request) {
+    return share_session_broker(call, request);
+}
+Elsewhere who_answers(const Call& call, const kafka::ShareAcknowledgeRequest& request) {
+    return share_session_broker(call, request);
 }
 
 Elsewhere who_answers(const Call& call, const kafka::ListOffsetsRequest& request) {

@@ -25,6 +25,8 @@ std::optional<base::BrokerId> who_answers(const Call&, const Request&) {
     std::optional<base::BrokerId> who_answers(const Call&, const kafka::name##Request&);
 MOLDAU_ROUTED(Produce)
 MOLDAU_ROUTED(Fetch)
+MOLDAU_ROUTED(ShareFetch)
+MOLDAU_ROUTED(ShareAcknowledge)
 MOLDAU_ROUTED(ListOffsets)
 MOLDAU_ROUTED(OffsetForLeaderEpoch)
 MOLDAU_ROUTED(DeleteRecords)

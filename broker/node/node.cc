@@ -179,6 +179,7 @@ base::Status Node::Parts::open_broker() {
                                                    *transactions, *transaction_links, *link,
                                                    *follower, *producer_ids, memory, *access, usage,
                                                    *forwarder, *share_state, share_state.get()});
+    open_share_leaders();
     monitor->watch(*services, locals);
     connections = std::make_unique<Connections>(*services, locals);
     lost_leaders = std::make_unique<LostLeaders>(
@@ -214,6 +215,17 @@ void Node::Parts::open_coordinators() {
                                                                 *transactions_outside);
     transaction_links->connect(*transactions);
     share_state = std::make_unique<ShareStateLinks>(settings, *shards, locals, *link, *forwarder);
+}
+
+void Node::Parts::open_share_leaders() {
+    const auto max_sessions =
+        config::ConfigView(settings.static_configs).broker_int("group.share.max.share.sessions");
+    share_environment = std::make_unique<rpc::ShareEnvironment>(*services, locals);
+    share_leaders = std::make_unique<share::Leaders>(
+        share::ServedPartition::Dependencies{*shards, *partitions, *services->share_state,
+                                             *share_environment},
+        share::Sessions::Options{static_cast<size_t>(max_sessions), settings.single_endpoint});
+    services->share_leaders = share_leaders.get();
 }
 
 void Node::Parts::connect_replicas() {

@@ -29,6 +29,7 @@
 #include "broker/rpc/audit_writer.h"
 #include "broker/rpc/donors.h"
 #include "broker/rpc/service.h"
+#include "broker/rpc/share_environment.h"
 #include "broker/services.h"
 #include "broker/shard/client_usage.h"
 #include "groups/coordinators.h"
@@ -38,6 +39,7 @@
 #include "io/transport/security.h"
 #include "replication/partitions.h"
 #include "replication/streams/streams.h"
+#include "share/leader/leaders.h"
 #include "storage/store/rocks_store.h"
 #include "transactions/coordinators.h"
 
@@ -115,6 +117,8 @@ class Node::Parts {
     std::shared_ptr<LoadReporter> load_reporter;
     std::unique_ptr<Health> health;
     std::unique_ptr<Services> services;
+    std::unique_ptr<rpc::ShareEnvironment> share_environment;
+    std::unique_ptr<share::Leaders> share_leaders;
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;
@@ -127,6 +131,7 @@ class Node::Parts {
     base::Status open_member();
     base::Status open_broker();
     void open_coordinators();
+    void open_share_leaders();
     void connect_replicas();
     void disconnect_replicas();
     base::Status wait_for_cluster();

@@ -185,6 +185,8 @@ base::Status Node::Parts::stop_broker() {
     if (console_client) console_client->stop();
     io::run_on(home(), [this] { lost_leaders->stop(); });
     connections->stop();
+    for (const auto& local : locals)
+        io::run_on(local->shard, [&] { share_leaders->stop(local->shard); });
     if (audit_writer) {
         audit_writer->flush(audit_timeout);
         audit_writer->stop();

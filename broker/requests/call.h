@@ -22,6 +22,12 @@ namespace broker {
 class ClientLogin;
 class Relay;
 
+/// Lets a handler learn that its connection has closed. One per connection, used on its shard.
+struct CloseHook {
+    uint64_t id = 0;  // chosen by the handler that sets `run`
+    base::Function<void()> run;
+};
+
 /// The context of one request, shared by the code that handles it. Used on the connection's shard;
 /// other shards may read only the immutable fields (version, client).
 struct Call {
@@ -46,6 +52,8 @@ struct Call {
     std::shared_ptr<RefusedBatches> refused_batches = nullptr;
     /// Forwards requests to other brokers; null if clients address each broker directly.
     std::shared_ptr<Relay> relay = nullptr;
+    /// Null if there is no connection.
+    std::shared_ptr<CloseHook> close_hook = nullptr;
     /// Partitions that this broker leads according to its metadata, but in which it may have been
     /// replaced. Filled in by when_leaders_known().
     std::set<base::TopicPartition> isolated = {};

@@ -40,6 +40,8 @@ class Relay : public std::enable_shared_from_this<Relay> {
         return &who == client_.principal.get() || who.groups == client_.principal->groups;
     }
     ProduceRouting& produce_routing() { return produce_routing_; }
+    /// The broker on which the client last opened a share session; -1: none.
+    base::BrokerId& share_session_broker() { return share_session_broker_; }
     void resume();
     /// That broker serves no more, though it may not have ended its connections.
     void give_up(base::BrokerId);
@@ -54,6 +56,7 @@ class Relay : public std::enable_shared_from_this<Relay> {
     const rpc::RelayedClient client_;
     Events events_;
     ProduceRouting produce_routing_;
+    base::BrokerId share_session_broker_{-1};
     std::map<base::BrokerId, std::shared_ptr<Tunnel>> tunnels_;
     bool closed_ = false;
 };

@@ -1,19 +1,12 @@
 #include "broker/rpc/audit_writer.h"
 
-#include <grpcpp/support/byte_buffer.h>
-
 #include <thread>
 #include <utility>
 
 #include "broker/audit/topic.h"
 #include "broker/handlers/controlled.h"
-#include "broker/peers/forwarder.h"
-#include "broker/requests/append.h"
-#include "broker/rpc/message.h"
-#include "broker/rpc/produce.h"
-#include "broker/rpc/replies.h"
+#include "broker/rpc/broker_produce.h"
 #include "io/run_on.h"
-#include "io/transport/convert.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
@@ -85,8 +78,6 @@ void AuditWriter::write(audit::Category category) {
     // A topic that was created before the name was reserved may have fewer partitions.
     const auto& partition =
         *topic->partitions[static_cast<size_t>(category) % topic->partitions.size()];
-    if (partition.leader.value < 0)
-        return record_result(category, {kafka::ErrorCode::leader_not_available, {}});
     state_of(category).in_flight = true;
     auto done = [this, category, records = batch->records](const kafka::Error& error) {
         state_of(category).in_flight = false;
@@ -95,37 +86,8 @@ void AuditWriter::write(audit::Category category) {
         trail_.written(category, records);
         local_.shard.post([this, category] { write(category); });
     };
-    if (partition.leader != call_->services.settings.id)
-        return forward(partition.leader, {topic->id, partition.index}, std::move(batch->bytes),
-                       done);
-    AppendRequest request{.topic = {metadata::audit_topic, {}, false},
-                          .partition = partition.index,
-                          .timeout = kAuditWriteTimeout};
-    request.may_write_audit = true;
-    const auto bytes = std::make_shared<base::Bytes>(std::move(batch->bytes));
-    append(call_->services, local_, request, *bytes, bytes,
-           [done](const AppendOutcome& outcome) { done(outcome.error); });
-}
-
-void AuditWriter::forward(base::BrokerId leader, const base::TopicPartition& partition,
-                          base::Bytes batch, base::Function<void(const kafka::Error&)> done) {
-    ProduceAsk request;
-    request.topic.id = partition.topic;
-    request.partition = partition.index;
-    request.timeout = kAuditWriteTimeout;
-    request.batch = batch;
-    const base::Bytes head = encode_head(request);
-    call_->services.forwarder.call(
-        local_.shard, leader, kProduceMethod, *to_grpc(head, base::Slice(std::move(batch))),
-        kAuditWriteTimeout,
-        [done = std::move(done)](const base::Status& status,
-                                 const grpc::ByteBuffer& reply) mutable {
-            const auto outcome =
-                status.ok() ? read_produce_reply(base::as_bytes(transport::from_grpc(reply)))
-                            : base::Result<AppendOutcome>(status);
-            if (outcome.ok()) return done(outcome->error);
-            done({kafka::ErrorCode::network_exception, base::message(outcome.status())});
-        });
+    produce_as_broker(call_->services, local_, *topic, partition, std::move(batch->bytes),
+                      kAuditWriteTimeout, done);
 }
 
 void AuditWriter::record_result(audit::Category category, const kafka::Error& error) {

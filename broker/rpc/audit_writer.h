@@ -33,8 +33,6 @@ class AuditWriter {
     void tick();
     void write_all();
     void write(audit::Category);
-    void forward(base::BrokerId leader, const base::TopicPartition&, base::Bytes batch,
-                 base::Function<void(const kafka::Error&)> done);
     void record_result(audit::Category, const kafka::Error&);
     void create_topic();
     void update_configs();

@@ -32,6 +32,11 @@ void append_batch(std::vector<StateBatch>& batches, const StateBatch& next) {
 
 }  // namespace
 
+kafka::Error no_records_acquired() {
+    return invalid_record_state(
+        "No records are acquired. The partition's leader may have changed, which releases them.");
+}
+
 DeliveryCounts& DeliveryCounts::operator+=(const DeliveryCounts& other) {
     acquired += other.acquired;
     redelivered += other.redelivered;
@@ -96,7 +101,7 @@ kafka::Outcome<WriteId> SharePartition::acknowledge(
 std::optional<kafka::Error> SharePartition::validate(std::string_view member,
                                                      const Acknowledgement& one) const {
     if (one.last_offset < records_.start()) return std::nullopt;
-    if (records_.range_count() == 0) return invalid_record_state("No records are acquired.");
+    if (records_.range_count() == 0) return no_records_acquired();
     if (one.last_offset >= records_.end())
         return kafka::Error{kafka::ErrorCode::invalid_request,
                             "The acknowledged offsets are past the acquired records."};

@@ -15,6 +15,9 @@
 
 namespace share {
 
+/// The response to an acknowledgement for a share partition without records in flight.
+kafka::Error no_records_acquired();
+
 /// The delivery state of one topic partition for one share group, on the partition's leader
 /// (KIP-932). Pure.
 ///

@@ -1,0 +1,38 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/services.h"
+#include "metadata/group_settings.h"
+#include "share/leader/dead_letters.h"
+#include "share/leader/environment.h"
+
+namespace broker::rpc {
+
+/// Gives share partitions their groups' settings, and writes their dead letters (KIP-1191). Must
+/// outlive the shards' threads.
+class ShareEnvironment final : public share::Environment {
+  public:
+    ShareEnvironment(Services&, const std::vector<std::unique_ptr<Local>>&);
+
+    config::ShareGroupSettings settings(const io::Shard&, const std::string& group) override;
+    void write_dead_letters(io::Shard&, share::DeadLetterRequest,
+                            base::Function<void(kafka::Outcome<base::Offset>)> done) override;
+
+  private:
+    using Done = base::Function<void(kafka::Outcome<base::Offset>)>;
+
+    void create_topic(Local&, share::DeadLetterRequest, Done);
+    void build(Local&, share::DeadLetterRequest, Done);
+    void produce(Local&, const metadata::Topic&, base::PartitionIndex source,
+                 share::DeadLetterBatch, Done);
+    config::ConfigView configs_of(const Local&) const;
+
+    Services& services_;
+    const std::vector<std::unique_ptr<Local>>& locals_;
+    std::vector<metadata::GroupSettings> settings_;  // by shard
+};
+
+}  // namespace broker::rpc

@@ -1,0 +1,24 @@
+#pragma once
+#include <cstdint>
+#include <string_view>
+
+#include "base/bytes.h"
+#include "base/status.h"
+#include "base/time.h"
+#include "share/leader/environment.h"
+
+namespace share {
+
+struct DeadLetterBatch {
+    base::Bytes bytes;
+    base::Offset end = 0;  // the offset after its last dead letter
+};
+
+/// Builds a record batch of the request's first dead letters, at least one, with the headers of
+/// KIP-1191. A key and value are left out if compaction has removed them, or if the record would
+/// exceed `max_bytes`, the dead-letter topic's max.message.bytes. Blocks.
+base::Result<DeadLetterBatch> build_dead_letters(const DeadLetterRequest&,
+                                                 std::string_view source_topic, size_t max_bytes,
+                                                 base::TimestampMs now);
+
+}  // namespace share

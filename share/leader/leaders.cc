@@ -1,0 +1,123 @@
+#include "share/leader/leaders.h"
+
+#include <chrono>
+
+#include "absl/hash/hash.h"
+#include "replication/partitions.h"
+
+namespace share {
+
+Leaders::Leaders(const ServedPartition::Dependencies& dependencies,
+                 const Sessions::Options& options)
+    : dependencies_(dependencies) {
+    for (size_t i = 0; i < dependencies.shards.count(); ++i)
+        locals_.push_back(
+            std::make_unique<Local>(dependencies.shards.at(i), options, session_count_));
+}
+
+void Leaders::update_session(io::Shard& from, SessionRequest request,
+                             base::Function<void(kafka::Outcome<SessionView>)> done) {
+    Local& home = *locals_[absl::HashOf(request.key.group, request.key.member) % locals_.size()];
+    home.shard.run(
+        [this, &home, &from, request = std::move(request), done = std::move(done)]() mutable {
+            auto view = home.sessions.update(request, home.shard.now());
+            schedule_maintenance(home);
+            from.run([view = std::move(view), done = std::move(done)]() mutable {
+                done(std::move(view));
+            });
+        });
+}
+
+void Leaders::release(const SessionView& session) {
+    for (const auto& partition : session.partitions)
+        dependencies_.partitions.home(partition).run(
+            [this, key = Key{session.key.group, partition}, member = session.key.member] {
+                if (const auto served = find(key)) served->release_member(member);
+            });
+}
+
+void Leaders::close_connection(ConnectionId connection) {
+    for (const auto& local : locals_)
+        local->shard.post([this, &sessions = local->sessions, connection] {
+            for (const SessionView& ended : sessions.close_connection(connection)) release(ended);
+        });
+}
+
+void Leaders::added_to_session(Key key) {
+    io::Shard& home = local_of(key).shard;
+    home.run([this, key = std::move(key)] {
+        if (const auto served = find(key)) served->validate();
+        else static_cast<void>(open(key));  // the fetch reports an error
+    });
+}
+
+Leaders::Local& Leaders::local_of(const Key& key) {
+    return *locals_[dependencies_.partitions.home(key.partition).index()];
+}
+
+std::shared_ptr<ServedPartition> Leaders::find(const Key& key) {
+    const auto& partitions = local_of(key).partitions;
+    const auto found = partitions.find(key);
+    return found == partitions.end() || found->second->replaceable() ? nullptr : found->second;
+}
+
+kafka::Outcome<replication::Partition*> Leaders::led_partition(const Key& key) {
+    if (local_of(key).stopped) return not_the_leader();
+    auto partition = dependencies_.partitions.find(key.partition);
+    if (partition.ok() && !(*partition)->leading()) return not_the_leader();
+    return partition;
+}
+
+kafka::Outcome<std::shared_ptr<ServedPartition>> Leaders::open(const Key& key) {
+    if (auto served = find(key)) return served;
+    const auto partition = led_partition(key);
+    if (!partition.ok()) return partition.error();
+    Local& local = local_of(key);
+    auto served = std::make_shared<ServedPartition>(dependencies_, local.counts, key, **partition);
+    local.partitions.insert_or_assign(key, served);
+    served->load();
+    schedule_maintenance(local);
+    return served;
+}
+
+void Leaders::acknowledge(const Key& key, std::string_view member,
+                          std::span<const Acknowledgement> acknowledgements,
+                          ServedPartition::Acknowledged done) {
+    if (const auto partition = led_partition(key); !partition.ok()) return done(partition.error());
+    const auto served = find(key);
+    if (!served) return done(no_records_acquired());
+    served->acknowledge(member, acknowledgements, std::move(done));
+}
+
+void Leaders::schedule_maintenance(Local& local) {
+    if (local.timer || local.stopped) return;
+    local.timer = local.shard.after(std::chrono::seconds(1), [this, &local] { maintain(local); });
+}
+
+void Leaders::maintain(Local& local) {
+    local.timer.reset();
+    for (const SessionView& ended : local.sessions.expire(local.shard.now())) release(ended);
+    for (const auto& [key, served] : local.partitions) served->maintain();
+    absl::erase_if(local.partitions, [](const auto& entry) { return entry.second->replaceable(); });
+    if (!local.partitions.empty() || local.sessions.size() > 0) schedule_maintenance(local);
+}
+
+LeaderStats Leaders::stats(const io::Shard& shard, size_t max_lags) const {
+    const Local& local = *locals_[shard.index()];
+    LeaderStats stats{local.counts.groups, {}, local.sessions.size()};
+    for (const auto& [key, served] : local.partitions) {
+        if (stats.lags.size() == max_lags) break;
+        if (const auto lag = served->lag()) stats.lags.emplace_back(key, *lag);
+    }
+    return stats;
+}
+
+void Leaders::stop(const io::Shard& shard) {
+    Local& local = *locals_[shard.index()];
+    local.stopped = true;
+    local.timer.reset();
+    for (const auto& [key, served] : std::exchange(local.partitions, {}))
+        served->close(not_the_leader());
+}
+
+}  // namespace share

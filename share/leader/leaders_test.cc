@@ -1,0 +1,283 @@
+#include "share/leader/leaders.h"
+
+#include <gmock/gmock.h>
+
+#include "io/fake_shards.h"
+#include "io/memory_disk.h"
+#include "kafka/records/builder.h"
+#include "replication/partitions.h"
+#include "replication/testing.h"
+#include "share/leader/dead_letters.h"
+#include "share/leader/testing.h"
+#include "share/partition/fixture.h"
+#include "storage/store/memory_store.h"
+
+namespace share {
+namespace {
+
+class ShareLeaders : public testing::Test {
+  protected:
+    using enum kafka::ErrorCode;
+    using enum AcknowledgeType;
+
+    ShareLeaders() {
+        EXPECT_TRUE(disk.make_directories("/data").ok());
+        partitions.registered(replication::testing::kBrokerEpoch);
+        shards.settle();
+        partitions.open(key.partition, {.topic = "orders"}, replication::testing::led_alone(0),
+                        [](const base::Status&) {});
+        shards.settle();
+    }
+    ~ShareLeaders() override {
+        leaders.stop(shards.at(0));
+        shards.settle();
+        log().abandon();
+    }
+
+    replication::Partition& log() { return **partitions.find(key.partition); }
+    void append(const std::vector<std::string>& values,
+                const kafka::BatchBuilder::Options& options = {}, base::TimestampMs age_ms = 0) {
+        kafka::BatchBuilder builder(options);
+        for (const auto& value : values) builder.add(io::wall_clock() - age_ms, "k", value);
+        auto bytes = std::move(builder).build();
+        log().append(bytes, replication::Acks::all, timeout,
+                     [](const auto& outcome) { EXPECT_TRUE(outcome.ok()); });
+        shards.settle();
+    }
+    void append_transaction(int64_t producer, int32_t sequence) {
+        append({"t"}, {.producer_id = {producer},
+                       .producer_epoch = 0,
+                       .base_sequence = sequence,
+                       .transactional = true});
+    }
+    void end_transaction(int64_t producer, bool committed) {
+        log().append_marker({{producer}, 0, 1, committed}, 1, timeout, [](const auto&) {});
+        shards.settle();
+    }
+
+    /// Tries again while it is woken. Returns the acquired records, or the error's name.
+    std::string fetch(std::string_view member, uint32_t max_bytes = 1 << 20) {
+        do {
+            woken = false;
+            waiter = std::make_shared<Waiter>(shards.at(0), [this] { woken = true; });
+            const auto served = leaders.open(key);
+            if (!served.ok()) return std::string(kafka::name(served.error().code));
+            auto result = (*served)->fetch({{.member = member}, max_bytes}, waiter);
+            if (!result.ok()) return std::string(kafka::name(result.error().code));
+            fetched = *std::move(result);
+            shards.settle();
+        } while (woken);
+        return text_of(fetched.acquired);
+    }
+    void acknowledge(std::string_view member, const Acknowledgement& range) {
+        leaders.acknowledge(key, member, {&range, 1},
+                            [this](const kafka::Error& error) { results.push_back(error.code); });
+        shards.settle();
+    }
+    void pass(base::InstantMs ms) {
+        for (; ms > 0; ms -= 100) {
+            shards.pass(std::chrono::milliseconds(100));
+            shards.settle();
+        }
+    }
+    /// The dead letters of the oldest request, as "value header=value ...".
+    std::vector<std::string> dead_letters(size_t max_bytes) {
+        const auto built =
+            build_dead_letters(environment.dead_letters.at(0).first, "orders", max_bytes, 7);
+        EXPECT_LE(built->bytes.size(), max_bytes);
+        const kafka::BatchView batch(built->bytes);
+        std::vector<std::string> texts;
+        for (kafka::RecordReader reader(batch, batch.records()); reader.next();) {
+            std::string text(base::as_text(reader.record().value.value_or(base::as_bytes("null"))));
+            for (const auto& header : reader.record().headers)
+                text += " " + std::string(header.key) + "=" +
+                        std::string(base::as_text(header.value.value_or(base::View())));
+            texts.push_back(text);
+        }
+        auto done = std::move(environment.dead_letters.front().second);
+        environment.dead_letters.pop_front();
+        done(built->end);
+        shards.settle();
+        return texts;
+    }
+
+    const std::chrono::milliseconds timeout{1000};
+    const Key key{"g", {{1, 2}, 0}};
+    io::FakeShards shards;
+    io::MemoryDisk disk;
+    storage::MemoryStore store;
+    replication::Partitions partitions{shards, disk, store, replication::testing::kSelf, {"/data"}};
+    FakeStateClient state;
+    FakeEnvironment environment;
+    Leaders leaders{{shards, partitions, state, environment}, {}};
+    std::shared_ptr<Waiter> waiter;
+    bool woken = false;
+    Fetched fetched;
+    std::vector<kafka::ErrorCode> results;
+};
+
+TEST_F(ShareLeaders, WaitersAreWokenByNewRecordsReleasesAndExpiredLocks) {
+    EXPECT_EQ(fetch("a"), "");
+    append({"0", "1"});
+    EXPECT_TRUE(woken);
+    EXPECT_EQ(fetch("a"), "0-1x1");
+    EXPECT_EQ(fetch("b"), "");
+    acknowledge("a", {0, 0, release});
+    EXPECT_TRUE(woken);
+    EXPECT_EQ(fetch("b"), "0-0x2");
+    EXPECT_EQ(fetch("b"), "");
+    pass(29'900);
+    EXPECT_FALSE(woken);
+    pass(100);
+    EXPECT_TRUE(woken);
+}
+
+TEST_F(ShareLeaders, SendsOnlyTheBatchesOfAcquiredRecordsWithinMaxBytes) {
+    for (int i = 0; i < 3; ++i) append({"v"});
+    EXPECT_EQ(fetch("a", 1), "0-0x1") << "the first batch may exceed it";
+    const uint32_t batch_bytes = fetched.bytes;
+    EXPECT_EQ(fetch("a", 2 * batch_bytes - 1), "1-1x1");
+    acknowledge("a", {0, 0, release});
+    EXPECT_EQ(fetch("b"), "0-0x2 2-2x1");
+    ASSERT_EQ(fetched.slices.size(), 2);
+    EXPECT_EQ(fetched.slices[1].position, 2 * batch_bytes);
+    EXPECT_EQ(log().traffic().bytes_out, 4 * batch_bytes);
+}
+
+TEST_F(ShareLeaders, ReadCommittedSkipsMarkersAndAbortedRecords) {
+    environment.group_settings.read_committed = true;
+    append_transaction(1, 0);
+    append_transaction(2, 0);
+    end_transaction(1, false);
+    append_transaction(1, 1);
+    EXPECT_EQ(fetch("a"), "");
+    end_transaction(2, true);
+    end_transaction(1, true);
+    EXPECT_TRUE(woken);
+    EXPECT_EQ(fetch("a"), "1-1x1 3-3x1");
+    EXPECT_EQ(fetched.slices.size(), 1);
+    acknowledge("a", {1, 1, accept});
+    acknowledge("a", {3, 3, accept});
+    EXPECT_EQ(state.stored.start_offset, 6);
+}
+
+TEST_F(ShareLeaders, AppliesEachOffsetReset) {
+    using Kind = config::OffsetReset::Kind;
+    append({"old"}, {}, 600'000);
+    append({"new"});
+    for (const auto& [kind, expected] :
+         {std::pair(Kind::earliest, "0-1x1"), {Kind::by_duration, "1-1x1"}, {Kind::latest, ""}}) {
+        environment.group_settings.offset_reset = {kind, 300'000};
+        state.stored.start_offset = kNoStartOffset;
+        leaders.added_to_session(key);
+        EXPECT_EQ(fetch("a"), expected);
+    }
+    EXPECT_EQ(state.stored.start_offset, 2);
+}
+
+TEST_F(ShareLeaders, ANewSessionNoticesThatTheOffsetsWereReset) {
+    append({"0"});
+    fetch("a");
+    leaders.added_to_session(key);
+    EXPECT_EQ(fetch("b"), "") << "the state is unchanged, and the locks stay";
+    state.stored.leader_epoch = -1;  // deleted, and initialized with the same state epoch
+    leaders.added_to_session(key);
+    EXPECT_EQ(fetch("b"), "0-0x1");
+    ++state.stored.state_epoch;
+    pass(ServedPartition::validation_interval_ms + 1000);
+    EXPECT_EQ(fetch("c"), "0-0x1");
+}
+
+TEST_F(ShareLeaders, AFencedWriteUnloadsThePartition) {
+    append({"0"});
+    fetch("a");
+    state.error = {coordinator_not_available, {}};
+    acknowledge("a", {0, 0, accept});
+    state.error = {fenced_state_epoch, {}};
+    acknowledge("a", {0, 0, accept});
+    acknowledge("a", {0, 0, accept});
+    EXPECT_THAT(results, testing::ElementsAre(coordinator_not_available, not_leader_or_follower,
+                                              invalid_record_state));
+}
+
+TEST_F(ShareLeaders, FetchesWaitForTheCoordinatorButNotForMissingState) {
+    append({"0"});
+    state.error = {invalid_request, {}};
+    EXPECT_EQ(fetch("a"), "UNKNOWN_SERVER_ERROR");
+    state.error = {coordinator_not_available, {}};
+    pass(100);
+    EXPECT_EQ(fetch("a"), "");
+    state.error = {};
+    pass(100);
+    EXPECT_TRUE(woken);
+    EXPECT_EQ(fetch("a"), "0-0x1");
+}
+
+TEST_F(ShareLeaders, LocksSurviveANewEpochButNotAnotherLeader) {
+    append({"0"});
+    fetch("a");
+    log().assign(replication::testing::led_alone(1));
+    EXPECT_EQ(fetch("b"), "");
+    state.holds_writes = true;
+    acknowledge("a", {0, 0, accept});
+    log().assign(replication::testing::assigned(2, 2, {0, 1}, {1, 0}));
+    shards.settle();
+    EXPECT_TRUE(woken);
+    EXPECT_THAT(results, testing::ElementsAre(not_leader_or_follower));
+    EXPECT_EQ(fetch("b"), "NOT_LEADER_OR_FOLLOWER");
+}
+
+// KAFKA-20505
+TEST_F(ShareLeaders, TheCallbackOfAnAcknowledgementMayFetch) {
+    append({"0"});
+    fetch("a");
+    fetch("b");
+    const Acknowledgement range{0, 0, release};
+    std::string acquired;
+    leaders.acknowledge(key, "a", {&range, 1}, [&](const auto&) { acquired = fetch("a"); });
+    shards.settle();
+    EXPECT_EQ(acquired, "0-0x2");
+}
+
+TEST_F(ShareLeaders, AnIdlePartitionIsUnloadedOnceItHasNoLag) {
+    append({"0", "1"});
+    fetch("a");
+    acknowledge("a", {1, 1, accept});
+    pass(ServedPartition::idle_timeout_ms + 1000);
+    EXPECT_THAT(leaders.stats(shards.at(0), 10).lags, testing::ElementsAre(testing::Pair(key, 1)));
+    log().delete_records(2, timeout, [](const auto&) {});
+    pass(3000);
+    EXPECT_EQ(state.stored.start_offset, 2);
+    EXPECT_THAT(leaders.stats(shards.at(0), 10).lags, testing::IsEmpty());
+}
+
+TEST_F(ShareLeaders, DeadLettersHaveKafkasHeaders) {
+    environment.group_settings.dead_letter_topic = "dlq.orders";
+    append({"0", "1"});
+    fetch("a");
+    acknowledge("a", {1, 1, reject});
+    EXPECT_THAT(dead_letters(1000),
+                testing::ElementsAre("null __dlq.errors.topic=orders __dlq.errors.partition=0 "
+                                     "__dlq.errors.offset=1 __dlq.errors.group=g "
+                                     "__dlq.errors.delivery.count=1 "
+                                     "__dlq.errors.message=Offset rejected by client."));
+    EXPECT_EQ(leaders.stats(shards.at(0), 0).counts.at("g").dead_letters, 1);
+}
+
+TEST_F(ShareLeaders, DeadLettersCopyTheRecordsThatFitTheirTopic) {
+    using testing::StartsWith;
+    environment.group_settings.dead_letter_topic = "dlq.orders";
+    environment.group_settings.dead_letter_copies_record = true;
+    append({"0", "1"});
+    append({std::string(700, 'x'), "3"}, {.compression = {kafka::Codec::gzip}});
+    fetch("a");
+    acknowledge("a", {0, 0, accept});
+    acknowledge("a", {1, 3, reject});
+    EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("1 "), StartsWith("null ")));
+    EXPECT_EQ(state.stored.start_offset, 3);
+    EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("3 ")));
+    EXPECT_EQ(state.stored.start_offset, 4);
+}
+
+}  // namespace
+}  // namespace share

@@ -1,0 +1,380 @@
+#include "share/leader/served_partition.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "replication/partitions.h"
+#include "spdlog/spdlog.h"
+
+namespace share {
+
+namespace {
+
+using kafka::Error;
+using kafka::ErrorCode;
+
+constexpr std::chrono::milliseconds kReloadDelay{100};
+constexpr uint32_t kDeadLetterSourceBytes = 1 << 20;
+
+/// Translates an error of the StateClient as Kafka does.
+Error error_for_client(const Error& error) {
+    switch (error.code) {
+        case ErrorCode::fenced_leader_epoch:
+        case ErrorCode::fenced_state_epoch:
+            return {ErrorCode::not_leader_or_follower, error.message};
+        case ErrorCode::invalid_request:
+            return {ErrorCode::unknown_server_error,
+                    "The group has no state for this partition. Fetch only assigned partitions."};
+        default:
+            return error;
+    }
+}
+
+/// Applies share.auto.offset.reset. nullopt: the offset can't be determined yet.
+std::optional<base::Offset> reset_offset(const replication::Partition& partition,
+                                         const config::OffsetReset& reset) {
+    using Kind = config::OffsetReset::Kind;
+    if (reset.kind == Kind::earliest) return partition.log().start();
+    if (!partition.knows_newest()) return std::nullopt;
+    const base::Offset end = partition.high_watermark();
+    if (reset.kind == Kind::latest) return end;
+    const auto since = std::max<base::TimestampMs>(io::wall_clock() - reset.duration_ms, 0);
+    const auto found = partition.log().find_timestamp(since, end);
+    if (!found.ok()) return std::nullopt;
+    return found->value_or(storage::TimestampOffset{.offset = end}).offset;
+}
+
+}  // namespace
+
+Error not_the_leader() {
+    return {ErrorCode::not_leader_or_follower, "This broker does not lead the partition."};
+}
+
+template <class Method>
+auto ServedPartition::while_open(Method method) {
+    return [weak = weak_from_this(), method = std::move(method)](auto... arguments) mutable {
+        if (const auto self = weak.lock(); self && !self->closed_) method(std::move(arguments)...);
+    };
+}
+
+ServedPartition::ServedPartition(const Dependencies& dependencies, GroupCounts& counts, Key key,
+                                 replication::Partition& partition)
+    : dependencies_(dependencies),
+      shard_(partition.shard()),
+      counts_(counts),
+      key_(std::move(key)),
+      name_(partition.log().name()),
+      loaded_epoch_(partition.leader_epoch()),
+      leader_epoch_(loaded_epoch_),
+      used_at_(shard_.now()),
+      validated_at_(used_at_) {}
+
+std::string ServedPartition::label() const {
+    return "[share group " + key_.group + " " + name_ + "]";
+}
+
+replication::Partition* ServedPartition::refresh() {
+    if (closed_) return nullptr;
+    const auto found = dependencies_.partitions.find(key_.partition);
+    // If the epoch rose by one and this broker still leads, no other has led in between.
+    if (!found.ok() || !(*found)->leading() || (*found)->leader_epoch() > leader_epoch_ + 1) {
+        close(not_the_leader());
+        return nullptr;
+    }
+    leader_epoch_ = (*found)->leader_epoch();
+    if (core_) {
+        core_->set_settings(dependencies_.environment.settings(shard_, key_.group));
+        core_->advance_log_start((*found)->log().start());
+    }
+    return *found;
+}
+
+void ServedPartition::load() {
+    dependencies_.state.read(
+        shard_, {key_, loaded_epoch_},
+        while_open([this](const kafka::Outcome<State>& state) { loaded(state); }));
+}
+
+void ServedPartition::loaded(const kafka::Outcome<State>& state) {
+    const auto* partition = refresh();
+    if (partition == nullptr) return;
+    if (!state.ok()) {
+        // Java's consumer treats this error as fatal in a fetch, so fetches keep waiting.
+        if (state.error().code == ErrorCode::coordinator_not_available) return reload_soon();
+        load_error_ = error_for_client(state.error());
+        replaceable_at_ = shard_.now() + kReloadDelay.count();
+        return close(*load_error_);
+    }
+    auto settings = dependencies_.environment.settings(shard_, key_.group);
+    const auto start = state->start_offset == kNoStartOffset
+                           ? reset_offset(*partition, settings.offset_reset)
+                           : state->start_offset;
+    if (!start) return reload_soon();
+    state_epoch_ = state->state_epoch;
+    core_ = std::make_unique<SharePartition>(std::move(settings), *state, *start, shard_.now());
+    spdlog::debug("{} loaded at start offset {}, state epoch {}", label(), *start, state_epoch_);
+    if (validation_ == Validation::requested) begin_validation();
+    flush_and_wake();
+}
+
+/// The next fetch loads it again.
+void ServedPartition::reload_soon() {
+    timer_ = shard_.after(kReloadDelay, while_open([this] { close(not_the_leader()); }));
+}
+
+void ServedPartition::validate() {
+    validation_ = Validation::requested;
+    begin_validation();
+}
+
+void ServedPartition::begin_validation() {
+    if (!core_ || std::exchange(summary_in_flight_, true)) return;
+    if (validation_ == Validation::requested) validation_ = Validation::running;
+    const auto compare = [this, start = core_->stored_start_offset()](
+                             const kafka::Outcome<StateSummary>& stored) {
+        summary_in_flight_ = false;
+        validated_at_ = shard_.now();
+        // A group that is deleted and created again repeats its state epochs.
+        if (stored.ok() &&
+            (stored->state_epoch != state_epoch_ || stored->start_offset < start ||
+             stored->leader_epoch < loaded_epoch_ || stored->leader_epoch > leader_epoch_))
+            return close({ErrorCode::not_leader_or_follower, "The group's offsets were reset."});
+        if (validation_ == Validation::requested) return begin_validation();
+        // Without a coordinator, it is better to serve the members than to stop them all.
+        validation_ = Validation::none;
+        flush_and_wake();
+    };
+    dependencies_.state.summarize(shard_, {key_}, while_open(compare));
+}
+
+kafka::Outcome<replication::Partition*> ServedPartition::begin_fetch() {
+    used_at_ = shard_.now();
+    auto* partition = refresh();
+    if (partition == nullptr) return load_error_.value_or(not_the_leader());
+    if (const auto health = partition->health(); !health.ok())
+        return Error{ErrorCode::kafka_storage_error, base::message(health)};
+    if (!partition->serving()) return not_the_leader();
+    if (auto error = std::exchange(lookup_error_, std::nullopt)) return *std::move(error);
+    return partition;
+}
+
+SharePartition* ServedPartition::fetchable() {
+    return validation_ == Validation::none && !looking_up_aborted_ ? core_.get() : nullptr;
+}
+
+kafka::Outcome<Fetched> ServedPartition::fetch(const FetchOptions& options,
+                                               const std::shared_ptr<Waiter>& waiter) {
+    const auto partition = begin_fetch();
+    if (!partition.ok()) return partition.error();
+    Fetched fetched;
+    if (SharePartition* core = fetchable()) {
+        const auto now = shard_.now();
+        const auto first = core->next_offset(now);
+        BatchReader reader(
+            **partition, {options.max_bytes, options.at_least_one, core->settings().read_committed},
+            aborted_);
+        fetched.acquired = core->acquire(
+            options.acquire, [&reader](base::Offset offset) { return reader.read(offset); }, now);
+        fetched.slices = std::move(reader.slices);
+        fetched.bytes = reader.bytes;
+        (*partition)->count_bytes_out(fetched.bytes);
+        // It has only skipped batches, and there may be records behind them.
+        if (fetched.acquired.empty() && core->next_offset(now) != first) waiter->wake();
+        if (reader.blocking_lookup) look_up_aborted(*std::move(reader.blocking_lookup));
+        flush();
+        if (reader.error && fetched.acquired.empty()) return *reader.error;
+    }
+    if (fetched.acquired.empty()) add_waiter(waiter, **partition);
+    return fetched;
+}
+
+kafka::Outcome<uint32_t> ServedPartition::available_bytes(uint32_t max_bytes,
+                                                          const std::shared_ptr<Waiter>& waiter) {
+    const auto partition = begin_fetch();
+    if (!partition.ok()) return partition.error();
+    add_waiter(waiter, **partition);
+    const SharePartition* core = fetchable();
+    if (core == nullptr) return 0U;
+    const auto next = core->next_offset(shard_.now());
+    const base::Offset end = (*partition)->readable_end(core->settings().read_committed);
+    if (!next || *next >= end) return 0U;
+    const auto read = (*partition)->log().read(*next, end, max_bytes, true);
+    // The fetch reports a failure.
+    return read.ok() && read->next >= end ? std::min(read->bytes, max_bytes) : max_bytes;
+}
+
+void ServedPartition::look_up_aborted(AbortedLookup lookup) {
+    looking_up_aborted_ = true;
+    auto done = while_open([this](base::Result<AbortedWindow> window) {
+        looking_up_aborted_ = false;
+        if (window.ok()) aborted_ = *std::move(window);
+        // Otherwise retention has removed those records, and the next fetch starts behind them.
+        else if (!absl::IsFailedPrecondition(window.status()))
+            lookup_error_ = {ErrorCode::kafka_storage_error, base::message(window.status())};
+        wake_all();
+    });
+    dependencies_.shards.block(
+        [&shard = shard_, lookup = std::move(lookup), done = std::move(done)]() mutable {
+            shard.post([window = std::move(lookup).run(), done = std::move(done)]() mutable {
+                done(std::move(window));
+            });
+        });
+}
+
+void ServedPartition::acknowledge(std::string_view member,
+                                  std::span<const Acknowledgement> acknowledgements,
+                                  Acknowledged done) {
+    used_at_ = shard_.now();
+    if (refresh() == nullptr || !core_) return done(no_records_acquired());
+    const auto write = core_->acknowledge(member, acknowledgements, shard_.now());
+    if (!write.ok()) return done(write.error());
+    if (*write == kNoWrite) return done({});
+    acknowledgements_[*write].push_back(std::move(done));
+    flush_and_wake();
+}
+
+void ServedPartition::release_member(std::string_view member) {
+    if (refresh() == nullptr || !core_) return;
+    core_->release_member(member, shard_.now());
+    flush();
+}
+
+void ServedPartition::maintain() {
+    flush_and_wake();
+    if (!core_) return;
+    const auto now = shard_.now();
+    // While records wait for the group it stays, so that its lag is reported.
+    if (now - used_at_ >= idle_timeout_ms && core_->idle() && lag() == 0)
+        return close(not_the_leader());
+    if (now - validated_at_ >= validation_interval_ms) begin_validation();
+}
+
+void ServedPartition::close(const Error& error) {
+    closed_ = true;
+    core_.reset();
+    timer_.reset();
+    if (const auto partition = dependencies_.partitions.find(key_.partition);
+        partition.ok() && log_watch_ != 0)
+        (*partition)->unwatch(std::exchange(log_watch_, 0));
+    wake_all();
+    // Posted, as a response may start the connection's next request.
+    shard_.post([failed = std::exchange(acknowledgements_, {}), error]() mutable {
+        for (auto& [write, waiting] : failed)
+            for (Acknowledged& done : waiting) done(error);
+    });
+}
+
+std::optional<int64_t> ServedPartition::lag() const {
+    const auto partition = dependencies_.partitions.find(key_.partition);
+    if (!core_ || !partition.ok()) return std::nullopt;
+    const int64_t behind = (*partition)->high_watermark() - core_->start_offset();
+    return std::max<int64_t>(behind - core_->delivery_complete_count(), 0);
+}
+
+void ServedPartition::flush() {
+    const auto now = shard_.now();
+    while (auto write = core_->take_write(now)) write_state(*std::move(write));
+    if (auto letters = core_->take_dead_letters(now); !letters.empty())
+        write_dead_letters(std::move(letters));
+    counts_.of(key_.group) += core_->take_counts();
+    if (const auto deadline = core_->next_deadline()) schedule_tick(*deadline);
+}
+
+void ServedPartition::flush_and_wake() {
+    auto* partition = refresh();
+    if (partition == nullptr) return;
+    if (core_) flush();
+    if (waiters_.empty()) return;
+    const SharePartition* core = fetchable();
+    const auto next = core == nullptr ? std::nullopt : core->next_offset(shard_.now());
+    const bool readable = next && *next < partition->readable_end(core->settings().read_committed);
+    if (readable || !partition->serving() || !partition->health().ok()) wake_all();
+    else watch_log(*partition);
+}
+
+void ServedPartition::schedule_tick(base::InstantMs at) {
+    if (timer_ && timer_at_ <= at) return;
+    timer_at_ = at;
+    const std::chrono::milliseconds delay(std::max<base::InstantMs>(at - shard_.now(), 0));
+    timer_ = shard_.after(delay, while_open([this] {
+                              timer_.reset();
+                              core_->tick(shard_.now());
+                              flush_and_wake();
+                          }));
+}
+
+void ServedPartition::write_state(StateWrite write) {
+    dependencies_.state.write(
+        shard_,
+        {key_, state_epoch_, leader_epoch_, write.start_offset, write.delivery_complete_count,
+         std::move(write.batches)},
+        while_open([this, id = write.id](const Error& error) { state_written(id, error); }));
+}
+
+void ServedPartition::state_written(WriteId id, const Error& error) {
+    if (error.code != ErrorCode::none && error.code != ErrorCode::coordinator_not_available) {
+        spdlog::debug("{} unloaded: {}", label(), kafka::name(error.code));
+        return close(error_for_client(error));
+    }
+    core_->write_done(id, error.code == ErrorCode::none, shard_.now());
+    auto waiting = acknowledgements_.extract(id);
+    flush_and_wake();
+    // Last, as a response may start the connection's next request.
+    if (waiting)
+        for (Acknowledged& done : waiting.mapped()) done(error);
+}
+
+void ServedPartition::write_dead_letters(std::vector<DeadLetters> letters) {
+    DeadLetterRequest request{key_, core_->settings().dead_letter_topic, std::move(letters)};
+    if (core_->settings().dead_letter_copies_record) {
+        const auto partition = dependencies_.partitions.find(key_.partition);
+        if (!partition.ok()) return dead_letters_written(partition.error());
+        auto source =
+            (*partition)->held(request.letters.front().first_offset, kDeadLetterSourceBytes);
+        if (!source.ok()) return dead_letters_written(source.error());
+        request.source = *std::move(source);
+    }
+    dependencies_.environment.write_dead_letters(
+        shard_, std::move(request), while_open([this](const kafka::Outcome<base::Offset>& end) {
+            dead_letters_written(end);
+            flush_and_wake();
+        }));
+}
+
+void ServedPartition::dead_letters_written(const kafka::Outcome<base::Offset>& end) {
+    core_->dead_letters_done(end.ok() ? *end : 0, shard_.now());
+    if (std::exchange(dead_letters_fail_, !end.ok()) == !end.ok()) return;
+    if (end.ok()) spdlog::info("{} dead letters are written again", label());
+    else
+        spdlog::warn("{} dead letters can't be written, and their records wait: {} {}", label(),
+                     kafka::name(end.error().code), end.error().message);
+}
+
+void ServedPartition::add_waiter(const std::shared_ptr<Waiter>& waiter,
+                                 replication::Partition& partition) {
+    std::erase_if(waiters_, [](const auto& other) { return other.expired(); });
+    waiters_.push_back(waiter);
+    watch_log(partition);
+}
+
+/// Also fires when the partition's role or health changes.
+void ServedPartition::watch_log(replication::Partition& partition) {
+    if (log_watch_ != 0 || !core_) return;
+    const bool committed = core_->settings().read_committed;
+    const auto changed = while_open([this] {
+        log_watch_ = 0;
+        flush_and_wake();
+    });
+    // Posted, because the partition may be closing.
+    log_watch_ = partition.watch(
+        partition.readable_end(committed), [&shard = shard_, changed] { shard.post(changed); },
+        committed);
+}
+
+void ServedPartition::wake_all() {
+    for (const auto& weak : std::exchange(waiters_, {}))
+        if (const auto waiter = weak.lock()) waiter->wake();
+}
+
+}  // namespace share

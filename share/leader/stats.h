@@ -1,0 +1,19 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "share/partition/events.h"
+
+namespace share {
+
+/// The figures of one shard.
+struct LeaderStats {
+    std::map<std::string, DeliveryCounts> counts;  // by group; see GroupCounts
+    std::vector<std::pair<Key, int64_t>> lags;
+    size_t sessions = 0;
+};
+
+}  // namespace share

@@ -1,0 +1,101 @@
+"""The records of a share group on three brokers: ShareFetch, ShareAcknowledge and dead letters."""
+
+import base64
+
+from tests.cluster.conftest import OPEN_AND_SECURE
+from tests.harness.waiting import wait_until
+from tests.support import calls
+from tests.support.cluster_state import ALL
+from tests.support.share import ACCEPT, REJECT, RELEASE, Member
+from tests.support.web import Metrics
+from tests.support.wire import Body
+
+NOT_LEADER, INVALID_RECORD_STATE, SESSION_NOT_FOUND = 6, 121, 122
+GROUP = "workers"
+GROUP_RESOURCE = 32
+
+
+def set_group_configs(cluster, configs):
+    body = Body("IncrementalAlterConfigs", 0).length(1).i8(GROUP_RESOURCE).string(GROUP)
+    body.array(configs.items(), lambda b, config: b.string(config[0]).i8(0).string(config[1])).i8(0)
+    for broker in ALL:  # a broker responds once it has applied the change
+        with cluster.connect(broker) as connection:
+            answer = connection.call(body)
+            answer.i32(), answer.length()
+            assert (answer.i16(), answer.string()) == (0, None)
+
+
+def start(cluster, *settings):
+    """Broker 1 leads `jobs`, which has ten records. Returns the topic's id."""
+    cluster.start("--set=share.coordinator.state.topic.num.partitions=1", "--set=balancer.enable=false",
+                  "--set=share.coordinator.write.timeout.ms=50000", *settings)
+    with cluster.connect() as connection:
+        calls.create_on(connection, "jobs", [1, 2, 0])
+    cluster.produce("jobs", [f"job-{i}" for i in range(10)])
+    name = cluster("topic", "describe", "jobs", "-o", "json").json[0]["id"]
+    topic = base64.urlsafe_b64decode(name + "==")
+
+    def initialized(broker):
+        with cluster.connect(broker) as connection:
+            connection.call(Body("FindCoordinator", 6).i8(2).array([f"{GROUP}:{name}:0"], Body.string).tags())
+            body = Body("InitializeShareGroupState", 0).string(GROUP).length(1).raw(topic)
+            answer = connection.call(body.length(1).i32(0, 1).i64(0).tags().tags().tags())
+            answer.length(), answer.take(16), answer.length(), answer.i32()
+            return answer.i16() == 0
+    wait_until(lambda: any(initialized(broker) for broker in ALL), "the group's state is initialized")
+    return topic
+
+
+@OPEN_AND_SECURE
+def test_a_new_leader_continues_the_deliveries_and_the_dead_letters(three):
+    topic = start(three)
+    with three.connect() as connection:
+        calls.create_on(connection, "dlq.jobs", [0, 2])
+    set_group_configs(three, {"errors.deadletterqueue.topic.name": "dlq.jobs",
+                              "errors.deadletterqueue.copy.record.enable": "true"})
+    with three.connect(0) as connection:
+        moved = Member(connection, GROUP, "ann", topic).fetch()
+        assert (moved.error, moved.leader) == (NOT_LEADER, 1)
+    with three.connect(1) as connection:
+        ann = Member(connection, GROUP, "ann", topic)
+        fetched = ann.fetch()
+        assert fetched.acquired == [(0, 9, 1)]
+        assert b"job-9" in fetched.records
+        assert ann.acknowledge((0, 2, ACCEPT), (3, 3, REJECT), (4, 5, RELEASE), (8, 9, ACCEPT)) == 0
+        # The topic does not accept dead letters yet, so offset 3 is left to the next leader.
+        assert three.consume("dlq.jobs") == []
+        three.local("kill", 1)
+    with three.connect(2) as connection:
+        wait_until(lambda: calls.leaders(connection, "jobs") == [2], "broker 2 leads")
+        ann = Member(connection, GROUP, "ann", topic)
+        assert wait_until(lambda: ann.fetch().acquired, "broker 2 serves") == [(4, 5, 2), (6, 7, 1)]
+        assert ann.acknowledge((8, 8, ACCEPT)) == INVALID_RECORD_STATE
+        three("topic", "alter", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true")
+        assert ann.acknowledge((4, 7, ACCEPT)) == 0
+        assert wait_until(lambda: three.consume("dlq.jobs"), "the dead letter is written") == ["job-3"]
+        if not three.secure:
+            labels = {"sharegroup": GROUP, "topic": "jobs", "partition": "0"}
+            wait_until(lambda: Metrics(three, 2)("moldau_share_lag", **labels) == 0, "the group has no lag")
+            assert Metrics(three, 2)("moldau_share_dead_letters_total", sharegroup=GROUP) == 1
+
+
+def test_sessions_work_behind_one_address_and_end_with_their_connection(three):
+    topic = start(three, f"--set=single.endpoint={three.address()}",
+                  "--set=errors.deadletterqueue.auto.create.topics.enable=true")
+    set_group_configs(three, {"errors.deadletterqueue.topic.name": "dlq.jobs"})
+    with three.connect(2) as other:
+        bob = Member(other, GROUP, "bob", topic)
+        with three.connect(0) as connection:
+            ann = Member(connection, GROUP, "ann", topic)
+            assert ann.fetch(max_records=4).acquired == [(0, 3, 1)]
+            assert ann.fetch(max_records=4).acquired == [(4, 7, 1)]
+            assert ann.fetch((0, 2, ACCEPT), (3, 3, REJECT)).acquired == [(8, 9, 1)]
+            assert bob.fetch(wait_ms=0).acquired == []
+        assert bob.fetch().acquired == [(4, 9, 2)]
+        wait_until(lambda: Metrics(three, 1)("moldau_share_dead_letters_total", sharegroup=GROUP) == 1,
+                   "the dead-letter topic is created and written to")
+
+        three("partition", "move", "jobs:0", "--to", "2,0")
+        wait_until(lambda: bob.fetch(wait_ms=100).error == SESSION_NOT_FOUND, "the session at the old leader ends")
+        bob = Member(other, GROUP, "bob", topic)
+        assert wait_until(lambda: bob.fetch().acquired, "the new leader serves") == [(4, 9, 2)]
