@@ -21,6 +21,7 @@ moldau_test(groups_test
             classic/group_test.cc many_groups_test.cc pending_offsets_test.cc records_test.cc
     DEPS groups
     THREADS)
+moldau_test(share_group_test SOURCES share/group_test.cc DEPS groups)
 
 # Shared by the simulation and the mutants. Not linked to the core, as the mutants have their own copy.
 add_library(group_sim_parts OBJECT

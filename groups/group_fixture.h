@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "groups/fake_cluster.h"
 #include "groups/groups.h"
 
 namespace groups {
@@ -146,7 +147,8 @@ class GroupTest : public testing::Test {
     }
 
     Config config;
-    Groups groups{config};
+    FakeCluster cluster;
+    Groups groups{config, cluster};
     base::InstantMs time = 0;
     RequestId last = 0;
     std::map<RequestId, Answer::Body> answers;

@@ -141,5 +141,29 @@ TEST(GroupRecords, SubscriptionsOfEveryVersionNameTheirTopics) {
     }
 }
 
+TEST(GroupRecords, ThoseOfShareGroupsAreKafkas) {
+    const base::Uuid t{0x0123456789abcdef, 0xfedcba9876543210};
+    const auto check = [](const std::string& sample, const std::string& name, auto content) {
+        const share::ShareRecord record{"g", name, std::optional(std::move(content))};
+        const Record kafkas{golden().at("share_" + sample + "_key"),
+                            golden().at("share_" + sample + "_v0")};
+        EXPECT_EQ(to_record(record), kafkas) << sample;
+        const auto parsed = parse(kafkas.key, kafkas.value);
+        ASSERT_TRUE(parsed.ok()) << sample << parsed.status();
+        EXPECT_EQ(std::get<share::ShareRecord>(*parsed), record) << sample;
+    };
+    check("member", "m",
+          consumer::MemberMetadata{.client_id = "c", .client_host = "/h", .topics = {"a", "b"}});
+    check("epoch", "", consumer::GroupEpoch{7, -9});
+    check("target_epoch", "", consumer::TargetEpoch{6, 1700000000123});
+    check("target", "m", consumer::Target{{{t, 0}, {t, 2}}});
+    check("current", "m",
+          consumer::CurrentAssignment{
+              .epoch = 5, .previous_epoch = 4, .assigned = {{{t, 0}, {t, 2}}, {5, 5}}});
+    const base::Uuid old{1, 2};
+    check("state", "",
+          share::StatePartitions{{{t, 2}}, {{t, 0}, {t, 1}}, {old}, {{t, "t"}, {old, "old"}}});
+}
+
 }  // namespace
 }  // namespace groups

@@ -72,6 +72,17 @@ TEST(AuditedChanges, AFailingPartitionDoesNotHideOneThatChanged) {
         ElementsAre("topic:orders NONE offset.9=5 offset.0=5 error.9=UNKNOWN_TOPIC_OR_PARTITION"));
 }
 
+TEST(AuditedChanges, OffsetsOfAShareGroupAreListedByTopic) {
+    const kafka::AlterShareGroupOffsetsRequest alter{"workers", {{"orders", {{0, 5}}}}};
+    const kafka::AlterShareGroupOffsetsResponse altered{.responses = {{"orders", kOrders, {{0}}}}};
+    EXPECT_THAT(described(alter, altered),
+                ElementsAre("group:workers NONE topic=orders offset.0=5"));
+    const kafka::DeleteShareGroupOffsetsRequest deletion{"workers", {{"orders"}}};
+    const kafka::DeleteShareGroupOffsetsResponse rejected{.error_code = ErrorCode::non_empty_group};
+    EXPECT_THAT(described(deletion, rejected),
+                ElementsAre("group:workers NON_EMPTY_GROUP topic=orders"));
+}
+
 TEST(AuditedChanges, ATopLevelErrorAppliesToEachResource) {
     kafka::AlterPartitionReassignmentsRequest request;
     request.topics = {{"orders", {{0, std::vector<int32_t>{1, 2}}, {1, std::nullopt}}}};

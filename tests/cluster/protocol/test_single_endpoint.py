@@ -14,6 +14,7 @@ from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.balancer import Balancer
 from tests.support.cluster_state import ALL
 from tests.support.log_dirs import alter_log_dir, describe_log_dirs
+from tests.support.share_group import Group
 
 PARTITIONS = 6
 
@@ -66,6 +67,19 @@ def read_all(cluster, topic, count):
     wait_until(done, f"{count} records are read")
     reader.close()
     return dict(found)
+
+
+def test_each_broker_serves_a_share_group(behind_one):
+    behind_one("topic", "create", "jobs", "-p", 1, "-r", 3, "-b", behind_one.endpoint)
+    group = Group(behind_one, "workers")
+    for broker in ALL:
+        group.coordinator = broker
+        group.join("jobs")
+        assert group.describe() == (0, "Stable")
+        group.heartbeat(-1)
+        assert group.alter("jobs", 0) == 0
+        assert group.offsets() == {"jobs": (0, 0, 0)}
+        assert [group.delete_offsets("jobs"), group.delete()] == [0, 0]
 
 
 def test_kafka_python_writes_and_reads(behind_one):

@@ -67,5 +67,37 @@ public final class GroupRecords {
         for (String id : List.of("", "group", "test_group", "grüppe", "𝄞-clef", "polygenelubricants"))
             System.out.println("partition_of:" + id + " " + id.hashCode() + " "
                 + org.apache.kafka.common.utils.Utils.abs(id.hashCode()) % 50);
+        shareGroup();
+    }
+
+    static void shareRecord(String name, ApiMessage key, ApiMessage value) {
+        line("share_" + name + "_key", MessageUtil.toCoordinatorTypePrefixedByteBuffer(key));
+        value("share_" + name, value, 0);
+    }
+
+    static void shareGroup() {
+        var topic = new Uuid(0x0123456789abcdefL, 0xfedcba9876543210L);
+        shareRecord("member", new ShareGroupMemberMetadataKey().setGroupId("g").setMemberId("m"),
+            new ShareGroupMemberMetadataValue().setRackId(null).setClientId("c").setClientHost("/h")
+                .setSubscribedTopicNames(List.of("a", "b")));
+        shareRecord("epoch", new ShareGroupMetadataKey().setGroupId("g"),
+            new ShareGroupMetadataValue().setEpoch(7).setMetadataHash(-9));
+        shareRecord("target_epoch", new ShareGroupTargetAssignmentMetadataKey().setGroupId("g"),
+            new ShareGroupTargetAssignmentMetadataValue().setAssignmentEpoch(6).setAssignmentTimestamp(1700000000123L));
+        shareRecord("target", new ShareGroupTargetAssignmentMemberKey().setGroupId("g").setMemberId("m"),
+            new ShareGroupTargetAssignmentMemberValue().setTopicPartitions(List.of(
+                new ShareGroupTargetAssignmentMemberValue.TopicPartition().setTopicId(topic)
+                    .setPartitions(List.of(0, 2)))));
+        shareRecord("current", new ShareGroupCurrentMemberAssignmentKey().setGroupId("g").setMemberId("m"),
+            new ShareGroupCurrentMemberAssignmentValue().setMemberEpoch(5).setPreviousMemberEpoch(4)
+                .setAssignedPartitions(List.of(new ShareGroupCurrentMemberAssignmentValue.TopicPartitions()
+                    .setTopicId(topic).setPartitions(List.of(0, 2)))));
+        var initializing = new ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo().setTopicId(topic)
+            .setTopicName("t").setPartitions(List.of(2));
+        shareRecord("state", new ShareGroupStatePartitionMetadataKey().setGroupId("g"),
+            new ShareGroupStatePartitionMetadataValue().setInitializingTopics(List.of(initializing))
+                .setInitializedTopics(List.of(initializing.duplicate().setPartitions(List.of(0, 1))))
+                .setDeletingTopics(List.of(new ShareGroupStatePartitionMetadataValue.TopicInfo()
+                    .setTopicId(new Uuid(1, 2)).setTopicName("old"))));
     }
 }
