@@ -65,7 +65,7 @@ class ShareConsumer(Generic[Key, Value]):
         check_callable(key_deserializer=key_deserializer, value_deserializer=value_deserializer)
         check_topics(topics, "ShareConsumer")
         if not topics or not group:
-            raise ValueError("a share consumer needs topics and a group: ShareConsumer(brokers, 'jobs', group='workers')")
+            raise ValueError("give topics and a group, such as ShareConsumer(brokers, 'jobs', group='workers')")
         if max_poll_records < 1:
             raise ValueError(f"max_poll_records is {max_poll_records}; give at least 1")
         self._cluster = Cluster(brokers, tls, long_polls=True)

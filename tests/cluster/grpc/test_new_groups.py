@@ -69,7 +69,8 @@ def test_a_queue_is_read_from_all_leaders_and_records_are_retried(brokers: Clust
         records = sorted(take(first, 6), key=lambda record: record.value)
         assert [(record.value, record.headers, record.delivery_count) for record in records] == [
             (b"%d" % number, (("number", b"%d" % number),), 1) for number in range(6)]
-        for record, outcome in zip(records, (moldau.ACCEPT, moldau.REJECT, moldau.RELEASE, moldau.RENEW, moldau.ACCEPT)):
+        outcomes = moldau.ACCEPT, moldau.REJECT, moldau.RELEASE, moldau.RENEW, moldau.ACCEPT
+        for record, outcome in zip(records[:5], outcomes, strict=True):
             first.acknowledge(record, outcome)
         assert [result.error for result in first.commit()] == [None] * 5
         released, = take(first, 1)
