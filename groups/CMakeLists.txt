@@ -19,6 +19,7 @@ moldau_library(groups
 moldau_test(groups_test
     SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc
             classic/group_test.cc many_groups_test.cc pending_offsets_test.cc records_test.cc
+            consumer/membership_test.cc consumer/migration_test.cc consumer/offset_rules_test.cc journal_test.cc
     DEPS groups
     THREADS)
 moldau_test(share_group_test SOURCES share/group_test.cc DEPS groups)

@@ -124,6 +124,46 @@ TEST(GroupRecords, BytesThatAreNoRecordAreRefused) {
     EXPECT_FALSE(parse(base::as_bytes("\xff\xff"), std::nullopt).ok());
 }
 
+TEST(GroupRecords, ThoseOfConsumerGroupsAreKafkas) {
+    using namespace consumer;
+    const base::Uuid t{0x0123456789abcdef, 0xfedcba9876543210};
+    const auto check = [](const std::string& key, const std::string& value, const std::string& name,
+                          auto content) {
+        const ConsumerRecord record{"g", name, std::optional(std::move(content))};
+        const Record kafkas{golden().at("consumer_" + key + "_key"),
+                            golden().at("consumer_" + value + "_v0")};
+        EXPECT_EQ(to_record(record), kafkas) << value;
+        const auto parsed = parse(kafkas.key, kafkas.value);
+        ASSERT_TRUE(parsed.ok()) << value << parsed.status();
+        EXPECT_EQ(std::get<ConsumerRecord>(*parsed), record) << value;
+    };
+    check("epoch", "epoch", "", GroupEpoch{7, -9});
+    check("partitions", "partitions", "", PartitionMetadata{});
+    check("member", "member", "m",
+          MemberMetadata{"i", "r", "c", "/h", {"a", "b"}, "t.*", 300'000, "range"});
+    check("member", "classic_member", "m",
+          MemberMetadata{.client_id = "c",
+                         .client_host = "/h",
+                         .topics = {"a", "b"},
+                         .rebalance_timeout_ms = 300'000,
+                         .classic = {{10'000, {{"range", {std::byte{'x'}}}}}}});
+    check("target_epoch", "target_epoch", "", TargetEpoch{6, 1700000000123});
+    check("target", "target", "m", Target{{{t, 0}, {t, 2}}});
+    check("current", "current", "m",
+          CurrentAssignment{
+              5, 4, MemberState::unrevoked, {{{t, 0}, {t, 2}}, {2, 5}}, {{{t, 1}}, {3}}});
+    check("pattern", "pattern", "t.*", ResolvedPattern{{"t", "t2"}, 12, 1700000000123});
+}
+
+TEST(GroupRecords, PartitionsWithoutEpochsHaveTheirMembers) {
+    const auto parsed = parse(golden().at("consumer_current_key"),
+                              golden().at("consumer_current_without_epochs_v0"));
+    ASSERT_TRUE(parsed.ok());
+    const auto& value = std::get<consumer::ConsumerRecord>(*parsed).value;
+    const auto current = std::get<std::optional<consumer::CurrentAssignment>>(value);
+    EXPECT_THAT(current.value_or(consumer::CurrentAssignment{}).assigned.epochs, ElementsAre(5, 5));
+}
+
 TEST(GroupRecords, KindsOfOtherGroupsAreToldApart) {
     const auto record = parse(base::as_bytes(std::string_view("\0\21rest", 6)), std::nullopt);
     ASSERT_TRUE(record.ok());

@@ -40,6 +40,51 @@ public final class GroupRecords {
             .setMembers(List.of(a, b));
     }
 
+    static void key(String name, ApiMessage m) {
+        line(name, MessageUtil.toCoordinatorTypePrefixedByteBuffer(m));
+    }
+
+    static void consumerGroup() {
+        var topic = new Uuid(0x0123456789abcdefL, 0xfedcba9876543210L);
+        key("consumer_epoch_key", new ConsumerGroupMetadataKey().setGroupId("g"));
+        value("consumer_epoch", new ConsumerGroupMetadataValue().setEpoch(7).setMetadataHash(-9), 0);
+        key("consumer_partitions_key", new ConsumerGroupPartitionMetadataKey().setGroupId("g"));
+        value("consumer_partitions", new ConsumerGroupPartitionMetadataValue(), 0);
+        key("consumer_member_key", new ConsumerGroupMemberMetadataKey().setGroupId("g").setMemberId("m"));
+        var member = new ConsumerGroupMemberMetadataValue().setInstanceId("i").setRackId("r").setClientId("c")
+            .setClientHost("/h").setSubscribedTopicNames(List.of("a", "b")).setSubscribedTopicRegex("t.*")
+            .setRebalanceTimeoutMs(300000).setServerAssignor("range");
+        value("consumer_member", member, 0);
+        value("consumer_classic_member", member.setInstanceId(null).setRackId(null).setSubscribedTopicRegex("")
+            .setServerAssignor(null).setClassicMemberMetadata(new ConsumerGroupMemberMetadataValue
+                .ClassicMemberMetadata().setSessionTimeoutMs(10000).setSupportedProtocols(List.of(
+                    new ConsumerGroupMemberMetadataValue.ClassicProtocol().setName("range")
+                        .setMetadata(new byte[] {'x'})))), 0);
+        key("consumer_target_epoch_key", new ConsumerGroupTargetAssignmentMetadataKey().setGroupId("g"));
+        value("consumer_target_epoch", new ConsumerGroupTargetAssignmentMetadataValue().setAssignmentEpoch(6)
+            .setAssignmentTimestamp(1700000000123L), 0);
+        key("consumer_target_key", new ConsumerGroupTargetAssignmentMemberKey().setGroupId("g").setMemberId("m"));
+        value("consumer_target", new ConsumerGroupTargetAssignmentMemberValue().setTopicPartitions(List.of(
+            new ConsumerGroupTargetAssignmentMemberValue.TopicPartition().setTopicId(topic)
+                .setPartitions(List.of(0, 2)))), 0);
+        key("consumer_current_key", new ConsumerGroupCurrentMemberAssignmentKey().setGroupId("g").setMemberId("m"));
+        var assigned = new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions().setTopicId(topic)
+            .setPartitions(List.of(0, 2));
+        var revoking = new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions().setTopicId(topic)
+            .setPartitions(List.of(1));
+        var current = new ConsumerGroupCurrentMemberAssignmentValue().setMemberEpoch(5).setPreviousMemberEpoch(4)
+            .setState((byte) 1).setAssignedPartitions(List.of(assigned))
+            .setPartitionsPendingRevocation(List.of(revoking));
+        value("consumer_current_without_epochs", current, 0);
+        assigned.setAssignmentEpochs(List.of(2, 5));
+        revoking.setAssignmentEpochs(List.of(3));
+        value("consumer_current", current, 0);
+        key("consumer_pattern_key", new ConsumerGroupRegularExpressionKey().setGroupId("g")
+            .setRegularExpression("t.*"));
+        value("consumer_pattern", new ConsumerGroupRegularExpressionValue().setTopics(List.of("t", "t2"))
+            .setVersion(12).setTimestamp(1700000000123L), 0);
+    }
+
     public static void main(String[] args) {
         line("offset_key_v0", MessageUtil.toVersionPrefixedByteBuffer((short) 0,
             new LegacyOffsetCommitKey().setGroup("group").setTopic("topic").setPartition(3)));
@@ -64,6 +109,7 @@ public final class GroupRecords {
                 List.of(new TopicPartition("orders", 1)), 4, java.util.Optional.of("rack"));
             line("subscription_v" + v, ConsumerProtocol.serializeSubscription(s, (short) v));
         }
+        consumerGroup();
         for (String id : List.of("", "group", "test_group", "grüppe", "𝄞-clef", "polygenelubricants"))
             System.out.println("partition_of:" + id + " " + id.hashCode() + " "
                 + org.apache.kafka.common.utils.Utils.abs(id.hashCode()) % 50);
