@@ -6,6 +6,7 @@ moldau_library(kafka
     COLD
         messages/admin.cc messages/brokers.cc messages/configs.cc messages/group_admin.cc messages/placement.cc
         messages/quorum.cc messages/security.cc messages/topics.cc
+        group_description.cc
     DEPS base rights absl::strings)
 
 # Instantiates the templates of every message, which is slow, so the test programs share it.
@@ -22,5 +23,5 @@ endforeach()
 moldau_test(kafka_test
     SOURCES
         consumer_protocol_test.cc errors_test.cc golden_test.cc header_test.cc negotiation_test.cc rights_test.cc
-        round_trip_test.cc wire_test.cc
+        group_description_test.cc round_trip_test.cc wire_test.cc
     DEPS kafka kafka_any_message nlohmann_json::nlohmann_json)

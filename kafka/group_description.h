@@ -1,0 +1,81 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/ids.h"
+#include "kafka/consumer_protocol.h"
+#include "kafka/messages/consumer_group_describe.h"
+#include "kafka/messages/describe_groups.h"
+#include "kafka/messages/describe_share_group_offsets.h"
+#include "kafka/messages/share_group_describe.h"
+
+/// Groups of all types in one form, for the command line and the console. Each type has its own
+/// API, which reports a group of another type as not found.
+namespace kafka {
+
+enum class GroupType : uint8_t { classic, consumer, share };
+/// As ListGroups names it.
+std::string_view name(GroupType);
+
+struct MemberDescription {
+    std::string member_id;
+    std::optional<std::string> instance_id;
+    std::optional<std::string> rack;
+    std::string client_id;
+    std::string client_host;
+    /// The protocol that the member speaks. Unknown in version 0 of ConsumerGroupDescribe.
+    std::optional<GroupType> protocol;
+    std::optional<int32_t> epoch;  // none in a classic group
+    std::vector<std::string> topics;
+    std::optional<std::string> pattern;
+    TopicPartitions partitions;             // sorted; includes those that it has to give up
+    std::optional<TopicPartitions> target;  // sorted; only in a consumer group
+    /// "giving up orders-3", "waits for orders-3, which billing-1 still has". Empty if the member
+    /// is not rebalancing.
+    std::string status;
+};
+
+struct GroupDescription {
+    ErrorCode error_code = ErrorCode::none;
+    std::optional<std::string> error_message;
+    std::string group_id;
+    GroupType type = GroupType::classic;
+    std::string state;
+    std::string protocol_type;
+    std::string assignor;
+    std::optional<int32_t> group_epoch;  // none in a classic group
+    std::optional<int32_t> assignment_epoch;
+    std::vector<MemberDescription> members;
+};
+
+/// The error is GROUP_ID_NOT_FOUND however the broker reports that it has no such group of that
+/// type: older versions call it dead, and a disabled protocol is an unsupported version.
+GroupDescription group_description(const DescribeGroupsResponse::DescribedGroup&);
+GroupDescription group_description(const ConsumerGroupDescribeResponse::DescribedGroup&);
+GroupDescription group_description(const ShareGroupDescribeResponse::DescribedGroup&);
+
+/// The types to try, in order, until a group is found. Classic comes again at the end, because a
+/// consumer group may be downgraded between two requests.
+std::vector<GroupType> group_types_to_try(bool consumer_groups, bool share_groups);
+
+/// "orders-0, orders-3", or "orders-0, …, orders-7 and 12 more".
+std::string partitions_text(const TopicPartitions&);
+
+/// A share group's progress in one partition.
+struct ShareOffset {
+    std::optional<base::Offset> start;  // none until the group has stored one
+    std::optional<int64_t> lag;         // records from `start` on whose delivery is not complete
+    ErrorCode error_code = ErrorCode::none;
+};
+using ShareOffsets = std::map<std::pair<std::string, base::PartitionIndex>, ShareOffset>;
+
+/// Requests all partitions of each group.
+DescribeShareGroupOffsetsRequest share_offsets_request(const std::vector<std::string>& groups);
+ShareOffsets share_offsets(const DescribeShareGroupOffsetsResponse::Group&);
+
+}  // namespace kafka
