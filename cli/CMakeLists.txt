@@ -21,13 +21,14 @@ moldau_library(cli
         client/rdkafka.cc
         records/assigned_source.cc records/consume_loop.cc records/filter.cc records/group_source.cc records/input.cc
         records/printer.cc records/record_sender.cc records/scan.cc
+        records/acquired_records.cc records/share_loop.cc records/share_member.cc records/share_sessions.cc
         terminal/record_text.cc terminal/time_text.cc
     COLD
         client/profile.cc
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
         cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
         cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
-        cluster/transactions.cc cluster/users.cc
+        cluster/group_report.cc cluster/transactions.cc cluster/users.cc
         cluster/balance.cc cluster/balance_view.cc cluster/balance_wait.cc cluster/voters.cc
         commands/balance.cc commands/cluster_resize.cc commands/local_scaling.cc
         commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
@@ -63,7 +64,7 @@ moldau_test(cli_test
         node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc node/own_node_test.cc
         node/service_manager_test.cc
         partitions/moves_test.cc partitions/set_aside_records_test.cc
-        records/filter_test.cc records/input_test.cc records/scan_test.cc
+        records/acquired_records_test.cc records/filter_test.cc records/input_test.cc records/scan_test.cc
         terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc terminal/secret_arguments_test.cc
     DEPS cli)
 # Tests that start threads, most against a fake broker. The thread sanitizer skips them: it would have to compile the

@@ -55,9 +55,16 @@ class Connection {
     template <class Response, class Request>
     base::Result<Response> call(const Request& request, Deadline deadline,
                                 kafka::Version newest = no_limit) {
+        base::Bytes body;
+        return call_into<Response>(body, request, deadline, newest);
+    }
+    /// The same for a response with records, which are views into `body`.
+    template <class Response, class Request>
+    base::Result<Response> call_into(base::Bytes& body, const Request& request, Deadline deadline,
+                                     kafka::Version newest = no_limit) {
         ASSIGN_OR_RETURN(const kafka::Version version, pick(Request::api, newest));
-        ASSIGN_OR_RETURN(const base::Bytes answer, exchange(request, version, deadline));
-        return parse<Response>(answer, version);
+        ASSIGN_OR_RETURN(body, exchange(request, version, deadline));
+        return parse<Response>(body, version);
     }
 
   private:
@@ -143,6 +150,8 @@ class KafkaClient {
     void disconnect() { connections_.clear(); }
 
     Deadline deadline() const { return deadline_; }
+    /// For commands that run without a limit, and bound each step.
+    void set_deadline(Deadline deadline) { deadline_ = deadline; }
     /// The deadline for a step that must not take longer than `timeout`.
     Deadline deadline_within(std::chrono::milliseconds timeout) const {
         return std::min(deadline_, std::chrono::steady_clock::now() + timeout);

@@ -4,6 +4,17 @@
 
 namespace cli {
 
+base::Result<std::vector<KeyValue>> parse_config_pairs(const std::vector<std::string>& texts) {
+    std::vector<KeyValue> out;
+    for (const std::string& text : texts) {
+        const size_t equals = text.find('=');
+        if (equals == std::string::npos || equals == 0)
+            return base::invalid("'" + text + "' is not KEY=VALUE");
+        out.emplace_back(text.substr(0, equals), text.substr(equals + 1));
+    }
+    return out;
+}
+
 base::Result<std::optional<ConfigRejection>> request_config_change(
     KafkaClient& client, const std::vector<Alteration>& alterations, bool validate_only) {
     constexpr int8_t set_value = 0, delete_value = 1;

@@ -10,7 +10,11 @@
 
 namespace cli {
 
-/// What is to be set of a topic or a broker.
+using KeyValue = std::pair<std::string, std::string>;
+/// kInvalidArgument: one of them is not KEY=VALUE.
+base::Result<std::vector<KeyValue>> parse_config_pairs(const std::vector<std::string>& texts);
+
+/// The options to change in one topic, broker or group.
 struct Alteration {
     ConfigOf what = ConfigOf::topic;
     std::string owner;

@@ -22,6 +22,8 @@ std::string source_text(int8_t source) {
             return "broker, file";
         case default_source:
             return "default";
+        case 8:
+            return "group";
         default:
             return "source " + std::to_string(source);
     }
@@ -42,6 +44,7 @@ base::Result<kafka::DescribeClusterResponse> describe_cluster(KafkaClient& clien
 
 std::string owner_text(ConfigOf what, const std::string& owner) {
     if (what == ConfigOf::topic) return "'" + owner + "'";
+    if (what == ConfigOf::group) return "group '" + owner + "'";
     return owner.empty() ? "the cluster" : "broker " + owner;
 }
 

@@ -15,13 +15,13 @@ namespace cli {
 base::Result<kafka::DescribeClusterResponse> describe_cluster(KafkaClient& client);
 
 /// Whose options to ask for, numbered as DescribeConfigs has it.
-enum class ConfigOf : int8_t { topic = 2, broker = 4 };
-/// "'orders'", "broker 1", "the cluster"
+enum class ConfigOf : int8_t { topic = 2, broker = 4, group = 32 };
+/// "'orders'", "broker 1", "the cluster", "group 'billing'"
 std::string owner_text(ConfigOf what, const std::string& owner);
 
 /// An option with the value that is in force.
 struct Config {
-    std::string owner;  // the topic or broker
+    std::string owner;  // the topic, broker or group
     std::string name;
     std::string value;
     std::string source;  // "topic", "broker, file", "default", …

@@ -4,24 +4,39 @@
 
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/offsets.h"
-#include "kafka/messages/describe_groups.h"
+#include "kafka/group_description.h"
 #include "kafka/messages/list_groups.h"
 
 // Requests to group coordinators. Each function makes one attempt, for KafkaClient::retry.
 namespace cli {
 
-using DescribedGroup = kafka::DescribeGroupsResponse::DescribedGroup;
 using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 
 /// The groups of all unfenced brokers, sorted by name.
 base::Result<std::vector<ListedGroup>> list_groups(KafkaClient& client);
-/// kNotFound: there is no such group.
-base::Result<DescribedGroup> describe_group(KafkaClient& client, const std::string& group);
+/// Finds a group of any type. kNotFound: there is no such group.
+base::Result<kafka::GroupDescription> describe_group(KafkaClient& client, const std::string& group);
+/// kFailedPrecondition: it has members. kNotFound: there is no such group.
+base::Status delete_group(KafkaClient& client, const std::string& group);
+
+// Classic and consumer groups.
 base::Result<TopicOffsets> fetch_commits(KafkaClient& client, const std::string& group);
 /// Creates the group if it doesn't exist. kFailedPrecondition: it has members.
 base::Status commit_offsets(KafkaClient& client, const std::string& group,
                             const TopicOffsets& offsets);
-/// kFailedPrecondition: it has members. kNotFound: there is no such group.
-base::Status delete_group(KafkaClient& client, const std::string& group);
+/// kFailedPrecondition: a member subscribes to the topic.
+base::Status delete_commits(KafkaClient& client, const std::string& group, const Topic& topic);
+
+// Share groups.
+base::Result<kafka::ShareOffsets> fetch_share_offsets(KafkaClient& client,
+                                                      const std::string& group);
+/// Creates the group if it doesn't exist. kFailedPrecondition: it has members.
+base::Status alter_share_offsets(KafkaClient& client, const std::string& group,
+                                 const TopicOffsets& offsets);
+/// kFailedPrecondition: it has members.
+base::Status delete_share_offsets(KafkaClient& client, const std::string& group,
+                                  const std::string& topic);
+/// The error for a cluster without share groups, with the command that enables them.
+base::Status share_groups_disabled();
 
 }  // namespace cli

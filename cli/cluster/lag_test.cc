@@ -25,6 +25,20 @@ TEST(GroupLag, IsExactIfAllPartitionsWithRecordsHaveCommits) {
     EXPECT_EQ(lag.partitions.size(), 4U);
 }
 
+TEST(GroupLag, OfAShareGroupIsExactOnlyIfItsCoordinatorKnowsEachPartition) {
+    kafka::ShareOffsets offsets{{{"t", 0}, {.start = 4, .lag = 2}},
+                                {{"t", 1}, {.start = 5, .lag = 0}}};
+    const auto text = [&] { return share_group_lag(offsets, {"t"}, lag_listing()).text(); };
+    EXPECT_EQ(text(), "2");
+    offsets[{"t", 1}].lag.reset();
+    EXPECT_EQ(text(), "at least 2");
+    offsets[{"t", 1}] = {};
+    EXPECT_EQ(text(), "at least 2");
+    offsets[{"t", 1}] = {.start = 5, .lag = 0};
+    offsets[{"t", 2}].error_code = kafka::ErrorCode::coordinator_not_available;
+    EXPECT_EQ(text(), "at least 2");
+}
+
 TEST(GroupLag, IsALowerBoundIfAPartitionHasNoLeader) {
     OffsetListing listing = lag_listing();
     listing.resolved.erase({"t", 1});

@@ -13,6 +13,7 @@
 #include "cli/commands/shell.h"
 #include "cli/terminal/output.h"
 #include "config/broker_options.h"
+#include "config/group_options.h"
 #include "config/topic_options.h"
 
 namespace cli {
@@ -74,14 +75,20 @@ base::Result<Words> group_names(const help::Completion& line) {
     return out;
 }
 
-/// The keys of a topic's or a node's configuration.
+/// The options that the command configures; null if there are none.
+const base::OptionTable* configured_options(const help::Command& command) {
+    if (command.path.starts_with("moldau topic ")) return &config::topic_options();
+    if (command.path.starts_with("moldau group ")) return &config::group_options();
+    const bool of_node =
+        command.option("--set-from") != nullptr || command.path.starts_with("moldau local ");
+    return of_node ? &config::broker_options() : nullptr;
+}
+
 Words config_keys(const help::Completion& line) {
-    const bool of_topic = line.command->path.starts_with("moldau topic ");
-    const bool of_node = line.command->option("--set-from") != nullptr ||
-                         line.command->path.starts_with("moldau local ");
+    const base::OptionTable* const options = configured_options(*line.command);
     Words out;
-    if (!of_topic && !of_node) return out;
-    for (const auto& option : (of_topic ? config::topic_options() : config::broker_options()).all())
+    if (options == nullptr) return out;
+    for (const auto& option : options->all())
         out.push_back(option.name + (line.value == "KEY" ? "" : "="));
     return out;
 }

@@ -6,6 +6,7 @@
 #include "cli/client/rdkafka.h"
 #include "cli/cluster/offsets.h"
 #include "cli/records/consume_loop.h"
+#include "cli/records/share_loop.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
@@ -25,6 +26,8 @@ struct Consume {
     bool by_timestamp = false;
     bool exit_at_end = false;
     std::string group;
+    std::optional<std::string> share_group;
+    std::string acknowledgement = "accept";
     std::string isolation = "read_committed";
     std::string format = "%s\\n";
     FilterOptions filter;
@@ -34,6 +37,7 @@ struct Consume {
     base::Status run();
 
   private:
+    base::Status read_shared(const std::string& name);
     /// Leaves the partitions empty.
     base::Result<ReadRange> parse_range() const;
     base::Status filter_by_timestamp(ReadRange& range);
@@ -87,7 +91,7 @@ base::Result<std::set<TopicPartition>> Consume::find_partitions() const {
     }
     // Without a group, the source reports them.
     if (const PartitionErrors offline = offline_partitions(found);
-        !group.empty() && !offline.empty())
+        (!group.empty() || share_group) && !offline.empty())
         print_warning("waiting for " + errors_text(offline));
     return select_partitions(found, partitions);
 }
@@ -117,8 +121,30 @@ base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordP
     return consume_records(*source, printer, signals, limits);
 }
 
+base::Status Consume::read_shared(const std::string& name) {
+    if (name.empty()) return base::invalid("--share needs the name of a group");
+    if (!from.empty())
+        return base::invalid(
+            "a share group resumes at its start offsets\nTo set them: moldau group seek " + name +
+            " " + (topics_are_patterns ? "TOPIC" : topics.front()) + " --share --to " + from);
+    ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
+    if (compiled.has_conditions())
+        return base::invalid(
+            "a filter would take messages from the queue without printing them\nTo search the "
+            "topic, leave out --share.");
+    ASSIGN_OR_RETURN(const auto found, find_partitions());
+    ShareOptions options{.group = name, .topics = topics_of(found), .exit_when_idle = exit_at_end};
+    if (acknowledgement == "release") options.outcome = Acknowledgement::release;
+    if (acknowledgement == "reject") options.outcome = Acknowledgement::reject;
+    ignore_closed_pipes();
+    Signals signals;
+    RecordPrinter printer(std::move(compiled), common.format, format);
+    return consume_shared(common, options, printer, signals, limits);
+}
+
 base::Status Consume::run() {
     if (has_timeout) limits.idle_seconds = common.timeout_seconds;
+    if (share_group) return read_shared(*share_group);
     ASSIGN_OR_RETURN(ReadRange range, parse_range());
     if (by_timestamp) RETURN_IF_ERROR(filter_by_timestamp(range));
     ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
@@ -157,6 +183,24 @@ void add_record_filter_options(CLI::App& command, FilterOptions& filter) {
                                  "of times"));
 }
 
+/// After the options that it excludes.
+void add_share_options(CLI::App& command, Consume& consume) {
+    CLI::Option* share =
+        command
+            .add_option_function<std::string>(
+                "--share", [&consume](const std::string& name) { consume.share_group = name; },
+                "Share group to join, which reads the topics as a queue")
+            ->type_name("GROUP");
+    for (const char* other : {"--group", "--partition", "--until", "--by-timestamp", "--isolation"})
+        share->excludes(other);
+    command
+        .add_option("--ack", consume.acknowledgement,
+                    "With --share: how printed messages are acknowledged")
+        ->check(CLI::IsMember({"accept", "release", "reject"}))
+        ->capture_default_str()
+        ->needs(share);
+}
+
 }  // namespace
 
 void add_consume(CLI::App& app, Chosen& chosen) {
@@ -193,6 +237,7 @@ void add_consume(CLI::App& app, Chosen& chosen) {
                      "read_uncommitted includes open and aborted transactions")
         ->check(CLI::IsMember({"read_committed", "read_uncommitted"}))
         ->capture_default_str();
+    add_share_options(*command, *consume);
     command->add_option("-f,--format", consume->format, std::string(record_format_help))
         ->capture_default_str();
     add_timeout_option(*command, consume->common,

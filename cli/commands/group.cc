@@ -1,4 +1,7 @@
+#include <nlohmann/json.hpp>
+
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/alter_configs.h"
 #include "cli/cluster/groups.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -9,12 +12,69 @@ namespace {
 struct GroupDelete {
     Common common;
     std::vector<std::string> groups;
+    std::vector<std::string> topics;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+        if (!topics.empty()) return delete_offsets(client);
         for (const std::string& group : groups)
             RETURN_IF_ERROR(client.retry([&] { return delete_group(client, group); }));
         print_done(common.format, groups, "deleted");
+        return base::ok();
+    }
+
+    base::Status delete_offsets(KafkaClient& client) const {
+        ASSIGN_OR_RETURN(const auto found, find_topics(client, topics));
+        for (const std::string& name : groups) {
+            ASSIGN_OR_RETURN(const auto group,
+                             client.retry([&] { return describe_group(client, name); }));
+            for (const Topic& topic : found)
+                RETURN_IF_ERROR(client.retry([&] {
+                    return group.type == kafka::GroupType::share
+                               ? delete_share_offsets(client, name, topic.name.value_or(""))
+                               : delete_commits(client, name, topic);
+                }));
+        }
+        print_done(common.format, groups, "altered");
+        return base::ok();
+    }
+};
+
+struct GroupConfig {
+    Common common;
+    std::string group;
+    std::vector<std::string> set;
+    std::vector<std::string> unset;
+
+    base::Status run() const {
+        ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(set));
+        ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+        Alteration change{ConfigOf::group, group, {pairs.begin(), pairs.end()}};
+        for (const std::string& key : unset) change.options.emplace_back(key, std::nullopt);
+        if (change.options.empty()) return show(client);
+        RETURN_IF_ERROR(client.retry(
+            [&] { return alter_configs(client, {change}, "can't change the configuration"); }));
+        print_done(common.format, {group}, "altered");
+        return base::ok();
+    }
+
+    base::Status show(KafkaClient& client) const {
+        ASSIGN_OR_RETURN(auto configs, client.retry([&]() -> base::Result<std::vector<Config>> {
+            ASSIGN_OR_RETURN(Connection* const broker, client.any());
+            return describe_configs(*broker, ConfigOf::group, {group}, std::nullopt,
+                                    client.deadline());
+        }));
+        std::ranges::sort(configs, {}, &Config::name);
+        Table table({"CONFIG", "VALUE", "FROM"});
+        auto json = Json::array();
+        for (const Config& config : configs) {
+            // Moldau has no Streams groups, and only stores their options.
+            if (config.is_default && config.name.starts_with("streams.")) continue;
+            table.add({config.name, config.value, config.source});
+            json.push_back(
+                {{"name", config.name}, {"value", config.value}, {"source", config.source}});
+        }
+        print_table_or_json(common.format, table, json);
         return base::ok();
     }
 };
@@ -22,16 +82,27 @@ struct GroupDelete {
 }  // namespace
 
 void add_group(CLI::App& app, Chosen& chosen) {
-    CLI::App* group =
-        add_command_group(app, "group", "Show and delete consumer groups, and reset their offsets");
+    CLI::App* group = add_command_group(
+        app, "group", "Show, configure, reset and delete consumer and share groups");
 
     add_group_view(*group, chosen);
 
     auto [remove, remove_options] = add_client_command<GroupDelete>(
         *group, chosen, "delete", "Delete groups without members, and what they have committed");
     remove->add_option("GROUP", remove_options->groups, "Names")->required();
+    each_once(remove->add_option("--topic", remove_options->topics,
+                                 "Delete only the offsets in this topic, any number of times"))
+        ->type_name("TOPIC");
 
     add_group_seek(*group, chosen);
+
+    auto [configure, config] = add_client_command<GroupConfig>(
+        *group, chosen, "config", "Show or change the options of a group, which need not exist");
+    configure->add_option("GROUP", config->group, "Name")->required();
+    each_once(
+        configure->add_option("-c,--set,--config", config->set, "KEY=VALUE, any number of times"));
+    each_once(configure->add_option("--delete", config->unset,
+                                    "KEY back to its default, any number of times"));
 }
 
 }  // namespace cli

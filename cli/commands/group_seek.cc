@@ -15,12 +15,14 @@ struct GroupSeek {
     std::string group;
     std::vector<std::string> topics;
     OffsetChange change;
+    bool shared = false;  // by --share, or because the group is a share group
 
-    base::Status run() const;
+    base::Status run();
 
   private:
     /// Returns whether the group exists. Fails if it has members, unless this is a dry run.
-    base::Result<bool> check_group(KafkaClient& client) const;
+    base::Result<bool> check_group(KafkaClient& client);
+    base::Result<TopicOffsets> fetch_offsets(KafkaClient& client) const;
     base::Result<std::vector<Topic>> selected_topics(KafkaClient& client,
                                                      const TopicOffsets& commits) const;
     void print(const OffsetListing& listing, const TopicOffsets& commits) const;
@@ -37,7 +39,7 @@ base::Status reject_unix_time(const OffsetListing& listing, Position position) {
                          "that time: --to @" + number + ". To skip all messages: --to end");
 }
 
-base::Status GroupSeek::run() const {
+base::Status GroupSeek::run() {
     ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, io::wall_clock()));
     if (topics.empty() && (position.kind == Position::Kind::offset || !change.partitions.empty()))
         return base::invalid(
@@ -47,7 +49,7 @@ base::Status GroupSeek::run() const {
     ASSIGN_OR_RETURN(const bool exists, check_group(client));
     TopicOffsets commits;
     if (exists) {
-        ASSIGN_OR_RETURN(commits, client.retry([&] { return fetch_commits(client, group); }));
+        ASSIGN_OR_RETURN(commits, client.retry([&] { return fetch_offsets(client); }));
     }
     ASSIGN_OR_RETURN(const auto found, selected_topics(client, commits));
     ASSIGN_OR_RETURN(const OffsetListing listing, change.resolve(client, found, position));
@@ -58,7 +60,8 @@ base::Status GroupSeek::run() const {
             ASSIGN_OR_RETURN(client, KafkaClient::connect(common));  // with a new deadline
         }
         const TopicOffsets offsets = first_offsets(listing);
-        RETURN_IF_ERROR(client.retry([&] { return commit_offsets(client, group, offsets); }));
+        const auto store = shared ? alter_share_offsets : commit_offsets;
+        RETURN_IF_ERROR(client.retry([&] { return store(client, group, offsets); }));
     }
     print(listing, commits);
     report_limits(listing, position);
@@ -68,10 +71,15 @@ base::Status GroupSeek::run() const {
     return change.dry_run ? finish_dry_run(listing) : base::ok();
 }
 
-base::Result<bool> GroupSeek::check_group(KafkaClient& client) const {
+base::Result<bool> GroupSeek::check_group(KafkaClient& client) {
     const auto found = client.retry([&] { return describe_group(client, group); });
     if (absl::IsNotFound(found.status()) && !topics.empty()) return false;
     RETURN_IF_ERROR(found.status());
+    if (shared && found->type != kafka::GroupType::share)
+        return base::precondition("group '" + group + "' is a " +
+                                  std::string(kafka::name(found->type)) +
+                                  " group\nLeave out --share, or choose another name.");
+    shared = found->type == kafka::GroupType::share;
     if (found->members.empty()) return true;
     const std::string reason =
         "group '" + group + "' has " + counted(std::ssize(found->members), "member");
@@ -79,6 +87,15 @@ base::Result<bool> GroupSeek::check_group(KafkaClient& client) const {
         return base::precondition("can't reset offsets: " + reason + "\nStop its consumers first.");
     print_warning(reason + "; stop its consumers before the reset");
     return true;
+}
+
+base::Result<TopicOffsets> GroupSeek::fetch_offsets(KafkaClient& client) const {
+    if (!shared) return fetch_commits(client, group);
+    ASSIGN_OR_RETURN(const auto offsets, fetch_share_offsets(client, group));
+    TopicOffsets out;
+    for (const auto& [partition, offset] : offsets)
+        if (offset.start) out[partition] = *offset.start;
+    return out;
 }
 
 base::Result<std::vector<Topic>> GroupSeek::selected_topics(KafkaClient& client,
@@ -126,10 +143,11 @@ void GroupSeek::report_limits(const OffsetListing& listing, Position position) c
 
 void add_group_seek(CLI::App& group, Chosen& chosen) {
     auto [command, seek] = add_client_command<GroupSeek>(
-        group, chosen, "seek", "Reset the committed offsets of a group without members");
+        group, chosen, "seek", "Reset the offsets of a group without members");
     command->add_option("GROUP", seek->group, "Name")->required();
     command->add_option("TOPIC", seek->topics,
                         "Names (default: all in which the group has committed offsets)");
+    command->add_flag("--share", seek->shared, "If the group is new, create a share group");
     add_offset_change_options(*command, seek->change, "Create a new group without a prompt");
 }
 

@@ -11,19 +11,6 @@
 namespace cli {
 namespace {
 
-using KeyValue = std::pair<std::string, std::string>;
-
-base::Result<std::vector<KeyValue>> parse_pairs(const std::vector<std::string>& texts) {
-    std::vector<KeyValue> out;
-    for (const std::string& text : texts) {
-        const size_t equals = text.find('=');
-        if (equals == std::string::npos || equals == 0)
-            return base::invalid("'" + text + "' is not KEY=VALUE");
-        out.emplace_back(text.substr(0, equals), text.substr(equals + 1));
-    }
-    return out;
-}
-
 /// Options that are taken for the sake of Kafka's tools.
 void print_idle(const std::vector<KeyValue>& pairs) {
     for (const auto& [key, value] : pairs)
@@ -42,7 +29,7 @@ struct Create {
     bool if_not_exists = false;
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(const auto pairs, parse_pairs(configs));
+        ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(configs));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         NewTopic topic{
             .partitions = partitions, .replication_factor = replication_factor, .configs = pairs};
@@ -70,7 +57,7 @@ struct Alter {
         if (partitions == 0 && set.empty() && unset.empty())
             return base::invalid(
                 "nothing to change\nGive --partitions, --set KEY=VALUE or --delete KEY.");
-        ASSIGN_OR_RETURN(const auto pairs, parse_pairs(set));
+        ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(set));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         // Asked first: configs can be set for names that no topic has yet.
         RETURN_IF_ERROR(client.topic(name).status());

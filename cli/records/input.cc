@@ -78,8 +78,9 @@ base::Result<std::vector<InputRecord::Header>> headers_field(const InputJson& ob
 base::Result<InputRecord> parse_record_json(std::string_view line) {
     const auto object = InputJson::parse(line, nullptr, false);
     if (!object.is_object()) return base::precondition("not a JSON object on one line, in UTF-8");
-    RETURN_IF_ERROR(check_fields(object, {"topic", "partition", "offset", "timestamp", "key",
-                                          "key_base64", "value", "value_base64", "headers"}));
+    RETURN_IF_ERROR(
+        check_fields(object, {"topic", "partition", "offset", "timestamp", "delivery_count", "key",
+                              "key_base64", "value", "value_base64", "headers"}));
     // A tombstone deletes data, so it must be explicit.
     if (!object.contains("value") && !object.contains("value_base64"))
         return base::precondition("'value' is missing; it is null for a tombstone");

@@ -42,6 +42,8 @@ std::string field(const RecordView& record, char letter) {
             return std::string(record.value.value_or(""));
         case 'h':
             return headers_text(record);
+        case 'd':
+            return record.delivery_count ? std::to_string(*record.delivery_count) : "%d";
         case '%':
             return "%";
         default:
@@ -80,6 +82,7 @@ std::string record_json(const RecordView& record) {
              {"partition", record.partition},
              {"offset", record.offset},
              {"timestamp", record.timestamp}};
+    if (record.delivery_count) out["delivery_count"] = *record.delivery_count;
     put(out, "key", record.key);
     put(out, "value", record.value);
     Json headers = Json::array();

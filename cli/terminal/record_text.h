@@ -22,6 +22,7 @@ struct RecordView {
     std::optional<std::string_view> key;
     std::optional<std::string_view> value;
     std::vector<Header> headers;
+    std::optional<int16_t> delivery_count = {};  // only in a share group
 };
 
 /// One line of JSON with its newline. What isn't UTF-8 comes base64-coded, under "key_base64",
@@ -29,12 +30,13 @@ struct RecordView {
 std::string record_json(const RecordView& record);
 
 /// Fills a format of kcat's kind: %t topic, %p partition, %o offset, %T timestamp, %k key,
-/// %s value, %h headers (a=1,b=2), %% percent, \n, \t, \\.
+/// %s value, %h headers (a=1,b=2), %d delivery count (if it has one), %% percent, \n, \t, \\.
 /// `for_terminal` escapes the control characters in fields, other than newlines and tabs.
 std::string record_text(const RecordView& record, std::string_view format,
                         bool for_terminal = false);
 
 inline constexpr std::string_view record_format_help =
-    "%t topic, %p partition, %o offset, %T timestamp, %k key, %s value, %h headers";
+    "%t topic, %p partition, %o offset, %T timestamp, %k key, %s value, %h headers; "
+    "with --share, %d delivery count";
 
 }  // namespace cli

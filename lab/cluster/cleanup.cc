@@ -6,23 +6,16 @@
 #include "cli/cluster/groups.h"
 #include "cli/cluster/topics.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/describe_groups.h"
 
 namespace lab {
 namespace {
 
 /// Returns kAborted if the group has members.
 base::Status check_no_members(cli::KafkaClient& client, const std::string& group) {
-    kafka::DescribeGroupsRequest request;
-    request.groups.push_back(group);
-    ASSIGN_OR_RETURN(cli::Connection* const coordinator, client.coordinator(group));
-    ASSIGN_OR_RETURN(const auto response,
-                     coordinator->call<kafka::DescribeGroupsResponse>(request, client.deadline()));
-    for (const auto& one : response.groups)
-        if (!one.members.empty())
-            return absl::AbortedError(cli::counted(std::ssize(one.members), "member") +
-                                      " did not leave it");
-    return base::ok();
+    ASSIGN_OR_RETURN(const auto found, cli::describe_group(client, group));
+    if (found.members.empty()) return base::ok();
+    return absl::AbortedError(cli::counted(std::ssize(found.members), "member") +
+                              " did not leave it");
 }
 
 }  // namespace

@@ -1,0 +1,145 @@
+#include "cli/cluster/group_report.h"
+
+#include <cstdio>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+
+#include "cli/terminal/prompt.h"
+
+namespace cli {
+namespace {
+
+/// Member ids. Only in a share group has a partition more than one.
+using Readers = std::map<TopicPartition, std::vector<std::string>>;
+
+Readers readers_of(const kafka::GroupDescription& group) {
+    Readers out;
+    for (const auto& member : group.members)
+        for (const auto& partition : member.partitions) out[partition].push_back(member.member_id);
+    return out;
+}
+
+template <class Value>
+Json value_or_null(const std::optional<Value>& value) {
+    return value ? Json(*value) : Json();
+}
+std::string number_or_dash(const std::optional<int64_t>& n) { return n ? std::to_string(*n) : "-"; }
+
+std::optional<int64_t> end_offset_of(const PartitionLag& partition) {
+    return partition.range ? std::optional(partition.range->end) : std::nullopt;
+}
+
+Json assignment_json(const kafka::TopicPartitions& partitions) {
+    auto out = Json::array();
+    for (const auto& [topic, index] : partitions)
+        out.push_back({{"topic", topic}, {"partition", index}});
+    return out;
+}
+
+Json group_member_json(const kafka::MemberDescription& member) {
+    return {{"member", member.member_id},
+            {"instance", value_or_null(member.instance_id)},
+            {"client", member.client_id},
+            {"host", member.client_host},
+            {"rack", value_or_null(member.rack)},
+            {"type", member.protocol ? Json(kafka::name(*member.protocol)) : Json()},
+            {"epoch", value_or_null(member.epoch)},
+            {"topics", member.topics},
+            {"pattern", value_or_null(member.pattern)},
+            {"partitions", assignment_json(member.partitions)},
+            {"target", member.target ? assignment_json(*member.target) : Json()},
+            {"status", member.status.empty() ? Json() : Json(member.status)}};
+}
+
+std::string group_headline(const kafka::GroupDescription& group, const GroupLag& lag) {
+    std::string out = group.group_id + "  " + group.state + "  members " +
+                      std::to_string(group.members.size()) + "  lag " + lag.text() + "  type ";
+    out += kafka::name(group.type);
+    if (group.group_epoch) out += "  epoch " + std::to_string(*group.group_epoch);
+    if (group.assignment_epoch != group.group_epoch)
+        out += "  assignment epoch " + number_or_dash(group.assignment_epoch);
+    if (!group.assignor.empty()) out += "  assignor " + group.assignor;
+    return displayable(out);
+}
+
+void print_group_partitions(const kafka::GroupDescription& group, const GroupLag& lag) {
+    const bool shared = group.type == kafka::GroupType::share;
+    Readers readers = readers_of(group);
+    Table table({"TOPIC", "P", shared ? "START" : "COMMITTED", "END", "LAG",
+                 shared ? "MEMBERS" : "MEMBER"});
+    for (const auto& [partition, row] : lag.partitions) {
+        const auto& members = readers[partition];
+        const std::string owner = members.empty() ? "-" : members.back();
+        table.add({partition.first, std::to_string(partition.second), number_or_dash(row.committed),
+                   number_or_dash(end_offset_of(row)), number_or_dash(row.lag),
+                   shared ? std::to_string(members.size()) : owner});
+    }
+    table.print();
+}
+
+void print_group_members(const kafka::GroupDescription& group) {
+    Table table({"MEMBER", "CLIENT", "HOST", "EPOCH", "PARTITIONS", "STATUS"});
+    for (const auto& member : group.members) {
+        std::string client = member.client_id;
+        if (member.instance_id) client += " (static: " + *member.instance_id + ")";
+        if (member.protocol == kafka::GroupType::classic && group.type != kafka::GroupType::classic)
+            client += " (classic)";
+        table.add({member.member_id, client, member.client_host, number_or_dash(member.epoch),
+                   member.partitions.empty() ? "-" : kafka::partitions_text(member.partitions),
+                   member.status.empty() ? "stable" : member.status});
+    }
+    table.print();
+}
+
+}  // namespace
+
+void add_lag_fields(Json& to, const GroupLag* lag) {
+    to["lag"] = lag == nullptr || lag->end_unknown ? Json() : Json(lag->sum);
+    to["min_lag"] = lag == nullptr ? 0 : lag->sum;
+    to["lag_is_exact"] = lag != nullptr && lag->uncounted == 0;
+}
+
+Json group_json(const kafka::GroupDescription& group, const GroupLag& lag) {
+    Json out{{"group", group.group_id},
+             {"type", kafka::name(group.type)},
+             {"state", group.state},
+             {"protocol", group.assignor},
+             {"epoch", value_or_null(group.group_epoch)},
+             {"assignment_epoch", value_or_null(group.assignment_epoch)}};
+    add_lag_fields(out, &lag);
+    out["members"] = Json::array();
+    for (const auto& member : group.members) out["members"].push_back(group_member_json(member));
+    out["partitions"] = Json::array();
+    Readers readers = readers_of(group);
+    for (const auto& [partition, row] : lag.partitions) {
+        const auto& members = readers[partition];
+        const bool owned = !members.empty() && group.type != kafka::GroupType::share;
+        Json one{{"topic", partition.first},
+                 {"partition", partition.second},
+                 {"committed", value_or_null(row.committed)},
+                 {"end", value_or_null(end_offset_of(row))},
+                 {"lag", value_or_null(row.lag)},
+                 {"member", owned ? Json(members.back()) : Json()}};
+        if (group.type == kafka::GroupType::share) one["members"] = members;
+        if (!row.error.empty()) one["error"] = row.error;
+        out["partitions"].push_back(std::move(one));
+    }
+    return out;
+}
+
+void print_group(const kafka::GroupDescription& group, const GroupLag& lag) {
+    std::printf("%s\n", group_headline(group, lag).c_str());
+    print_group_partitions(group, lag);
+    if (!group.members.empty()) {
+        std::printf("\n");
+        print_group_members(group);
+    }
+    PartitionErrors missed;
+    for (const auto& [partition, row] : lag.partitions)
+        if (row.committed && row.range && *row.committed < row.range->start)
+            missed[partition] = "the lag includes messages that were deleted unread";
+    if (!missed.empty()) print_warning(errors_text(missed));
+}
+
+}  // namespace cli
