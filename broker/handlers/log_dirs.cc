@@ -66,6 +66,7 @@ DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDir
     for (size_t i = 0; i < dirs.size(); ++i) {
         auto& out = response.results.emplace_back();
         out.log_dir = dirs[i];
+        out.is_cordoned = call.services.partitions.cordoned(i);
         if (call.services.partitions.fenced(i)) {
             out.error_code = kafka::ErrorCode::kafka_storage_error;
             continue;

@@ -22,6 +22,14 @@ def alter_log_dir(connection: Connection, topic: str, path: str | pathlib.Path) 
     return int(error)
 
 
+def cordoned_log_dirs(connection: Connection) -> list[str]:
+    response = connection.call(Body("DescribeLogDirs", 5).array([]).tags())
+    response.i32()
+    assert response.i16() == 0
+    dirs = response.array(lambda d: (d.i16(), d.string(), d.array(None), d.i64(), d.i64(), d.i8(), d.tags()))
+    return [path for _, path, _, _, _, is_cordoned, _ in dirs if is_cordoned]
+
+
 def describe_log_dirs(connection: Connection) -> dict[str, list[Replica]]:
     """The replicas of each directory."""
     response = connection.call(Body("DescribeLogDirs", 1).i32(-1))

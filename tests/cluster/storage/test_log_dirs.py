@@ -5,7 +5,7 @@ import threading
 import confluent_kafka
 
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.log_dirs import alter_log_dir, describe_log_dirs
+from tests.support.log_dirs import alter_log_dir, cordoned_log_dirs, describe_log_dirs
 from tests.support.wire import Body
 
 NONE, UNKNOWN_PARTITION, INVALID_ASSIGNMENT, INVALID_REQUEST, LOG_DIR_NOT_FOUND = 0, 3, 39, 42, 57
@@ -101,6 +101,8 @@ def test_replicas_and_coordinators_move_under_load(cluster, tmp_path):
         configure(cluster, "0", "cordoned.log.dirs", wrong, expected=INVALID_REQUEST)
     configure(cluster, "0", "cordoned.log.dirs", first)
     assert move(cluster, "orders", first) == INVALID_ASSIGNMENT
+    with cluster.connect() as connection:
+        assert cordoned_log_dirs(connection) == [str(first)]
     cluster("topic", "create", "new", "-p", 5)
     assert topics(cluster, second) == ["new"] * 5
     configure(cluster, "", "balancer.enable", "true")
