@@ -62,6 +62,11 @@ void describe_configs(const Session& session, const Query& query, Reply reply) {
     if (const auto topic = query.find("topic"); topic != query.end()) {
         resource.resource_type = handlers::resource::topic;
         resource.resource_name = topic->second;
+    } else if (const auto group = query.find("group"); group != query.end()) {
+        if (group->second.size() > INT16_MAX)
+            return reply(error_response(400, "the group's name is too long"));
+        resource.resource_type = handlers::resource::group;
+        resource.resource_name = group->second;
     } else if (const auto broker = query.find("broker"); broker != query.end()) {
         resource.resource_type = handlers::resource::broker;
         resource.resource_name = broker->second;
@@ -69,7 +74,7 @@ void describe_configs(const Session& session, const Query& query, Reply reply) {
         if (absl::SimpleAtoi(broker->second, &id) && !session.image().active(base::BrokerId{id}))
             return reply(error_response(503, "no broker " + broker->second + " is in service"));
     } else {
-        return reply(error_response(400, "a topic or a broker has to be named"));
+        return reply(error_response(400, "a topic, a group or a broker has to be named"));
     }
     kafka::DescribeConfigsRequest request;
     request.resources.push_back(std::move(resource));

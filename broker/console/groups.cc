@@ -8,18 +8,17 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/parameters.h"
 #include "broker/console/text_search.h"
-#include "kafka/consumer_assignment.h"
 #include "kafka/messages/list_groups.h"
 #include "kafka/messages/offset_fetch.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
 namespace broker::console {
 
 namespace {
 
-using Group = kafka::DescribeGroupsResponse::DescribedGroup;
 using GroupLoaded = base::Function<void(base::Result<GroupState>)>;
-using kafka::DescribeGroupsResponse;
+using kafka::GroupType;
 using kafka::ListGroupsResponse;
 using kafka::OffsetFetchResponse;
 
@@ -36,6 +35,7 @@ Json page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const std::str
     for (const auto& group : groups) {
         if (rows.size() == limit) break;
         rows.push_back({{"group", group.group_id},
+                        {"type", group.group_type},
                         {"state", group.group_state},
                         {"protocol_type", group.protocol_type}});
     }
@@ -44,16 +44,19 @@ Json page_of(std::vector<ListGroupsResponse::ListedGroup> groups, const std::str
     return {{"groups", std::move(rows)}, {"left", groups.size()}, {"next", next}};
 }
 
-Json members_json(const Group& group) {
+Json members_json(const kafka::GroupDescription& group) {
     auto out = Json::array();
     for (const auto& member : group.members) {
         if (out.size() == max_group_rows) break;
-        out.push_back(
-            {{"member", member.member_id},
-             {"instance", or_null(member.group_instance_id)},
-             {"client", member.client_id},
-             {"host", member.client_host},
-             {"partitions", kafka::assigned_partitions(member.member_assignment).size()}});
+        out.push_back({{"member", member.member_id},
+                       {"instance", or_null(member.instance_id)},
+                       {"client", member.client_id},
+                       {"host", member.client_host},
+                       {"type", member.protocol ? Json(kafka::name(*member.protocol)) : Json()},
+                       {"epoch", or_null(member.epoch)},
+                       {"partitions", member.partitions.size()},
+                       {"assigned", kafka::partitions_text(member.partitions)},
+                       {"status", member.status}});
     }
     return out;
 }
@@ -67,16 +70,60 @@ base::Status group_status(kafka::ErrorCode code, const std::optional<std::string
     return status_of_code(code, message);
 }
 
-base::Result<GroupState> described_group(const DescribeGroupsResponse& response) {
+template <class Response>
+base::Result<GroupState> described_group(const Response& response) {
     if (response.groups.empty()) return group_status(kafka::ErrorCode::not_coordinator);
-    GroupState out{.description = response.groups[0], .partitions = {}};
+    GroupState out{.description = kafka::group_description(response.groups[0]), .partitions = {}};
     const auto& group = out.description;
     RETURN_IF_ERROR(group_status(group.error_code, group.error_message));
-    if (group.group_state == "Dead") return group_status(kafka::ErrorCode::group_id_not_found);
     for (const auto& member : group.members)
-        for (const auto& tp : kafka::assigned_partitions(member.member_assignment))
-            out.partitions[tp].member = member.member_id;
+        for (const auto& tp : member.partitions) {
+            auto& partition = out.partitions[tp];
+            if (!out.is_shared()) partition.member = member.member_id;
+            ++partition.member_count;
+        }
     return out;
+}
+
+template <class Response, class Request>
+void request_description(const Session& session, const Request& request, GroupLoaded done) {
+    session.send<Response>(request, Request::api.versions.to, &described_group<Response>,
+                           std::move(done));
+}
+
+/// Tries the types in order.
+void find_group(const Session& session, const std::string& name, std::vector<GroupType> types,
+                GroupLoaded done) {
+    const GroupType type = types.front();
+    types.erase(types.begin());
+    GroupLoaded next = [session, name, types = std::move(types),
+                        done = std::move(done)](base::Result<GroupState> group) mutable {
+        if (!absl::IsNotFound(group.status()) || types.empty()) return done(std::move(group));
+        find_group(session, name, std::move(types), std::move(done));
+    };
+    if (type == GroupType::consumer)
+        request_description<kafka::ConsumerGroupDescribeResponse>(
+            session, kafka::ConsumerGroupDescribeRequest{.group_ids = {name}}, std::move(next));
+    else if (type == GroupType::share)
+        request_description<kafka::ShareGroupDescribeResponse>(
+            session, kafka::ShareGroupDescribeRequest{.group_ids = {name}}, std::move(next));
+    else
+        request_description<kafka::DescribeGroupsResponse>(
+            session, kafka::DescribeGroupsRequest{.groups = {name}}, std::move(next));
+}
+
+base::Result<GroupState> with_start_offsets(
+    GroupState group, const kafka::DescribeShareGroupOffsetsResponse& response) {
+    if (response.groups.empty()) return group_status(kafka::ErrorCode::not_coordinator);
+    const auto& described = response.groups[0];
+    RETURN_IF_ERROR(group_status(described.error_code, described.error_message));
+    for (const auto& [tp, offset] : kafka::share_offsets(described)) {
+        auto& partition = group.partitions[tp];
+        partition.committed = offset.start;
+        partition.share_lag = offset.lag;
+        partition.error = status_of_code(offset.error_code);
+    }
+    return group;
 }
 
 base::Result<GroupState> with_commits(GroupState group, const OffsetFetchResponse& response) {
@@ -118,16 +165,36 @@ void load_commits(const Session& session, GroupState group, GroupLoaded done) {
         });
 }
 
+void load_start_offsets(const Session& session, GroupState group, GroupLoaded done) {
+    const auto request = kafka::share_offsets_request({group.description.group_id});
+    session.send<kafka::DescribeShareGroupOffsetsResponse>(
+        request, kafka::DescribeShareGroupOffsetsRequest::api.versions.to,
+        [group = std::move(group)](const kafka::DescribeShareGroupOffsetsResponse& found) mutable {
+            return with_start_offsets(std::move(group), found);
+        },
+        std::move(done));
+}
+
+std::optional<int64_t> group_partition_lag(const GroupState& group,
+                                           const GroupState::Partition& partition,
+                                           const Bounds& bounds) {
+    if (group.is_shared()) return partition.share_lag;
+    if (!partition.committed || !bounds.error.ok()) return std::nullopt;
+    return std::max<int64_t>(0, bounds.end - *partition.committed);
+}
+
 Json group_partition_json(const NamedPartition& tp, const GroupState::Partition& partition,
                           const Bounds& bounds, std::optional<int64_t> lag) {
     const bool known = bounds.error.ok();
+    const base::Status& error = known ? partition.error : bounds.error;
     return {{"topic", tp.first},
             {"partition", tp.second},
             {"committed", or_null(partition.committed)},
             {"end", known ? Json(bounds.end) : Json()},
             {"lag", or_null(lag)},
             {"member", partition.member},
-            {"error", known ? Json() : Json(base::message(bounds.error))}};
+            {"member_count", partition.member_count},
+            {"error", error.ok() ? Json() : Json(base::message(error))}};
 }
 
 }  // namespace
@@ -141,18 +208,20 @@ bool has_offline_coordinator(const metadata::Image& image) {
 
 void load_group(const Session& session, const std::string& name, GroupLoaded done) {
     if (name.size() > INT16_MAX) return done(base::invalid("the group's name is too long"));
-    kafka::DescribeGroupsRequest request;
-    request.groups.push_back(name);
-    session.send<DescribeGroupsResponse>(
-        request, kafka::DescribeGroupsRequest::api.versions.to, &described_group,
-        [session, done = std::move(done)](base::Result<GroupState> group) mutable {
-            // The first group creates the topic, so without it there is no coordinator to wait for.
-            if (absl::IsUnavailable(group.status()) &&
-                !session.image().topic(metadata::offsets_topic))
-                return done(group_status(kafka::ErrorCode::group_id_not_found));
-            if (!group.ok()) return done(group.status());
-            load_commits(session, *std::move(group), std::move(done));
-        });
+    // Older brokers may not know the other APIs, unless the cluster has enabled them.
+    auto types = kafka::group_types_to_try(metadata::consumer_groups_served(session.image()),
+                                           metadata::share_groups_served(session.image()));
+    find_group(session, name, std::move(types),
+               [session, done = std::move(done)](base::Result<GroupState> group) mutable {
+                   // The first group creates the topic, so without it there is no coordinator to
+                   // wait for.
+                   if (absl::IsUnavailable(group.status()) &&
+                       !session.image().topic(metadata::offsets_topic))
+                       return done(group_status(kafka::ErrorCode::group_id_not_found));
+                   if (!group.ok()) return done(group.status());
+                   const auto load_offsets = group->is_shared() ? load_start_offsets : load_commits;
+                   load_offsets(session, *std::move(group), std::move(done));
+               });
 }
 
 Json group_json(const GroupState& state, const BoundsByPartition& ends) {
@@ -162,19 +231,22 @@ Json group_json(const GroupState& state, const BoundsByPartition& ends) {
     size_t uncommitted = 0;
     for (const auto& [tp, partition] : state.partitions) {
         const auto& bounds = ends.at(tp);
-        std::optional<int64_t> lag;
-        if (!partition.committed) uncommitted += !bounds.error.ok() || bounds.end > 0 ? 1 : 0;
-        else if (!bounds.error.ok()) ++unknown;
-        else lag = std::max<int64_t>(0, bounds.end - *partition.committed);
+        const auto lag = group_partition_lag(state, partition, bounds);
+        if (!partition.committed && partition.error.ok())
+            uncommitted += !bounds.error.ok() || bounds.end > 0 ? 1 : 0;
+        else if (!lag) ++unknown;
         known_lag += lag.value_or(0);
         if (rows.size() < max_group_rows)
             rows.push_back(group_partition_json(tp, partition, bounds, lag));
     }
     const auto& group = state.description;
     return {{"group", group.group_id},
-            {"state", group.group_state},
+            {"type", kafka::name(group.type)},
+            {"state", group.state},
             {"protocol_type", group.protocol_type},
-            {"assignor", group.protocol_data},
+            {"assignor", group.assignor},
+            {"epoch", or_null(group.group_epoch)},
+            {"assignment_epoch", or_null(group.assignment_epoch)},
             {"lag", unknown == 0 ? Json(known_lag) : Json()},
             {"known_lag", known_lag},
             {"unknown_partitions", unknown},

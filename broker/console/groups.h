@@ -6,29 +6,34 @@
 #include "base/function.h"
 #include "broker/console/offsets.h"
 #include "broker/console/session.h"
-#include "kafka/messages/describe_groups.h"
+#include "kafka/group_description.h"
 
 namespace broker::console {
 
 /// A group as its coordinator reports it.
 struct GroupState {
     struct Partition {
-        std::optional<base::Offset> committed;
-        std::string member;  // empty: not assigned
+        std::optional<base::Offset> committed;  // of a share group: its start offset
+        std::optional<int64_t> share_lag;       // as the coordinator computed it
+        base::Status error;                     // why a share group's start offset is unknown
+        std::string member;                     // empty: not assigned, or shared
+        size_t member_count = 0;
     };
-    kafka::DescribeGroupsResponse::DescribedGroup description;
-    std::map<NamedPartition, Partition>
-        partitions;  // assigned, or of a topic with a committed offset
+    kafka::GroupDescription description;
+    /// Those that are assigned, and those of topics in which the group has an offset.
+    std::map<NamedPartition, Partition> partitions;
+
+    bool is_shared() const { return description.type == kafka::GroupType::share; }
 };
 
 /// No broker lists the groups of a leaderless offsets partition, or reports an error for them.
 bool has_offline_coordinator(const metadata::Image&);
 
-/// Fails with kNotFound if there is no such group.
+/// Finds a group of any type. Fails with kNotFound if there is no such group.
 void load_group(const Session&, const std::string& name,
                 base::Function<void(base::Result<GroupState>)> done);
 
-/// `lag` is null if the end of a partition with a committed offset is unknown; `known_lag` is the
+/// `lag` is null if that of a partition with a committed offset is unknown; `known_lag` is the
 /// sum of the others. `ends` has all partitions of the group.
 Json group_json(const GroupState&, const BoundsByPartition& ends);
 

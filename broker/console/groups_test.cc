@@ -24,5 +24,20 @@ TEST(ConsoleGroupsTest, LagIsUnknownWhileAPartitionHasNoLeader) {
     EXPECT_EQ(json["partitions"][1]["error"], "no leader");
 }
 
+TEST(ConsoleGroupsTest, TheLagOfAShareGroupIsItsCoordinators) {
+    const NamedPartition first{"t", 0}, second{"t", 1};
+    GroupState group;
+    group.description.type = kafka::GroupType::share;
+    group.partitions[first] = {.committed = 3, .share_lag = 2};
+    group.partitions[second].error = base::unavailable("loading");
+    BoundsByPartition ends;
+    ends[first].end = 10;
+    ends[second].end = 0;
+    const auto json = group_json(group, ends);
+    EXPECT_TRUE(json["lag"].is_null());
+    EXPECT_EQ(json["known_lag"], 2);
+    EXPECT_EQ(json["partitions"][1]["error"], "loading");
+}
+
 }  // namespace
 }  // namespace broker::console

@@ -12,6 +12,7 @@
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
 #include "controller/decisions/names.h"
+#include "kafka/messages/alter_share_group_offsets.h"
 #include "kafka/messages/offset_commit.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -149,25 +150,71 @@ base::Status check_changes(const ResetRequest& request, const GroupState& group,
 }
 
 /// The coordinator may accept some topics and reject others.
-http::Response commit_response(const kafka::OffsetCommitResponse& response) {
-    size_t committed = 0;
-    base::Status error;
+class ResetOutcome {
+  public:
+    void add(kafka::ErrorCode code, const std::string& subject) {
+        if (code == kafka::ErrorCode::none) ++committed_;
+        else if (code == kafka::ErrorCode::unknown_member_id ||
+                 code == kafka::ErrorCode::non_empty_group)
+            error_.Update(base::precondition(
+                fmt::format("a consumer has joined the group; {}", kStopConsumers)));
+        else error_.Update(status_of_code(code, fmt::format("{}: {}", subject, kafka::name(code))));
+    }
+
+    http::Response response() const {
+        if (error_.ok()) return json_response({{"partitions", committed_}});
+        if (committed_ == 0) return error_response_for(error_);
+        return error_response_for(
+            {error_.code(), fmt::format("only {} of the partitions were reset; {}", committed_,
+                                        base::message(error_))});
+    }
+
+  private:
+    size_t committed_ = 0;
+    base::Status error_;
+};
+
+http::Response reset_response(const kafka::OffsetCommitResponse& response) {
+    ResetOutcome outcome;
     for (const auto& topic : response.topics)
-        for (const auto& partition : topic.partitions) {
-            const auto code = partition.error_code;
-            if (code == kafka::ErrorCode::none) ++committed;
-            else if (code == kafka::ErrorCode::unknown_member_id)
-                error.Update(base::precondition(
-                    fmt::format("a consumer has joined the group; {}", kStopConsumers)));
-            else
-                error.Update(status_of_code(
-                    code, fmt::format("{}-{}: {}", topic.name, partition.partition_index,
-                                      kafka::name(code))));
-        }
-    if (error.ok()) return json_response({{"partitions", committed}});
-    if (committed == 0) return error_response_for(error);
-    return error_response_for({error.code(), fmt::format("only {} of the partitions were reset; {}",
-                                                         committed, base::message(error))});
+        for (const auto& p : topic.partitions)
+            outcome.add(p.error_code, fmt::format("{}-{}", topic.name, p.partition_index));
+    return outcome.response();
+}
+
+http::Response reset_response(const kafka::AlterShareGroupOffsetsResponse& response) {
+    ResetOutcome outcome;
+    if (response.error_code != kafka::ErrorCode::none)
+        outcome.add(response.error_code, "the group");
+    for (const auto& topic : response.responses)
+        for (const auto& p : topic.partitions)
+            outcome.add(p.error_code, fmt::format("{}-{}", topic.topic_name, p.partition_index));
+    return outcome.response();
+}
+
+template <class Response, class Request>
+void send_reset(const Session& session, const Request& request, kafka::Version version,
+                Reply reply) {
+    session.send<Response>(
+        request, version,
+        [reply = std::move(reply)](const base::Result<Response>& response) mutable {
+            reply(response.ok() ? reset_response(*response)
+                                : error_response(503, base::message(response.status()) +
+                                                          "; the offsets may have been reset"));
+        });
+}
+
+void alter_start_offsets(const Session& session, const ResetRequest& reset, Reply reply) {
+    kafka::AlterShareGroupOffsetsRequest request;
+    request.group_id = reset.group;
+    for (const auto& [tp, change] : reset.changes) {
+        if (request.topics.empty() || request.topics.back().topic_name != tp.first)
+            request.topics.emplace_back().topic_name = tp.first;
+        request.topics.back().partitions.push_back(
+            {.partition_index = tp.second, .start_offset = change.offset});
+    }
+    send_reset<kafka::AlterShareGroupOffsetsResponse>(
+        session, request, kafka::AlterShareGroupOffsetsRequest::api.versions.to, std::move(reply));
 }
 
 void commit_changes(const Session& session, const ResetRequest& reset, Reply reply) {
@@ -180,14 +227,7 @@ void commit_changes(const Session& session, const ResetRequest& reset, Reply rep
             {.partition_index = tp.second, .committed_offset = change.offset});
     }
     constexpr kafka::Version by_topic_name = 8;
-    session.send<kafka::OffsetCommitResponse>(
-        request, by_topic_name,
-        [reply =
-             std::move(reply)](const base::Result<kafka::OffsetCommitResponse>& response) mutable {
-            reply(response.ok() ? commit_response(*response)
-                                : error_response(503, base::message(response.status()) +
-                                                          "; the offsets may have been reset"));
-        });
+    send_reset<kafka::OffsetCommitResponse>(session, request, by_topic_name, std::move(reply));
 }
 
 void check_and_commit(const Session& session, ResetRequest request, GroupState group, Reply reply) {
@@ -198,7 +238,8 @@ void check_and_commit(const Session& session, ResetRequest request, GroupState g
                  reply = std::move(reply)](const BoundsByPartition& found) mutable {
                     if (const auto status = check_changes(request, group, found); !status.ok())
                         return reply(error_response_for(status));
-                    commit_changes(session, request, std::move(reply));
+                    const auto store = group.is_shared() ? alter_start_offsets : commit_changes;
+                    store(session, request, std::move(reply));
                 });
 }
 

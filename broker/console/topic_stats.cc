@@ -9,10 +9,11 @@
 #include "broker/console/groups.h"
 #include "broker/console/kafka_status.h"
 #include "broker/requests/resolve.h"
-#include "kafka/consumer_assignment.h"
+#include "kafka/group_description.h"
 #include "kafka/messages/describe_log_dirs.h"
 #include "kafka/messages/list_groups.h"
 #include "kafka/messages/offset_fetch.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
 namespace broker::console {
@@ -102,48 +103,76 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
             if (!batch.empty()) batches_.push_back(std::move(batch));
     }
 
-    static Found committed_topics(const kafka::OffsetFetchResponse& response) {
+    /// For OffsetFetch and DescribeShareGroupOffsets.
+    template <class Response>
+    static Found topics_with_offsets(const Response& response) {
         std::set<std::pair<std::string, std::string>> found;
         for (const auto& group : response.groups) {
             if (group.error_code == kafka::ErrorCode::group_authorization_failed) continue;
             if (group.error_code != kafka::ErrorCode::none)
                 return base::unavailable(error_text(group.error_code));
-            for (const auto& topic : group.topics) found.emplace(topic.name, group.group_id);
+            for (const auto& topic : group.topics) {
+                if constexpr (requires { topic.name; }) found.emplace(topic.name, group.group_id);
+                else found.emplace(topic.topic_name, group.group_id);
+            }
         }
         return found;
     }
 
-    static Found assigned_topics(const kafka::DescribeGroupsResponse& response) {
+    template <class Response>
+    static Found assigned_topics(const Response& response) {
         std::set<std::pair<std::string, std::string>> found;
-        for (const auto& group : response.groups)
+        for (const auto& described : response.groups) {
+            const kafka::GroupDescription group = kafka::group_description(described);
             for (const auto& member : group.members)
-                for (const auto& tp : kafka::assigned_partitions(member.member_assignment))
-                    found.emplace(tp.first, group.group_id);
+                for (const auto& tp : member.partitions) found.emplace(tp.first, group.group_id);
+        }
         return found;
+    }
+
+    template <class Response, class Request>
+    void search(const Request& request, Found (*read)(const Response&),
+                kafka::Version version = Request::api.versions.to) {
+        ++pending_;
+        session_.send<Response>(
+            request, version, read,
+            [self = shared_from_this()](const Found& found) { self->add_readers(found); });
     }
 
     void next() {
         if (batches_.empty()) return finish();
         kafka::OffsetFetchRequest fetch;
-        kafka::DescribeGroupsRequest describe;
+        kafka::DescribeGroupsRequest classic;
+        kafka::ConsumerGroupDescribeRequest consumer;
+        std::vector<std::string> shared;  // these have offsets in all partitions that they assign
         for (const auto& group : batches_.back()) {
+            if (group.group_type == kafka::name(kafka::GroupType::share)) {
+                if (metadata::share_groups_served(session_.image()))
+                    shared.push_back(group.group_id);
+                continue;
+            }
             auto& requested = fetch.groups.emplace_back();
             requested.group_id = group.group_id;
             requested.topics.reset();
-            if (group.group_state != "Empty") describe.groups.push_back(group.group_id);
+            if (group.group_state == "Empty") continue;
+            if (group.group_type != kafka::name(kafka::GroupType::consumer))
+                classic.groups.push_back(group.group_id);
+            else if (metadata::consumer_groups_served(session_.image()))
+                consumer.group_ids.push_back(group.group_id);
         }
         batches_.pop_back();
-        const auto on_response = [self = shared_from_this()](const Found& found) {
-            self->add_readers(found);
-        };
         constexpr kafka::Version multi_group_version = 8;
-        pending_ = describe.groups.empty() ? 1 : 2;
-        session_.send<kafka::OffsetFetchResponse>(fetch, multi_group_version, committed_topics,
-                                                  on_response);
-        if (!describe.groups.empty())
-            session_.send<kafka::DescribeGroupsResponse>(
-                describe, kafka::DescribeGroupsRequest::api.versions.to, assigned_topics,
-                on_response);
+        pending_ = 1;  // until all are sent, because a request may fail at once
+        if (!fetch.groups.empty())
+            search(fetch, topics_with_offsets<kafka::OffsetFetchResponse>, multi_group_version);
+        if (!classic.groups.empty())
+            search(classic, assigned_topics<kafka::DescribeGroupsResponse>);
+        if (!consumer.group_ids.empty())
+            search(consumer, assigned_topics<kafka::ConsumerGroupDescribeResponse>);
+        if (!shared.empty())
+            search(kafka::share_offsets_request(shared),
+                   topics_with_offsets<kafka::DescribeShareGroupOffsetsResponse>);
+        if (--pending_ == 0) next();
     }
 
     void add_readers(const Found& found) {

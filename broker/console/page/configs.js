@@ -34,7 +34,7 @@ function editButton(topic, { name, value: current, means, source }, changed) {
   }));
 }
 
-/** `resource`: {topic} or {broker}. */
+/** `resource`: {topic}, {group} or {broker}. */
 export async function configs(resource, signal) {
   const load = async () => (await getJson("configs", resource, signal)).configs.sort((a, b) => b.set - a.set);
   let all = await load();

@@ -94,7 +94,7 @@ def test_the_keyboard_is_enough(console):
         browser.open(url(console))
         browser.await_text("All is well.")
         browser.find("#pages a[href='#/groups']").send_keys(Keys.ENTER)
-        browser.await_text("Consumer groups")
+        browser.await_text("Part of the name", "classic")
         browser.find("main td a").send_keys(Keys.ENTER)
         browser.await_text("Lag: ", "Read by", "<b>")
         assert browser.run("return document.title").startswith(MARKUP)
