@@ -41,13 +41,16 @@ void add_partition(ShardFigures& to, const base::TopicPartition& id, bool writab
 }
 
 void add_groups(ShardFigures& to, const groups::Groups& groups) {
+    for (const auto& [kind, count] : groups.counts()) to.group_counts[kind] += count;
     size_t groups_added = 0;
     for (std::optional<std::string> from = "";
-         from && to.group_members.size() < ShardFigures::most_groups;) {
+         from && to.groups.size() < ShardFigures::most_groups;) {
         const auto range = groups.next_range(*from);
         for (const auto& listed : groups.list({}, range)) {
-            if (to.group_members.size() == ShardFigures::most_groups) break;
-            to.group_members[listed.group_id] = groups.find(listed.group_id)->member_count();
+            if (to.groups.size() == ShardFigures::most_groups) break;
+            to.groups[listed.group_id] = {
+                .members = groups.find(listed.group_id)->member_count(),
+                .is_rebalancing = listed.group_state != "Stable" && listed.group_state != "Empty"};
             ++groups_added;
         }
         from = range.to;
@@ -77,6 +80,7 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
     });
     services.groups.each_serving(local.shard,
                                  [&](const groups::Groups& groups) { add_groups(out, groups); });
+    out.rebalances = services.groups.rebalances(local.shard);
     const auto transactions = services.transactions.stats(local.shard);
     out.transactions = {.ids = transactions.ids,
                         .open = transactions.open,

@@ -1,10 +1,13 @@
 #pragma once
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -56,6 +59,14 @@ struct TransactionFigures {
     double used = 0;  // of the room for ids, in the fullest partition
 };
 
+struct GroupFigures {
+    size_t members = 0;
+    bool is_rebalancing = false;
+};
+
+/// By the names of type and state, which are literals.
+using GroupCounts = std::map<std::pair<std::string_view, std::string_view>, size_t>;
+
 struct ShardFigures {
     Counters counters;
     double cpu_seconds = 0;
@@ -66,9 +77,11 @@ struct ShardFigures {
     /// Of the groups that this shard coordinates. Clients choose their names, so only so many are
     /// told.
     static constexpr size_t most_groups = 2'000, most_positions = 20'000;
-    std::map<std::string, size_t> group_members;
+    std::map<std::string, GroupFigures> groups;
     std::vector<Position> positions;
     size_t left_out = 0;  // groups and positions beyond
+    GroupCounts group_counts;
+    std::array<uint64_t, 3> rebalances = {};  // completed ones, indexed by groups::GroupType
     TransactionFigures transactions;
     share::LeaderStats shares;
 };

@@ -228,6 +228,19 @@ moldau-groups:
     - title: Members
       queries:
         "{{consumergroup}}": sum by (consumergroup) (kafka_consumergroup_members{JOB,consumergroup=~"$group"})
+    - title: Groups by protocol and state
+      queries:
+        "{{protocol}} {{state}}": sum by (protocol, state) (kafka_server_groupcoordinatormetrics_groupcount{JOB}) > 0
+    - title: Rebalances
+      about: Of all groups.
+      unit: ops
+      queries:
+        classic: |-
+          sum(rate(kafka_server_groupcoordinatormetrics_group_completed_rebalance_total{JOB}[$__rate_interval]))
+        consumer: |-
+          sum(rate(kafka_server_groupcoordinatormetrics_consumer_group_rebalance_total{JOB}[$__rate_interval]))
+        share: |-
+          sum(rate(kafka_server_groupcoordinatormetrics_share_group_rebalance_total{JOB}[$__rate_interval]))
     - title: Partitions with the most lag
       queries:
         "{{consumergroup}} {{topic}}/{{partition}}": topk(10, LAG)

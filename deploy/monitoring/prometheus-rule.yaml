@@ -128,6 +128,15 @@ spec:
             summary: "Group {{ $labels.consumergroup }} lags {{ $value | humanizeDuration }} behind in topic {{ $labels.topic }}"
             runbook_url: docs/runbooks/alerts.md#moldauconsumerbehind
 
+        - alert: MoldauGroupRebalancing
+          expr: max by (namespace, job, consumergroup) (moldau_consumergroup_rebalancing) > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Group {{ $labels.consumergroup }} has been rebalancing for 15 minutes"
+            runbook_url: docs/runbooks/alerts.md#moldaugrouprebalancing
+
         - alert: MoldauTransactionHangs
           expr: max by (namespace, job) (moldau_transaction_overdue_seconds) > 60
           for: 2m

@@ -221,6 +221,19 @@ tests:
         eval_time: 50m
         exp_samples: [{labels: '{alertname="MoldauConsumerBehind", consumergroup="lacks the last"}', value: 1}]
 
+  - name: a rebalance that does not end, and a rolling restart of consumers
+    interval: 1m
+    input_series:
+      - series: moldau_consumergroup_rebalancing{job="m", instance="0", consumergroup="stuck"}
+        values: 1x30
+      - series: moldau_consumergroup_rebalancing{job="m", instance="0", consumergroup="restarts"}
+        values: 1x9 0 1x9 0x10
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 14m}
+      - expr: count by (alertname, consumergroup) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{labels: '{alertname="MoldauGroupRebalancing", consumergroup="stuck"}', value: 1}]
+
   - name: a transaction that should have ended minutes ago, and one that ends late
     interval: 15s
     input_series:
