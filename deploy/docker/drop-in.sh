@@ -20,7 +20,7 @@ link /usr/lib/moldau/nc.sh /usr/bin/nc
 link /usr/lib/moldau/run.sh /etc/{kafka,confluent}/docker/run /opt/bitnami/scripts/kafka/run.sh
 link /usr/lib/moldau/kafka-tool.sh /usr/bin/cub \
     /usr/bin/kafka-{topics,broker-api-versions,cluster,metadata-quorum,acls,configs,consumer-groups}{,.sh} \
-    /usr/bin/kafka-{console-producer,console-consumer,server-start,storage}{,.sh}
+    /usr/bin/kafka-{console-producer,console-consumer,share-groups,server-start,storage}{,.sh}
 link /usr/bin /opt/kafka/bin /opt/bitnami/kafka/bin
 # Bitnami's image copies one directory to the other, and its users mount files in either.
 link /bitnami/kafka/config /opt/bitnami/kafka/config

@@ -11,10 +11,10 @@ unsupported() {
     case $tool in
         kafka-topics) instead='moldau topic' ;;
         kafka-acls) instead='moldau acl' ;;
-        kafka-configs) instead='moldau user, moldau quota or moldau topic alter' ;;
+        kafka-configs) instead='moldau user, moldau quota, moldau group config or moldau topic alter' ;;
         kafka-console-producer) instead='moldau produce TOPIC' ;;
         kafka-console-consumer) instead='moldau consume TOPIC' ;;
-        kafka-consumer-groups) instead='moldau group' ;;
+        kafka-consumer-groups | kafka-share-groups) instead='moldau group' ;;
         kafka-metadata-quorum) instead='moldau controller' ;;
         kafka-server-start) instead='moldau serve --config FILE --set KEY=VALUE' ;;
         kafka-storage) instead='moldau serve alone, with CLUSTER_ID and KAFKA_INITIAL_USERS=NAME=PASSWORD' ;;

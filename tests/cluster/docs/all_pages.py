@@ -12,6 +12,7 @@ PAGES = {
     "local-cluster": [],
     "command-line": [*WITH_ACLS, *ORDERS],
     "records": [*cluster(), *ORDERS],
+    "groups": cluster(),
     "client": [*cluster(), *ORDERS],
     "python": [*cluster(), *ORDERS],
     "console": [*cluster(), *ORDERS],
