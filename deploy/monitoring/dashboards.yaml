@@ -244,3 +244,14 @@ moldau-groups:
     - title: Partitions with the most lag
       queries:
         "{{consumergroup}} {{topic}}/{{partition}}": topk(10, LAG)
+    - title: Lag of share groups
+      about: Records that are neither acknowledged nor given up on.
+      queries:
+        "{{sharegroup}} {{topic}}": sum by (sharegroup, topic) (moldau_share_lag{JOB,sharegroup=~"$group"})
+    - title: Deliveries in share groups
+      unit: cps
+      queries:
+        accepted: sum(rate(moldau_share_accepted_records_total{JOB,sharegroup=~"$group"}[$__rate_interval]))
+        redelivered: sum(rate(moldau_share_redelivered_records_total{JOB,sharegroup=~"$group"}[$__rate_interval]))
+        expired locks: sum(rate(moldau_share_expired_locks_total{JOB,sharegroup=~"$group"}[$__rate_interval]))
+        dead letters: sum(rate(moldau_share_dead_letters_total{JOB,sharegroup=~"$group"}[$__rate_interval]))

@@ -101,6 +101,7 @@ def live(cluster, prometheus):
             wait_until(lambda: prometheus.values(
                 "sum(kafka_server_replicamanager_underreplicatedpartitions) == 0 and "
                 "max(kafka_controller_kafkacontroller_fencedbrokercount) == 0"), "all is in sync again")
+        cluster("consume", "orders", "--share", "workers", "--count", 1)
     finally:
         for process in (client, member):
             process.send_signal(signal.SIGTERM)
