@@ -4,7 +4,7 @@ moldau_library(lab_checker
         checker/anomaly.cc checker/checker.cc checker/finals.cc checker/group_checks.cc checker/history.cc
         checker/history_files.cc checker/imitation.cc checker/key_checks.cc checker/outcome.cc checker/payload.cc
         checker/reads.cc checker/replica_checks.cc checker/replica_hash.cc checker/sends.cc checker/trace.cc
-        checker/transaction_checks.cc
+        checker/queue_checks.cc checker/transaction_checks.cc
     DEPS base io storage absl::flat_hash_map)
 
 moldau_library(lab_load
@@ -45,12 +45,13 @@ moldau_library(lab
 moldau_library(lab_sim
     SOURCES
         sim/corruptions.cc sim/edits.cc sim/fake_run.cc sim/fake_transactions.cc sim/transaction_corruptions.cc
+        sim/fake_queue.cc sim/queue_corruptions.cc
     DEPS lab_checker)
 
 moldau_test(lab_test
     SOURCES
         checker/checker_test.cc checker/history_test.cc checker/imitation_test.cc checker/replica_hash_test.cc
-        checker/transaction_checks_test.cc
+        checker/group_checks_test.cc checker/transaction_checks_test.cc
     DEPS lab_checker lab_sim)
 
 moldau_test(lab_report_test

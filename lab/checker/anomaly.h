@@ -44,6 +44,10 @@ enum class Anomaly : uint8_t {
     input_doubled,
     last_value_lost,
     deleted_key_back,
+    double_holder,
+    redelivered,
+    over_delivery_limit,
+    queue_loss,
 };
 
 struct AnomalyName {
@@ -84,6 +88,11 @@ inline constexpr std::array anomaly_names{
     AnomalyName{"input doubled", "there are two committed outputs of one message"},
     AnomalyName{"last value lost", "compacted, and the last value of a key is not there"},
     AnomalyName{"deleted key back", "compacted, and a deleted key has a value again"},
+    AnomalyName{"double holder", "two members of a share group held a record at once"},
+    AnomalyName{"redelivered", "delivered again after it was accepted or rejected"},
+    AnomalyName{"over delivery limit", "delivered more often than the share group allows"},
+    AnomalyName{"queue loss",
+                "a share group is past it, but it was neither accepted nor a dead letter"},
 };
 
 constexpr const AnomalyName& name_of(Anomaly a) { return anomaly_names[static_cast<size_t>(a)]; }

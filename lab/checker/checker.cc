@@ -15,7 +15,11 @@ bool needs_an_offset(const Event& e) {
 }  // namespace
 
 base::Status Checker::name(const Event& e) {
-    if (e.op == Op::name_group) return base::ok();
+    if (e.op == Op::name_group) {
+        if ((e.flags & flag::member_epochs) != 0) groups_.use_member_epochs(e.group);
+        if (e.until > 0) queues_.set_delivery_limit(e.until);
+        return base::ok();
+    }
     if (e.op == Op::name_partition) {
         if (e.partition > most_partitions) return base::data_loss("there are too many partitions");
         if (e.partition >= trace_.partitions.size()) trace_.partitions.resize(e.partition + 1);
@@ -50,6 +54,10 @@ base::Status Checker::add(const Event& e) {
     if (e.op == Op::name_partition || e.op == Op::name_process || e.op == Op::name_group)
         return name(e);
     RETURN_IF_ERROR(known(e));
+    if (e.op >= Op::share_fetch) {
+        queues_.take(trace_, e);
+        return base::ok();
+    }
     switch (e.op) {
         case Op::send:
             RETURN_IF_ERROR(take_send(trace_, e));
@@ -84,6 +92,7 @@ Report Checker::finish() {
     transactions_.judge(trace_);
     keys_.judge(trace_);
     groups_.judge(trace_);
+    queues_.judge(trace_);
     replicas_.judge(trace_);
     Report out{.events = events_, .begin_ns = begin_ns_};
     for (PartitionTrace& p : trace_.partitions)

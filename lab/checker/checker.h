@@ -8,6 +8,7 @@
 #include "lab/checker/group_checks.h"
 #include "lab/checker/history.h"
 #include "lab/checker/key_checks.h"
+#include "lab/checker/queue_checks.h"
 #include "lab/checker/replica_checks.h"
 #include "lab/checker/trace.h"
 #include "lab/checker/transaction_checks.h"
@@ -58,6 +59,7 @@ class Checker {
     TransactionChecks transactions_;
     KeyChecks keys_;
     GroupChecks groups_;
+    QueueChecks queues_;
     ReplicaChecks replicas_;
     uint64_t events_ = 0;
     int64_t begin_ns_ = 0;

@@ -11,6 +11,7 @@
 #include "base/sim/seed_tests.h"
 #include "lab/checker/checker.h"
 #include "lab/sim/corruptions.h"
+#include "lab/sim/fake_queue.h"
 #include "lab/sim/fake_run.h"
 #include "lab/sim/fake_transactions.h"
 
@@ -45,6 +46,7 @@ void expect_to_pass(MakeRun make_run) {
 
 TEST(CheckerSim, ACorrectRunPasses) { expect_to_pass(sim::fake_run); }
 TEST(CheckerSim, CorrectTransactionsPass) { expect_to_pass(sim::fake_transactions); }
+TEST(CheckerSim, ACorrectQueuePasses) { expect_to_pass(sim::fake_queue); }
 
 /// Empty if it is found, called by its name, and nothing else is made of it.
 std::string caught(const sim::Corruption& corruption, const std::vector<Event>& events) {
@@ -83,6 +85,9 @@ TEST(CheckerSim, EveryCorruptionIsCalledByItsName) {
 TEST(CheckerSim, EveryCorruptionOfTransactionsIsCalledByItsName) {
     expect_caught(sim::fake_transactions, sim::transaction_corruptions());
 }
+TEST(CheckerSim, EveryCorruptionOfAQueueIsCalledByItsName) {
+    expect_caught(sim::fake_queue, sim::queue_corruptions());
+}
 
 TEST(CheckerSim, WhatWasRemovedOnPurposeIsExempt) {
     const auto lose = std::ranges::find(sim::corruptions(), std::string_view("lose the beginning"),
@@ -104,7 +109,8 @@ TEST(CheckerSim, WhatWasRemovedOnPurposeIsExempt) {
 
 TEST(CheckerSim, ThereIsACorruptionForEveryAnomaly) {
     std::set<Anomaly> planted;
-    for (const auto* corruptions : {&sim::corruptions(), &sim::transaction_corruptions()})
+    for (const auto* corruptions :
+         {&sim::corruptions(), &sim::transaction_corruptions(), &sim::queue_corruptions()})
         for (const sim::Corruption& corruption : *corruptions) planted.insert(corruption.caught_as);
     EXPECT_EQ(planted.size(), anomaly_names.size());
 }

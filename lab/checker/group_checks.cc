@@ -50,9 +50,13 @@ void GroupChecks::assign(Trace& trace, const Event& e, Share& share) {
 
 void GroupChecks::commit(Trace& trace, const Event& e, Share& share) {
     Cursor& cursor = trace.cursor(e);
-    const auto newest = generations_.find(trace.processes[e.process].group);
+    const uint32_t group = trace.processes[e.process].group;
+    const bool member_epochs = with_member_epochs_.contains(group);
+    const bool has_other_owner = share.generation >= 0 && share.owner != e.process;
     if (e.phase == Phase::invoke) {
-        cursor.generation = newest == generations_.end() ? -1 : newest->second;
+        const auto newest = generations_.find(group);
+        if (member_epochs) cursor.generation = has_other_owner ? share.generation : -1;
+        else cursor.generation = newest == generations_.end() ? -1 : newest->second;
         cursor.committed = share.committed;
         return;
     }
@@ -62,6 +66,11 @@ void GroupChecks::commit(Trace& trace, const Event& e, Share& share) {
                     trace.processes[e.process].name + " committed in generation " +
                         std::to_string(e.epoch) + ", when there was " +
                         std::to_string(cursor.generation));
+    else if (member_epochs && has_other_owner && e.epoch > share.generation)
+        trace.found(Anomaly::double_owner, e,
+                    trace.processes[e.process].name + " still had it in epoch " +
+                        std::to_string(e.epoch) + ", after " + trace.processes[share.owner].name +
+                        " got it in epoch " + std::to_string(share.generation));
     else own(trace, e, share, " committed");
     if (e.offset < cursor.committed)
         trace.found(Anomaly::commit_regress, e,

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +13,8 @@ namespace lab {
 /// The rules about consumer groups. An event here is of a process that is in a group.
 class GroupChecks {
   public:
+    /// In that group, a member may keep its partitions and its epoch while others advance.
+    void use_member_epochs(uint32_t group) { with_member_epochs_.insert(group); }
     /// assign, poll, commit, fetch_committed, made_of
     void take(Trace&, const Event&);
     /// After judge(): what was drained is known.
@@ -40,6 +43,7 @@ class GroupChecks {
 
     std::map<std::pair<uint32_t, uint32_t>, Share> shares_;  // by group and partition
     std::map<uint32_t, int32_t> generations_;                // the newest of each group
+    std::set<uint32_t> with_member_epochs_;
 };
 
 }  // namespace lab

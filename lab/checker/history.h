@@ -15,7 +15,7 @@ namespace lab {
 enum class Op : uint8_t {
     name_partition,   // `name` is that of partition `partition`
     name_process,     // `name` is that of process `process`, of group `group` (0: none)
-    name_group,       // `name` is that of group `group`, from 1 on
+    name_group,       // `name` is that of group `group`, from 1 on; `until`: its delivery limit
     send,             // invoke, then ok (offset; -1: not told), fail or info (code)
     poll,             // ok: `process` got `value` at `offset`
     drain,            // the same, by the last reader of all, when nothing is written any more
@@ -34,8 +34,15 @@ enum class Op : uint8_t {
     made_of,          // ok: `process` makes `value` of the message at `offset`, in one transaction
                       // with the offset that its group commits
     list_stable_end,  // as list_end: the last stable offset
+    share_fetch,      // invoke: `process` requests records of its share group
+    acquire,          // ok: that request got `value` at `offset`, with delivery count `epoch`
+    accept,           // invoke, then ok or info: `process` acknowledges `offset`
+    release,          // the same
+    reject,           // the same
+    dead_letter,      // ok: the dead-letter topic has a record for `offset`
+    queue_finished,   // ok: the share group has nothing left in [offset, until)
 };
-inline constexpr uint8_t ops = 19;
+inline constexpr uint8_t ops = 26;
 
 enum class Phase : uint8_t {
     invoke,
@@ -67,6 +74,8 @@ inline constexpr uint8_t compacted = 32;
 inline constexpr uint8_t deletes = 64;
 /// Of commit_values: another with its transactional id had begun before it was asked for.
 inline constexpr uint8_t fenced = 128;
+/// Of name_group: each member has an epoch of its own, as under KIP-848.
+inline constexpr uint8_t member_epochs = 1;
 }  // namespace flag
 
 struct Event {

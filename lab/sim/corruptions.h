@@ -19,9 +19,11 @@ struct Corruption {
     std::vector<Anomaly> may_follow;
 };
 
-/// Of a fake_run. With those of transactions there is at least one for each anomaly.
+/// Of a fake_run. With those below there is at least one for each anomaly.
 const std::vector<Corruption>& corruptions();
 /// Of fake_transactions.
 const std::vector<Corruption>& transaction_corruptions();
+/// Of fake_queue.
+const std::vector<Corruption>& queue_corruptions();
 
 }  // namespace lab::sim

@@ -1,0 +1,58 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "lab/checker/trace.h"
+
+namespace lab {
+
+/// The rules about a run's share group, which has a dead-letter topic. A member has one request in
+/// flight, and acknowledges what it has acquired before it fetches again.
+///
+/// A response may arrive long after it was sent, so a delivery counts as later than an event only
+/// if its request began after that event.
+class QueueChecks {
+  public:
+    void set_delivery_limit(int64_t limit) { delivery_limit_ = limit; }
+    /// share_fetch and all later ops.
+    void take(Trace&, const Event&);
+    /// After judge(): what was drained is known.
+    void judge(Trace&) const;
+
+  private:
+    /// The position of an event in the history. 0: none.
+    using Step = uint64_t;
+
+    /// A delivery that its member has not acknowledged yet.
+    struct Hold {
+        uint32_t process = 0;
+        Step since = 0;
+        Step acknowledging = 0;
+        int64_t other_holder = -1;  // a process that acquired the record in between
+    };
+    struct QueuedRecord {
+        Key value = 0;
+        Step completed = 0;  // when an accept or reject was confirmed
+        Step exhausted = 0;  // when the release of the last permitted delivery was confirmed
+        int32_t releases = 0;
+        bool may_be_accepted = false;
+        bool dead_letter = false;
+        std::vector<Hold> holds;
+    };
+    struct Queue {
+        absl::flat_hash_map<base::Offset, QueuedRecord> records;
+        base::Offset finished_from = 0, finished_until = 0;
+    };
+
+    void acquire(Trace&, const Event&, QueuedRecord&);
+    void acknowledge(Trace&, const Event&, QueuedRecord&);
+
+    Step step_ = 0;
+    int64_t delivery_limit_ = INT32_MAX;
+    std::map<uint32_t, Queue> queues_;  // by partition
+    std::map<uint32_t, Step> fetches_;  // when each process began its last one
+};
+
+}  // namespace lab
