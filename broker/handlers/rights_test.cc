@@ -136,6 +136,21 @@ void subscribed(Request& request, const std::string& name) {
     request.subscribed_topic_names = {name};
 }
 
+template <class Request>
+void of_group_ids(Request& request, const std::string&) {
+    request.group_ids = {"g"};
+}
+template <class Request>
+void of_share_session(Request& request, const std::string&) {
+    request.group_id = "g";
+    request.member_id = "m";
+}
+template <class Request>
+void of_share_state(Request& request, const std::string&) {
+    request.group_id = "g";
+    request.topics.emplace_back().partitions.emplace_back();
+}
+
 std::vector<Row> rows() {
     using Op = Operation;
     return {
@@ -199,6 +214,18 @@ std::vector<Row> rows() {
         row(leave_group, 5, of_group, {group(Op::read)}),
         row(consumer_group_heartbeat, 1, subscribed, {group(Op::read), topic(Op::describe)}),
         row(share_group_heartbeat, 1, subscribed, {group(Op::read), topic(Op::describe)}),
+        row(consumer_group_describe, 1, of_group_ids, {group(Op::describe)}),
+        row(share_group_describe, 1, of_group_ids, {group(Op::describe)}),
+        row(share_fetch, 2, of_share_session, {group(Op::read)}),
+        row(share_acknowledge, 2, of_share_session, {group(Op::read)}),
+        row(describe_share_group_offsets, 1, [](auto& r, auto&) { r.groups.emplace_back().group_id = "g"; }, {group(Op::describe)}),
+        row(alter_share_group_offsets, 0, of_group, {group(Op::read)}),
+        row(delete_share_group_offsets, 0, of_group, {group(Op::remove)}),
+        row(initialize_share_group_state, 0, of_share_state, {cluster(Op::cluster_action)}),
+        row(read_share_group_state, 0, of_share_state, {cluster(Op::cluster_action)}),
+        row(write_share_group_state, 1, of_share_state, {cluster(Op::cluster_action)}),
+        row(delete_share_group_state, 0, of_share_state, {cluster(Op::cluster_action)}),
+        row(read_share_group_state_summary, 1, of_share_state, {cluster(Op::cluster_action)}),
         row(describe_groups, 5, [](auto& r, auto&) { r.groups = {"g"}; }, {group(Op::describe)}),
         row(delete_groups, 2, [](auto& r, auto&) { r.groups_names = {"g"}; }, {group(Op::remove)}),
         row(offset_commit, 9,

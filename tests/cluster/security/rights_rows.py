@@ -13,7 +13,7 @@ OPERATIONS = {"all": 2, "read": 3, "write": 4, "create": 5, "remove": 6, "alter"
               "cluster_action": 9, "describe_configs": 10, "alter_configs": 11, "create_tokens": 13}
 # For each resource type, its code and the error for a client that lacks a right to it.
 RESOURCES = {"topic": (2, 29), "group": (3, 30), "cluster": (4, 31), "id": (5, 53), "user": (7, 65)}
-GROUP, TRANSACTIONAL_ID = "walking-group", "walking-id"
+GROUP, QUEUE, TRANSACTIONAL_ID = "walking-group", "walking-queue", "walking-id"
 TIMEOUT_MS = 60_000
 TRANSACTIONAL_BATCH = batch(b"walked", attributes=0x10, producer=(1, 0, 0))
 
@@ -128,7 +128,7 @@ def group_rows(topic: Topic) -> list[KafkaRow]:
         row("LeaveGroup", 0, "read group", (GROUP, "member"), ""),
         row("ConsumerGroupHeartbeat", 0, "read group, describe topic",
             (GROUP, "member", 0, None, None, 1000, [name], None, []), "i"),
-        row("ShareGroupHeartbeat", 1, "read group, describe topic", (GROUP, "member", 0, None, [name]), "i"),
+        row("ConsumerGroupDescribe", 0, "describe group", (["no-such-group"], i8(0)), "i["),
         row("DescribeGroups", 0, "describe group", ([GROUP],), "["),
         row("OffsetCommit", 5, "read group, read topic", (GROUP, -1, "", [(name, [(0, i64(0), "")])]), "i[s[i"),
         row("OffsetCommit", 10, "read group, read topic", (GROUP, -1, "", None, [(uuid, [(0, i64(0), -1, "")])]),
@@ -139,6 +139,30 @@ def group_rows(topic: Topic) -> list[KafkaRow]:
         row("OffsetDelete", 0, "remove group", (GROUP, []), ""),
         row("OffsetDelete", 0, "read topic", (GROUP, [(name, [(0,)])]), "hi[s[i"),
         row("DeleteGroups", 0, "remove group", (["no-such-group"],), "i[s"),
+    ]
+
+
+def share_rows(topic: Topic) -> list[KafkaRow]:
+    name, uuid, row = topic.name, Raw(topic.id), KafkaRow
+    fetch = (QUEUE, "member", 0, 0, 0, 1000, 1, 1, [(uuid, [(0, [])])], [])
+    state = "cluster_action cluster"
+    return [
+        row("ShareGroupHeartbeat", 1, "read group, describe topic", (QUEUE, "member", 0, None, [name]), "i"),
+        row("ShareGroupDescribe", 1, "describe group", (["no-such-group"], i8(0)), "i["),
+        row("ShareFetch", 1, "read group", fetch, "i"),
+        row("ShareFetch", 1, "read topic", fetch, "ihsi[u[i", by_id=True),
+        row("ShareAcknowledge", 1, "read group", (QUEUE, "member", 1, []), "i"),
+        row("DescribeShareGroupOffsets", 0, "describe group", ([(QUEUE, [])],), "i[s0"),
+        row("DescribeShareGroupOffsets", 0, "describe topic", ([(QUEUE, [(name, [0])])],), "i[s[su[iqi"),
+        row("AlterShareGroupOffsets", 0, "read group", ("idle-queue", []), "i"),
+        row("AlterShareGroupOffsets", 0, "read topic", ("idle-queue", [(name, [(0, i64(0))])]), "ihs[su[i"),
+        row("DeleteShareGroupOffsets", 0, "remove group", ("idle-queue", []), "i"),
+        row("DeleteShareGroupOffsets", 0, "read topic", ("idle-queue", [(name,)]), "ihs[su"),
+        row("InitializeShareGroupState", 0, state, ("other", [(uuid, [(0, 0, i64(0))])]), "[u[i"),
+        row("ReadShareGroupState", 0, state, ("other", [(uuid, [(0, 0)])]), "[u[i"),
+        row("WriteShareGroupState", 0, state, ("other", [(uuid, [(0, 0, 0, i64(0), [])])]), "[u[i"),
+        row("ReadShareGroupStateSummary", 0, state, ("other", [(uuid, [(0, 0)])]), "[u[i"),
+        row("DeleteShareGroupState", 0, state, ("other", [(uuid, [(0,)])]), "[u[i"),
     ]
 
 
@@ -210,7 +234,7 @@ def topic_rows(topic: Topic) -> list[KafkaRow]:
 
 def kafka_rows(topic: Topic) -> list[KafkaRow]:
     """The last rows delete the topic, if they are authorized."""
-    families = (data_rows, group_rows, transaction_rows, config_rows, cluster_rows, topic_rows)
+    families = (data_rows, group_rows, share_rows, transaction_rows, config_rows, cluster_rows, topic_rows)
     return [row for family in families for row in family(topic)]
 
 
