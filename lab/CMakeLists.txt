@@ -12,6 +12,7 @@ moldau_library(lab_load
         load/churn.cc load/consume.cc load/consume_in_group.cc load/line_process.cc load/load.cc load/membership.cc
         load/native.cc load/produce.cc load/python.cc load/rd_sender.cc load/sender.cc load/shared.cc load/tally.cc
         load/transact.cc load/transactor.cc load/transform.cc
+        load/heartbeat_member.cc load/queue.cc
     DEPS lab_checker cli client_parts identity kafka records transport)
 
 moldau_embed(lab_texts lab

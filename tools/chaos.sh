@@ -20,6 +20,7 @@ usage() {
   --client native       Moldau's own client over gRPC, for all but transactions (default: librdkafka)
   --no-churn            no topics that come and go
   --no-transactions     neither transactions nor compacted topics
+  --classic-only        neither a group of the consumer protocol nor a share group
   --no-imitations       no values that look like journal frames, record batches or index heads
   --no-ends             nobody asks for the ends of partitions
   --secure              all log in, over TLS
@@ -46,7 +47,7 @@ declare -A lab_name=(
     [ThreeAtOnce]=three-at-once [SlowNetwork]=slow-network [Imitations]=imitations [Resize]=resize
     [BrokerGone]=broker-gone)
 
-minutes=5 faults=random acks=all churn=1 transactions=1 imitations=1 report=build/chaos
+minutes=5 faults=random acks=all churn=1 transactions=1 imitations=1 all_groups=1 report=build/chaos
 with=() more=()
 while (($#)); do
     option=$1
@@ -59,6 +60,7 @@ while (($#)); do
         --no-churn) churn='' && continue ;;
         --no-transactions) transactions='' && continue ;;
         --no-imitations) imitations='' && continue ;;
+        --classic-only) all_groups='' && continue ;;
         --no-ends) with+=("no ends") && continue ;;
         --secure) with+=(secure) && continue ;;
         -h | --help) usage && exit ;;
@@ -88,6 +90,7 @@ with+=("acks $acks")
 [[ -z $imitations ]] || with+=(imitations)
 [[ -z $churn ]] || with+=(churn)
 [[ -z $transactions || $acks != all ]] || with+=(transactions)
+[[ -z $all_groups || $acks != all ]] || with+=("all group types")
 
 names=()
 IFS=, read -ra requested <<<"$faults"

@@ -14,18 +14,6 @@ namespace {
 
 constexpr int wait_ms = 100;
 
-enum class Isolation : uint8_t { committed, uncommitted };
-
-cli::RdKafka make_consumer(Shared& shared, Isolation isolation = Isolation::committed) {
-    auto config = shared.config();
-    config.set("isolation.level",
-               isolation == Isolation::committed ? "read_committed" : "read_uncommitted");
-    config.set("enable.partition.eof", "true");
-    config.set("group.id", "none").set("enable.auto.commit", "false");
-    config.set("enable.auto.offset.store", "false").set("auto.offset.reset", "earliest");
-    return shared.make_client(std::move(config), RD_KAFKA_CONSUMER);
-}
-
 using Ends = std::vector<std::pair<int64_t, int64_t>>;
 
 class RdReader final : public Reader {
@@ -116,6 +104,16 @@ bool find_ends(const cli::RdKafka& committed, const cli::RdKafka& uncommitted, c
 }
 
 }  // namespace
+
+cli::RdKafka make_consumer(Shared& shared, Isolation isolation) {
+    auto config = shared.config();
+    config.set("isolation.level",
+               isolation == Isolation::committed ? "read_committed" : "read_uncommitted");
+    config.set("enable.partition.eof", "true");
+    config.set("group.id", "none").set("enable.auto.commit", "false");
+    config.set("enable.auto.offset.store", "false").set("auto.offset.reset", "earliest");
+    return shared.make_client(std::move(config), RD_KAFKA_CONSUMER);
+}
 
 void consume(Shared& shared, uint32_t process) {
     const std::vector<int64_t> from(shared.partitions.size(), 0);

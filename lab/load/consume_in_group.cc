@@ -1,6 +1,7 @@
 #include <chrono>
 #include <memory>
 
+#include "lab/load/heartbeat_member.h"
 #include "lab/load/membership.h"
 #include "lab/load/native.h"
 #include "lab/load/python.h"
@@ -12,8 +13,8 @@ namespace {
 
 class RdMember final : public Member {
   public:
-    RdMember(Shared& shared, uint32_t process)
-        : membership_(shared, process, "group", shared.options.topics) {
+    RdMember(Shared& shared, uint32_t process, const std::string& group)
+        : membership_(shared, process, group, shared.options.topics) {
         // Lost partitions already belong to another member, so their commit is rejected.
         membership_.before_revocation = [this] { RdMember::commit(); };
     }
@@ -37,15 +38,12 @@ class RdMember final : public Member {
 std::unique_ptr<Member> make_member(Shared& shared, uint32_t process) {
     if (shared.options.python) return python_member(shared, process);
     if (shared.options.native) return native_member(shared, process);
-    return std::make_unique<RdMember>(shared, process);
+    return std::make_unique<RdMember>(shared, process, "group");
 }
 
-}  // namespace
-
-void consume_in_group(Shared& shared, uint32_t process) {
+void run_member(Shared& shared, const std::unique_ptr<Member>& member) {
     using Clock = std::chrono::steady_clock;
     constexpr std::chrono::milliseconds commit_interval{300};
-    const std::unique_ptr<Member> member = make_member(shared, process);
     auto next_commit = Clock::now();
     const auto step_and_commit = [&] {
         member->step();
@@ -62,6 +60,18 @@ void consume_in_group(Shared& shared, uint32_t process) {
     }
     if (!done) ++shared.stuck;
     member->commit();
+}
+
+}  // namespace
+
+void consume_in_group(Shared& shared, uint32_t process) { run_member(shared, make_member(shared, process)); }
+
+void consume_as_classic_member(Shared& shared, uint32_t process) {
+    run_member(shared, std::make_unique<RdMember>(shared, process, "mixed"));
+}
+
+void consume_as_heartbeat_member(Shared& shared, uint32_t process) {
+    run_member(shared, heartbeat_member(shared, process, shared.options.group("mixed")));
 }
 
 }  // namespace lab::load

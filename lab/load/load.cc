@@ -29,6 +29,7 @@ std::vector<Role> roles_of(const Shared& shared) {
     const auto if_any = [](const std::vector<std::string>& topics, uint32_t count) {
         return topics.empty() ? 0 : count;
     };
+    const uint32_t all_types = o.dead_letter_topic.empty() ? 0 : 1;
     return {
         // These get the lowest numbers, so that some keys look like those of markers.
         {"writer", if_any(o.compacted_topics, 1), write_keys, Stage::sends, plain},
@@ -40,6 +41,10 @@ std::vector<Role> roles_of(const Shared& shared) {
         {"consumer", o.consumers, consume, Stage::consumes},
         {"member", o.members, consume_in_group, Stage::runs_to_end, 0, 1},
         {"watcher", o.watch_ends ? 1U : 0U, watch_ends, Stage::runs_to_end},
+        {"classic-member", all_types, consume_as_classic_member, Stage::runs_to_end, 0, 3},
+        {"heartbeat-member", 2 * all_types, consume_as_heartbeat_member, Stage::runs_to_end, 0, 3},
+        {"share-member", 3 * all_types, consume_queue, Stage::runs_to_end, 0, 4},
+        {"dead-letter-reader", all_types, finish_queue, Stage::runs_to_end, 0, 4},
     };
 }
 
@@ -54,6 +59,8 @@ uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
     }
     for (const auto& [number, name] : {std::pair{1U, "group"}, std::pair{2U, "transformers"}})
         shared.history.add({.op = Op::name_group, .group = number, .name = name});
+    shared.history.add({.op = Op::name_group, .flags = flag::member_epochs, .group = 3, .name = "mixed"});
+    shared.history.add({.op = Op::name_group, .group = 4, .until = queue_delivery_limit, .name = "queue"});
     uint32_t next = 0;
     for (const Role& role : roles)
         for (uint32_t i = 0; i < role.count; ++i)

@@ -36,6 +36,8 @@ struct GrpcAccess {
     std::string identity;  // a PEM file with the client's certificate and key
 };
 
+inline constexpr int32_t queue_delivery_limit = 4;
+
 struct Options {
     cli::Common common;
     /// If set, all non-transactional clients are Moldau's own instead of librdkafka.
@@ -45,6 +47,9 @@ struct Options {
     std::vector<std::string> transactional_topics;
     std::vector<std::string> transformed_topics;
     std::vector<std::string> compacted_topics;
+    /// If set, a group of both protocols and a share group also read the first topic. The share group
+    /// must be configured with this topic, which has one partition, and with queue_delivery_limit.
+    std::string dead_letter_topic;
     std::map<std::string, int32_t> partitions;  // the count of each topic; empty: query a broker
     std::string history;
     std::string groups;  // the prefix of group names
@@ -93,6 +98,7 @@ struct Shared {
     std::atomic<bool> no_more_input{false};  // transformers stop once they have committed `ends`
     std::atomic<bool> end{false};            // stops members and watchers
     std::atomic<bool> read_all{false};       // consumers stop once they have read up to `ends`
+    std::atomic<bool> queue_finished{false};  // stops the share group's members
     /// The start and end offset of each partition. They are set before `no_more_input` and
     /// `read_all`, but may be missing if the load is `given_up`.
     std::vector<std::pair<int64_t, int64_t>> ends;
@@ -100,7 +106,7 @@ struct Shared {
     std::atomic<uint64_t> committed{0}, aborted{0}, commits_in_doubt{0};  // transactions
     std::atomic<uint64_t> polled{0};
     std::atomic<uint64_t> fatal{0};  // producers that had to be recreated
-    /// Consumers and members with Moldau's own client that did not reach the end in time.
+    /// Clients other than librdkafka that did not reach the end in time.
     std::atomic<uint64_t> stuck{0};
 
     /// A partition's number in the history, or `partitions.size()` if it is not one of the load's.
@@ -118,6 +124,10 @@ struct Shared {
     void log(const std::string& line) const;
 };
 
+enum class Isolation : uint8_t { committed, uncommitted };
+/// A consumer that is assigned its partitions explicitly, and reports their ends.
+cli::RdKafka make_consumer(Shared&, Isolation = Isolation::committed);
+
 /// Sends values until `no_more_sends`, then waits for the last responses.
 void produce(Shared&, uint32_t process);
 /// The same in transactions. Some are aborted, and some are left to a successor.
@@ -130,6 +140,13 @@ void transform(Shared&, uint32_t process);
 void consume(Shared&, uint32_t process);
 /// Consumes as a member of the group, and commits its offsets.
 void consume_in_group(Shared&, uint32_t process);
+/// The same in a group of both protocols, as a member of the classic one or of KIP-848.
+void consume_as_classic_member(Shared&, uint32_t process);
+void consume_as_heartbeat_member(Shared&, uint32_t process);
+/// Acquires records in the share group, and accepts, releases or rejects them.
+void consume_queue(Shared&, uint32_t process);
+/// Waits until the share group has finished, and then reads its dead letters.
+void finish_queue(Shared&, uint32_t process);
 /// Polls the end offsets of partitions.
 void watch_ends(Shared&, uint32_t process);
 /// Creates topics, adds partitions to them, and deletes them.

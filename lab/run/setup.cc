@@ -24,6 +24,8 @@ bool moves_clocks(const Scenario& scenario) {
 /// Small, so that segments close soon if the scenario needs closed ones.
 constexpr const char* segment_bytes = "65536";
 
+std::string dead_letter_topic(const std::string& first_topic) { return "dlq." + first_topic; }
+
 }  // namespace
 
 LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
@@ -47,6 +49,14 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
     }
     if (has_any(scenario, {Verb::large_requests}))
         out.options.push_back("queued.max.request.bytes=" + std::to_string(request_memory_bytes));
+    if (scenario.all_group_types) {
+        // Sessions and locks expire within a fault.
+        for (const std::string type : {"consumer", "share"}) {
+            out.options.push_back("group." + type + ".session.timeout.ms=6000");
+            out.options.push_back("group." + type + ".heartbeat.interval.ms=500");
+        }
+        out.options.emplace_back("group.share.record.lock.duration.ms=2000");
+    }
     // Otherwise its moves would be attributed to the scenario's faults.
     if (!scenario.uses_balancer())
         out.options.push_back(config::balancer_enable + std::string("=false"));
@@ -77,6 +87,10 @@ std::vector<cli::NewTopic> topics_for(const Scenario& scenario, const std::strin
     if (scenario.retention > 0 || has_any(scenario, {Verb::damage_log, Verb::damage_disk}) ||
         moves_clocks(scenario))
         out[0].configs.emplace_back("segment.bytes", segment_bytes);
+    if (scenario.all_group_types) {
+        out.push_back(topic(dead_letter_topic(first), 1));
+        out.back().configs.emplace_back("errors.deadletterqueue.group.enable", "true");
+    }
     if (!scenario.transactions) return out;
     out.push_back(topic(first + "-transactions", 3));
     out.push_back(topic(first + "-transformed", 2));
@@ -99,6 +113,7 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
         out.transformed_topics = {first_topic + "-transformed"};
         out.compacted_topics = {first_topic + "-keys"};
     }
+    if (scenario.all_group_types) out.dead_letter_topic = dead_letter_topic(first_topic);
     out.rate = static_cast<uint32_t>(scenario.rate);
     out.acks = scenario.acks_all ? "all" : "1";
     out.churn = scenario.churn;
@@ -109,6 +124,15 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     out.set = {"reconnect.backoff.max.ms=1000"};
     out.verbose = false;
     return out;
+}
+
+cli::Alteration queue_configs(const load::Options& options) {
+    return {.what = cli::ConfigOf::group,
+            .owner = options.group("queue"),
+            .options = {{"share.auto.offset.reset", "earliest"},
+                        {"share.delivery.count.limit", std::to_string(load::queue_delivery_limit)},
+                        {"share.redelivery.backoff.ms", "20"},
+                        {"errors.deadletterqueue.topic.name", options.dead_letter_topic}}};
 }
 
 std::string client_name(const load::Options& options) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "cli/cluster/alter_configs.h"
 #include "cli/cluster/topics.h"
 #include "lab/faults/local_cluster.h"
 #include "lab/load/load.h"
@@ -22,6 +23,9 @@ std::vector<cli::NewTopic> topics_for(const Scenario&, const std::string& first,
 
 /// The client options that the scenario specifies.
 load::Options load_for(const Scenario&, const std::string& first_topic);
+
+/// The configs of the load's share group.
+cli::Alteration queue_configs(const load::Options&);
 
 /// The client library of the load, as reports name it.
 std::string client_name(const load::Options&);

@@ -34,6 +34,7 @@ constexpr std::array switches{
     Phrase<bool Scenario::*>{"churn", &Scenario::churn},
     Phrase<bool Scenario::*>{"no ends", &Scenario::no_ends},
     Phrase<bool Scenario::*>{"imitations", &Scenario::imitations},
+    Phrase<bool Scenario::*>{"all group types", &Scenario::all_group_types},
     Phrase<bool Scenario::*>{"secure", &Scenario::secure},
 };
 constexpr std::array acks{Phrase<bool>{"all", true}, Phrase<bool>{"1", false}};

@@ -127,6 +127,7 @@ struct Scenario {
     /// Load options: add transactions and compacted topics; create and delete topics; don't poll
     /// the partitions' end offsets.
     bool transactions = false, churn = false, no_ends = false;
+    bool all_group_types = false;  // also a group of both protocols, and a share group
     bool imitations = false;  // values look like journal frames, record batches and index heads
     int retention = 0;        // bytes that a partition keeps; 0: all
     /// If the lab starts the cluster: clients log in over TLS; key=value options for every broker.
