@@ -11,9 +11,11 @@ from tests.support.balancer import Balancer
 from tests.support.login import Login
 
 JAVA_LIB = ROOT / "build/clients/java/lib"
-# The suites would spend most of their time in Kafka's defaults of 3 s, 15 s and 10 s.
+# The suites would spend most of their time in Kafka's defaults of 3 s, 15 s, 10 s, 5 s and 1 s.
 SETTINGS = ("group.initial.rebalance.delay.ms=0", "log.cleaner.backoff.ms=100",
-            "transaction.abort.timed.out.transaction.cleanup.interval.ms=100")
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms=100",
+            *(f"group.{kind}.{setting}" for kind in ("consumer", "share") for setting in (
+                "heartbeat.interval.ms=300", "min.heartbeat.interval.ms=300", "assignment.interval.ms=0")))
 TIMEOUT_SECONDS = 60
 
 

@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 AFFECTED, HEALTHY = "affected", "healthy"
 PRODUCERS = ("acks=0", "acks=1", "acks=all", "idempotent", "transactional", "retries=0")
-CONSUMERS = ("consumer", "group")
+KIP_848, SHARE = "kip848-group", "share-group"
+CONSUMERS = ("consumer", "group", KIP_848, SHARE)
 NEW_CONSUMERS = ("new-consumer", "new-group")  # start during the event
 BULK = "bulk"  # acks=all with a backlog; starts during the event
 BULK_SENDERS = 32

@@ -34,6 +34,7 @@ min.insync.replicas=2
 # These only save time.
 offsets.topic.num.partitions=3
 transaction.state.log.num.partitions=3
+share.coordinator.state.topic.num.partitions=3
 group.initial.rebalance.delay.ms=0
 log.cleaner.backoff.ms=1000
 """
@@ -122,6 +123,15 @@ class Cluster(nodes.Nodes):
         _, _, error = response.i32(), response.length(), response.i16()
         if error != NONE:
             raise RuntimeError(f"{self.name}: AlterClientQuotas returned {error}")
+
+    def read_from_the_beginning(self, share_group: str) -> None:
+        request = Body("IncrementalAlterConfigs", 0).length(1).i8(32).string(share_group).length(1)
+        request.string("share.auto.offset.reset").i8(0).string("earliest").i8(0)
+        with self.connect() as broker:
+            response = broker.call(request)
+        _, _, error = response.i32(), response.length(), response.i16()
+        if error != NONE:
+            raise RuntimeError(f"{self.name}: IncrementalAlterConfigs returned {error}")
 
     def id_coordinated_by(self, node: int, prefix: str, transactional: bool) -> str:
         """Finds a group or transactional id that the broker coordinates."""

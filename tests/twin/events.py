@@ -139,7 +139,7 @@ EVENTS = {
 # The events of ./dev test: traffic for which no count depends on the timing of the event or on the machine's speed.
 # Roles with a coordinator do not qualify while one of its followers is frozen, nor do new groups: kafka-python
 # sometimes joins twice, when a metadata response arrives during its first join.
-WITHOUT_COORDINATOR = tuple(role for role in DEFAULT_ROLES if role not in ("transactional", "group"))
+WITHOUT_COORDINATOR = tuple(role for role in DEFAULT_ROLES if not role.endswith(("transactional", "group")))
 SHORT_EVENTS = {
     "frozen": Event(frozen, affected=(), healthy=WITHOUT_COORDINATOR),
     "no-controller": Event(no_controller, affected=(), healthy=("acks=all", "new-consumer")),

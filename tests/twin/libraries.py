@@ -7,10 +7,12 @@ from typing import NamedTuple
 from tests.harness.paths import ROOT
 from tests.programs import java
 from tests.support import registries
+from tests.twin.cells import KIP_848, SHARE
 
 SOURCES = ROOT / "tests/twin/clients"
 REQUIREMENTS = ROOT / "tests/clients"
 INSTALLED = registries.BUILD / "clients"
+NEW_PROTOCOLS = (KIP_848, SHARE)
 
 
 class Library(NamedTuple):
@@ -47,10 +49,10 @@ def go_program() -> object:
 LIBRARIES = {
     "java": Library(java_program),
     "librdkafka": Library(lambda: python_program("confluent_kafka", "librdkafka.py")),
-    "kafka-python": Library(lambda: python_program("kafka_python", "kafka_python.py")),
-    "aiokafka": Library(lambda: python_program("aiokafka", "aio_kafka.py"), lacks=("retries=0",)),
-    "kafkajs": Library(kafkajs_program, lacks=("consumer", "new-consumer")),
+    "kafka-python": Library(lambda: python_program("kafka_python", "kafka_python.py"), lacks=NEW_PROTOCOLS),
+    "aiokafka": Library(lambda: python_program("aiokafka", "aio_kafka.py"), lacks=("retries=0", *NEW_PROTOCOLS)),
+    "kafkajs": Library(kafkajs_program, lacks=("consumer", "new-consumer", *NEW_PROTOCOLS)),
     "franz-go": Library(lambda: [go_program(), "franz-go"]),
-    "sarama": Library(lambda: [go_program(), "sarama"]),
-    "kafka-go": Library(lambda: [go_program(), "kafka-go"], lacks=("idempotent", "transactional")),
+    "sarama": Library(lambda: [go_program(), "sarama"], lacks=NEW_PROTOCOLS),
+    "kafka-go": Library(lambda: [go_program(), "kafka-go"], lacks=("idempotent", "transactional", *NEW_PROTOCOLS)),
 }

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from tests.programs import session
 from tests.twin.applications import FEEDER, Client, History, Logs, Times
-from tests.twin.cells import AFFECTED, HEALTHY, UNKNOWN, Cell, Results, Seen
+from tests.twin.cells import AFFECTED, HEALTHY, SHARE, UNKNOWN, Cell, Results, Seen
 from tests.twin.clusters import BOOTSTRAP, BROKERS, VICTIM, Cluster
 
 # The first replica leads, and coordinates the groups and transactions of that traffic.
@@ -71,6 +71,8 @@ class Trial:
             if cell.role.endswith(("group", "transactional")):
                 self.identifiers[cell] = self.cluster.id_coordinated_by(
                     REPLICAS[cell.traffic][0], identifier, cell.role == "transactional")
+            if cell.role == SHARE:
+                self.cluster.read_from_the_beginning(self.identifiers[cell])
         threading.Thread(target=self.feed, daemon=True).start()
         self.start_roles({cell.role for cell in self.cells} - set(later))
         for history in self.without_progress(START_SECONDS):

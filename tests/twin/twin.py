@@ -20,7 +20,7 @@ from tests.harness.paths import BINARY, ROOT
 from tests.support.registries import Skip
 from tests.twin import clusters, recording, tables
 from tests.twin.cells import UNKNOWN, Cell, Results, Seen, judge, parse_exemptions
-from tests.twin.events import EVENTS, SHORT_EVENTS, Event, cells_of
+from tests.twin.events import DEFAULT_ROLES, EVENTS, LATE_ROLES, SHORT_EVENTS, Event, cells_of
 from tests.twin.libraries import LIBRARIES
 from tests.twin.trial import Pace, Trial
 
@@ -40,6 +40,8 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dev twin", description=__doc__)
     parser.add_argument("--event", action="append", choices=EVENTS, help="may be repeated; default: all")
     parser.add_argument("--client", action="append", choices=LIBRARIES, help="may be repeated; default: all")
+    parser.add_argument("--role", action="append", choices=(*DEFAULT_ROLES, *LATE_ROLES),
+                        help="may be repeated; default: all")
     parser.add_argument("--only", choices=["moldau", "kafka"],
                         help="moldau: compare with tests/twin/kafka.txt as it is; kafka: only record that file")
     parser.add_argument("--short", action="store_true",
@@ -87,7 +89,8 @@ class Run:
     def trial(self, name: str, event: Event, system: str) -> Results:
         """Runs the event on a new cluster. If that fails, all its cells are unknown."""
         folder = self.folder / f"{name}-{system}"
-        cells = cells_of(name, event, self.options.clients)
+        cells = [cell for cell in cells_of(name, event, self.options.clients)
+                 if not self.options.role or cell.role in self.options.role]
         nodes = self.new_cluster(system, folder)
         trial = Trial(nodes, cells, self.commands, SHORT if self.options.short else FULL, folder,
                       lambda text: report(f"{name}, {nodes.name}: {text}"))

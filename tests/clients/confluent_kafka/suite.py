@@ -6,7 +6,7 @@ import confluent_kafka
 from confluent_kafka import OFFSET_BEGINNING, OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
-from tests.clients import scenarios, security, transactions
+from tests.clients import groups, scenarios, security, transactions
 from tests.clients.scenarios import Record
 
 if not confluent_kafka.version()[0].startswith("1."):
@@ -15,6 +15,7 @@ if not confluent_kafka.version()[0].startswith("1."):
 VERSION = confluent_kafka.version()[0]
 OLD = VERSION.startswith("1.")
 SECURITY = security.librdkafka_options()
+CLASSIC_CASES = {**scenarios.CASES, **transactions.CASES}
 
 
 class Producer:
@@ -67,12 +68,13 @@ class Producer:
 
 
 class Consumer:
-    def __init__(self, bootstrap, group, reset, committed):
+    def __init__(self, bootstrap, group, reset, committed, protocol):
         self.consumer = confluent_kafka.Consumer({
             "bootstrap.servers": bootstrap, "group.id": group or "not-used",
             "isolation.level": "read_committed" if committed else "read_uncommitted",
             "auto.offset.reset": reset, "enable.auto.commit": False,
-            "heartbeat.interval.ms": 300, "fetch.wait.max.ms": 100, **SECURITY})
+            **({"heartbeat.interval.ms": 300} if protocol == "classic" else {"group.protocol": protocol}),
+            "fetch.wait.max.ms": 100, **SECURITY})
         self.assigned = []
 
     def subscribe(self, topics):
@@ -138,6 +140,30 @@ class Consumer:
         self.consumer.close()
 
 
+class ShareConsumer:
+    def __init__(self, bootstrap, group, topic):
+        self.consumer = confluent_kafka.ShareConsumer({
+            "bootstrap.servers": bootstrap, "group.id": group, "share.acknowledgement.mode": "explicit",
+            "fetch.wait.max.ms": 100, **SECURITY})
+        self.consumer.subscribe([topic])
+
+    def poll(self, seconds):
+        self.messages = list(self.consumer.poll(seconds))
+        for message in self.messages:
+            if message.error():
+                raise confluent_kafka.KafkaException(message.error())
+        return [(message.value(), message.delivery_count()) for message in self.messages]
+
+    def acknowledge(self, outcomes):
+        for message, outcome in zip(self.messages, outcomes, strict=True):
+            self.consumer.acknowledge(message, confluent_kafka.AcknowledgeType(outcome))
+        errors = [error for error in self.consumer.commit_sync().values() if error]
+        assert not errors, errors
+
+    def close(self):
+        self.consumer.close()
+
+
 def done(futures):
     """The results of an admin call, by name; raises what the broker refused."""
     return {name: future.result(20) for name, future in futures.items()}
@@ -148,7 +174,7 @@ class Api:
     absent = {
         "delete_group": "1.7.0 has no call for it",
         "delete_records": "1.7.0 has no delete_records",
-        "new_group_protocol_or_why_not": "librdkafka 2.0.2 knows the classic protocol only",
+        **dict.fromkeys(groups.cases(CLASSIC_CASES), "librdkafka 2.0.2 knows the classic protocol only"),
     } if OLD else {}
 
     def __init__(self, bootstrap):
@@ -158,8 +184,11 @@ class Api:
     def producer(self, **options):
         return Producer(self.bootstrap, **options)
 
-    def consumer(self, group=None, reset="earliest", committed=False):
-        return Consumer(self.bootstrap, group, reset, committed)
+    def consumer(self, group=None, reset="earliest", committed=False, protocol="classic"):
+        return Consumer(self.bootstrap, group, reset, committed, protocol)
+
+    def share_consumer(self, group, topic):
+        return ShareConsumer(self.bootstrap, group, topic)
 
     def create_topic(self, topic, partitions, config=None):
         done(self.admin.create_topics([NewTopic(topic, partitions, 1, config=config or {})]))
@@ -201,11 +230,13 @@ class Api:
             return [group.id for group in self.admin.list_groups(timeout=60)]
         return [group.group_id for group in self.admin.list_consumer_groups().result(20).valid]
 
-    def describe_group(self, group):
+    def describe_group(self, group, protocol="classic"):
         if OLD:
             described = self.admin.list_groups(group, timeout=60)[0]
             return described.state, len(described.members)
         described = done(self.admin.describe_consumer_groups([group]))[group]
+        if described.type.name.lower() != protocol:
+            return described.type.name, len(described.members)
         return described.state.name.capitalize(), len(described.members)
 
     def delete_group(self, group):
@@ -218,23 +249,7 @@ class Api:
         return isinstance(error, confluent_kafka.KafkaException) and error.args[0].code() == code
 
 
-def new_group_protocol_or_why_not(api, run):
-    topic = run.name("new-group-protocol")
-    scenarios.make_topic(api, topic, 1)
-    scenarios.fill(api, topic, 1)
-    consumer = confluent_kafka.Consumer({"bootstrap.servers": api.bootstrap, "group.id": topic,
-                                         "group.protocol": "consumer",
-                                         "auto.offset.reset": "earliest", **SECURITY})
-    consumer.subscribe([topic])
-    message = consumer.poll(20)
-    assert message is not None, "neither a record nor an error"
-    if message.error():
-        assert message.error().code() == confluent_kafka.KafkaError._FATAL, message.error()
-    consumer.close()
-
-
-CASES = {**scenarios.CASES, **transactions.CASES,
-         "new_group_protocol_or_why_not": new_group_protocol_or_why_not}
+CASES = {**CLASSIC_CASES, **groups.cases(CLASSIC_CASES)}
 
 if __name__ == "__main__":
     scenarios.main(Api, CASES)

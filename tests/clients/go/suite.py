@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterable
 from typing import Any
 
-from tests.clients import scenarios, security, transactions
+from tests.clients import groups, scenarios, security, transactions
 from tests.clients.scenarios import Record, Run, expect, make_topic, read, until
 from tests.harness.children import spawn
 
@@ -93,8 +93,8 @@ class Producer(Driver):
 
 
 class Consumer(Driver):
-    def __init__(self, bootstrap: str, admin: Driver, group: str, committed: bool) -> None:
-        super().__init__("consumer", bootstrap, Group=group, ReadCommitted=committed)
+    def __init__(self, bootstrap: str, admin: Driver, group: str, committed: bool, protocol: str) -> None:
+        super().__init__("consumer", bootstrap, Group=group, ReadCommitted=committed, Protocol=protocol)
         self.admin, self.group = admin, group
 
     def subscribe(self, topics: list[str]) -> None:
@@ -142,8 +142,22 @@ class Consumer(Driver):
         return sorted(self.call("Assignment") or ())
 
 
+class ShareConsumer(Driver):
+    def __init__(self, bootstrap: str, group: str, topic: str) -> None:
+        super().__init__("share-consumer", bootstrap, Group=group)
+        self.call("Subscribe", topic)
+
+    def poll(self, seconds: float) -> list[tuple[bytes | None, int]]:
+        return [(decode(record["Value"]), record["DeliveryCount"])
+                for record in self.call("Poll", int(seconds * 1000)) or ()]
+
+    def acknowledge(self, outcomes: list[int]) -> None:
+        self.call("Acknowledge", outcomes)
+
+
 class Api:
     client = LIBRARY
+    protocol = "classic"
     absent = {
         "idempotent_producer": "a Writer has no producer id",
         "delete_records": "kafka-go has no DeleteRecords",
@@ -157,9 +171,13 @@ class Api:
     def producer(self, **options: Any) -> Producer:
         return Producer(self.bootstrap, **options)
 
-    def consumer(self, group: str = "", reset: str = "earliest", committed: bool = False) -> Consumer:
+    def consumer(self, group: str = "", reset: str = "earliest", committed: bool = False,
+                 protocol: str = "classic") -> Consumer:
         """Ignores `reset`: the cases that set it also seek."""
-        return Consumer(self.bootstrap, self.admin, group, committed)
+        return Consumer(self.bootstrap, self.admin, group, committed, protocol)
+
+    def share_consumer(self, group: str, topic: str) -> ShareConsumer:
+        return ShareConsumer(self.bootstrap, group, topic)
 
     def create_topic(self, topic: str, partitions: int, config: dict[str, str] | None = None) -> None:
         self.admin.call("CreateTopic", topic, partitions, config)
@@ -189,8 +207,8 @@ class Api:
     def groups(self) -> list[str]:
         return self.admin.call("Groups") or []
 
-    def describe_group(self, group: str) -> tuple[str, int]:
-        described = self.admin.call("DescribeGroup", group)
+    def describe_group(self, group: str, protocol: str = "classic") -> tuple[str, int]:
+        described = self.admin.call("DescribeGroup" if protocol == "classic" else "DescribeConsumerGroup", group)
         return described["State"], described["Members"]
 
     def delete_group(self, group: str) -> None:
@@ -211,8 +229,8 @@ def offsets_of_a_transact_session(api: Api, run: Run) -> None:
     scenarios.fill(api, source, 10)
     producer = api.producer()
     for count, commit in ((2, True), (5, False), (3, True)):
-        expect(producer.call("Copy", run.name("positions-id"), group, source, copies, count, commit), commit,
-               "whether the transaction is committed")
+        expect(producer.call("Copy", run.name("positions-id"), group, api.protocol, source, copies, count, commit),
+               commit, "whether the transaction is committed")
     consumer = transactions.reader(api, copies, group=group, committed=True)
     expect(transactions.values(read(consumer, 5)), [scenarios.payload(i) for i in range(5)], "committed copies")
     until("the position is that of the last commit", lambda: consumer.committed(source, 0) == 5)
@@ -249,6 +267,7 @@ if LIBRARY == "kafka-go":
     CASES["keys_and_headers"] = functools.partial(scenarios.keys_and_headers, empty_is_read_as=None)
 if LIBRARY == "franz-go":
     CASES["transaction_offsets"] = offsets_of_a_transact_session
+    CASES |= groups.cases(CASES)
 
 if __name__ == "__main__":
     scenarios.main(Api, CASES)

@@ -20,6 +20,8 @@ TOOLS = {
     "console-producer": "org.apache.kafka.tools.ConsoleProducer",
     "console-consumer": "org.apache.kafka.tools.consumer.ConsoleConsumer",
     "consumer-groups": "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
+    "console-share-consumer": "org.apache.kafka.tools.consumer.ConsoleShareConsumer",
+    "share-groups": "org.apache.kafka.tools.consumer.group.ShareGroupCommand",
     "producer-perf-test": "org.apache.kafka.tools.ProducerPerformance",
     "get-offsets": "org.apache.kafka.tools.GetOffsetShell",
     "delete-records": "org.apache.kafka.tools.DeleteRecordsCommand",
@@ -184,10 +186,28 @@ def consumer_groups(tools, run):
     assert group not in tools.run("consumer-groups", "--list").split()
 
 
-def live_member(tools, run):
-    topic, group = run.name("member"), run.name("member-group")
+def share_groups(tools, run):
+    topic, group = run.name("queue"), run.name("queue-group")
+    tools.run("topics", "--create", "--topic", topic)
+    tools.run("console-producer", "--topic", topic, stdin="".join(f"{i}\n" for i in range(10)))
+    tools.run("share-groups", "--reset-offsets", "--group", group, "--topic", topic, "--to-earliest", "--execute")
+    out = tools.run("console-share-consumer", "--topic", topic, "--group", group, "--max-messages", "10")
+    expect(out.split(), [str(i) for i in range(10)], "consumed lines")
+    described = tools.run("share-groups", "--describe", "--group", group)
+    assert re.search(rf"{group}\s+{topic}\s+0\s+\d+\s+0\s", described), described
+    tools.run("share-groups", "--delete", "--group", group)
+    assert group not in tools.run("share-groups", "--list").split()
+
+
+def consumer_protocol_live_member(tools, run):
+    live_member(tools, run, "consumer")
+
+
+def live_member(tools, run, protocol="classic"):
+    topic, group = run.name(f"{protocol}-member"), run.name(f"{protocol}-member-group")
     tools.run("topics", "--create", "--topic", topic, "--partitions", "2")
-    command = tools.command("console-consumer", "--topic", topic, "--group", group)
+    command = tools.command("console-consumer", "--topic", topic, "--group", group,
+                            "--command-property", f"group.protocol={protocol}")
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as member:
         try:
             until("the group has one member", lambda: re.search(
@@ -280,7 +300,7 @@ def broker_api_versions(tools, _run):
 
 CASES = {case.__name__: case for case in (
     topics, configs, users, acls, delegation_tokens, console, consumer_groups, live_member, get_offsets, producer_perf_test,
-    delete_records, transactions, broker_api_versions)}
+    consumer_protocol_live_member, share_groups, delete_records, transactions, broker_api_versions)}
 
 if __name__ == "__main__":
     scenarios.main(Tools, CASES)

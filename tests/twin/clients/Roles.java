@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -43,8 +45,9 @@ public final class Roles implements ConsumerRebalanceListener {
     public static void main(String[] arguments) {
         new BufferedReader(new InputStreamReader(System.in)).lines().forEach(line -> {
             Roles role = new Roles(arguments[0], line.split(" "));
-            boolean consumes = role.kind.equals("consumer") || role.kind.equals("group");
-            new Thread(() -> role.repeat(consumes ? role::consume : role::produce)).start();
+            boolean consumes = role.kind.equals("consumer") || role.kind.endsWith("group");
+            Step step = role.kind.equals("share-group") ? role::share : consumes ? role::consume : role::produce;
+            new Thread(() -> role.repeat(step)).start();
         });
     }
 
@@ -109,17 +112,30 @@ public final class Roles implements ConsumerRebalanceListener {
     }
 
     private void consume() {
-        boolean inGroup = kind.equals("group");
+        boolean inGroup = kind.endsWith("group");
         Map<String, Object> settings = settings();
         settings.put("auto.offset.reset", "earliest");
         if (inGroup) settings.put("group.id", id);
+        if (kind.equals("kip848-group")) settings.put("group.protocol", "consumer");
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         if (inGroup) {
             consumer.subscribe(List.of(topic), this);
         } else {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
         }
-        repeat(() -> consumer.poll(INTERVAL).forEach(record -> report("ok " + record.value().split(" ")[1])));
+        repeat(() -> consumer.poll(INTERVAL).forEach(this::received));
+    }
+
+    private void share() {
+        Map<String, Object> settings = settings();
+        settings.put("group.id", id);
+        var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(List.of(topic));
+        repeat(() -> consumer.poll(INTERVAL).forEach(this::received));
+    }
+
+    private void received(ConsumerRecord<String, String> record) {
+        report("ok " + record.value().split(" ")[1]);
     }
 
     @Override

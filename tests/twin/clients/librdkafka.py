@@ -40,22 +40,30 @@ class Producer:
         self.client.purge()
 
 
-def consume(role: Role) -> None:
-    in_group = role.kind == "group"
+def open_consumer(role: Role) -> confluent_kafka.Consumer:
+    in_group = role.kind != "consumer"
     client = confluent_kafka.Consumer(
-        {**settings(role), "group.id": role.id, "auto.offset.reset": "earliest", "enable.auto.commit": in_group})
+        {**settings(role), "group.id": role.id, "auto.offset.reset": "earliest", "enable.auto.commit": in_group,
+         "group.protocol": "consumer" if role.kind == "kip848-group" else "classic"})
     if in_group:
         client.subscribe([role.topic], on_assign=lambda *_: role.report("assigned"))
     else:
         client.assign([confluent_kafka.TopicPartition(role.topic, 0, confluent_kafka.OFFSET_BEGINNING)])
+    return client
+
+
+def consume(role: Role) -> None:
+    shares = role.kind == "share-group"
+    client = confluent_kafka.ShareConsumer({**settings(role), "group.id": role.id}) if shares else open_consumer(role)
+    if shares:
+        client.subscribe([role.topic])
 
     def poll() -> None:
-        message = client.poll(POLL_SECONDS)
-        if message is None:
-            return
-        if message.error():
-            raise confluent_kafka.KafkaException(message.error())
-        role.received(message.value())
+        polled = client.poll(POLL_SECONDS)
+        for message in polled if shares else [] if polled is None else [polled]:
+            if message.error():
+                raise confluent_kafka.KafkaException(message.error())
+            role.received(message.value())
     roles.repeat(role, poll)
 
 

@@ -22,7 +22,7 @@ class Role(NamedTuple):
 
     @property
     def consumes(self) -> bool:
-        return self.kind in ("consumer", "group")
+        return self.kind.endswith(("consumer", "group"))
 
     @property
     def idempotent(self) -> bool:

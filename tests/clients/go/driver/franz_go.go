@@ -23,6 +23,9 @@ func (franzGo) ErrorCode(err error) int {
 func franzOptions(options Options, more ...kgo.Opt) []kgo.Opt {
 	out := append(more, kgo.SeedBrokers(options.Bootstrap), kgo.MetadataMinAge(retryBackoff),
 		kgo.FetchMaxWait(fetchMaxWait), kgo.HeartbeatInterval(heartbeatInterval))
+	if options.Protocol == "consumer" {
+		out = append(out, kgo.ServerSideBalancer())
+	}
 	if options.ReadCommitted {
 		out = append(out, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	}
@@ -83,7 +86,8 @@ func (p franzProducer) Close() error {
 
 // Copy reads count records as a member of the group and writes them to another topic, in one transaction with the
 // group's offsets. That is the only way in which franz-go sends offsets to a transaction.
-func (p franzProducer) Copy(transactionalID, group, from, to string, count int, commit bool) (bool, error) {
+func (p franzProducer) Copy(transactionalID, group, protocol, from, to string, count int, commit bool) (bool, error) {
+	p.options.Protocol = protocol
 	session, err := kgo.NewGroupTransactSession(franzOptions(p.options, kgo.TransactionalID(transactionalID),
 		kgo.ConsumerGroup(group), kgo.ConsumeTopics(from))...)
 	if err != nil {

@@ -96,6 +96,11 @@ func (a franzAdmin) DescribeGroup(group string) (Group, error) {
 	return Group{groups[group].State, len(groups[group].Members)}, errors.Join(err, groups.Error())
 }
 
+func (a franzAdmin) DescribeConsumerGroup(group string) (Group, error) {
+	groups, err := a.client.DescribeConsumerGroups(ctx, group)
+	return Group{groups[group].State, len(groups[group].Members)}, errors.Join(err, groups.Error())
+}
+
 func (a franzAdmin) DeleteGroup(group string) error {
 	_, err := a.client.DeleteGroup(ctx, group)
 	return err

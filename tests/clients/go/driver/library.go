@@ -68,6 +68,7 @@ type Options struct {
 	Idempotent      bool
 	TransactionalID string
 	Group           string
+	Protocol        string // of the group: classic or consumer
 	ReadCommitted   bool
 }
 

@@ -1,6 +1,6 @@
 // One producer, consumer or admin client of a Go library, driven by ../suite.py:
 //
-//	driver LIBRARY producer|consumer|admin OPTIONS
+//	driver LIBRARY producer|consumer|share-consumer|admin OPTIONS
 //
 // OPTIONS is an Options in JSON. Each line of standard input is a call, ["Method", argument...], and its response is
 // one line of standard output. The first line of output, before any call, reports whether the client was created.
@@ -53,6 +53,8 @@ func create(library Library, role string, options Options) (any, error) {
 		return library.NewProducer(options)
 	case "consumer":
 		return library.NewConsumer(options)
+	case "share-consumer":
+		return &franzShareConsumer{options: options}, nil
 	case "admin":
 		return library.NewAdmin(options)
 	}

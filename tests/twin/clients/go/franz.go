@@ -47,7 +47,12 @@ func openFranzProducer(r *role) (producer, error) {
 
 func consumeFranz(r *role) error {
 	options := []kgo.Opt{kgo.ConsumeTopics(r.topic)}
-	if r.inGroup() {
+	if r.kind == "kip848-group" {
+		options = append(options, kgo.ServerSideBalancer())
+	}
+	if r.kind == "share-group" {
+		options = append(options, kgo.ShareGroup(r.id))
+	} else if r.inGroup() {
 		options = append(options, kgo.ConsumerGroup(r.id),
 			kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { r.report("assigned") }))
 	}

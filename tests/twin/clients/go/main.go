@@ -42,7 +42,7 @@ var libraries = map[string]library{
 
 func (r *role) transactional() bool { return r.kind == "transactional" }
 func (r *role) idempotent() bool    { return r.kind == "idempotent" || r.transactional() }
-func (r *role) inGroup() bool       { return r.kind == "group" }
+func (r *role) inGroup() bool       { return strings.HasSuffix(r.kind, "group") }
 
 func (r *role) acks() int {
 	switch r.kind {

@@ -27,8 +27,11 @@ final class Broker implements AutoCloseable {
     final Admin admin;
     private final String bootstrap;
     private final String run;
+    private final String protocol;
 
-    Broker(String bootstrap) {
+    /** Its consumers join groups by that protocol: classic or consumer. */
+    Broker(String bootstrap, String protocol) {
+        this.protocol = protocol;
         this.bootstrap = bootstrap;
         this.run = Objects.requireNonNullElse(
             System.getenv("MOLDAU_TEST_RUN"), Long.toHexString(System.currentTimeMillis()));
@@ -37,7 +40,7 @@ final class Broker implements AutoCloseable {
 
     /** A name of this run's own, so that one broker may serve many runs. */
     String name(String what) {
-        return "java-" + what + "-" + run;
+        return "java-" + protocol + "-" + what + "-" + run;
     }
 
     String topic(String what, int partitions) throws Exception {
@@ -58,7 +61,10 @@ final class Broker implements AutoCloseable {
         Properties properties = properties(settings);
         properties.putIfAbsent("auto.offset.reset", "earliest");
         properties.putIfAbsent("enable.auto.commit", "false");
-        properties.putIfAbsent("heartbeat.interval.ms", "300");
+        properties.putIfAbsent("group.protocol", protocol);
+        if (properties.get("group.protocol").equals("classic")) {
+            properties.putIfAbsent("heartbeat.interval.ms", "300");
+        }
         return new KafkaConsumer<>(
             properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
@@ -70,6 +76,15 @@ final class Broker implements AutoCloseable {
             properties.put(settings[i], settings[i + 1]);
         }
         return properties;
+    }
+
+    /** Runs a case with consumers of the consumer protocol (KIP-848). */
+    static Suite.Case withConsumerProtocol(Suite.Case test) {
+        return classic -> {
+            try (Broker broker = new Broker(classic.bootstrap, "consumer")) {
+                test.run(broker);
+            }
+        };
     }
 
     boolean isSecured() {

@@ -9,29 +9,32 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Groups by the classic protocol: eager and cooperative members, commits, static membership. */
+/** Groups of both protocols: assignors, commits, static membership, patterns. */
 final class GroupCases {
     static void addTo(Map<String, Suite.Case> cases) {
         cases.put("commit_and_resume", GroupCases::commitAndResume);
-        cases.put("new_group_protocol_or_why_not", GroupCases::newProtocolOrWhyNot);
         cases.put("two_members_share_and_one_leaves", broker ->
-            twoMembersShare(broker, "share", "org.apache.kafka.clients.consumer.RangeAssignor"));
+            twoMembersShare(broker, "share", "partition.assignment.strategy",
+                            "org.apache.kafka.clients.consumer.RangeAssignor"));
         cases.put("cooperative_members_share_and_one_leaves", broker ->
-            twoMembersShare(broker, "cooperative",
+            twoMembersShare(broker, "cooperative", "partition.assignment.strategy",
                             "org.apache.kafka.clients.consumer.CooperativeStickyAssignor"));
         cases.put("static_member_returns_to_its_partitions", GroupCases::staticMember);
+        for (String assignor : List.of("uniform", "range")) {
+            cases.put("consumer_protocol_" + assignor + "_assignor", Broker.withConsumerProtocol(
+                broker -> twoMembersShare(broker, assignor, "group.remote.assignor", assignor)));
+        }
+        cases.put("consumer_protocol_pattern", Broker.withConsumerProtocol(GroupCases::pattern));
     }
 
     private static void commitAndResume(Broker broker) throws Exception {
@@ -55,19 +58,14 @@ final class GroupCases {
         }
     }
 
-    /** Whatever a broker lacks, the application must get to know of it. */
-    private static void newProtocolOrWhyNot(Broker broker) throws Exception {
-        String topic = broker.topic("new-protocol", 1);
-        broker.fill(topic, 1);
-        Properties settings = broker.properties("group.id", topic, "group.protocol", "consumer",
-                                                "auto.offset.reset", "earliest");
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer.subscribe(List.of(topic));
-            read(consumer, 1);
-        } catch (UnsupportedVersionException error) {
-            expect(error.getMessage().contains("group.protocol=classic"), true,
-                   "names what to set (" + error.getMessage() + ")");
+    private static void pattern(Broker broker) throws Exception {
+        broker.fill(broker.topic("pattern-a", 1), 1);
+        broker.fill(broker.topic("pattern-other", 1), 1);
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                 broker.consumer("group.id", broker.name("pattern-group"))) {
+            consumer.subscribe(new SubscriptionPattern(broker.name("pattern-.")));
+            expect(read(consumer, 1).get(0).topic(), broker.name("pattern-a"), "topic");
+            expect(consumer.assignment().size(), 1, "partitions that match");
         }
     }
 
@@ -112,11 +110,10 @@ final class GroupCases {
         }
     }
 
-    private static void twoMembersShare(Broker broker, String what, String assignor)
+    private static void twoMembersShare(Broker broker, String what, String option, String assignor)
             throws Exception {
         String topic = broker.topic(what, 4);
-        String[] settings = {"group.id", broker.name(what + "-group"),
-                             "partition.assignment.strategy", assignor};
+        String[] settings = {"group.id", broker.name(what + "-group"), option, assignor};
         Member one = new Member(broker, topic, settings);
         until("the only member has all partitions", 20, () -> one.holds(4));
         Member two = new Member(broker, topic, settings);

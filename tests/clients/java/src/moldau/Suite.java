@@ -25,12 +25,17 @@ public final class Suite {
         GroupCases.addTo(cases);
         TransactionCases.addTo(cases);
         AdminCases.addTo(cases);
+        ShareCases.addTo(cases);
+        for (String name : List.of("commit_and_resume", "static_member_returns_to_its_partitions",
+                                   "transaction_offsets")) {
+            cases.put("consumer_protocol_" + name, Broker.withConsumerProtocol(cases.get(name)));
+        }
         List<String> only = List.of(arguments).subList(1, arguments.length);
 
         PrintStream out = System.out;
         ExecutorService runner = Executors.newCachedThreadPool();
         boolean failed = false;
-        try (Broker broker = new Broker(arguments[0])) {
+        try (Broker broker = new Broker(arguments[0], "classic")) {
             for (Map.Entry<String, Case> entry : cases.entrySet()) {
                 if (!only.isEmpty() && !only.contains(entry.getKey())) {
                     continue;
