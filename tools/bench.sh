@@ -22,7 +22,8 @@ cluster) exec /usr/bin/python3 -m bench.suite.run --only events --only large --o
 partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wanted" "$@" ;;
 esac
 for module in broker.scale clients.client clients.client_failover clients.python_producer controller.controller \
-    replication.failover replication.profile_leader replication.small_batches security.security storage.compaction; do
+    groups.groups replication.failover replication.profile_leader replication.small_batches \
+    security.security storage.compaction; do
     [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
 done
 if ((!ran)); then

@@ -1,0 +1,1 @@
+"""The benchmark of consumer groups and share groups."""
