@@ -64,7 +64,9 @@ void run_member(Shared& shared, const std::unique_ptr<Member>& member) {
 
 }  // namespace
 
-void consume_in_group(Shared& shared, uint32_t process) { run_member(shared, make_member(shared, process)); }
+void consume_in_group(Shared& shared, uint32_t process) {
+    run_member(shared, make_member(shared, process));
+}
 
 void consume_as_classic_member(Shared& shared, uint32_t process) {
     run_member(shared, std::make_unique<RdMember>(shared, process, "mixed"));

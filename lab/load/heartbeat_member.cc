@@ -158,7 +158,8 @@ class HeartbeatMember final : public Member {
         return base::ok();
     }
 
-    void change_assignment(decltype(rd_kafka_incremental_assign)& change, int32_t index, int64_t offset) {
+    void change_assignment(decltype(rd_kafka_incremental_assign)& change, int32_t index,
+                           int64_t offset) {
         const cli::RdPartitions list(rd_kafka_topic_partition_list_new(1));
         cli::rd_add(list, {topic_, index}, offset);
         CHECK(RdError(change(consumer_.get(), list.get())) == nullptr);
@@ -202,7 +203,8 @@ class HeartbeatMember final : public Member {
 
 }  // namespace
 
-std::unique_ptr<Member> heartbeat_member(Shared& shared, uint32_t process, const std::string& group) {
+std::unique_ptr<Member> heartbeat_member(Shared& shared, uint32_t process,
+                                         const std::string& group) {
     return std::make_unique<HeartbeatMember>(shared, process, group);
 }
 

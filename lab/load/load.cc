@@ -59,8 +59,10 @@ uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
     }
     for (const auto& [number, name] : {std::pair{1U, "group"}, std::pair{2U, "transformers"}})
         shared.history.add({.op = Op::name_group, .group = number, .name = name});
-    shared.history.add({.op = Op::name_group, .flags = flag::member_epochs, .group = 3, .name = "mixed"});
-    shared.history.add({.op = Op::name_group, .group = 4, .until = queue_delivery_limit, .name = "queue"});
+    shared.history.add(
+        {.op = Op::name_group, .flags = flag::member_epochs, .group = 3, .name = "mixed"});
+    shared.history.add(
+        {.op = Op::name_group, .group = 4, .until = queue_delivery_limit, .name = "queue"});
     uint32_t next = 0;
     for (const Role& role : roles)
         for (uint32_t i = 0; i < role.count; ++i)

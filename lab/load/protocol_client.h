@@ -30,7 +30,8 @@ class ProtocolClient {
     base::Status run(base::Function<base::Status(cli::KafkaClient&)>& requests) {
         const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
         if (!client_) {
-            ASSIGN_OR_RETURN(auto connected, cli::KafkaClient::connect(shared_.options.common, deadline));
+            ASSIGN_OR_RETURN(auto connected,
+                             cli::KafkaClient::connect(shared_.options.common, deadline));
             client_.emplace(std::move(connected));
         }
         client_->set_deadline(deadline);

@@ -57,8 +57,10 @@ class QueueMember {
             for (const auto& partition : topic.partitions) {
                 first_error.Update(cli::check_error(partition, "share fetch"));
                 if (partition.acquired_records.empty()) continue;
-                ASSIGN_OR_RETURN(auto batches,
-                                 cli::handle_acquired_records(topic_, partition, [this](const auto& record) { return on_record(record); }));
+                ASSIGN_OR_RETURN(auto batches, cli::handle_acquired_records(
+                                                   topic_, partition, [this](const auto& record) {
+                                                       return on_record(record);
+                                                   }));
                 topics[0].topic_id = topic.topic_id;
                 topics[0].partitions.push_back({partition.partition_index, std::move(batches)});
             }
@@ -87,7 +89,8 @@ class QueueMember {
 
     /// It holds the records for a moment, and now and then for longer than their locks last.
     base::Status acknowledge(int32_t leader, cli::ShareAcknowledgements topics) {
-        std::this_thread::sleep_for(std::chrono::milliseconds(random_() % 500 == 0 ? 3000 : random_() % 30));
+        std::this_thread::sleep_for(
+            std::chrono::milliseconds(random_() % 500 == 0 ? 3000 : random_() % 30));
         record_held(Phase::invoke);
         base::Status status = sessions_.acknowledge(leader, std::move(topics));
         record_held(status.ok() ? Phase::ok : Phase::info);
@@ -112,12 +115,14 @@ class QueueMember {
 
 /// Returns kAborted unless the delivery of every record is complete.
 base::Status check_queue_is_empty(const Shared& shared, cli::KafkaClient& client) {
-    ASSIGN_OR_RETURN(const auto offsets, cli::fetch_share_offsets(client, shared.options.group("queue")));
+    ASSIGN_OR_RETURN(const auto offsets,
+                     cli::fetch_share_offsets(client, shared.options.group("queue")));
     for (const Partition& p : shared.partitions) {
         if (p.topic != shared.options.topics.front()) continue;
         const auto found = offsets.find({p.topic, p.number});
         if (found == offsets.end() || found->second.lag != 0)
-            return absl::AbortedError("the share group has records left in partition " + std::to_string(p.number));
+            return absl::AbortedError("the share group has records left in partition " +
+                                      std::to_string(p.number));
     }
     return base::ok();
 }
@@ -126,7 +131,9 @@ base::Status check_queue_is_empty(const Shared& shared, cli::KafkaClient& client
 int64_t header_number(const cli::RecordView& record, std::string_view name) {
     const auto header = std::ranges::find(record.headers, name, &cli::RecordView::Header::name);
     int64_t number = -1;
-    if (header == record.headers.end() || !absl::SimpleAtoi(std::string(header->value.value_or("")), &number)) return -1;
+    if (header == record.headers.end() ||
+        !absl::SimpleAtoi(std::string(header->value.value_or("")), &number))
+        return -1;
     return number;
 }
 
@@ -171,7 +178,8 @@ void finish_queue(Shared& shared, uint32_t process) {
     ProtocolClient client(shared);
     bool empty = false;
     for (const auto until = shared.deadline(); !empty && !shared.is_over(until);)
-        empty = client.attempt([&](cli::KafkaClient& connected) { return check_queue_is_empty(shared, connected); });
+        empty = client.attempt(
+            [&](cli::KafkaClient& connected) { return check_queue_is_empty(shared, connected); });
     shared.queue_finished = true;
     if (!empty || !read_dead_letters(shared, process)) {
         ++shared.stuck;

@@ -47,8 +47,9 @@ struct Options {
     std::vector<std::string> transactional_topics;
     std::vector<std::string> transformed_topics;
     std::vector<std::string> compacted_topics;
-    /// If set, a group of both protocols and a share group also read the first topic. The share group
-    /// must be configured with this topic, which has one partition, and with queue_delivery_limit.
+    /// If set, a group of both protocols and a share group also read the first topic. The share
+    /// group must be configured with this topic, which has one partition, and with
+    /// queue_delivery_limit.
     std::string dead_letter_topic;
     std::map<std::string, int32_t> partitions;  // the count of each topic; empty: query a broker
     std::string history;
@@ -90,14 +91,14 @@ struct Shared {
     Options options;
     HistoryFile& history;
     std::vector<Partition> partitions;
-    std::vector<Tally> tallies;              // by partition
-    LatencyCounter latencies;                // of acknowledgements
-    LatencyCounter pauses;                   // stalls of partitions, of at least least_gap_ns
-    std::atomic<bool> no_more_sends{false};  // does not apply to transformers
-    std::atomic<bool> given_up{false};       // all waits are abandoned
-    std::atomic<bool> no_more_input{false};  // transformers stop once they have committed `ends`
-    std::atomic<bool> end{false};            // stops members and watchers
-    std::atomic<bool> read_all{false};       // consumers stop once they have read up to `ends`
+    std::vector<Tally> tallies;               // by partition
+    LatencyCounter latencies;                 // of acknowledgements
+    LatencyCounter pauses;                    // stalls of partitions, of at least least_gap_ns
+    std::atomic<bool> no_more_sends{false};   // does not apply to transformers
+    std::atomic<bool> given_up{false};        // all waits are abandoned
+    std::atomic<bool> no_more_input{false};   // transformers stop once they have committed `ends`
+    std::atomic<bool> end{false};             // stops members and watchers
+    std::atomic<bool> read_all{false};        // consumers stop once they have read up to `ends`
     std::atomic<bool> queue_finished{false};  // stops the share group's members
     /// The start and end offset of each partition. They are set before `no_more_input` and
     /// `read_all`, but may be missing if the load is `given_up`.

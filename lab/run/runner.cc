@@ -111,7 +111,8 @@ class Runner {
         for (const cli::NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
         if (scenario_.all_group_types)
             RETURN_IF_ERROR(client.retry([&] {
-                return cli::alter_configs(client, {queue_configs(load_options())}, "can't configure the share group");
+                return cli::alter_configs(client, {queue_configs(load_options())},
+                                          "can't configure the share group");
             }));
         run_.setup = setup_of(client);
         ASSIGN_OR_RETURN(const cli::Access access,
@@ -135,7 +136,9 @@ class Runner {
 
     base::Status find_cluster() {
         if (scenario_.all_group_types)
-            return base::invalid("`all group types` is possible only with brokers that the lab starts: it needs short sessions and locks");
+            return base::invalid(
+                "`all group types` is possible only with brokers that the lab starts: it needs "
+                "short sessions and locks");
         // These use the same names in every run, which may collide with the users' own.
         if (scenario_.transactions || scenario_.churn)
             return base::invalid(

@@ -49,7 +49,7 @@ class Group:
         return {name: {number % PARTITIONS for number in sent.intersection(self.received(name))} for name in ROLES}
 
     def owners(self):
-        """Who reads which partition now."""
+        """The partitions that each member reads now."""
         sent = self.send_to_each()
         wait_until(lambda: len(set().union(*self.partitions_read(sent).values())) == PARTITIONS, "all is read")
         time.sleep(0.1)  # limits the number of rounds
