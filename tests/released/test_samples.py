@@ -11,6 +11,7 @@ from tests.released.lists import HERE
 from tests.released.samples import leader, tell, unpack
 from tests.support.calls import produce
 from tests.support.web import Metrics
+from tests.support.wire import Body
 
 OPTIONS = ("--set=offsets.retention.minutes=2147483647",  # what was committed is as old as the release
            *samples.OPTIONS)
@@ -28,6 +29,7 @@ def test_data_of_a_release_opens_whole_and_is_compacted(path, tmp_path):
         is_compacted(cluster, "ledger", sample["told"]["records"]["ledger"])
         if "transactions" in sample:  # from 0.2.0 on
             has_the_later_features(cluster, sample)
+        continues_with_the_consumer_protocol(cluster, "billing", sample["told"]["groups"]["billing"])
     finally:
         cluster.close()
 
@@ -40,6 +42,21 @@ def has_the_later_features(cluster, sample):
     assert not list(missing(sample["access"], sample_access.listed(cluster)))
     if cluster.brokers == 1:
         sample_access.check_logins(cluster, OPTIONS)
+
+
+def continues_with_the_consumer_protocol(cluster, group, committed):
+    """The features have been upgraded."""
+    def joins(broker):
+        request = Body("ConsumerGroupHeartbeat", 1).string(group, "member").i32(0).string(None, None).i32(60_000)
+        request.array(["orders"], Body.string).string(None, None).array([])
+        with cluster.connect(broker) as connection:
+            response = connection.call(request.tags())
+        return (response.i32(), response.i16()) == (0, 0)
+    wait_until(lambda: any(joins(broker) for broker in range(cluster.brokers)), "a member joins")
+    described, = cluster("group", "describe", group, "-o", "json").json
+    assert (described["type"], len(described["members"])) == ("consumer", 1)
+    assert [[p["topic"], p["partition"], p["committed"]] for p in described["partitions"]
+            if p["committed"] is not None] == [row for row in committed if row[2] is not None]
 
 
 def missing(then, now, path=""):
