@@ -32,7 +32,5 @@ def read() -> Results:
 
 
 def update(results: Results, version: str) -> None:
-    """Replaces the lines of these events and clients, and keeps the others."""
-    replaced = {(cell.event, cell.client) for cell in results}
-    kept = {cell: seen for cell, seen in read().items() if (cell.event, cell.client) not in replaced}
-    PATH.write_text(render(kept | results, version), encoding="utf-8")
+    """Replaces the lines of these cells, and keeps the others."""
+    PATH.write_text(render(read() | results, version), encoding="utf-8")
