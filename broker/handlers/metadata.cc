@@ -182,6 +182,10 @@ void create_and_tell(const CallPtr& call, MetadataRequest request, Reply<Metadat
 }  // namespace
 
 void metadata(CallPtr call, MetadataRequest request, Reply<MetadataResponse> reply) {
+    // Java clients send an empty name with a topic id.
+    if (request.topics && call->version >= 12)
+        for (auto& topic : *request.topics)
+            if (!topic.topic_id.is_zero()) topic.name.reset();
     auto leaders = replaceable_leaders(*call, request);
     when_leaders_known(call, std::move(leaders),
                        [call, request = std::move(request), reply = std::move(reply)]() mutable {

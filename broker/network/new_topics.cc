@@ -95,7 +95,7 @@ bool names_unknown_topic(const Call& call, const kafka::MetadataRequest& in) {
         kafka::right(ApiKey::metadata, Operation::describe, rights::ResourceType::topic);
     return std::ranges::any_of(*in.topics,
                                [&](const auto& requested) {
-                                   return requested.name
+                                   return requested.name && requested.topic_id.is_zero()
                                               ? !creates && is_unknown_topic(call, to_describe,
                                                                              *requested.name)
                                               : !call.local.image->topic(requested.topic_id);

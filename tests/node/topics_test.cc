@@ -44,6 +44,15 @@ TEST_F(TopicsTest, AskingForATopicMakesItIfTheClientAllows) {
               ErrorCode::unknown_topic_or_partition);
 }
 
+TEST_F(TopicsTest, ATopicIdTakesPrecedenceOverAName) {
+    create_topic("t");
+    kafka::MetadataRequest request;
+    request.topics = {{{.topic_id = describe("t").topic_id, .name = ""}}};
+    const auto found = client().call<kafka::MetadataResponse>(request, 12).topics.at(0);
+    EXPECT_EQ(found.error_code, ErrorCode::none);
+    EXPECT_EQ(found.name, "t");
+}
+
 TEST_F(TopicsTest, ADeletedTopicIsGoneAndItsSuccessorIsEmpty) {
     create_topic("t");
     const auto batch = batch_of({"a"});
