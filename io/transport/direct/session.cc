@@ -26,6 +26,10 @@ constexpr size_t max_header_bytes = 40 << 10;
 constexpr size_t header_overhead_bytes = 32;
 /// Limits the responses that a peer can provoke without reading them.
 constexpr size_t max_queued_frames = 1000;
+/// Every peer accepts frames of this size (RFC 9113, 4.2).
+constexpr int32_t max_bypass_budget_bytes = 16 << 10;
+/// nghttp2 withholds up to half of the window besides, so the peer can always send.
+constexpr size_t max_unreturned_bytes = Http2Session::window_bytes / 16;
 
 /// The strings must outlive the call that submits the field.
 nghttp2_nv header_field(std::string_view name, std::string_view value) {
@@ -64,13 +68,18 @@ struct Http2Session::Callbacks {
         if (header.type != NGHTTP2_HEADERS && header.type != NGHTTP2_DATA) return 0;
         if (self.stream_id_ == 0) self.on_request(header.stream_id);
         if (header.stream_id != self.stream_id_) return NGHTTP2_ERR_CALLBACK_FAILURE;
+        self.follows_data_frame_ = header.type == NGHTTP2_DATA && header.flags == 0 &&
+                                   header.length > 0 &&
+                                   self.payload_end_ == std::to_address(self.input_.end());
         if ((header.flags & NGHTTP2_FLAG_END_STREAM) != 0)
             self.peer_status_ = self.is_client_ ? self.status_in_trailers() : base::ok();
         return 0;
     }
     static int on_payload(nghttp2_session*, uint8_t, int32_t, const uint8_t* data, size_t size,
                           void* user) {
-        of(user).messages_.append(raw_view(data, size));
+        const base::View payload = raw_view(data, size);
+        of(user).messages_.append(payload);
+        of(user).payload_end_ = std::to_address(payload.end());
         return 0;
     }
     static int on_stream_closed(nghttp2_session*, int32_t, uint32_t code, void* user) {
@@ -85,18 +94,21 @@ struct Http2Session::Callbacks {
         of(user).output_copy(raw_view(data, size));
         return static_cast<ssize_t>(size);
     }
+    static size_t pending_bytes(const Http2Session& self) {
+        return self.unreported_bytes_ > 0 ? self.unreported_bytes_ : self.unsent_bytes_;
+    }
     /// Without this, nghttp2 limits frames to 16 KiB. It reserves a buffer of the size returned.
     static ssize_t max_payload(nghttp2_session*, uint8_t, int32_t, int32_t, int32_t, uint32_t,
                                void* user) {
-        const size_t bytes = std::clamp<size_t>(of(user).unsent_bytes_, 1, window_bytes);
+        const size_t bytes = std::clamp<size_t>(pending_bytes(of(user)), 1, window_bytes);
         return static_cast<ssize_t>(std::bit_ceil(bytes));
     }
     static ssize_t next_payload(nghttp2_session*, int32_t, uint8_t*, size_t max_bytes,
                                 uint32_t* flags, nghttp2_data_source*, void* user) {
         Http2Session& self = of(user);
-        if (self.unsent_bytes_ > 0) {
+        if (const size_t bytes = pending_bytes(self); bytes > 0) {
             *flags |= NGHTTP2_DATA_FLAG_NO_COPY;
-            return static_cast<ssize_t>(std::min(self.unsent_bytes_, max_bytes));
+            return static_cast<ssize_t>(std::min(bytes, max_bytes));
         }
         if (!self.own_status_) return NGHTTP2_ERR_DEFERRED;
         *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
@@ -105,6 +117,10 @@ struct Http2Session::Callbacks {
     }
     static int send_payload(nghttp2_session*, nghttp2_frame*, const uint8_t* header, size_t size,
                             nghttp2_data_source*, void* user) {
+        if (of(user).unreported_bytes_ > 0) {
+            of(user).unreported_bytes_ -= size;
+            return 0;
+        }
         of(user).output_copy(raw_view(header, frame_header_bytes));
         of(user).output_payload(size);
         return 0;
@@ -187,12 +203,33 @@ base::MutableView Http2Session::input() {
 }
 
 base::Status Http2Session::received(size_t bytes) {
+    input_ = receive_short_frames(input_.first(bytes));
+    if (unreturned_bytes_ > window_bytes) return http2_error(NGHTTP2_ERR_FLOW_CONTROL);
+    if (input_.empty()) return base::ok();
+    if (unreported_bytes_ > 0) RETURN_IF_ERROR(run_nghttp2());
+    need_nghttp2();
+    follows_data_frame_ = false;
     const ssize_t used = nghttp2_session_mem_recv(
-        session_.get(), reinterpret_cast<const uint8_t*>(input_.data()), bytes);
+        session_.get(), reinterpret_cast<const uint8_t*>(input_.data()), input_.size());
     if (used < 0) return http2_error(used);
     if (nghttp2_session_get_outbound_queue_size(session_.get()) > max_queued_frames)
         return http2_error(NGHTTP2_ERR_FLOODED);
     return base::ok();
+}
+
+/// Consumes the complete, plain DATA frames at the start of the input, and returns the rest.
+base::View Http2Session::receive_short_frames(base::View input) {
+    while (follows_data_frame_ && !peer_status_ && input.size() >= frame_header_bytes) {
+        const size_t length = base::load_be<uint32_t>(input.data()) >> 8;
+        const bool is_plain_data = input[3] == std::byte{NGHTTP2_DATA} &&
+                                   input[4] == std::byte{0} &&
+                                   base::load_be<int32_t>(&input[5]) == stream_id_;
+        if (!is_plain_data || length > input.size() - frame_header_bytes) break;
+        messages_.append(input.subspan(frame_header_bytes, length));
+        unreturned_bytes_ += length;
+        input = input.subspan(frame_header_bytes + length);
+    }
+    return input;
 }
 
 std::string Http2Session::header(const std::string& name) const {
@@ -240,11 +277,21 @@ void Http2Session::send(std::vector<base::Slice> pieces) {
     pieces_ = std::move(pieces);
     next_piece_ = 0;
     unsent_bytes_ = prefix_.size() + bytes;
+    if (unsent_bytes_ <= bypass_budget_bytes_) return send_short_frame();
+    need_nghttp2();
     nghttp2_session_resume_data(session_.get(), stream_id_);
+}
+
+void Http2Session::send_short_frame() {
+    bypass_budget_bytes_ -= unsent_bytes_;
+    unreported_bytes_ += unsent_bytes_;
+    output_frame_header(NGHTTP2_DATA, stream_id_, unsent_bytes_);
+    output_payload(unsent_bytes_);
 }
 
 void Http2Session::finish(const base::Status& status) {
     own_status_ = status;
+    need_nghttp2();
     nghttp2_session_resume_data(session_.get(), stream_id_);
 }
 
@@ -256,15 +303,57 @@ void Http2Session::submit_trailers() {
     nghttp2_submit_trailer(session_.get(), stream_id_, fields.data(), fields.size());
 }
 
-void Http2Session::ping() { nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, nullptr); }
+void Http2Session::ping() {
+    need_nghttp2();
+    nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, nullptr);
+}
 
 base::Result<std::vector<io::Piece>> Http2Session::take_output() {
-    if (const int code = nghttp2_session_send(session_.get()); code != 0) return http2_error(code);
+    if (nghttp2_has_work_) RETURN_IF_ERROR(run_nghttp2());
+    if (unreturned_bytes_ >= max_unreturned_bytes) return_window();
     seal_copies();
-    // After a protocol error, nghttp2 sends GOAWAY and then ignores all input.
-    if (nghttp2_session_want_read(session_.get()) == 0 && !peer_status_)
-        return base::unavailable("HTTP/2: the connection has ended");
     return std::exchange(output_, {});
+}
+
+void Http2Session::need_nghttp2() {
+    nghttp2_has_work_ = true;
+    bypass_budget_bytes_ = 0;
+}
+
+/// Adds nghttp2's frames to the output, and renews the budget for bypassing it.
+base::Status Http2Session::run_nghttp2() {
+    nghttp2_session* const session = session_.get();
+    if (unreported_bytes_ > 0) nghttp2_session_resume_data(session, stream_id_);
+    if (const int code = nghttp2_session_send(session); code != 0) return http2_error(code);
+    // After a protocol error, nghttp2 sends GOAWAY and then ignores all input.
+    if (nghttp2_session_want_read(session) == 0 && !peer_status_)
+        return base::unavailable("HTTP/2: the connection has ended");
+    nghttp2_has_work_ = false;
+    // The stream's window is -1 unless the stream is open, and so has its headers in the output.
+    const int32_t window =
+        std::min(nghttp2_session_get_stream_remote_window_size(session, stream_id_),
+                 nghttp2_session_get_remote_window_size(session));
+    const bool may_bypass = !own_status_ && !peer_status_ && unreported_bytes_ == 0;
+    bypass_budget_bytes_ = may_bypass ? std::clamp(window, 0, max_bypass_budget_bytes) : 0;
+    return base::ok();
+}
+
+void Http2Session::return_window() {
+    std::array<std::byte, sizeof(uint32_t)> increment{};
+    base::store_be(increment.data(), static_cast<uint32_t>(std::exchange(unreturned_bytes_, 0)));
+    for (const int32_t stream_id : {0, stream_id_}) {
+        if (stream_id != 0 && (own_status_ || peer_status_)) continue;  // it may be closed
+        output_frame_header(NGHTTP2_WINDOW_UPDATE, stream_id, increment.size());
+        output_copy(increment);
+    }
+}
+
+/// Without flags.
+void Http2Session::output_frame_header(uint8_t type, int32_t stream_id, size_t payload_bytes) {
+    std::array<std::byte, frame_header_bytes> header{};
+    base::store_be(header.data(), static_cast<uint32_t>(payload_bytes << 8 | type));
+    base::store_be(&header[5], stream_id);
+    output_copy(header);
 }
 
 /// Moves the next bytes of the message to the output.
@@ -285,6 +374,7 @@ void Http2Session::output_payload(size_t bytes) {
         if (piece.size() <= max_copied_bytes) {
             output_copy(piece.bytes());
         } else {
+            output_.reserve(2);
             seal_copies();
             output_.emplace_back(std::move(piece));
         }

@@ -20,6 +20,9 @@ namespace transport {
 /// The HTTP/2 connection of one bidirectional gRPC call, without a socket: the caller feeds it
 /// received bytes and sends its output. nghttp2 does the framing and flow control. Long messages
 /// are not copied in either direction.
+///
+/// Short messages of a running call bypass nghttp2, whose code is out of the CPU's caches by the
+/// time the next one arrives. They are plain DATA frames, which change no state but the windows.
 class Http2Session {
   public:
     /// The limit on a call's bytes in flight, in each direction.
@@ -54,7 +57,7 @@ class Http2Session {
     /// Set once the peer has ended the call.
     const std::optional<base::Status>& peer_status() const { return peer_status_; }
 
-    /// Whether take_output() has returned all of the previous message.
+    /// Whether all of the previous message is in the output.
     bool can_send() const { return unsent_bytes_ == 0; }
     /// Requires can_send(). The message is the concatenation of the pieces.
     void send(std::vector<base::Slice> pieces);
@@ -77,6 +80,12 @@ class Http2Session {
     void on_request(int32_t stream_id);
     base::Status status_in_trailers() const;
     void submit_trailers();
+    base::View receive_short_frames(base::View input);
+    void send_short_frame();
+    void return_window();
+    void need_nghttp2();
+    base::Status run_nghttp2();
+    void output_frame_header(uint8_t type, int32_t stream_id, size_t payload_bytes);
     void output_payload(size_t bytes);
     void output_copy(base::View);
     void seal_copies();
@@ -93,6 +102,19 @@ class Http2Session {
     size_t header_bytes_ = 0;
     int hellos_ = 0;
     std::optional<base::Status> peer_status_;
+
+    const std::byte* payload_end_ = nullptr;  // of the last payload that nghttp2 has passed on
+    /// The input so far ends with a plain DATA frame that was accepted, so another is valid too.
+    bool follows_data_frame_ = false;
+    /// Payload received without nghttp2, for which the peer's windows are yet to be raised.
+    size_t unreturned_bytes_ = 0;
+
+    bool nghttp2_has_work_ = true;
+    /// Payload that may be sent without nghttp2; 0 while that has work.
+    size_t bypass_budget_bytes_ = 0;
+    /// Payload sent without nghttp2. Before it sees more input or sends anything, it is made to
+    /// send as many bytes, which are discarded, so that its windows match the peer's.
+    size_t unreported_bytes_ = 0;
 
     // The message being sent.
     std::array<std::byte, message_prefix_bytes> prefix_{};

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -111,6 +112,67 @@ TEST_F(Http2SessionTest, AMessageLargerThanTheWindowWaitsForThePeer) {
     ASSERT_TRUE(exchange().ok());
     EXPECT_TRUE(client->can_send());
     EXPECT_TRUE(messages == std::vector{message});
+}
+
+TEST_F(Http2SessionTest, ShortMessagesStopAtTheWindowAndContinueWhenItIsReturned) {
+    ASSERT_TRUE(exchange().ok());
+    const base::Slice message = base::slice_of(patterned(1000));
+    const size_t fitting = Http2Session::window_bytes / (message_prefix_bytes + message.size());
+    std::string wire;
+    size_t sent = 0;
+    for (; server->can_send(); ++sent) {
+        ASSERT_LE(sent, fitting);
+        server->send({message});
+        wire += output_of(*server);
+    }
+    EXPECT_EQ(sent, fitting + 1);
+    ASSERT_TRUE(feed(*client, wire).ok());
+    ASSERT_TRUE(exchange().ok());
+    EXPECT_EQ(messages.size(), sent);
+}
+
+/// Each side's window stays exact, whichever frames bypass nghttp2.
+TEST_F(Http2SessionTest, ShortAndLongMessagesAndPingsMixOverManyWindows) {
+    ASSERT_TRUE(exchange().ok());
+    std::minstd_rand random(1);
+    const std::string text = patterned(40'000);
+    for (int i = 0; i < 20'000; ++i) {
+        Http2Session& from = random() % 4 == 0 ? *client : *server;
+        const std::string message = text.substr(0, random() % (random() % 50 == 0 ? 40'000 : 3000));
+        read_bytes = random() % 20 == 0 ? 1 + random() % 100 : SIZE_MAX;
+        if (random() % 100 == 0) client->ping();
+        from.send({base::slice_of(message)});
+        if (random() % 100 == 0) from.ping();
+        ASSERT_TRUE(exchange().ok());
+        ASSERT_TRUE(std::exchange(messages, {}) == std::vector{message}) << "message " << i;
+    }
+    server->send({base::slice_of(patterned(2 * size_t{Http2Session::window_bytes}))});
+    const size_t in_flight = output_of(*server).size();
+    EXPECT_GT(in_flight, Http2Session::window_bytes / 3);
+    EXPECT_LT(in_flight, Http2Session::window_bytes + 1000);
+}
+
+TEST_F(Http2SessionTest, ShortFramesBeyondTheWindowEndTheConnection) {
+    ASSERT_TRUE(exchange().ok());
+    client->send({base::slice_of(patterned(1000))});
+    const std::string frame = output_of(*client);
+    size_t accepted = 0;
+    while (accepted < 2 * size_t{Http2Session::window_bytes} && feed(*server, frame).ok())
+        accepted += frame.size();
+    EXPECT_LT(accepted, Http2Session::window_bytes + 100'000);
+}
+
+TEST_F(Http2SessionTest, OnlyPlainFramesOfTheCallBypassTheChecks) {
+    ASSERT_TRUE(exchange().ok());
+    client->send({base::slice_of("a")});
+    const std::string frame = output_of(*client);
+    std::string last = frame;
+    last[4] = 1;  // END_STREAM
+    ASSERT_TRUE(feed(*server, frame).ok());
+    ASSERT_TRUE(feed(*server, frame + last).ok());
+    EXPECT_EQ(server->peer_status(), base::ok());
+    (void)feed(*server, frame);
+    EXPECT_THAT(messages, testing::ElementsAre("a", "a", "a"));
 }
 
 TEST_F(Http2SessionTest, LongPiecesAreSentWithoutACopy) {
