@@ -22,6 +22,7 @@ Feed::~Feed() {
 
 void Feed::Message::add(base::Slice piece) {
     bytes += piece.size();
+    pieces.reserve(2);  // a header and its batches
     pieces.push_back(std::move(piece));
 }
 

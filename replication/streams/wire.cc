@@ -1,7 +1,6 @@
 #include "replication/streams/wire.h"
 
 #include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include <algorithm>
 #include <climits>
@@ -9,6 +8,7 @@
 
 #include "base/protobuf.h"
 #include "proto/replication.pb.h"
+#include "replication/streams/short_message.h"
 
 namespace replication::streams {
 
@@ -21,7 +21,6 @@ using base::FieldReader;
 using base::TopicPartition;
 using base::varint_tag;
 using google::protobuf::io::CodedInputStream;
-using google::protobuf::io::CodedOutputStream;
 using replica::Acknowledgement;
 using replica::Attach;
 using replica::AttachReply;
@@ -36,10 +35,23 @@ void put(v1::Partition& out, const TopicPartition& id) {
     out.set_index(id.index);
 }
 
-base::Result<TopicPartition> taken(const v1::Partition& in) {
-    const TopicPartition id{{in.topic_hi(), in.topic_lo()}, in.index()};
+void put_partition(ShortMessage& out, uint32_t number, const TopicPartition& id) {
+    ShortMessage partition;
+    partition.put_fixed64(v1::Partition::kTopicHiFieldNumber, id.topic.hi);
+    partition.put_fixed64(v1::Partition::kTopicLoFieldNumber, id.topic.lo);
+    partition.put(v1::Partition::kIndexFieldNumber, id.index);
+    out.put_message(number, partition);
+}
+
+base::Status check_partition(const TopicPartition& id) {
     if (id.topic == base::Uuid{}) return base::invalid("a partition of no topic");
     if (id.index < 0) return base::invalid("a partition below 0");
+    return base::ok();
+}
+
+base::Result<TopicPartition> taken(const v1::Partition& in) {
+    const TopicPartition id{{in.topic_hi(), in.topic_lo()}, in.index()};
+    RETURN_IF_ERROR(check_partition(id));
     return id;
 }
 
@@ -53,20 +65,12 @@ base::Status check_offsets(std::initializer_list<replica::Offset> offsets) {
     return base::ok();
 }
 
-/// Where a follower's log starts, if it tells.
-template <class Message>
-base::Result<replica::Offset> start_of(const Message& in) {
-    if (!in.has_start()) return replica::kNotTold;
-    RETURN_IF_ERROR(check_offsets({in.start()}));
-    return in.start();
-}
-
 base::Result<Of<Attach>> taken(const v1::Attach& in, base::BrokerId from) {
     ASSIGN_OR_RETURN(const TopicPartition id, taken(in.partition()));
     RETURN_IF_ERROR(check_epoch(in.epoch()));
     RETURN_IF_ERROR(check_offsets({in.end(), in.synced(), in.compacted(), in.purged()}));
     if (in.last_epoch() < -1) return base::invalid("a negative leader epoch");
-    ASSIGN_OR_RETURN(const auto start, start_of(in));
+    RETURN_IF_ERROR(check_offsets({in.start()}));
     return Of<Attach>{id,
                       {.from = from,
                        .broker_epoch = in.broker_epoch(),
@@ -77,26 +81,9 @@ base::Result<Of<Attach>> taken(const v1::Attach& in, base::BrokerId from) {
                        .last_epoch = in.last_epoch(),
                        .leaves = in.leaves(),
                        .damaged = in.damaged(),
-                       .start = start,
+                       .start = in.has_start() ? in.start() : replica::kNotTold,
                        .compacted = in.compacted(),
                        .purged = in.has_purged() ? in.purged() : replica::kNotTold}};
-}
-
-base::Result<Of<Acknowledgement>> taken(const v1::Acknowledgement& in, base::BrokerId from) {
-    ASSIGN_OR_RETURN(const TopicPartition id, taken(in.partition()));
-    RETURN_IF_ERROR(check_epoch(in.epoch()));
-    RETURN_IF_ERROR(check_offsets({in.held(), in.synced(), in.compacted(), in.purged()}));
-    ASSIGN_OR_RETURN(const auto start, start_of(in));
-    return Of<Acknowledgement>{id,
-                               {.from = from,
-                                .broker_epoch = in.broker_epoch(),
-                                .epoch = in.epoch(),
-                                .session = in.session(),
-                                .held = in.held(),
-                                .synced = in.synced(),
-                                .start = start,
-                                .compacted = in.compacted(),
-                                .purged = in.purged()}};
 }
 
 /// Nothing if a newer version has an outcome that this one does not know.
@@ -144,18 +131,31 @@ void put(v1::AttachReply& out, const replica::Restart& restart) {
     out.mutable_restart()->set_at(restart.at);
 }
 
-/// The field of a LeaderMessage that holds `message`, but for `more` bytes at its end.
-std::string field(uint32_t number, const std::string& message, size_t more = 0) {
-    std::string out;
-    out.reserve(message.size() + 16);
-    {
-        google::protobuf::io::StringOutputStream bytes(&out);
-        CodedOutputStream to(&bytes);
-        to.WriteTag(bytes_tag(number));
-        to.WriteVarint64(message.size() + more);
-        to.WriteString(message);
+std::string encode_attaches(const std::vector<Of<Attach>>& attaches) {
+    v1::FollowerMessage out;
+    for (const auto& [id, attach] : attaches) {
+        auto& a = *out.add_attaches();
+        put(*a.mutable_partition(), id);
+        a.set_broker_epoch(attach.broker_epoch);
+        a.set_epoch(attach.epoch);
+        a.set_session(attach.session);
+        a.set_end(attach.end);
+        a.set_synced(attach.synced);
+        a.set_last_epoch(attach.last_epoch);
+        a.set_leaves(attach.leaves);
+        a.set_damaged(attach.damaged);
+        if (attach.start != replica::kNotTold) a.set_start(attach.start);
+        a.set_compacted(attach.compacted);
+        if (attach.purged != replica::kNotTold) a.set_purged(attach.purged);
     }
-    return out;
+    return out.SerializeAsString();
+}
+
+/// The field of a LeaderMessage that holds `message`.
+std::string field(uint32_t number, const std::string& message) {
+    ShortMessage head;
+    head.put_length(number, message.size());
+    return std::string(head.text()) + message;
 }
 
 // ------------------------------------------------------------------------------- reading messages
@@ -175,17 +175,90 @@ base::Status check_count(const std::vector<T>& parts) {
     return base::exhausted("more than " + std::to_string(kMostParts) + " parts in a message");
 }
 
+/// Merges the content of a Partition field into `id`. False if it is malformed.
+bool read_partition(base::View content, TopicPartition& id) {
+    FieldReader fields(content);
+    while (fields.next()) {
+        if (fields.tag() == fixed64_tag(v1::Partition::kTopicHiFieldNumber))
+            id.topic.hi = fixed64_of(fields.bytes());
+        else if (fields.tag() == fixed64_tag(v1::Partition::kTopicLoFieldNumber))
+            id.topic.lo = fixed64_of(fields.bytes());
+        else if (fields.tag() == varint_tag(v1::Partition::kIndexFieldNumber))
+            id.index = fields.int32();
+    }
+    return fields.ok();
+}
+
+base::Status read_acknowledgement(base::View content, base::BrokerId from,
+                                  FollowerMessage& message) {
+    using Fields = v1::Acknowledgement;
+    RETURN_IF_ERROR(check_count(message.acknowledgements));
+    TopicPartition id{{}, 0};
+    // Absent fields are 0 in proto3.
+    Acknowledgement out{.from = from,
+                        .broker_epoch = 0,
+                        .epoch = 0,
+                        .session = 0,
+                        .held = 0,
+                        .synced = 0,
+                        .start = replica::kNotTold,
+                        .compacted = 0,
+                        .purged = 0};
+    bool has_start = false;
+    FieldReader fields(content);
+    while (fields.next()) {
+        switch (fields.tag()) {
+            case bytes_tag(Fields::kPartitionFieldNumber):
+                if (!read_partition(fields.bytes(), id)) return unreadable();
+                break;
+            case varint_tag(Fields::kBrokerEpochFieldNumber):
+                out.broker_epoch = fields.int64();
+                break;
+            case varint_tag(Fields::kEpochFieldNumber):
+                out.epoch = fields.int32();
+                break;
+            case varint_tag(Fields::kSessionFieldNumber):
+                out.session = fields.value();
+                break;
+            case varint_tag(Fields::kHeldFieldNumber):
+                out.held = fields.int64();
+                break;
+            case varint_tag(Fields::kSyncedFieldNumber):
+                out.synced = fields.int64();
+                break;
+            case varint_tag(Fields::kStartFieldNumber):
+                out.start = fields.int64();
+                has_start = true;
+                break;
+            case varint_tag(Fields::kCompactedFieldNumber):
+                out.compacted = fields.int64();
+                break;
+            case varint_tag(Fields::kPurgedFieldNumber):
+                out.purged = fields.int64();
+                break;
+            default:
+                break;
+        }
+    }
+    if (!fields.ok()) return unreadable();
+    RETURN_IF_ERROR(check_partition(id));
+    RETURN_IF_ERROR(check_epoch(out.epoch));
+    RETURN_IF_ERROR(check_offsets(
+        {out.held, out.synced, has_start ? out.start : 0, out.compacted, out.purged}));
+    message.acknowledgements.emplace_back(id, out);
+    return base::ok();
+}
+
 base::Status read_records(base::View content, LeaderMessage& message) {
     RETURN_IF_ERROR(check_count(message.records));
-    v1::Partition partition;
-    Records out;
+    Records out{.id = {{}, 0}};
     auto& offer = out.offer;
     offer.epoch = 0;  // as proto3 has what is absent
     FieldReader fields(content);
     while (fields.next()) {
         switch (fields.tag()) {
             case bytes_tag(v1::Records::kPartitionFieldNumber):
-                RETURN_IF_ERROR(read_message(fields, partition));
+                if (!read_partition(fields.bytes(), out.id)) return unreadable();
                 break;
             case bytes_tag(v1::Records::kBatchesFieldNumber):
                 out.batches = fields.bytes();
@@ -216,7 +289,7 @@ base::Status read_records(base::View content, LeaderMessage& message) {
         }
     }
     if (!fields.ok()) return unreadable();
-    ASSIGN_OR_RETURN(out.id, taken(partition));
+    RETURN_IF_ERROR(check_partition(out.id));
     RETURN_IF_ERROR(check_epoch(offer.epoch));
     RETURN_IF_ERROR(check_offsets({offer.from, offer.high_watermark, offer.start, offer.purged}));
     if (offer.compacted < replica::kNotTold) return base::invalid("a negative offset");
@@ -238,35 +311,25 @@ std::string encode(const Hello& hello) {
 }
 
 std::string encode(const FollowerMessage& message) {
-    v1::FollowerMessage out;
-    for (const auto& [id, attach] : message.attaches) {
-        auto& a = *out.add_attaches();
-        put(*a.mutable_partition(), id);
-        a.set_broker_epoch(attach.broker_epoch);
-        a.set_epoch(attach.epoch);
-        a.set_session(attach.session);
-        a.set_end(attach.end);
-        a.set_synced(attach.synced);
-        a.set_last_epoch(attach.last_epoch);
-        a.set_leaves(attach.leaves);
-        a.set_damaged(attach.damaged);
-        if (attach.start != replica::kNotTold) a.set_start(attach.start);
-        a.set_compacted(attach.compacted);
-        if (attach.purged != replica::kNotTold) a.set_purged(attach.purged);
-    }
+    using Fields = v1::Acknowledgement;
+    std::string out = message.attaches.empty() ? std::string() : encode_attaches(message.attaches);
     for (const auto& [id, ack] : message.acknowledgements) {
-        auto& a = *out.add_acknowledgements();
-        put(*a.mutable_partition(), id);
-        a.set_broker_epoch(ack.broker_epoch);
-        a.set_epoch(ack.epoch);
-        a.set_session(ack.session);
-        a.set_held(ack.held);
-        a.set_synced(ack.synced);
-        if (ack.start != replica::kNotTold) a.set_start(ack.start);
-        a.set_compacted(ack.compacted);
-        a.set_purged(ack.purged);
+        ShortMessage body;
+        put_partition(body, Fields::kPartitionFieldNumber, id);
+        body.put(Fields::kBrokerEpochFieldNumber, ack.broker_epoch);
+        body.put(Fields::kEpochFieldNumber, ack.epoch);
+        body.put(Fields::kSessionFieldNumber, static_cast<int64_t>(ack.session));
+        body.put(Fields::kHeldFieldNumber, ack.held);
+        body.put(Fields::kSyncedFieldNumber, ack.synced);
+        if (ack.start != replica::kNotTold)
+            body.put_even_zero(Fields::kStartFieldNumber, ack.start);
+        body.put(Fields::kCompactedFieldNumber, ack.compacted);
+        body.put(Fields::kPurgedFieldNumber, ack.purged);
+        ShortMessage part;
+        part.put_message(v1::FollowerMessage::kAcknowledgementsFieldNumber, body);
+        out += part.text();
     }
-    return out.SerializeAsString();
+    return out;
 }
 
 std::string encode(const Welcome& welcome) {
@@ -286,23 +349,21 @@ std::string encode(const Of<AttachReply>& reply) {
 }
 
 std::string encode_header(const TopicPartition& id, const replica::Offer& offer, size_t bytes) {
-    v1::Records out;
-    put(*out.mutable_partition(), id);
-    out.set_epoch(offer.epoch);
-    out.set_session(offer.session);
-    out.set_from(offer.from);
-    out.set_high_watermark(offer.high_watermark);
-    out.set_start(offer.start);
-    if (offer.compacted != replica::kNotTold) out.set_compacted(offer.compacted);
-    out.set_purged(offer.purged);
-    std::string inner = out.SerializeAsString();
-    if (bytes > 0) {
-        google::protobuf::io::StringOutputStream end(&inner);
-        CodedOutputStream to(&end);
-        to.WriteTag(bytes_tag(v1::Records::kBatchesFieldNumber));
-        to.WriteVarint64(bytes);
-    }
-    return field(v1::LeaderMessage::kRecordsFieldNumber, inner, bytes);
+    using Fields = v1::Records;
+    ShortMessage body;
+    put_partition(body, Fields::kPartitionFieldNumber, id);
+    body.put(Fields::kEpochFieldNumber, offer.epoch);
+    body.put(Fields::kSessionFieldNumber, static_cast<int64_t>(offer.session));
+    body.put(Fields::kFromFieldNumber, offer.from);
+    body.put(Fields::kHighWatermarkFieldNumber, offer.high_watermark);
+    body.put(Fields::kStartFieldNumber, offer.start);
+    if (offer.compacted != replica::kNotTold)
+        body.put_even_zero(Fields::kCompactedFieldNumber, offer.compacted);
+    body.put(Fields::kPurgedFieldNumber, offer.purged);
+    if (bytes > 0) body.put_length(Fields::kBatchesFieldNumber, bytes);
+    ShortMessage out;
+    out.put_message(v1::LeaderMessage::kRecordsFieldNumber, body, bytes);
+    return std::string(out.text());
 }
 
 base::Result<Hello> decode_hello(std::string_view bytes) {
@@ -333,11 +394,7 @@ base::Result<FollowerMessage> decode_follower(base::View bytes, base::BrokerId f
             ASSIGN_OR_RETURN(auto one, taken(attach, from));
             out.attaches.push_back(std::move(one));
         } else if (fields.tag() == bytes_tag(v1::FollowerMessage::kAcknowledgementsFieldNumber)) {
-            v1::Acknowledgement ack;
-            RETURN_IF_ERROR(check_count(out.acknowledgements));
-            RETURN_IF_ERROR(read_message(fields, ack));
-            ASSIGN_OR_RETURN(auto one, taken(ack, from));
-            out.acknowledgements.push_back(std::move(one));
+            RETURN_IF_ERROR(read_acknowledgement(fields.bytes(), from, out));
         }
     }
     if (!fields.ok()) return unreadable();

@@ -71,6 +71,50 @@ TEST(StreamsWireTest, WhatIsFramedByHandIsTheProtocolsMessage) {
     expect_whole(decode(parsed.SerializeAsString()));
 }
 
+TEST(StreamsWireTest, WhatIsEncodedByHandEqualsTheOutputOfGeneratedCode) {
+    // Negative numbers have the longest encoding.
+    for (const int32_t n : {0, 1, 300, INT32_MAX, -2}) {
+        const auto wide = static_cast<uint64_t>(int64_t{n});
+        const base::TopicPartition id{{wide, wide * 3}, n};
+        const std::string records = encode_header(id, {n, wide, n, n, n, n, n}, 1) + "r";
+        v1::LeaderMessage leader;
+        ASSERT_TRUE(leader.ParseFromString(records));
+        EXPECT_EQ(leader.SerializeAsString(), records);
+        EXPECT_EQ(leader.records(0).partition().topic_lo(), wide * 3);
+        EXPECT_TRUE(leader.records(0).has_compacted());
+
+        const std::string acknowledgement =
+            encode(FollowerMessage{{}, {{id, {{2}, n, n, wide, n, n, n, n, n}}}});
+        v1::FollowerMessage follower;
+        ASSERT_TRUE(follower.ParseFromString(acknowledgement));
+        EXPECT_EQ(follower.SerializeAsString(), acknowledgement);
+        EXPECT_TRUE(follower.acknowledgements(0).has_start());
+    }
+}
+
+TEST(StreamsWireTest, AnAcknowledgementIsReadByItsFieldNumbers) {
+    v1::FollowerMessage m;
+    const auto read = [&m] { return decode_follower(base::as_bytes(m.SerializeAsString()), {2}); };
+    auto& ack = *m.add_acknowledgements();
+    EXPECT_FALSE(read().ok()) << "no partition";
+    ack.mutable_partition()->set_topic_hi(9);
+    ack.mutable_partition()->set_topic_lo(10);
+    using Parts = std::vector<Of<replica::Acknowledgement>>;
+    EXPECT_EQ(read().value().acknowledgements, (Parts{{kB, {{2}, 0, 0}}}));
+    ack.set_broker_epoch(11);
+    ack.set_epoch(12);
+    ack.set_session(13);
+    ack.set_held(14);
+    ack.set_synced(15);
+    ack.set_start(16);
+    ack.set_compacted(17);
+    ack.set_purged(18);
+    EXPECT_EQ(read().value().acknowledgements,
+              (Parts{{kB, {{2}, 11, 12, 13, 14, 15, 16, 17, 18}}}));
+    ack.set_start(replica::kNotTold);
+    EXPECT_FALSE(read().ok());
+}
+
 TEST(StreamsWireTest, ALeadersMessageIsRead) { expect_whole(decode(leader_message())); }
 
 TEST(StreamsWireTest, BatchesInOnePieceAreNotCopied) {
