@@ -3,14 +3,15 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
-#include <boost/asio/io_context.hpp>
 #include <cerrno>
 #include <mutex>
+#include <optional>
 #include <system_error>
 #include <thread>
 #include <utility>
 #include <vector>
 
+#include "io/event_loop.h"
 #include "io/host.h"
 #include "io/tcp_stream.h"
 
@@ -23,8 +24,8 @@ using Endpoints = base::Result<std::vector<tcp::endpoint>>;
 
 /// Ranks the errors of a host's addresses; the highest is reported. A refusal is taken as proof
 /// that the peer is gone, so it must not hide an address at which the peer may be alive.
-int rank_of(const boost::system::error_code& error) {
-    switch (error.value()) {
+int rank_of(int error) {
+    switch (error) {
         case 0:
             return 0;
         case EADDRNOTAVAIL:
@@ -42,7 +43,7 @@ int rank_of(const boost::system::error_code& error) {
 class Dialer : public std::enable_shared_from_this<Dialer> {
   public:
     Dialer(Shard& shard, std::chrono::milliseconds timeout, ConnectCallback done)
-        : shard_(shard), timeout_(timeout), socket_(shard.context()), done_(std::move(done)) {}
+        : shard_(shard), timeout_(timeout), watch_(shard.loop()), done_(std::move(done)) {}
 
     void try_addresses(Endpoints endpoints) {
         if (!done_) return;
@@ -59,22 +60,32 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
     void try_next() {
         if (next_ == endpoints_.size()) return finish(base::unavailable(failure_));
         const tcp::endpoint endpoint = endpoints_[next_++];
-        boost::system::error_code error;
-        socket_.open(endpoint.protocol(), error);
+        const int socket = socket_.emplace(open_socket(endpoint)).get();
         // So that a listener can bind the port that the system picks for this connection.
-        if (!error) socket_.set_option(tcp::socket::reuse_address(true), error);
-        if (error) return on_failure(endpoint, error);
-        set_tcp_timeout(socket_.native_handle(), timeout_);
-        socket_.async_connect(endpoint, [self = shared_from_this(), endpoint](const auto& result) {
-            if (!self->done_) return;
-            if (result) self->on_failure(endpoint, result);
-            else self->finish(make_stream(self->shard_, std::move(self->socket_)));
-        });
+        if (socket < 0 || !set_socket_option(socket, SOL_SOCKET, SO_REUSEADDR, 1))
+            return on_failure(endpoint, errno);
+        set_tcp_timeout(socket, timeout_);
+        if (::connect(socket, endpoint.data(), static_cast<socklen_t>(endpoint.size())) != 0 &&
+            errno != EINPROGRESS)
+            return on_failure(endpoint, errno);
+        if (const auto status = watch_.start(socket); !status.ok())
+            return finish(base::unavailable(base::message(status)));
+        watch_.when_writable(
+            [self = shared_from_this(), endpoint] { self->on_attempt_ended(endpoint); });
     }
-    void on_failure(const tcp::endpoint& endpoint, const boost::system::error_code& error) {
+    void on_attempt_ended(const tcp::endpoint& endpoint) {
+        if (!done_) return;
+        int error = 0;
+        socklen_t size = sizeof error;
+        if (::getsockopt(socket_->get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
+        if (error != 0) return on_failure(endpoint, error);
+        watch_.stop();
+        finish(adopt(shard_, *std::move(socket_)));
+    }
+    void on_failure(const tcp::endpoint& endpoint, int error) {
         if (rank_of(error) > rank_) {
             rank_ = rank_of(error);
-            failure_ = text_of(endpoint) + ": " + error.message();
+            failure_ = text_of(endpoint) + ": " + std::generic_category().message(error);
         }
         close();
         try_next();
@@ -83,13 +94,14 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
         std::exchange(done_, nullptr)(std::move(result));
     }
     void close() {
-        boost::system::error_code ignored;
-        socket_.close(ignored);
+        watch_.stop();
+        socket_.reset();
     }
 
     Shard& shard_;
     const std::chrono::milliseconds timeout_;
-    tcp::socket socket_;
+    std::optional<Descriptor> socket_;
+    Watch watch_;
     ConnectCallback done_;  // null once finished or cancelled
     std::vector<tcp::endpoint> endpoints_;
     size_t next_ = 0;
@@ -167,15 +179,6 @@ std::unique_ptr<Connecting> connect(Shard& shard, const std::string& address,
 void set_tcp_timeout(int socket, std::chrono::milliseconds timeout) {
     const auto ms = static_cast<unsigned>(timeout.count());
     ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof ms);
-}
-
-base::Result<std::unique_ptr<Stream>> adopt(Shard& shard, Descriptor socket) {
-    tcp::socket adopted(shard.context());
-    boost::system::error_code error;
-    adopted.assign(tcp::v4(), socket.get(), error);  // the family matters only for opening
-    if (error) return base::unavailable(error.message());
-    socket.release();
-    return make_stream(shard, std::move(adopted));
 }
 
 }  // namespace io

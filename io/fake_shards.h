@@ -74,7 +74,7 @@ class FakeShards : public Shards {
             shards_.timers_.emplace(key, std::move(work));
             return std::make_unique<FakeTimer>(shards_, key);
         }
-        boost::asio::io_context& context() override {
+        EventLoop& loop() override {
             CHECK(false) << "there is no event loop beneath";
             std::abort();
         }

@@ -3,28 +3,27 @@
 #include <sys/inotify.h>
 
 #include <array>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cerrno>
 #include <string>
 #include <utility>
 
+#include "io/descriptor.h"
 #include "io/errno_status.h"
+#include "io/event_loop.h"
 
 namespace io {
 
-namespace asio = boost::asio;
-
 struct FileWatch::State : std::enable_shared_from_this<State> {
     State(Shard& shard, int fd, std::string file, base::Function<void()> tell)
-        : events(shard.context(), fd), name(std::move(file)), changed(std::move(tell)) {}
+        : events(fd), watch(shard.loop()), name(std::move(file)), changed(std::move(tell)) {}
 
     void wait() {
-        events.async_wait(asio::posix::stream_descriptor::wait_read,
-                          [self = shared_from_this()](const boost::system::error_code& failed) {
-                              if (failed || !self->changed) return;
-                              if (self->take()) self->changed();
-                              self->wait();
-                          });
+        watch.when_readable([self = shared_from_this()] {
+            if (!self->changed) return;
+            self->watch.set_drained();
+            if (self->take()) self->changed();
+            self->wait();
+        });
     }
 
     /// Whether one of the events is of the file.
@@ -32,7 +31,7 @@ struct FileWatch::State : std::enable_shared_from_this<State> {
         alignas(inotify_event) std::array<char, 4096> buffer;
         bool found = false;
         for (;;) {
-            const ssize_t size = ::read(events.native_handle(), buffer.data(), buffer.size());
+            const ssize_t size = ::read(events.get(), buffer.data(), buffer.size());
             if (size <= 0) return found;
             for (ssize_t at = 0; at < size;) {
                 const auto* event = reinterpret_cast<const inotify_event*>(buffer.data() + at);
@@ -44,7 +43,8 @@ struct FileWatch::State : std::enable_shared_from_this<State> {
         }
     }
 
-    asio::posix::stream_descriptor events;
+    const Descriptor events;
+    Watch watch;
     const std::string name;
     base::Function<void()> changed;
 };
@@ -53,8 +53,7 @@ FileWatch::FileWatch(std::shared_ptr<State> state) : state_(std::move(state)) {}
 
 FileWatch::~FileWatch() {
     state_->changed = nullptr;
-    boost::system::error_code ignored;
-    state_->events.close(ignored);
+    state_->watch.stop();
 }
 
 base::Result<std::unique_ptr<FileWatch>> FileWatch::start(Shard& shard,
@@ -66,6 +65,7 @@ base::Result<std::unique_ptr<FileWatch>> FileWatch::start(Shard& shard,
     const auto folder = std::filesystem::absolute(file).parent_path();
     if (::inotify_add_watch(fd, folder.c_str(), IN_CLOSE_WRITE | IN_MOVED_TO) < 0)
         return errno_status(errno, folder.string() + ": watch");
+    RETURN_IF_ERROR(state->watch.start(fd));
     auto out = std::unique_ptr<FileWatch>(new FileWatch(std::move(state)));
     shard.run([state = out->state_] { state->wait(); });
     return out;

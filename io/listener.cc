@@ -4,12 +4,13 @@
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/ip/v6_only.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
+#include <cerrno>
+#include <optional>
 
 #include "base/check.h"
+#include "io/connect.h"
 #include "io/errno_status.h"
+#include "io/event_loop.h"
 #include "io/socket.h"
 #include "io/tcp_stream.h"
 
@@ -27,68 +28,68 @@ constexpr auto kPause = std::chrono::milliseconds(50);
 class Acceptor : public std::enable_shared_from_this<Acceptor> {
   public:
     Acceptor(Shards& shards, std::shared_ptr<const TakeSocket> take)
-        : shards_(shards),
-          take_(std::move(take)),
-          acceptor_(shards.at(0).context()),
-          pause_(shards.at(0).context()) {}
+        : shards_(shards), take_(std::move(take)), watch_(shards.at(0).loop()) {}
 
-    base::Status listen(const tcp::endpoint& at) {
-        boost::system::error_code error;
-        acceptor_.open(at.protocol(), error);
-        if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
-        if (!error && at.address().is_v6()) acceptor_.set_option(asio::ip::v6_only(false), error);
-        if (!error) acceptor_.bind(at, error);
-        if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
-        if (error) return errno_status(error.value(), text_of(at) + ": listen");
-        port_ = acceptor_.local_endpoint(error).port();
-        return base::ok();
+    base::Status listen(tcp::endpoint at) {
+        const int socket = socket_.emplace(open_socket(at)).get();
+        auto size = static_cast<socklen_t>(at.size());
+        if (socket < 0 || !set_socket_option(socket, SOL_SOCKET, SO_REUSEADDR, 1) ||
+            (at.address().is_v6() && !set_socket_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, 0)) ||
+            ::bind(socket, at.data(), size) != 0 || ::listen(socket, SOMAXCONN) != 0 ||
+            ::getsockname(socket, at.data(), &size) != 0) {
+            const int error = errno;
+            return errno_status(error, text_of(at) + ": listen");
+        }
+        port_ = at.port();
+        return watch_.start(socket);
     }
 
     uint16_t port() const { return port_; }
 
     void begin() {
-        asio::post(acceptor_.get_executor(), [self = shared_from_this()] { self->accept(); });
+        shards_.at(0).post([self = shared_from_this()] { self->accept(); });
     }
 
     void close() {
         closed_ = true;
         shards_.at(0).run([self = shared_from_this()] {
-            boost::system::error_code ignored;
-            self->acceptor_.close(ignored);
-            self->pause_.cancel();
+            self->watch_.stop();
+            self->socket_.reset();
+            self->pause_.reset();
         });
     }
 
   private:
+    /// Accepts one connection a turn.
     void accept() {
         if (closed_) return;
-        Shard& shard = shards_.at(next_++ % shards_.count());
-        acceptor_.async_accept(shard.context(), [self = shared_from_this(), &shard](
-                                                    const auto& error, tcp::socket socket) {
-            if (error) return self->failed(error);
-            self->hand_over(shard, std::move(socket));
-            self->accept();
-        });
+        Descriptor socket(
+            ::accept4(socket_->get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+        if (socket.is_open()) hand_over(std::move(socket));
+        else if (errno == EAGAIN) watch_.set_drained();
+        // The peer gave up while it waited: its business. Anything else may go on failing.
+        else if (errno != ECONNABORTED && errno != EPROTO) return pause();
+        watch_.when_readable([self = shared_from_this()] { self->accept(); });
     }
 
-    void hand_over(Shard& shard, tcp::socket socket) {
+    void hand_over(Descriptor socket) {
+        Shard& shard = shards_.at(next_++ % shards_.count());
         shard.run([self = shared_from_this(), &shard, socket = std::move(socket)]() mutable {
             if (!self->closed_) (*self->take_)(shard, std::move(socket));
         });
     }
 
-    void failed(const boost::system::error_code& error) {
-        if (closed_) return;
-        // The peer gave up while it waited: its business. Anything else may go on failing.
-        if (error == asio::error::connection_aborted) return accept();
-        pause_.expires_after(kPause);
-        pause_.async_wait([self = shared_from_this()](const auto&) { self->accept(); });
+    void pause() {
+        pause_ = shards_.at(0).after(kPause, [weak = weak_from_this()] {
+            if (const auto self = weak.lock()) self->accept();
+        });
     }
 
     Shards& shards_;
     const std::shared_ptr<const TakeSocket> take_;
-    tcp::acceptor acceptor_;
-    asio::steady_timer pause_;
+    std::optional<Descriptor> socket_;
+    Watch watch_;
+    std::unique_ptr<Timer> pause_;
     uint16_t port_ = 0;
     size_t next_ = 0;
     std::atomic<bool> closed_ = false;  // set by any thread
@@ -130,8 +131,9 @@ base::Result<std::vector<tcp::endpoint>> resolve(const std::string& host, uint16
 base::Result<std::unique_ptr<Listener>> Listener::start(Shards& shards, const std::string& host,
                                                         uint16_t port, Accept accept) {
     return listen(shards, host, port,
-                  [accept = std::move(accept)](Shard& shard, tcp::socket socket) {
-                      accept(make_stream(shard, std::move(socket)));
+                  [accept = std::move(accept)](Shard& shard, Descriptor socket) {
+                      if (auto stream = adopt(shard, std::move(socket)); stream.ok())
+                          accept(*std::move(stream));
                   });
 }
 

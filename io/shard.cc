@@ -3,10 +3,8 @@
 #include <pthread.h>
 #include <sys/resource.h>
 
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
+#include <algorithm>
 #include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <csignal>
 #include <latch>
@@ -16,7 +14,7 @@
 #include <thread>
 
 #include "base/check.h"
-#include "io/turns.h"
+#include "io/event_loop.h"
 
 namespace io {
 
@@ -26,13 +24,8 @@ namespace asio = boost::asio;
 
 thread_local const Shard* current_shard = nullptr;
 
-class Context : public asio::io_context {
-  public:
-    // The hint says that one thread runs it: cheaper locks, a queue without lock for its own posts.
-    Context() : asio::io_context(1) {}
-    /// Destroys what was not run. May be called before the destructor, once the thread has ended.
-    void abandon() { shutdown(); }
-};
+/// Longer delays would overflow the clock.
+constexpr std::chrono::milliseconds max_timer_delay = std::chrono::years(100);
 
 /// Blocks all signals while it lives, for threads made meanwhile to inherit: signals are for the
 /// main thread, and a SIGPIPE of sendfile must not end the process.
@@ -57,77 +50,47 @@ void give_way() {
     ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + steps);
 }
 
-class AsioTimer : public Timer {
+class ThreadShard : public Shard {
   public:
-    AsioTimer(asio::io_context& context, std::chrono::milliseconds delay,
-              base::Function<void()> work)
-        : timer_(context, delay), work_(std::make_shared<base::Function<void()>>(std::move(work))) {
-        timer_.async_wait([work = work_](const boost::system::error_code& cancelled) {
-            if (cancelled || !*work) return;
-            const TimedTurn turn;
-            // Moved first: it may destroy this timer.
-            auto due = std::exchange(*work, nullptr);
-            due();
-        });
-    }
-    // An expiry that is queued already is no longer cancelled by asio, so the work goes too.
-    ~AsioTimer() override { *work_ = nullptr; }
-
-  private:
-    asio::steady_timer timer_;
-    std::shared_ptr<base::Function<void()>> work_;
-};
-
-class AsioShard : public Shard {
-  public:
-    explicit AsioShard(size_t index)
-        : index_(index), guard_(context_.get_executor()), thread_([this] { loop(); }) {}
+    explicit ThreadShard(size_t index) : index_(index), thread_([this] { run_loop(); }) {}
 
     size_t index() const override { return index_; }
-    void post(base::Function<void()> work) override {
-        asio::post(context_, [work = std::move(work)]() mutable {
-            const TimedTurn turn;
-            // Destroying what it holds is part of the turn.
-            std::exchange(work, nullptr)();
-        });
-    }
+    void post(base::Function<void()> work) override { loop_.post(std::move(work)); }
     bool here() const override { return current_shard == this; }
     base::InstantMs now() const override { return monotonic_clock(); }
     std::unique_ptr<Timer> after(std::chrono::milliseconds delay,
                                  base::Function<void()> work) override {
-        CHECK(here()) << "a timer set from outside its shard";
-        return std::make_unique<AsioTimer>(context_, delay, std::move(work));
+        return loop_.at(EventLoop::Clock::now() + std::clamp(delay, {}, max_timer_delay),
+                        std::move(work));
     }
-    asio::io_context& context() override { return context_; }
+    EventLoop& loop() override { return loop_; }
 
     void end() {
-        post([this] { context_.stop(); });
+        post([this] { loop_.stop(); });
         thread_.join();
     }
-    void abandon() { context_.abandon(); }
 
   private:
-    void loop() {
+    void run_loop() {
         current_shard = this;
         pthread_setname_np(pthread_self(), ("shard-" + std::to_string(index_)).c_str());
-        context_.run();
+        loop_.run();
     }
 
     size_t index_;
-    Context context_;
-    asio::executor_work_guard<asio::io_context::executor_type> guard_;
+    EventLoop loop_;
     std::thread thread_;  // last: it uses the others
 };
 
-class AsioShards : public Shards {
+class ThreadShards : public Shards {
   public:
-    AsioShards(size_t shards, size_t blocking) : pool_(blocking) {
-        for (size_t i = 0; i < shards; ++i) shards_.push_back(std::make_unique<AsioShard>(i));
+    ThreadShards(size_t shards, size_t blocking) : pool_(blocking) {
+        for (size_t i = 0; i < shards; ++i) shards_.push_back(std::make_unique<ThreadShard>(i));
     }
-    ~AsioShards() override {
+    ~ThreadShards() override {
         stop();
         // What was not run may own sockets and timers of any shard: it goes while all still exist.
-        for (auto& shard : shards_) shard->abandon();
+        for (auto& shard : shards_) shard->loop().abandon();
     }
 
     size_t count() const override { return shards_.size(); }
@@ -165,7 +128,7 @@ class AsioShards : public Shards {
         if (background_) background_->join();
     }
 
-    std::vector<std::unique_ptr<AsioShard>> shards_;
+    std::vector<std::unique_ptr<ThreadShard>> shards_;
     asio::thread_pool pool_;
     std::mutex background_mutex_;
     std::optional<asio::thread_pool> background_;
@@ -178,7 +141,7 @@ class AsioShards : public Shards {
 std::unique_ptr<Shards> Shards::start(size_t shards, size_t blocking) {
     CHECK(shards > 0);
     SignalsBlocked signals_blocked;
-    return std::make_unique<AsioShards>(shards, blocking);
+    return std::make_unique<ThreadShards>(shards, blocking);
 }
 
 base::TimestampMs wall_clock() {

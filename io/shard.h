@@ -8,11 +8,9 @@
 #include "base/function.h"
 #include "base/time.h"
 
-namespace boost::asio {
-class io_context;
-}
-
 namespace io {
+
+class EventLoop;
 
 /// A timer of a shard, cancelled when destroyed. Used on its shard only.
 class Timer {
@@ -39,7 +37,7 @@ class Shard {
     [[nodiscard]] virtual std::unique_ptr<Timer> after(std::chrono::milliseconds delay,
                                                        base::Function<void()> work) = 0;
     /// The event loop beneath, for io/ itself.
-    virtual boost::asio::io_context& context() = 0;
+    virtual EventLoop& loop() = 0;
 };
 
 /// The shards of a process and the small pool for work that blocks (syncs, opening files, RocksDB).

@@ -1,22 +1,22 @@
 #include "io/socket.h"
 
+#include <fcntl.h>
+#include <netinet/tcp.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/buffer.hpp>
-#include <boost/asio/error.hpp>
-#include <boost/asio/post.hpp>
 #include <cerrno>
 #include <optional>
 
 #include "base/check.h"
+#include "io/connect.h"
 #include "io/errno_status.h"
+#include "io/event_loop.h"
 #include "io/piece_write.h"
 #include "io/tcp_stream.h"
-#include "io/turns.h"
 
 namespace io {
 
@@ -28,6 +28,8 @@ using asio::ip::tcp;
 /// Bytes that one connection may send before the others of its shard have their turn.
 constexpr uint64_t kTurnBytes = 1 << 20;
 constexpr uint64_t kBufferBytes = 256 << 10;
+
+using ReadCallback = base::Function<void(base::Result<size_t>)>;
 
 /// The pieces of one write, on their way into a socket that does not block.
 class Outgoing : public PieceWrite {
@@ -107,92 +109,91 @@ base::Result<uint64_t> Outgoing::send_buffered(int socket, const FileRange& rang
     return static_cast<uint64_t>(n);
 }
 
-base::Status status_of(const boost::system::error_code& error, const char* what) {
-    if (error == asio::error::operation_aborted) return base::unavailable("closed");
-    return errno_status(error.value(), what);
-}
-
 /// What outstanding operations keep alive when the stream itself is gone.
 class Connection : public std::enable_shared_from_this<Connection> {
   public:
-    Connection(Shard& shard, tcp::socket socket) : shard_(shard), socket_(std::move(socket)) {
-        boost::system::error_code ignored;  // a socket that broke already shows at the first read
-        socket_.non_blocking(true, ignored);
-        socket_.set_option(tcp::no_delay(true), ignored);
-        socket_.set_option(asio::socket_base::keep_alive(true), ignored);
-        auto peer = socket_.remote_endpoint(ignored);
-        peer_ = text_of(peer);
+    Connection(Shard& shard, Descriptor socket)
+        : shard_(shard), socket_(std::move(socket)), watch_(shard.loop()) {}
+
+    base::Status start() {
+        // A socket that broke already shows at the first read.
+        ::fcntl(descriptor(), F_SETFL, ::fcntl(descriptor(), F_GETFL) | O_NONBLOCK);
+        set_socket_option(descriptor(), IPPROTO_TCP, TCP_NODELAY, 1);
+        set_socket_option(descriptor(), SOL_SOCKET, SO_KEEPALIVE, 1);
+        peer_ = peer_of(descriptor());
+        return watch_.start(descriptor());
     }
 
     Shard& shard() { return shard_; }
     const std::string& peer() const { return peer_; }
-    int descriptor() { return socket_.native_handle(); }
+    int descriptor() const { return socket_.get(); }
     bool is_open() const { return socket_.is_open(); }
     void close() {
-        boost::system::error_code ignored;
-        socket_.close(ignored);
+        if (!is_open()) return;
+        watch_.stop();
+        ::close(socket_.release());
     }
     void end_writing() {
         CHECK(shard_.here() && !writing_);
-        boost::system::error_code ignored;  // what broke shows at the next read
-        if (is_open()) socket_.shutdown(tcp::socket::shutdown_send, ignored);
+        if (is_open()) ::shutdown(descriptor(), SHUT_WR);  // what broke shows at the next read
     }
 
-    void read_some(base::MutableView to, base::Function<void(base::Result<size_t>)> done) {
+    void read_some(base::MutableView to, ReadCallback done) {
         CHECK(shard_.here() && !reading_ && !to.empty());
         reading_ = true;
-        if (!is_open())
-            return asio::post(socket_.get_executor(),
-                              [self = shared_from_this(), done = std::move(done)]() mutable {
-                                  self->reading_ = false;
-                                  done(base::unavailable("closed"));
-                              });
-        socket_.async_read_some(asio::buffer(to.data(), to.size()),
-                                [self = shared_from_this(), done = std::move(done)](
-                                    const boost::system::error_code& error, size_t read) mutable {
-                                    const TimedTurn turn;
-                                    self->reading_ = false;
-                                    if (!error) return done(read);
-                                    if (error == asio::error::eof) return done(size_t{0});
-                                    self->close();
-                                    done(status_of(error, "receive"));
-                                });
+        watch_.when_readable([self = shared_from_this(), to, done = std::move(done)]() mutable {
+            self->receive(to, std::move(done));
+        });
     }
 
     void write(std::vector<Piece> pieces, base::Function<void(base::Status)> done) {
         CHECK(shard_.here() && !writing_);
         writing_.emplace(std::move(pieces), std::move(done));
         // The first try is made at once; its end is told from the loop all the same.
-        if (auto end = send_a_turn())
-            asio::post(socket_.get_executor(), [self = shared_from_this(), end = *end] {
-                const TimedTurn turn;
-                self->finish(end);
-            });
+        const auto end = send_a_turn();
+        if (!end) return;
+        if (end->ok()) shard_.post([self = shared_from_this()] { self->finish(base::ok()); });
+        else shard_.post([self = shared_from_this(), end = *end] { self->finish(end); });
     }
 
   private:
+    void receive(base::MutableView to, ReadCallback done) {
+        reading_ = false;
+        if (!is_open()) return done(base::unavailable("closed"));
+        const ssize_t received = ::recv(descriptor(), to.data(), to.size(), 0);
+        if (received >= 0) {
+            const auto bytes = static_cast<size_t>(received);
+            // Saves the read that would only fail with EAGAIN.
+            if (bytes > 0 && bytes < to.size() && watch_.short_read_drains()) watch_.set_drained();
+            return done(bytes);
+        }
+        const int error = errno;
+        if (error == EAGAIN) watch_.set_drained();
+        if (error == EAGAIN || error == EINTR) return read_some(to, std::move(done));
+        close();
+        done(errno_status(error, "receive"));
+    }
+
     /// Sends until the socket takes no more, or for one turn. The status if the write has ended;
     /// otherwise it goes on by itself.
     std::optional<base::Status> send_a_turn() {
         if (!is_open()) return base::unavailable("closed");
         for (uint64_t turn = kTurnBytes; !writing_->finished();) {
-            auto sent = writing_->send(socket_.native_handle(), turn);
+            auto sent = writing_->send(descriptor(), turn);
             if (!sent.ok()) return sent.status();
             if (*sent == 0) {
-                socket_.async_wait(tcp::socket::wait_write,
-                                   [self = shared_from_this()](const auto&) { self->go_on(); });
+                watch_.when_writable([self = shared_from_this()] { self->go_on(); });
                 return std::nullopt;
             }
             turn -= std::min(turn, *sent);
             if (turn > 0 || writing_->finished()) continue;
-            asio::post(socket_.get_executor(), [self = shared_from_this()] { self->go_on(); });
+            shard_.post([self = shared_from_this()] { self->go_on(); });
             return std::nullopt;
         }
         return base::ok();
     }
 
     void go_on() {
-        const TimedTurn turn;
         if (auto end = send_a_turn()) finish(*end);
     }
 
@@ -204,7 +205,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     }
 
     Shard& shard_;
-    tcp::socket socket_;
+    Descriptor socket_;
+    Watch watch_;
     std::string peer_;
     bool reading_ = false;
     std::optional<Outgoing> writing_;
@@ -212,8 +214,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
 class TcpStream : public Stream {
   public:
-    TcpStream(Shard& shard, tcp::socket socket)
-        : connection_(std::make_shared<Connection>(shard, std::move(socket))) {}
+    explicit TcpStream(std::shared_ptr<Connection> connection)
+        : connection_(std::move(connection)) {}
     ~TcpStream() override { connection_->close(); }
 
     Shard& shard() override { return connection_->shard(); }
@@ -244,8 +246,26 @@ std::string text_of(const tcp::endpoint& endpoint) {
     return host + ":" + std::to_string(endpoint.port());
 }
 
-std::unique_ptr<Stream> make_stream(Shard& shard, tcp::socket socket) {
-    return std::make_unique<TcpStream>(shard, std::move(socket));
+std::string peer_of(int socket) {
+    tcp::endpoint peer;
+    auto size = static_cast<socklen_t>(peer.capacity());
+    return text_of(::getpeername(socket, peer.data(), &size) == 0 ? peer : tcp::endpoint());
+}
+
+Descriptor open_socket(const tcp::endpoint& endpoint) {
+    const int family = endpoint.protocol().family();
+    return Descriptor(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+}
+
+bool set_socket_option(int socket, int level, int name, int value) {
+    return ::setsockopt(socket, level, name, &value, sizeof value) == 0;
+}
+
+base::Result<std::unique_ptr<Stream>> adopt(Shard& shard, Descriptor socket) {
+    auto connection = std::make_shared<Connection>(shard, std::move(socket));
+    if (const auto status = connection->start(); !status.ok())
+        return base::unavailable(base::message(status));
+    return std::make_unique<TcpStream>(std::move(connection));
 }
 
 }  // namespace io

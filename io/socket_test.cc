@@ -1,10 +1,12 @@
 #include "io/socket.h"
 
 #include <gmock/gmock.h>
+#include <netinet/tcp.h>
 
 #include <thread>
 
 #include "io/socket_fixture.h"
+#include "io/tcp_stream.h"
 
 namespace io {
 namespace {
@@ -59,6 +61,33 @@ TEST_F(SocketTest, SendsMemoryAndFilesInOrder) {
         EXPECT_EQ(client.receive(1), "");
         EXPECT_EQ(written->calls, 1);
     }
+}
+
+TEST_F(SocketTest, AShortReadDoesNotHideTheEndThatArrivedWithIt) {
+    listen_and_keep();
+    Client client(listener_->port());
+    Stream& stream = next_stream();
+    on(stream, [&] {  // so that the loop gets one event for both
+        client.send("last");
+        client.end_sending();
+    });
+    base::Bytes to(100);
+    EXPECT_EQ(read(stream, to)->wait().value(), 4);
+    EXPECT_EQ(read(stream, to)->wait().value(), 0);
+}
+
+TEST_F(SocketTest, AShortReadDoesNotHideWhatFollowsUrgentData) {
+    listen_and_keep();
+    Client client(listener_->port());
+    Stream& stream = next_stream();
+    on(stream, [&] {
+        EXPECT_TRUE(set_socket_option(client.descriptor(), IPPROTO_TCP, TCP_NODELAY, 1));
+        EXPECT_EQ(::send(client.descriptor(), "ab!", 3, MSG_OOB), 3);
+        client.send("cde");
+    });
+    base::Bytes to(100);
+    EXPECT_EQ(read(stream, to)->wait().value(), 2);
+    EXPECT_EQ(read(stream, to)->wait().value(), 3);
 }
 
 TEST_F(SocketTest, WritesNothingAtAllToo) {

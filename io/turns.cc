@@ -1,6 +1,7 @@
 #include "io/turns.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "io/process.h"
 
@@ -9,19 +10,10 @@ namespace io {
 namespace {
 
 constexpr std::chrono::milliseconds turn_resolution{1};
+/// A generous estimate of the CPU time for falling asleep and waking up.
+constexpr std::chrono::microseconds wake_up_cpu{30};
 
-struct ThreadTurns {
-    LongestTurn longest;
-    LongestTurn::Time cpu_read_at;
-    std::chrono::nanoseconds cpu{0};  // the value at cpu_read_at
-
-    void read_cpu(LongestTurn::Time now) {
-        cpu_read_at = now;
-        cpu = std::chrono::duration_cast<std::chrono::nanoseconds>(
-            std::chrono::duration<double>(thread_cpu_seconds()));
-    }
-};
-thread_local ThreadTurns thread_turns;
+thread_local LongestTurn threads_longest_turn;
 
 std::chrono::minutes minute_of(LongestTurn::Time time) {
     return std::chrono::floor<std::chrono::minutes>(time.time_since_epoch());
@@ -47,19 +39,29 @@ TurnTime LongestTurn::at(Time now) const {
     return longest;
 }
 
-TimedTurn::TimedTurn() : start_(std::chrono::steady_clock::now()) {
-    if (start_ - thread_turns.cpu_read_at >= turn_resolution) thread_turns.read_cpu(start_);
+void TurnClock::resume() {
+    resumed_at_ = turn_start_ = std::chrono::steady_clock::now();
+    busy_ += wake_up_cpu;
+    if (busy_ >= turn_resolution) read_cpu();
 }
 
-TimedTurn::~TimedTurn() {
+void TurnClock::end_turn() {
     const auto now = std::chrono::steady_clock::now();
-    const std::chrono::nanoseconds elapsed = now - start_;
-    if (elapsed < turn_resolution) return;
-    const auto cpu_before = thread_turns.cpu;
-    thread_turns.read_cpu(now);
-    thread_turns.longest.add(now, {elapsed, std::min(elapsed, thread_turns.cpu - cpu_before)});
+    const std::chrono::nanoseconds elapsed = now - std::exchange(turn_start_, now);
+    busy_ += elapsed;
+    if (busy_ < turn_resolution) return;
+    const auto cpu_before = cpu_;
+    read_cpu();
+    if (elapsed >= turn_resolution)
+        threads_longest_turn.add(now, {elapsed, std::min(elapsed, cpu_ - cpu_before)});
 }
 
-TurnTime longest_turn() { return thread_turns.longest.at(std::chrono::steady_clock::now()); }
+void TurnClock::read_cpu() {
+    busy_ = {};
+    cpu_ = std::chrono::duration_cast<std::chrono::nanoseconds>(
+        std::chrono::duration<double>(thread_cpu_seconds()));
+}
+
+TurnTime longest_turn() { return threads_longest_turn.at(std::chrono::steady_clock::now()); }
 
 }  // namespace io

@@ -28,18 +28,25 @@ class LongestTurn {
     std::array<Minute, 2> minutes_;
 };
 
-/// Times one turn of the calling thread's loop, from construction to destruction. It reads the
-/// monotonic clock twice, and the thread's CPU clock (a system call) at most about once a
-/// millisecond.
-class TimedTurn {
+/// Times the turns of the calling thread's loop. It reads the monotonic clock once a turn, and the
+/// thread's CPU clock (a system call) about once for each millisecond of work.
+class TurnClock {
   public:
-    TimedTurn();
-    ~TimedTurn();
-    TimedTurn(const TimedTurn&) = delete;
-    TimedTurn& operator=(const TimedTurn&) = delete;
+    /// The loop has waited for events, and the next turn begins.
+    void resume();
+    /// One turn ends, and the next begins.
+    void end_turn();
+    /// From resume() to the end of the last turn.
+    std::chrono::nanoseconds since_resumed() const { return turn_start_ - resumed_at_; }
 
   private:
-    LongestTurn::Time start_;
+    void read_cpu();
+
+    LongestTurn::Time resumed_at_;
+    LongestTurn::Time turn_start_;
+    std::chrono::nanoseconds cpu_{0};  // as last read
+    /// How long the thread may have run since then. Waiting for events does not count.
+    std::chrono::nanoseconds busy_ = std::chrono::hours(1);
 };
 
 /// The calling thread's longest recent turn. Turns under a millisecond count as 0.

@@ -12,42 +12,31 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstring>
 
 #include "base/check.h"
 #include "io/descriptor.h"
 #include "io/errno_status.h"
+#include "io/event_loop.h"
 #include "io/shard.h"
-#include "io/turns.h"
 #include "io/uninterrupted.h"
 
 namespace io {
 
 namespace {
 
-/// Registers a descriptor with a shard's event loop, without owning it. A permanent registration
-/// would wake every shard that has ever started a write.
-class BorrowedDescriptor : public boost::asio::posix::stream_descriptor {
-  public:
-    explicit BorrowedDescriptor(Shard& shard) : basic_stream_descriptor(shard.context()) {}
-    ~BorrowedDescriptor() { release(); }
-};
-
+/// Registers the descriptor for this wait only. A permanent registration would wake every shard
+/// that has ever started a write.
 void when_readable(Shard& shard, int descriptor, base::Function<void()> ready) {
     struct Wait {
         base::Function<void()> ready;  // destroyed last, as it keeps the descriptor open
-        BorrowedDescriptor borrowed;
+        Watch watch;
     };
-    std::unique_ptr<Wait> wait(new Wait{std::move(ready), BorrowedDescriptor(shard)});
-    BorrowedDescriptor& borrowed = wait->borrowed;
-    boost::system::error_code error;
-    borrowed.assign(descriptor, error);
-    if (error) return shard.post(std::move(wait->ready));
-    borrowed.async_wait(BorrowedDescriptor::wait_read, [wait = std::move(wait)](const auto&) {
-        const TimedTurn turn;
-        wait->borrowed.release();
+    std::unique_ptr<Wait> wait(new Wait{std::move(ready), Watch(shard.loop())});
+    Watch& watch = wait->watch;
+    if (!watch.start(descriptor).ok()) return shard.post(std::move(wait->ready));
+    watch.when_readable([wait = std::move(wait)] {
+        wait->watch.stop();
         wait->ready();
     });
 }

@@ -1,13 +1,12 @@
 // The leader and the follower for transports that deliver messages to a shard.
 #pragma once
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <vector>
 
 #include "base/check.h"
 #include "base/status.h"
 #include "bench/baselines/streams.h"
+#include "io/event_loop.h"
 #include "io/shard.h"
 
 namespace bench {
@@ -35,8 +34,7 @@ class Node {
 
 class Leader final : public Node {
   public:
-    explicit Leader(Measurement& measurement)
-        : measurement_(measurement), timer_(shard().context()) {}
+    explicit Leader(Measurement& measurement) : measurement_(measurement) {}
 
     size_t message_bytes() const override { return batch_bytes; }
     void on_open(Stream& stream) override {
@@ -55,8 +53,8 @@ class Leader final : public Node {
 
   private:
     void schedule() {
-        timer_.expires_at(measurement_.round_trips.due());
-        timer_.async_wait([this](const boost::system::error_code&) {
+        // Shard::after() counts whole milliseconds.
+        timer_ = shard().loop().at(measurement_.round_trips.due(), [this] {
             measurement_.round_trips.begin();
             missing_acks_ = followers_.size();
             for (Stream* follower : followers_) follower->send();
@@ -64,7 +62,7 @@ class Leader final : public Node {
     }
 
     Measurement& measurement_;
-    boost::asio::steady_timer timer_;  // the shard's own timers count whole milliseconds
+    std::unique_ptr<io::Timer> timer_;
     std::vector<Stream*> followers_;
     size_t missing_acks_ = 0;
 };

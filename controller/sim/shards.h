@@ -61,7 +61,7 @@ class SimShards : public io::Shards {
                                          base::Function<void()>) override {
             return std::make_unique<io::Timer>();
         }
-        boost::asio::io_context& context() override {
+        io::EventLoop& loop() override {
             CHECK(false) << "there is no event loop here";
             __builtin_unreachable();
         }

@@ -1,5 +1,6 @@
 #include "io/transport/acceptor.h"
 
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 
 #include <array>
@@ -7,6 +8,7 @@
 #include <utility>
 
 #include "base/contains.h"
+#include "io/event_loop.h"
 #include "io/host.h"
 #include "io/run_on.h"
 #include "io/tcp_stream.h"
@@ -36,13 +38,17 @@ base::Result<std::vector<std::string>> hosts_to_listen_on(const std::string& hos
 }  // namespace
 
 struct Acceptor::PendingConnection {
+    PendingConnection(io::Shard& shard, io::Descriptor accepted)
+        : socket(std::move(accepted)), watch(shard.loop()) {}
+
     /// Ends the wait for the first byte.
     void close() {
-        boost::system::error_code ignored;
-        socket.close(ignored);
+        watch.stop();
+        const io::Descriptor closed = std::move(socket);
     }
 
-    Socket socket;
+    io::Descriptor socket;
+    io::Watch watch;
     std::unique_ptr<io::Timer> timeout;
 };
 
@@ -62,7 +68,7 @@ base::Status Acceptor::listen(const std::vector<std::string>& hosts, uint16_t wa
     for (const std::string& host : hosts) {
         auto listener = io::listen(
             *shards_, host, listeners_.empty() ? wanted_port : port(),
-            [this](io::Shard&, Socket socket) { wait_for_first_byte(std::move(socket)); });
+            [this](io::Shard&, io::Descriptor socket) { wait_for_first_byte(std::move(socket)); });
         if (listener.ok()) {
             listeners_.push_back(*std::move(listener));
             continue;
@@ -81,39 +87,38 @@ Acceptor::~Acceptor() {
     shards_->stop();
 }
 
-void Acceptor::wait_for_first_byte(Socket socket) {
+void Acceptor::wait_for_first_byte(io::Descriptor socket) {
     // Evict the oldest connection, so that many silent connections can't lock out new ones.
     if (silent_.size() >= kMaxSilentConnections) {
         silent_.front()->close();
         silent_.pop_front();
     }
-    const auto pending =
-        std::make_shared<PendingConnection>(PendingConnection{std::move(socket), nullptr});
+    const auto pending = std::make_shared<PendingConnection>(shards_->at(0), std::move(socket));
+    if (!pending->watch.start(pending->socket.get()).ok()) return;
     silent_.push_back(pending);
     pending->timeout =
         shards_->at(0).after(options_.timeout, [pending = pending.get()] { pending->close(); });
-    pending->socket.async_wait(Socket::wait_read, [this, pending](const auto& error) {
+    pending->watch.when_readable([this, pending] {
         std::erase(silent_, pending);
         pending->timeout.reset();
-        if (!error) hand_over(pending->socket);
+        pending->watch.stop();
+        if (pending->socket.is_open()) hand_over(std::move(pending->socket));
     });
 }
 
-void Acceptor::hand_over(Socket& socket) {
+void Acceptor::hand_over(io::Descriptor socket) {
     std::array<std::byte, kPreviewBytes> preview{};
     const ssize_t size =
-        ::recv(socket.native_handle(), preview.data(), preview.size(), MSG_PEEK | MSG_DONTWAIT);
+        ::recv(socket.get(), preview.data(), preview.size(), MSG_PEEK | MSG_DONTWAIT);
     if (size <= 0) return;
     const auto first_bytes = base::View(preview).first(static_cast<size_t>(size));
-    boost::system::error_code ignored;  // a broken socket fails at its first read
     if (!is_tls(first_bytes)) {
         ++plaintext_connections_;
-        last_plaintext_peer_ = io::text_of(socket.remote_endpoint(ignored));
+        last_plaintext_peer_ = io::peer_of(socket.get());
     }
-    socket.native_non_blocking(true, ignored);
-    socket.set_option(boost::asio::ip::tcp::no_delay(true), ignored);
-    io::Descriptor released(socket.release(ignored));
-    if (released.is_open()) options_.handler(std::move(released), first_bytes);
+    // A broken socket fails at its first read.
+    io::set_socket_option(socket.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+    options_.handler(std::move(socket), first_bytes);
 }
 
 void Acceptor::warn() {

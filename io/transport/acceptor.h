@@ -1,5 +1,4 @@
 #pragma once
-#include <boost/asio/ip/tcp.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -40,13 +39,12 @@ class Acceptor {
     uint16_t port() const { return listeners_.front()->port(); }
 
   private:
-    using Socket = boost::asio::ip::tcp::socket;
     struct PendingConnection;
 
     explicit Acceptor(Options options) : options_(std::move(options)) {}
     base::Status listen(const std::vector<std::string>& hosts, uint16_t wanted_port);
-    void wait_for_first_byte(Socket);
-    void hand_over(Socket&);
+    void wait_for_first_byte(io::Descriptor socket);
+    void hand_over(io::Descriptor socket);
     void warn();
 
     Options options_;
