@@ -224,7 +224,7 @@ void ShareReader::add_results(const Acknowledgement& row, const kafka::Error& ca
             results_.back().error =
                 error("acknowledgement of " + partition_label(row.topic, row.partition) +
                           " at offset " + std::to_string(offset),
-                      cause);
+                      cause, "go on with poll(): the record may be delivered again, to any member");
     }
 }
 

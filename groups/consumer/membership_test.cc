@@ -158,6 +158,15 @@ TEST_F(ConsumerMembership, ASilentMemberIsRemovedAfterItsSession) {
     EXPECT_THAT(a.owned, SizeIs(4));
 }
 
+TEST_F(ConsumerMembership, AGrpcMemberHasAShorterSession) {
+    Client a{"a"}, b{"grpc:b"};
+    converge({&a, &b});
+    run(9, {&a});
+    EXPECT_THAT(a.owned, SizeIs(2));
+    run(1, {&a});
+    EXPECT_THAT(a.owned, SizeIs(4));
+}
+
 TEST_F(ConsumerMembership, AMemberThatDoesNotRevokeIsRemovedAlsoAfterAFailover) {
     Client a{"a"}, b{"b"};
     converge({&a});

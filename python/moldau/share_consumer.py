@@ -55,12 +55,13 @@ class ShareConsumer(Generic[Key, Value]):
     `group`: the share group. Its configs determine where it starts in a partition (share.auto.offset.reset, by default
         at the end), and how records are retried.
     `max_poll_records`: how many records are locked at once. All of them must be acknowledged within `lock_timeout`.
+    `max_block`: for how many seconds the constructor tries to reach a broker before it raises Error.
 
     Use a consumer from one thread at a time; any thread may close() it.
     """
 
     def __init__(self, brokers: str, *topics: str, group: str, tls: Tls | None = None, max_poll_records: int = 500,
-                 key_deserializer: Callable[[bytes], Key] | None = None,
+                 max_block: float = 60.0, key_deserializer: Callable[[bytes], Key] | None = None,
                  value_deserializer: Callable[[bytes], Value] | None = None) -> None:
         check_callable(key_deserializer=key_deserializer, value_deserializer=value_deserializer)
         check_topics(topics, "ShareConsumer")
@@ -69,6 +70,8 @@ class ShareConsumer(Generic[Key, Value]):
         if max_poll_records < 1:
             raise ValueError(f"max_poll_records is {max_poll_records}; give at least 1")
         self._cluster = Cluster(brokers, tls, long_polls=True)
+        # The reply lists the other brokers, which take over if this one fails.
+        self._cluster.call_with_retries("the brokers", "Metadata", {}, max_block)
         self._reader = ShareReader(self._cluster, group, topics, max_poll_records)
         self._deserialize = functools.partial(deserialize, key_deserializer=key_deserializer,
                                               value_deserializer=value_deserializer)

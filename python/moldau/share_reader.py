@@ -24,6 +24,7 @@ from moldau.messages import METHODS
 _MAX_WAIT_SECONDS = 1.0  # of one request; short, because commit() and close() wait for its reply
 _MAX_ACKNOWLEDGEMENTS = 2000  # keeps a request below the brokers' limit of 1 MiB
 _MAX_UNREPORTED_FAILURES = 10_000  # for a program that never calls commit()
+_EXPECT_REDELIVERY = "go on with poll(): the record may be delivered again, to any member"
 
 Place = tuple[str, int, int]  # topic, partition, offset
 
@@ -271,7 +272,8 @@ class ShareReader:
         for offset in range(row["first_offset"], row["last_offset"] + 1):
             if not self._committing and len(self._results) >= _MAX_UNREPORTED_FAILURES:
                 return
-            error = None if cause is None else cause.about(f"acknowledgement of {topic}-{partition} at offset {offset}")
+            error = None if cause is None else Error(
+                cause.code, cause.why, f"acknowledgement of {topic}-{partition} at offset {offset}", _EXPECT_REDELIVERY)
             self._results.append(AcknowledgeResult(topic, partition, offset, row["type"], error))
 
 

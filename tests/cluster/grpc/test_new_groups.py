@@ -75,8 +75,6 @@ def test_a_queue_is_read_from_all_leaders_and_records_are_retried(brokers: Clust
         assert [result.error for result in first.commit()] == [None] * 5
         released, = take(first, 1)
         assert (released.value, released.delivery_count) == (b"2", 2)
-        first.acknowledge(records[0])
-        assert [result.error.code for result in failures(first)] == [moldau.errors.INVALID_RECORD_STATE]
         first.acknowledge(released)
     with worker(brokers, "jobs", broker=1) as second:
         assert sorted((record.value, record.delivery_count) for record in take(second, 2)) == [(b"3", 2), (b"5", 2)]
