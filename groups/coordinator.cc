@@ -46,13 +46,15 @@ class Coordinator::Records final : public coordination::ReplayBuffer {
 };
 
 Coordinator::Coordinator(int32_t index, std::unique_ptr<CoordinatorLog> log, io::Shards& shards,
-                         const Config& config, const Topics& topics, Environment& environment)
+                         const Config& config, const Topics& topics, Environment& environment,
+                         Rebalances& rebalances)
     : PartitionCoordinator({.topic = metadata::offsets_topic, .contents = "groups"}, index,
                            std::move(log), shards, config.load_buffer_bytes),
       config_(config),
       topics_(topics),
       environment_(environment),
-      groups_(std::make_unique<Groups>(config, topics.cluster(shard()))) {}
+      groups_(std::make_unique<Groups>(config, topics.cluster(shard()))),
+      rebalances_(rebalances) {}
 
 void Coordinator::unload(ErrorCode why) {
     auto refused = groups_->end(environment_.now(), why);

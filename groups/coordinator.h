@@ -44,7 +44,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     using Reply = base::Function<void(Response)>;
 
     Coordinator(int32_t index, std::unique_ptr<CoordinatorLog>, io::Shards&, const Config&,
-                const Topics&, Environment&);
+                const Topics&, Environment&, Rebalances&);
 
     void join(const kafka::JoinGroupRequest&, Caller, Reply<kafka::JoinGroupResponse>);
     void sync(const kafka::SyncGroupRequest&, int16_t version, Reply<kafka::SyncGroupResponse>);
@@ -80,7 +80,6 @@ class Coordinator final : public coordination::PartitionCoordinator {
     void topic_deleted(const std::string& topic, const base::Uuid& id);
 
     const Groups& groups() const { return *groups_; }
-    const Rebalances& rebalances() const { return rebalances_; }
 
   private:
     class Records;
@@ -120,7 +119,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     std::unique_ptr<Groups> groups_;
     size_t foreign_ = 0;  // records of kinds that are not served here, skipped
 
-    Rebalances rebalances_ = {};  // of all incarnations
+    Rebalances& rebalances_;  // of the shard
 
     RequestId last_request_ = 0;
     std::map<RequestId, base::Function<void(Answer::Body)>> waiting_;

@@ -31,12 +31,14 @@ Coordinators::Coordinators(io::Shards& shards, const Config& config, const Topic
                            std::unique_ptr<Environment> environment)
     : Directory(shards,
                 [this](int32_t index, std::unique_ptr<CoordinatorLog> log) {
+                    auto& rebalances = rebalances_[log->shard().index()];
                     return std::make_shared<Coordinator>(index, std::move(log), shards_, config_,
-                                                         topics_, *environment_);
+                                                         topics_, *environment_, rebalances);
                 }),
       config_(config),
       topics_(topics),
-      environment_(environment ? std::move(environment) : std::make_unique<RealEnvironment>()) {}
+      environment_(environment ? std::move(environment) : std::make_unique<RealEnvironment>()),
+      rebalances_(shards.count()) {}
 
 Caller Coordinators::caller_of(ClientContext client, bool needs_member_id) {
     Caller caller{.version = client.api_version,
@@ -268,11 +270,7 @@ void Coordinators::each_replayed(const io::Shard& here,
 }
 
 Rebalances Coordinators::rebalances(const io::Shard& here) const {
-    Rebalances sum = {};
-    for (const auto& [index, coordinator] : on(here))
-        for (size_t type = 0; type < sum.size(); ++type)
-            sum[type] += coordinator->rebalances()[type];
-    return sum;
+    return rebalances_[here.index()];
 }
 
 void Coordinators::topic_deleted(const std::string& topic, const base::Uuid& id) {

@@ -90,7 +90,7 @@ class Coordinators : public coordination::Directory<Coordinator> {
     /// The same with those that follow closely, and each one's partition of the offsets topic.
     void each_replayed(const io::Shard& here,
                        const std::function<void(int32_t index, const Groups&)>& visit) const;
-    /// The sum over the coordinators of this shard; call on it.
+    /// Those of all coordinators that this shard has had; call on it.
     Rebalances rebalances(const io::Shard& here) const;
     /// The topic is gone: so are all positions in it.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
@@ -110,6 +110,7 @@ class Coordinators : public coordination::Directory<Coordinator> {
     const Config config_;
     const Topics& topics_;
     std::unique_ptr<Environment> environment_;
+    std::vector<Rebalances> rebalances_;  // by shard
 };
 
 }  // namespace groups

@@ -42,6 +42,7 @@ struct Member {
     base::InstantMs rebalance_deadline = no_alarm;
     base::InstantMs heartbeat_due = 0;
     base::InstantMs waiting_since = no_alarm;  // for partitions, a target or its pattern
+    base::InstantMs spread_until = 0;          // when its first heartbeat after a wait is due
 };
 
 /// A group of the consumer protocol (KIP-848), which may also have classic members. Pure.

@@ -67,13 +67,27 @@ TEST_F(ConsumerMembership, AWaitingMemberHeartbeatsSoonAndThenLessOften) {
     pass(8'000);
     EXPECT_EQ(beat(b).heartbeat_interval_ms, 1'000);
     converge({&a, &b});
+    pass(5'000);
     EXPECT_EQ(beat(b).heartbeat_interval_ms, 5'000);
+}
+
+TEST_F(ConsumerMembership, MembersThatWaitedTogetherDoNotHeartbeatTogether) {
+    cluster.set_topic("t", 40);
+    std::vector<Client> clients(40);
+    for (size_t i = 0; i < clients.size(); ++i) clients[i].id = "member-" + std::to_string(i);
+    for (int round = 0; round < 4; ++round)
+        for (auto& client : clients) beat(client);
+    ASSERT_EQ(consumers().state_name(), "Stable");
+    std::set<int32_t> seconds;
+    for (auto& client : clients) seconds.insert(beat(client).heartbeat_interval_ms / 1'000);
+    EXPECT_THAT(seconds, testing::IsSupersetOf({0, 1, 2, 3, 4}));
 }
 
 TEST_F(ConsumerMembership, PartitionsAreTakenFromTheMemberThatIsDueFirst) {
     for (const bool a_is_first : {true, false}) {
         Client a{"a"}, b{"b"}, c{"c"};
         converge({&a, &b});
+        pass(5'000);
         beat(a_is_first ? a : b);
         pass(2'000);
         beat(a_is_first ? b : a);

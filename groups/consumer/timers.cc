@@ -42,6 +42,10 @@ int32_t Group::next_interval_ms(Entry& entry, Now now) const {
     } else if (std::exchange(member.waiting_since, no_alarm) != no_alarm) {
         // Waits tend to end together. Spread the heartbeats again, so that one is always due soon.
         interval = static_cast<int64_t>(hash_of(entry.first) % static_cast<uint64_t>(normal));
+        member.spread_until = now.instant + interval;
+    } else if (member.spread_until > now.instant + min_interval_ms) {
+        // It acknowledges its new partitions at once, which must not undo that.
+        interval = member.spread_until - now.instant;
     }
     return static_cast<int32_t>(std::min(std::max(interval, min_interval_ms), normal));
 }

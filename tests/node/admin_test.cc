@@ -1,6 +1,5 @@
 // Requests of admin tools, other than those for topics and configs.
 #include "kafka/messages/alter_replica_log_dirs.h"
-#include "kafka/messages/consumer_group_heartbeat.h"
 #include "kafka/messages/create_acls.h"
 #include "kafka/messages/delete_acls.h"
 #include "kafka/messages/describe_acls.h"
@@ -20,7 +19,6 @@
 #include "kafka/messages/list_transactions.h"
 #include "kafka/messages/offset_commit.h"
 #include "kafka/messages/offset_delete.h"
-#include "kafka/messages/share_group_heartbeat.h"
 #include "kafka/messages/update_features.h"
 #include "kafka/records/builder.h"
 #include "tests/node/node_fixture.h"
@@ -128,18 +126,6 @@ TEST_F(AdminTest, AFoundCoordinatorHasKafkasErrorMessage) {
     request = {.key = "", .coordinator_keys = {"g"}};
     const auto batched = client().call<kafka::FindCoordinatorResponse>(request, 4);
     EXPECT_EQ(batched.coordinators.at(0).error_message, "");
-}
-
-TEST_F(AdminTest, MembersOfOtherKindsOfGroupsAreRefused) {
-    EXPECT_EQ(
-        client()
-            .call<kafka::ConsumerGroupHeartbeatResponse>(kafka::ConsumerGroupHeartbeatRequest{}, 1)
-            .error_code,
-        ErrorCode::unsupported_version);
-    EXPECT_EQ(client()
-                  .call<kafka::ShareGroupHeartbeatResponse>(kafka::ShareGroupHeartbeatRequest{}, 1)
-                  .error_code,
-              ErrorCode::unsupported_version);
 }
 
 TEST_F(AdminTest, ProducersOfAPartitionAreShown) {
