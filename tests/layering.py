@@ -52,7 +52,7 @@ ROOMS = {
         ("any_group",),
         ("groups",),
         ("classic_requests", "commits", "consumer_requests", "coordinator", "group_fixture", "journal", "sim"),
-        ("coordinator_requests", "coordinators", "mutants", "share_requests"),
+        ("consumer_fixture", "coordinator_requests", "coordinators", "mutants", "share_requests"),
         ("coordinator_fixture",),
     ],
     "broker": [
