@@ -66,7 +66,7 @@ class ShareLeaders : public testing::Test {
             if (!result.ok()) return std::string(kafka::name(result.error().code));
             fetched = *std::move(result);
             shards.settle();
-        } while (woken);
+        } while (woken && fetched.acquired.empty());
         return text_of(fetched.acquired);
     }
     void acknowledge(std::string_view member, const Acknowledgement& range) {
