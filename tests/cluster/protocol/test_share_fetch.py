@@ -1,12 +1,11 @@
 """The records of a share group on three brokers: ShareFetch, ShareAcknowledge and dead letters."""
 
-import base64
-
 from tests.cluster.conftest import OPEN_AND_SECURE
 from tests.harness.waiting import wait_until
 from tests.support import calls
 from tests.support.cluster_state import ALL
 from tests.support.share import ACCEPT, REJECT, RELEASE, Member
+from tests.support.share_group import Group
 from tests.support.web import Metrics
 from tests.support.wire import Body
 
@@ -28,22 +27,13 @@ def set_group_configs(cluster, configs):
 def start(cluster, *settings):
     """Broker 1 leads `jobs`, which has ten records. Returns the topic's id."""
     cluster.start("--set=share.coordinator.state.topic.num.partitions=1", "--set=balancer.enable=false",
-                  "--set=share.coordinator.write.timeout.ms=50000", *settings)
+                  "--set=share.coordinator.write.timeout.ms=50000", "--set=offsets.topic.num.partitions=1", *settings)
     with cluster.connect() as connection:
         calls.create_on(connection, "jobs", [1, 2, 0])
     cluster.produce("jobs", [f"job-{i}" for i in range(10)])
-    name = cluster("topic", "describe", "jobs", "-o", "json").json[0]["id"]
-    topic = base64.urlsafe_b64decode(name + "==")
-
-    def initialized(broker):
-        with cluster.connect(broker) as connection:
-            connection.call(Body("FindCoordinator", 6).i8(2).array([f"{GROUP}:{name}:0"], Body.string).tags())
-            body = Body("InitializeShareGroupState", 0).string(GROUP).length(1).raw(topic)
-            answer = connection.call(body.length(1).i32(0, 1).i64(0).tags().tags().tags())
-            answer.length(), answer.take(16), answer.length(), answer.i32()
-            return answer.i16() == 0
-    wait_until(lambda: any(initialized(broker) for broker in ALL), "the group's state is initialized")
-    return topic
+    set_group_configs(cluster, {"share.auto.offset.reset": "earliest", "errors.deadletterqueue.topic.name": "dlq.jobs",
+                                "errors.deadletterqueue.copy.record.enable": "true"})
+    return Group(cluster, GROUP).join("jobs")
 
 
 @OPEN_AND_SECURE
@@ -51,8 +41,6 @@ def test_a_new_leader_continues_the_deliveries_and_the_dead_letters(three):
     topic = start(three)
     with three.connect() as connection:
         calls.create_on(connection, "dlq.jobs", [0, 2])
-    set_group_configs(three, {"errors.deadletterqueue.topic.name": "dlq.jobs",
-                              "errors.deadletterqueue.copy.record.enable": "true"})
     with three.connect(0) as connection:
         moved = Member(connection, GROUP, "ann", topic).fetch()
         assert (moved.error, moved.leader) == (NOT_LEADER, 1)
@@ -78,11 +66,15 @@ def test_a_new_leader_continues_the_deliveries_and_the_dead_letters(three):
             wait_until(lambda: Metrics(three, 2)("moldau_share_lag", **labels) == 0, "the group has no lag")
             assert Metrics(three, 2)("moldau_share_dead_letters_total", sharegroup=GROUP) == 1
 
+        group = Group(three, GROUP)
+        group.heartbeat(-1)
+        assert group.alter("jobs", 7) == 0
+        assert Member(connection, GROUP, "bob", topic).fetch().acquired == [(7, 9, 1)]
+
 
 def test_sessions_work_behind_one_address_and_end_with_their_connection(three):
     topic = start(three, f"--set=single.endpoint={three.address()}",
                   "--set=errors.deadletterqueue.auto.create.topics.enable=true")
-    set_group_configs(three, {"errors.deadletterqueue.topic.name": "dlq.jobs"})
     with three.connect(2) as other:
         bob = Member(other, GROUP, "bob", topic)
         with three.connect(0) as connection:
