@@ -19,7 +19,10 @@ class Group:
     def __post_init__(self) -> None:
         def coordinates(broker: int) -> bool:
             self.coordinator = broker
-            return self.describe()[0] not in RETRIABLE
+            try:
+                return self.describe()[0] not in RETRIABLE
+            except ConnectionRefusedError:  # the test has killed that broker
+                return False
         with self.cluster.connect() as connection:  # creates __consumer_offsets
             connection.call(Body("FindCoordinator", 1).string(self.name).i8(0))
         wait_until(lambda: any(map(coordinates, ALL)), "the group has a coordinator")

@@ -39,8 +39,6 @@ def start(cluster, *settings):
 @OPEN_AND_SECURE
 def test_a_new_leader_continues_the_deliveries_and_the_dead_letters(three):
     topic = start(three)
-    with three.connect() as connection:
-        calls.create_on(connection, "dlq.jobs", [0, 2])
     with three.connect(0) as connection:
         moved = Member(connection, GROUP, "ann", topic).fetch()
         assert (moved.error, moved.leader) == (NOT_LEADER, 1)
@@ -50,21 +48,22 @@ def test_a_new_leader_continues_the_deliveries_and_the_dead_letters(three):
         assert fetched.acquired == [(0, 9, 1)]
         assert b"job-9" in fetched.records
         assert ann.acknowledge((0, 2, ACCEPT), (3, 3, REJECT), (4, 5, RELEASE), (8, 9, ACCEPT)) == 0
-        # The topic does not accept dead letters yet, so offset 3 is left to the next leader.
-        assert three.consume("dlq.jobs") == []
-        three.local("kill", 1)
-    with three.connect(2) as connection:
-        wait_until(lambda: calls.leaders(connection, "jobs") == [2], "broker 2 leads")
+        three.local("kill", 1)  # there is no dead-letter topic yet, so offset 3 is left to the next leader
+    with three.connect() as connection:
+        [leader] = wait_until(lambda: {0, 2} & {calls.leaders(connection, "jobs")[0]}, "another broker leads")
+        calls.create_on(connection, "dlq.jobs", [2 - leader, leader])
+    with three.connect(leader) as connection:
         ann = Member(connection, GROUP, "ann", topic)
-        assert wait_until(lambda: ann.fetch().acquired, "broker 2 serves") == [(4, 5, 2), (6, 7, 1)]
+        assert wait_until(lambda: ann.fetch().acquired, "the new leader serves") == [(4, 5, 2), (6, 7, 1)]
         assert ann.acknowledge((8, 8, ACCEPT)) == INVALID_RECORD_STATE
+        assert three.consume("dlq.jobs") == []
         three("topic", "alter", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true")
         assert ann.acknowledge((4, 7, ACCEPT)) == 0
         assert wait_until(lambda: three.consume("dlq.jobs"), "the dead letter is written") == ["job-3"]
         if not three.secure:
             labels = {"sharegroup": GROUP, "topic": "jobs", "partition": "0"}
-            wait_until(lambda: Metrics(three, 2)("moldau_share_lag", **labels) == 0, "the group has no lag")
-            assert Metrics(three, 2)("moldau_share_dead_letters_total", sharegroup=GROUP) == 1
+            wait_until(lambda: Metrics(three, leader)("moldau_share_lag", **labels) == 0, "the group has no lag")
+            assert Metrics(three, leader)("moldau_share_dead_letters_total", sharegroup=GROUP) == 1
 
         group = Group(three, GROUP)
         group.heartbeat(-1)
