@@ -9,6 +9,7 @@
 namespace share::state {
 namespace {
 
+// Kafka 4.4.0's own classes write the same bytes.
 const Key recorded_key{"g", {{1, 2}, 3}};
 const std::string key_hex =
     "000167"

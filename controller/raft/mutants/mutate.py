@@ -49,6 +49,7 @@ def main():
         texts[mutant["file"]] = replaced(texts[mutant["file"]], number, mutant)
     for name, text in texts.items():
         prelude = f"namespace {namespace} {{ extern int mutant; }}\n#line 1\n"
+        (output / name).parent.mkdir(exist_ok=True)
         (output / name).write_text(prelude + text, encoding="utf-8")
     (output / "mutants.inc").write_text("".join(
         f'{{"{m["name"]}", {m.get("seed", 0)}, "{m.get("script", "")}"}},\n' for m in mutants))

@@ -1,0 +1,220 @@
+#include "share/sim/ghost.h"
+
+#include <algorithm>
+
+namespace share::sim {
+
+namespace {
+
+/// The longest pause of a share partition after failed writes.
+constexpr base::InstantMs max_retry_delay_ms = 5000;
+
+template <class T>
+T& grown_to(std::vector<T>& by_offset, base::Offset offset) {
+    const auto index = static_cast<size_t>(offset);
+    if (index >= by_offset.size()) by_offset.resize(index + 1);
+    return by_offset[index];
+}
+
+}  // namespace
+
+void Ghost::violate(const std::string& rule, base::Offset offset) {
+    if (violation_) return;
+    violation_ = "t=" + std::to_string(world_.now()) + ": " + rule + " (offset " +
+                 std::to_string(offset) + ")";
+}
+
+Ghost::History& Ghost::history(int32_t state_epoch, base::Offset offset) {
+    return grown_to(generations_[state_epoch].records, offset);
+}
+
+void Ghost::configured(const config::ShareGroupSettings& settings) {
+    settings_ = settings;
+    min_delivery_limit_ = std::min(min_delivery_limit_, settings.delivery_count_limit);
+    always_dead_letters_ = always_dead_letters_ && !settings.dead_letter_topic.empty();
+    always_pauses_ = always_pauses_ && settings.redelivery_backoff_ms > 0;
+}
+
+Ghost::Tenure Ghost::loaded(base::LeaderEpoch epoch, int32_t state_epoch,
+                            const SharePartition& partition) {
+    const auto start = partition.start_offset();
+    // Stored records may be acquired whatever the limit.
+    const int64_t max_locks =
+        settings_.max_record_locks + Topic::max_batch_records + partition.records().end() - start;
+    return {{epoch, ++tenures_}, state_epoch, start, start, max_locks, {}};
+}
+
+// ------------------------------------------------------------------------------------ delivery
+
+void Ghost::acquired(Tenure& tenure, const AcquireOptions& options,
+                     std::span<const AcquiredRecords> acquired) {
+    int64_t total = 0;
+    for (const auto& some : acquired) total += some.size();
+    for (const auto& some : acquired) {
+        if (options.record_limit && total > options.max_records)
+            violate("more records than the consumer's limit", some.first_offset);
+        if (some.delivery_count > 2 && some.delivery_count == settings_.delivery_count_limit &&
+            total > 1)
+            violate("the last attempt is not delivered alone", some.first_offset);
+        auto& first_offset = generations_[tenure.state_epoch].first_offset;
+        if (!first_offset) first_offset = tenure.first_start;
+        for (auto offset = some.first_offset; offset <= some.last_offset; ++offset)
+            delivered(tenure, offset, some.delivery_count, options.member);
+    }
+}
+
+void Ghost::delivered(Tenure& tenure, base::Offset offset, int16_t count, std::string_view member) {
+    if (offset < topic_.start || offset >= topic_.end() || !topic_.batch_of(offset).deliverable)
+        return violate("delivered a record that is deleted, aborted or not there", offset);
+    auto& lock = grown_to(tenure.locks, offset);
+    auto& record = history(tenure.state_epoch, offset);
+    if (!lock.member.empty()) violate("a record has two holders", offset);
+    if (world_.now() < lock.paused_until && always_pauses_)
+        violate("delivered again before the end of the backoff", offset);
+    if (record.finished_by && *record.finished_by <= tenure.rank)
+        violate("delivered again after a confirmed accept or reject", offset);
+    if (count > settings_.delivery_count_limit) violate("delivered beyond the limit", offset);
+    if (count > ++record.deliveries || (lock.count > 0 && count != lock.count + 1))
+        violate("the delivery count is not the number of deliveries", offset);
+    for (const auto& [rank, released] : record.releases)
+        if (rank <= tenure.rank && count <= released)
+            violate("a confirmed delivery count was forgotten", offset);
+    record.max_count = std::max(record.max_count, count);
+    record.last_delivered_by = std::max(record.last_delivered_by, std::optional(tenure.rank));
+    lock = {.member = std::string(member),
+            .deadline = world_.now() + settings_.record_lock_duration_ms,
+            .count = count};
+}
+
+// ---------------------------------------------------------------------------- acknowledgements
+
+bool Ghost::holds(Tenure& tenure, const std::string& member, base::Offset offset) const {
+    const auto& lock = grown_to(tenure.locks, offset);
+    return lock.member == member && lock.write == kNoWrite;
+}
+
+void Ghost::acknowledged(Tenure& tenure, const std::string& member,
+                         std::span<const Acknowledgement> acknowledgements,
+                         const kafka::Outcome<WriteId>& outcome) {
+    bool is_entitled = true;
+    for (const auto& [first, last, type] : acknowledgements)
+        for (auto offset = std::max(first, tenure.start); offset <= last; ++offset) {
+            const bool is_held = holds(tenure, member, offset);
+            auto& lock = grown_to(tenure.locks, offset);
+            is_entitled = is_entitled && is_held && lock.deadline > world_.now();
+            if (!outcome) continue;
+            if (!is_held)
+                violate("applied the acknowledgement of a member without the lock", offset);
+            if (type == AcknowledgeType::renew) {
+                lock.deadline = world_.now() + settings_.record_lock_duration_ms;
+                continue;
+            }
+            if (*outcome == kNoWrite) violate("confirmed without a write", offset);
+            lock.write = *outcome;
+            lock.type = type;
+            auto& record = history(tenure.state_epoch, offset);
+            if (type == AcknowledgeType::reject) record.rejected = true;
+            else if (type != AcknowledgeType::release) record.accepted = true;
+        }
+    if (is_entitled && !outcome)
+        violate("refused the holder's acknowledgement", acknowledgements.front().first_offset);
+}
+
+void Ghost::session_ended(Tenure& tenure, const std::string& member) const {
+    for (auto& lock : tenure.locks)
+        if (lock.member == member) lock.deadline = std::min(lock.deadline, world_.now());
+}
+
+void Ghost::confirm(const Tenure& tenure, base::Offset offset, AcknowledgeType type) {
+    if (type == AcknowledgeType::release) return;
+    auto& record = history(tenure.state_epoch, offset);
+    if (record.last_delivered_by > tenure.rank && offset >= topic_.start)
+        violate("a deposed leader confirmed a record that its successor has delivered", offset);
+    record.finished_by = std::min(record.finished_by.value_or(tenure.rank), tenure.rank);
+}
+
+void Ghost::write_done(Tenure& tenure, const StateWrite& write, bool succeeded) {
+    for (const auto& batch : write.batches)
+        for (auto offset = batch.first_offset; succeeded && offset <= batch.last_offset; ++offset) {
+            if (batch.state != DeliveryState::available) continue;
+            auto& lock = grown_to(tenure.locks, offset);
+            const bool was_released =
+                lock.write == write.id && lock.type == AcknowledgeType::release;
+            if (!was_released && lock.deadline > world_.now())
+                violate("a lock expired early", offset);
+            history(tenure.state_epoch, offset).releases.emplace_back(tenure.rank, lock.count);
+            const int64_t pause = int64_t{settings_.redelivery_backoff_ms}
+                                  << std::max(lock.count - 1, 0);
+            lock.member.clear();
+            lock.paused_until =
+                world_.now() + std::min<int64_t>(pause, settings_.redelivery_backoff_max_ms);
+        }
+    for (base::Offset offset = 0; offset < std::ssize(tenure.locks); ++offset) {
+        auto& lock = grown_to(tenure.locks, offset);
+        if (lock.write != write.id) continue;
+        lock.write = kNoWrite;
+        if (!succeeded) {
+            ++tenure.max_locks;  // another may have been granted in its place
+            continue;
+        }
+        lock.member.clear();
+        confirm(tenure, offset, lock.type);
+    }
+}
+
+// -------------------------------------------------------------------------------------- states
+
+bool Ghost::is_undeliverable(const History& record) const {
+    return record.rejected || record.max_count >= min_delivery_limit_;
+}
+
+void Ghost::dead_lettered(const Tenure& tenure, base::Offset offset) {
+    auto& record = history(tenure.state_epoch, offset);
+    if (!is_undeliverable(record)) violate("a dead letter for a deliverable record", offset);
+    record.dead_lettered = true;
+}
+
+void Ghost::inspect(Tenure& tenure, const SharePartition& partition, size_t writes_in_flight) {
+    if (partition.start_offset() < tenure.start)
+        violate("the leader's start offset fell", partition.start_offset());
+    tenure.start = partition.start_offset();
+    const auto timer = partition.next_deadline();
+    int64_t locked = 0;
+    for (const auto& range : partition.records().all()) {
+        if (range.pending() && writes_in_flight == 0)
+            violate("a change waits for a write that is not sent", range.first);
+        if (range.state != DeliveryState::acquired || range.pending()) continue;
+        locked += range.size();
+        const auto deadline = grown_to(tenure.locks, range.first).deadline;
+        if (!timer || *timer > std::max(deadline, world_.now() + max_retry_delay_ms))
+            violate("an acquired record has no timer", range.first);
+    }
+    if (locked > tenure.max_locks) violate("too many locks", tenure.start);
+}
+
+void Ghost::check_finished(int32_t state_epoch, base::Offset first, base::Offset last) {
+    if (last >= topic_.end()) return violate("finished a record that is not there", last);
+    for (auto offset = std::max(first, topic_.start); offset <= last; ++offset) {
+        const auto& record = history(state_epoch, offset);
+        if (record.accepted || !topic_.batch_of(offset).deliverable) continue;
+        if (!is_undeliverable(record)) violate("a record is lost", offset);
+        if (always_dead_letters_ && !record.dead_lettered)
+            violate("archived without its dead letter", offset);
+    }
+}
+
+void Ghost::stored(const State& state) {
+    auto& generation = generations_[state.state_epoch];
+    if (state.start_offset < generation.stored_start)
+        violate("the stored start offset fell", state.start_offset);
+    if (generation.first_offset)
+        check_finished(state.state_epoch,
+                       std::max(*generation.first_offset, generation.stored_start),
+                       state.start_offset - 1);
+    generation.stored_start = state.start_offset;
+    for (const auto& batch : state.batches)
+        if (is_complete(batch.state))
+            check_finished(state.state_epoch, batch.first_offset, batch.last_offset);
+}
+
+}  // namespace share::sim
