@@ -75,7 +75,7 @@ def test_a_client_finds_the_coordinator(cluster):
         assert summary(connection, topic) == {(0, 1, -1, 10, 0)}
         assert call(connection, "DeleteShareGroupState", topic, lambda b: b) == {(0,)}
         assert read_state(connection, topic, 5) == {(INVALID_REQUEST,)}
-        cluster("topic", "delete", "jobs", "--yes")
+        cluster("topic", "delete", "jobs")
         assert initialize(connection, topic, 1, 10) == {(UNKNOWN_TOPIC,)}
 
 
