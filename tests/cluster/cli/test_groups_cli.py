@@ -25,6 +25,8 @@ def groups(tmp_path_factory):
     cluster = Cluster(tmp_path_factory.mktemp("groups") / "cluster", brokers=len(BROKERS))
     cluster.start("--set=console.write=true", "--set=offsets.topic.num.partitions=3",
                   "--set=share.coordinator.state.topic.num.partitions=3",
+                  "--set=group.consumer.session.timeout.ms=600000",
+                  "--set=group.consumer.max.session.timeout.ms=600000",
                   "--set=group.consumer.assignment.interval.ms=0", "--set=group.share.assignment.interval.ms=0")
     yield cluster
     cluster.close()
@@ -193,4 +195,4 @@ def test_a_queue_is_read_on_after_a_broker_is_killed(groups):
                 seen.add(line.strip())
         finally:
             consumer.terminate()
-    assert consumer.returncode == OK
+        assert consumer.wait(TIMEOUT_SECONDS) == OK
