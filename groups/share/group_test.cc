@@ -155,14 +155,30 @@ TEST_F(ShareGroupTest, RepeatsALostCallWithAHigherEpoch) {
     EXPECT_THAT(shared().state_partitions().initialized, IsEmpty());
 }
 
-TEST_F(ShareGroupTest, RepeatsOnlyTheFailedPartOfACall) {
+TEST_F(ShareGroupTest, RepeatsAllOfANewTopicIfAPartitionFails) {
     auto call = beat(ann).call;
     call.partitions.at(1).error = ErrorCode::coordinator_not_available;
     finish(call);
     EXPECT_FALSE(beat(ann).call.is_due());
-    EXPECT_EQ(ann.assigned, (PartitionSet{{topic, 0}}));
+    EXPECT_THAT(ann.assigned, IsEmpty());
     pass(500);
-    EXPECT_EQ(partitions_of(beat(ann).call), (PartitionSet{{topic, 1}}));
+    call = beat(ann).call;
+    EXPECT_EQ(partitions_of(call), both());
+    for (const auto& p : call.partitions) EXPECT_EQ(p.start_offset, -1);
+}
+
+TEST_F(ShareGroupTest, ReadsAddedPartitionsFromTheirStart) {
+    enter(ann);
+    cluster.set_topic("t", 4);
+    auto call = beat(ann).call;
+    EXPECT_EQ(partitions_of(call), (PartitionSet{{topic, 2}, {topic, 3}}));
+    for (const auto& p : call.partitions) EXPECT_EQ(p.start_offset, 0);
+    call.partitions.at(1).error = ErrorCode::coordinator_not_available;
+    finish(call);
+    fail_over();
+    call = beat(ann).call;
+    EXPECT_EQ(partitions_of(call), (PartitionSet{{topic, 3}}));
+    EXPECT_EQ(call.partitions.at(0).start_offset, 0);
 }
 
 TEST_F(ShareGroupTest, ANewCoordinatorInitializesOnlyWhatIsUnfinished) {

@@ -23,11 +23,28 @@ void erase_topics(PartitionSet& partitions, Predicate erased) {
     std::erase_if(partitions, [&](const auto& partition) { return erased(partition.topic); });
 }
 
+std::set<base::TopicId> failed_topics(const StateCall& call) {
+    std::set<base::TopicId> failed;
+    for (const auto& p : call.partitions)
+        if (p.error != ErrorCode::none) failed.insert(p.partition.topic);
+    return failed;
+}
+
+/// As in Kafka, share.auto.offset.reset applies only to a topic that is new to the group. A
+/// partition that is added later is read from its start, so that none of its records is skipped.
+base::Offset initial_offset(const StatePartitions& state, const base::TopicId& topic) {
+    const auto first = std::ranges::lower_bound(state.initialized, base::TopicPartition{topic, 0});
+    return first != state.initialized.end() && first->topic == topic ? 0 : -1;
+}
+
 /// Returns whether any partition has become usable.
 bool note_initialized(StatePartitions& state, const StateCall& call) {
+    const auto failed = failed_topics(call);
     PartitionSet done;
+    // A new topic counts only as a whole, or the retry would take the rest for added partitions.
     for (const auto& p : call.partitions)
-        if (p.error == ErrorCode::none) done.push_back(p.partition);
+        if (p.start_offset < 0 ? !failed.contains(p.partition.topic) : p.error == ErrorCode::none)
+            done.push_back(p.partition);
     const size_t before = state.initialized.size();
     // One that has failed stays listed, as its state may exist nevertheless.
     std::erase_if(state.initializing, [&](const auto& partition) { return has(done, partition); });
@@ -38,8 +55,7 @@ bool note_initialized(StatePartitions& state, const StateCall& call) {
 void note_removed(StatePartitions& state, const StateCall& call) {
     std::set<base::TopicId> removed;
     for (const auto& p : call.partitions) removed.insert(p.partition.topic);
-    for (const auto& p : call.partitions)
-        if (p.error != ErrorCode::none) removed.erase(p.partition.topic);
+    for (const auto& topic : failed_topics(call)) removed.erase(topic);
     std::erase_if(state.deleting, [&](const auto& topic) { return removed.contains(topic); });
 }
 
@@ -104,7 +120,8 @@ StateCall Group::initialize_subscribed(bool epoch_is_new, Turn& turn) {
         if (const auto topic = cluster().topic(name))
             for (auto index = initialized_count(topic->id); index < topic->partitions; ++index)
                 if (!has(state_partitions().initialized, {topic->id, index}))
-                    missing.push_back({{topic->id, index}});
+                    missing.push_back(
+                        {{topic->id, index}, initial_offset(state_partitions(), topic->id)});
     if (missing.empty()) {
         write_state(state_partitions(), turn);
         initialized_at_ = {cluster().version(), epoch()};
@@ -175,9 +192,7 @@ StateCall Group::finish(StateCall call, Turn& turn) {
     else assignable = note_initialized(next, call);
     write_state(std::move(next), turn);
     if (assignable && !is_empty()) bump_epoch("share partitions initialized", turn);
-    const auto failed = [](const auto& p) { return p.error != ErrorCode::none; };
-    if (std::ranges::any_of(call.partitions, failed))
-        retry_at_ = turn.now.instant + retry_backoff_ms;
+    if (!failed_topics(call).empty()) retry_at_ = turn.now.instant + retry_backoff_ms;
     return call;
 }
 
