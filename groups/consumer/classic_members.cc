@@ -43,6 +43,9 @@ void Group::join(const kafka::JoinGroupRequest& request, const Caller& caller, T
     const auto reject = [&](ErrorCode error, const std::string& id) {
         turn.answer(caller.request, kafka::JoinGroupResponse{.error_code = error, .member_id = id});
     };
+    // As in Kafka, group.consumer.migration.policy=disabled keeps the protocols apart.
+    if (!settings().may_upgrade && !settings().may_downgrade)
+        return reject(ErrorCode::inconsistent_group_protocol, request.member_id);
     Update next{.member_id = member_id};
     if (instance_id && unknown) {
         if (const auto* holder = static_member(*instance_id)) next.replaces = holder->first;
