@@ -60,11 +60,12 @@ class GroupTest : public testing::Test {
         std::vector<std::string> protocols{"range"};
         std::string metadata = "m";
         std::string type = "consumer";
+        int32_t session_timeout_ms = 10'000;
     };
     RequestId join(const Who& who) {
         kafka::JoinGroupRequest request;
         request.group_id = "g";
-        request.session_timeout_ms = 10'000;
+        request.session_timeout_ms = who.session_timeout_ms;
         request.rebalance_timeout_ms = 30'000;
         request.member_id = who.member;
         request.group_instance_id = who.instance;

@@ -3,45 +3,7 @@
 namespace groups {
 namespace {
 
-class Migration : public ConsumerGroupTest {
-  protected:
-    static std::string text(const base::Bytes& b) { return std::string(base::as_text(b)); }
-    /// Version 3 needs no round trip for the member id.
-    static Who classic_member(std::string id = "", std::optional<std::string> instance = {}) {
-        return {.member = std::move(id),
-                .instance = std::move(instance),
-                .version = 3,
-                .metadata = text(kafka::subscription({"t"}))};
-    }
-    /// A stable classic group, whose one member has all partitions.
-    std::string classic_group(const std::string& assignment = text(
-                                  kafka::assignment({{"t", 0}, {"t", 1}, {"t", 2}, {"t", 3}}))) {
-        const auto request = join(classic_member());
-        pass(3'000);
-        auto id = joined(request).member_id;
-        sync(id, 1, {{id, assignment}});
-        persist_all();
-        return id;
-    }
-    /// Joins and syncs in a consumer group. Returns the number of its partitions.
-    size_t rejoin(const Who& who) {
-        const auto request = join(who);
-        persist_all();
-        const auto& response = joined(request);
-        const auto synced = sync(response.member_id, response.generation_id);
-        EXPECT_EQ(sync_error(synced), ErrorCode::none);
-        return kafka::assigned_partitions(answer<kafka::SyncGroupResponse>(synced).assignment)
-            .size();
-    }
-    /// A consumer group of a classic member and `a`, at epoch 2.
-    std::string mixed_group(Client& a) {
-        auto id = classic_group();
-        beat(a);
-        rejoin(classic_member(id));
-        converge({&a});
-        return id;
-    }
-};
+class Migration : public MixedGroupTest {};
 
 TEST_F(Migration, AClassicMemberKeepsItsPartitionsUntilItRejoins) {
     const auto old = classic_group();
@@ -68,6 +30,13 @@ TEST_F(Migration, ARefusedUpgradeLeavesTheClassicGroupAlone) {
     EXPECT_THAT(beat(a).error_message.value_or(""), testing::HasSubstr("migration.policy"));
     EXPECT_FALSE(answered(parked));
     EXPECT_EQ(log.size(), 1);
+}
+
+TEST_F(Migration, WithMigrationDisabledNoClassicMemberJoinsAConsumerGroup) {
+    settings().may_upgrade = settings().may_downgrade = false;
+    call(full_request({"a"}));
+    EXPECT_EQ(join_error(join(classic_member())), ErrorCode::inconsistent_group_protocol);
+    EXPECT_EQ(consumers().members().size(), 1);
 }
 
 TEST_F(Migration, AnUpgradeEndsParkedJoins) {
