@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "base/sim/mutants.h"
+#include "groups/sim/consumer_simulation.h"
+#include "groups/sim/share_simulation.h"
 #include "groups/sim/simulation.h"
 
 namespace groups {
@@ -16,6 +18,9 @@ TEST(GroupMutants, AreNoticed) {
 #include "mutants.inc"
     };
     base::sim::expect_noticed(planted, mutant, [](const base::sim::Mutant& entry) {
+        if (entry.name.starts_with("consumer_"))
+            return sim::ConsumerSimulation(entry.seed, false).run();
+        if (entry.name.starts_with("share_")) return sim::ShareSimulation(entry.seed, false).run();
         return sim::Simulation(entry.seed, false).run();
     });
 }

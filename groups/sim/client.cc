@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "base/endian.h"
+#include "kafka/consumer_assignment.h"
+#include "kafka/consumer_protocol.h"
 
 namespace groups::sim {
 
@@ -14,30 +17,45 @@ void put(base::Bytes& out, int64_t value, int bytes) {
     for (int shift = (bytes - 1) * 8; shift >= 0; shift -= 8)
         out.push_back(static_cast<std::byte>(value >> shift));
 }
-constexpr size_t topics_size = 2 + 4 + 2 + 1;  // version, count, "t"
+/// kafka::subscription() and kafka::assignment() end with user data that is null or empty.
+constexpr size_t user_data_size = 4;
 }  // namespace
 
-/// A consumer's subscription to topic "t"; what it owns and since when stands in the user data.
+/// A subscription of version 1. Its user data is a nonce and the generation.
 base::Bytes Client::metadata() const {
-    base::Bytes out;
-    put(out, 1, 2);
-    put(out, 1, 4);
-    put(out, 1, 2);
-    out.push_back(std::byte{'t'});
-    put(out, static_cast<int64_t>(2 + 4 + owned_.size()), 4);
+    auto out = kafka::subscription(topics_);
+    base::store_be(out.data(), int16_t{1});
+    out.resize(out.size() - user_data_size);
+    put(out, 2 + 4, 4);
     put(out, nonce_, 2);
     put(out, generation_, 4);
-    if (traits_.cooperative)
-        for (const int p : owned_) put(out, p, 1);
+    const auto owned = kafka::assignment({owned_.begin(), owned_.end()});
+    out.insert(out.end(), owned.begin() + 2, owned.end() - user_data_size);
     return out;
 }
 
 Client::Claim Client::claim_of(const base::Bytes& metadata) {
-    Claim claim;
-    const auto data = base::View(metadata).subspan(topics_size + 4 + 2);
-    claim.generation = base::load_be<int32_t>(data.data());
-    for (const auto p : data.subspan(4)) claim.owned.insert(static_cast<int>(p));
-    return claim;
+    const auto topics = kafka::read_subscription(metadata).value_or(std::vector<std::string>());
+    const auto data = base::View(metadata).subspan(kafka::subscription(topics).size() + 2);
+    // Owned partitions are encoded like an assignment without its version.
+    const auto owned = kafka::assigned_partitions(data.subspan(4 - 2));
+    return {{owned.begin(), owned.end()}, base::load_be<int32_t>(data.data())};
+}
+
+PartitionSet Client::owned() const {
+    PartitionSet set;
+    for (const auto& [name, index] : owned_)
+        if (const auto topic = cluster_.topic(name)) set.push_back({topic->id, index});
+    return sorted_set(std::move(set));
+}
+
+bool Client::subscribes_to(const std::string& topic) const {
+    return base::contains(topics_, topic);
+}
+
+void Client::subscribe(const Subscription& subscription) {
+    topics_ = subscription.topics;
+    rejoin(false);
 }
 
 template <class Response>
@@ -115,6 +133,8 @@ void Client::join() {
     request.group_instance_id = traits_.instance_id;
     request.protocol_type = "consumer";
     for (const auto& p : traits_.protocols) request.protocols.push_back({p, metadata()});
+    joined_topics_ = topics_;
+    hung_ = false;
     world_.trace("client %d joins as '%s'", traits_.index, member_id_.c_str());
     network_.send(std::move(request), traits_.join_version, traits_.rebalance_timeout_ms + 5'000,
                   expect(&Client::on_join));
@@ -163,30 +183,44 @@ void Client::on_join(const kafka::JoinGroupResponse& response) {
     });
 }
 
+std::map<std::string, Client::Partitions> Client::round_robin(
+    const kafka::JoinGroupResponse& response) const {
+    std::map<std::string, Partitions> target;
+    std::map<std::string, std::set<std::string>> subscribers;
+    for (const auto& m : response.members) {
+        target[m.member_id];
+        for (const auto& topic :
+             kafka::read_subscription(m.metadata).value_or(std::vector<std::string>()))
+            subscribers[topic].insert(m.member_id);
+    }
+    for (const auto& [topic, members] : subscribers) {
+        auto next = members.begin();
+        for (int32_t p = 0; p < cluster_.topic(topic).value_or(TopicInfo{}).partitions; ++p) {
+            target[*next].emplace(topic, p);
+            if (++next == members.end()) next = members.begin();
+        }
+    }
+    return target;
+}
+
 std::vector<Assignment> Client::assign(const kafka::JoinGroupResponse& response) const {
     std::vector<Assignment> all;
-    std::map<std::string, std::set<int>> target;
-    for (const auto& m : response.members) target[m.member_id];
-    if (target.empty()) return all;
-    auto next = target.begin();
-    for (int p = 0; p < traits_.partitions; ++p) {
-        next->second.insert(p);
-        if (++next == target.end()) next = target.begin();
-    }
+    auto target = round_robin(response);
     if (traits_.cooperative) {
-        // What another still owns is given only after it was revoked there: in the next generation.
-        // The newest claim counts; the one that made it is asked to give up the partition.
-        std::map<int, std::pair<int32_t, std::string>> owner;
+        // A partition that another still owns is given only after it was revoked there: in the next
+        // generation. The newest claim counts; the one that made it is asked to give up the
+        // partition.
+        std::map<Partitions::value_type, std::pair<int32_t, std::string>> owner;
         for (const auto& m : response.members) {
             const auto claim = claim_of(m.metadata);
-            for (const int p : claim.owned) {
+            for (const auto& p : claim.owned) {
                 auto [it, fresh] = owner.try_emplace(p, claim.generation, m.member_id);
                 if (!fresh && it->second.first < claim.generation)
                     it->second = {claim.generation, m.member_id};
             }
         }
         for (auto& [id, partitions] : target)
-            std::erase_if(partitions, [&, &member = id](int p) {
+            std::erase_if(partitions, [&, &member = id](const auto& p) {
                 const auto it = owner.find(p);
                 return it != owner.end() && it->second.second != member;
             });
@@ -194,7 +228,7 @@ std::vector<Assignment> Client::assign(const kafka::JoinGroupResponse& response)
     for (const auto& [id, partitions] : target) {
         auto& one = all.emplace_back();
         one.member_id = id;
-        for (const int p : partitions) one.assignment.push_back(static_cast<std::byte>(p));
+        one.assignment = kafka::assignment({partitions.begin(), partitions.end()});
     }
     return all;
 }
@@ -213,15 +247,15 @@ void Client::sync(std::vector<Assignment> assignments) {
 
 void Client::on_sync(const kafka::SyncGroupResponse& response) {
     if (response.error_code != ErrorCode::none) return retry(response.error_code);
-    std::set<int> assigned;
-    for (const auto p : response.assignment) assigned.insert(static_cast<int>(p));
+    const auto listed = kafka::assigned_partitions(response.assignment);
+    Partitions assigned(listed.begin(), listed.end());
     const bool lost =
         !std::includes(assigned.begin(), assigned.end(), owned_.begin(), owned_.end());
     owned_ = std::move(assigned);
     state_ = State::stable;
     world_.trace("client %d owns %zu partitions in generation %d", traits_.index, owned_.size(),
                  generation_);
-    if (traits_.cooperative && lost) return join_later(0);
+    if ((traits_.cooperative && lost) || joined_topics_ != topics_) return join_later(0);
     const auto loop = ++step_;
     world_.after(world_.below(1'000), [this, loop] { heartbeat(loop); });
 }
@@ -242,7 +276,8 @@ void Client::heartbeat(uint64_t loop) {
         const bool away = error == ErrorCode::not_coordinator ||
                           error == ErrorCode::coordinator_not_available ||
                           error == ErrorCode::coordinator_load_in_progress;
-        if (error != ErrorCode::none && !away) return retry(error);
+        const bool ignored = hung_ && error == ErrorCode::rebalance_in_progress;
+        if (error != ErrorCode::none && !away && !ignored) return retry(error);
         world_.after(1'000, [this, loop] { heartbeat(loop); });
     });
 }
@@ -261,7 +296,8 @@ void Client::send_commit(const std::string& member_id, int32_t generation) {
     auto& topic = request.topics.emplace_back();
     topic.name = world_.chance(90) ? "t" : "unsubscribed";
     auto& partition = topic.partitions.emplace_back();
-    partition.partition_index = static_cast<int32_t>(world_.below(traits_.partitions));
+    partition.partition_index =
+        static_cast<int32_t>(world_.below(cluster_.topic("t").value_or(TopicInfo{}).partitions));
     partition.committed_offset = ++next_offset_;
     network_.send(std::move(request), 9, 5'000, [](const Answer::Body*) {});
 }

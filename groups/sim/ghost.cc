@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "kafka/consumer_assignment.h"
+
 namespace groups::sim {
 
 std::optional<AnyRecord> read(const Entry& entry) {
@@ -62,10 +64,11 @@ Ghost::Broken Ghost::durable(const Entry& entry) {
         durable_offset(*offset);
         return {};
     }
-    const auto& group = std::get<GroupRecord>(*parsed);
-    if (group.value) return durable_group(group.key.group, *group.value);
-    groups_.erase(group.key.group);
-    lives_.erase(group.key.group);
+    const auto* group = std::get_if<GroupRecord>(&*parsed);
+    if (group == nullptr) return {};
+    if (group->value) return durable_group(group->key.group, *group->value);
+    groups_.erase(group->key.group);
+    lives_.erase(group->key.group);
     return {};
 }
 
@@ -75,15 +78,15 @@ Ghost::Broken Ghost::durable_group(const std::string& id, const GroupMetadataVal
         return id + ": generation " + std::to_string(value.generation) + " after " +
                std::to_string(life.generation);
     life.generation = value.generation;
-    std::set<std::byte> owned;
+    std::set<std::pair<std::string, base::PartitionIndex>> owned;
     for (const auto& m : value.members) {
         const auto [it, fresh] =
             life.assignments.try_emplace({value.generation, m.member_id}, m.assignment);
         if (!fresh && it->second != m.assignment)
             return id + ": two assignments of " + m.member_id + " in one generation";
-        for (const auto partition : m.assignment)
+        for (const auto& partition : kafka::assigned_partitions(m.assignment))
             if (!owned.insert(partition).second)
-                return id + ": partition " + std::to_string(static_cast<int>(partition)) +
+                return id + ": partition " + std::to_string(partition.second) +
                        " has two owners in generation " + std::to_string(value.generation);
     }
     groups_[id] = value;

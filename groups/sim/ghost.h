@@ -16,6 +16,7 @@ struct Entry {
     Record record;
     base::ProducerId producer{-1};       // in whose transaction the record is; -1: in none
     std::optional<bool> committed = {};  // set: a marker
+    bool compacted = false;              // removed by the cleaner
 };
 /// As the loader reads it back; nothing if it can't be read.
 std::optional<AnyRecord> read(const Entry&);

@@ -29,79 +29,22 @@ void Simulation::check() {
             if (!member.instance_id && joined_[id] != group->generation())
                 broken(id + " is in a generation that it did not join");
     // 1: no two current members own one partition.
-    std::map<int, const Client*> owners;
+    std::map<base::TopicPartition, const Client*> owners;
     for (const auto& c : clients_) {
-        if (c->state() != Client::State::stable || c->generation() != group->generation()) continue;
+        if (c->state() != Client::State::stable || c->epoch() != group->generation()) continue;
         if (!group->members().contains(c->member_id())) continue;
-        for (const int p : c->owned()) {
+        for (const auto& p : c->owned()) {
             const auto [it, fresh] = owners.emplace(p, c.get());
             if (!fresh && it->second->member_id() != c->member_id())
-                broken("partition " + std::to_string(p) + " is owned by " +
+                broken("partition " + std::to_string(p.index) + " is owned by " +
                        it->second->member_id() + " and " + c->member_id());
         }
     }
 }
 
-/// 4, said anew: the current generation and a member of it, or nobody's group at all.
-ErrorCode Simulation::expected_commit(const kafka::OffsetCommitRequest& request) const {
-    const auto* group = groups_->find_classic(request.group_id);
-    const auto generation = request.generation_id_or_member_epoch;
-    if (group == nullptr) return generation < 0 ? ErrorCode::none : ErrorCode::group_id_not_found;
-    if (generation < 0 && group->state() == classic::Group::State::empty) return ErrorCode::none;
-    if (!group->members().contains(request.member_id)) return ErrorCode::unknown_member_id;
-    if (generation != group->generation()) return ErrorCode::illegal_generation;
-    if (group->state() == classic::Group::State::completing_rebalance)
-        return ErrorCode::rebalance_in_progress;
-    return ErrorCode::none;
-}
-
-/// In a transaction older clients don't say who they are, and a rebalance may be under way.
-ErrorCode Simulation::expected_commit(const kafka::TxnOffsetCommitRequest& request) const {
-    const auto* group = groups_->find_classic(request.group_id);
-    const auto generation = request.generation_id_or_member_epoch;
-    const bool nobody = group == nullptr || group->state() == classic::Group::State::empty;
-    if (generation < 0 && (nobody || request.member_id.empty())) return ErrorCode::none;
-    if (group == nullptr) return ErrorCode::illegal_generation;
-    if (!group->members().contains(request.member_id)) return ErrorCode::unknown_member_id;
-    return generation == group->generation() ? ErrorCode::none : ErrorCode::illegal_generation;
-}
-
-namespace {
-/// What a commit is told of its only position; nothing if it is no answer to one.
-std::optional<ErrorCode> told_of_commit(const Answer::Body& body) {
-    if (const auto* commit = std::get_if<kafka::OffsetCommitResponse>(&body))
-        return commit->topics[0].partitions[0].error_code;
-    if (const auto* commit = std::get_if<kafka::TxnOffsetCommitResponse>(&body))
-        return commit->topics[0].partitions[0].error_code;
-    return std::nullopt;
-}
-}  // namespace
-
-void Simulation::check_commit(const std::string& member, const Effects& effects,
-                              ErrorCode expected) {
-    if (expected == ErrorCode::none) {
-        if (effects.writes.size() != 1 || !effects.answers.empty())
-            broken("a valid commit was not taken");
-        return;
-    }
-    if (!effects.writes.empty()) return broken("a commit of " + member + " was taken");
-    if (effects.answers.size() != 1) return broken("a refused commit got no answer");
-    const auto told = told_of_commit(effects.answers[0].body).value();
-    if (told != expected &&
-        !(expected == ErrorCode::group_id_not_found && told == ErrorCode::illegal_generation))
-        broken("a commit was refused with " + std::to_string(static_cast<int>(told)) + ", not " +
-               std::to_string(static_cast<int>(expected)));
-}
-
 /// A promise leaves only when the log keeps it.
 void Simulation::check_answer(const Answer& answer, const Call& call) {
-    if (const auto told = told_of_commit(answer.body)) {
-        if (*told != ErrorCode::none) return;
-        ++totals_.commits;
-        for (const auto& [key, offset] : call.positions)
-            if (!ghost_.committed(key, offset))
-                broken("a commit was acknowledged that is not durable");
-    } else if (const auto* sync = std::get_if<kafka::SyncGroupResponse>(&answer.body)) {
+    if (const auto* sync = std::get_if<kafka::SyncGroupResponse>(&answer.body)) {
         if (sync->error_code != ErrorCode::none) return;
         if (!ghost_.assigned(call.group, call.generation, call.member_id, sync->assignment))
             broken("an assignment of " + call.member_id + " was given that is not durable");
@@ -158,7 +101,10 @@ void Simulation::expire() {
 }
 
 void Simulation::make_topic_anew() {
-    const auto old = std::exchange(topic_id_, {topic_id_.hi, topic_id_.lo + 1});
+    const auto old = topic_id("t");
+    const auto count = partitions();
+    cluster_.delete_topic("t");
+    cluster_.set_topic("t", count);
     world_.trace("the topic is made anew");
     if (groups_ && world_.chance(60))
         drop([old](const auto& key, const auto& value) {
@@ -167,7 +113,7 @@ void Simulation::make_topic_anew() {
 }
 
 bool Simulation::outlived(const OffsetKey& key, const OffsetCommitValue& value) const {
-    return key.topic == "t" && value.topic_id != topic_id_;
+    return key.topic == "t" && value.topic_id != topic_id("t");
 }
 
 void Simulation::drop_outlived() {
@@ -205,7 +151,7 @@ void Simulation::drop(const Offsets::Which& which) {
 /// 2 and 9: with the faults over, all are in one generation and share the partitions.
 void Simulation::check_settled() {
     const auto* group = groups_->find_classic("g");
-    std::set<int> covered;
+    std::set<base::TopicPartition> covered;
     size_t up = 0;
     for (const auto& c : clients_) {
         if (!c->up()) continue;
@@ -214,14 +160,13 @@ void Simulation::check_settled() {
         if (c->state() != Client::State::stable) return broken(name + " has not settled");
         if (group == nullptr || group->state() != classic::Group::State::stable)
             return broken("the group has not settled");
-        if (c->generation() != group->generation())
-            return broken(name + " is in another generation");
-        for (const int p : c->owned())
+        if (c->epoch() != group->generation()) return broken(name + " is in another generation");
+        for (const auto& p : c->owned())
             if (!covered.insert(p).second) return broken("a partition has two owners in the end");
     }
     if (up == 0) return;
     if (group->members().size() != up) return broken("members that are gone are still there");
-    if (covered.size() != static_cast<size_t>(clients_[0]->traits().partitions))
+    if (covered.size() != static_cast<size_t>(partitions()))
         broken("a partition has no owner in the end");
     for (const auto& [key, value] : groups_->offsets().durable())
         if (outlived(key, value)) return broken("a position has outlived its topic in the end");

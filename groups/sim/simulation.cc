@@ -11,23 +11,17 @@ constexpr base::InstantMs unrest_until = 150'000;
 constexpr base::InstantMs settled_by = 330'000;
 }  // namespace
 
-Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
-    // Swarm: each run has its own mix of troubles.
-    loss_ = world_.chance(30) ? 0 : world_.below(8);
-    slowest_ = 5 + world_.below(world_.chance(20) ? 3'000 : 200);
-    slow_disk_ = 1 + world_.below(world_.chance(30) ? 3'000 : 50);
-    failing_disk_ = world_.chance(40) ? world_.below(25) : 0;
-    crashes_ = world_.chance(60) ? world_.below(6) : 0;
-    unrest_ = 1 + world_.below(12);
+Simulation::Simulation(uint64_t seed, bool trace) : Harness(seed, trace) {
     config_.initial_rebalance_delay_ms =
         world_.chance(50) ? 3'000 : static_cast<int32_t>(world_.below(500));
     config_.max_size = world_.chance(15) ? 2 : config_.max_size;
     config_.retention_ms = world_.chance(50) ? 20'000 : 3'600'000;
     const int partitions = 1 + static_cast<int>(world_.below(6));
+    cluster_.set_topic("t", partitions);
     const bool cooperative = world_.chance(40);
     const int clients = 1 + static_cast<int>(world_.below(5));
     for (int i = 0; i < clients; ++i) {
-        Client::Traits traits{.index = i, .group = "g", .partitions = partitions};
+        Client::Traits traits{.index = i, .group = "g"};
         traits.cooperative = cooperative;
         traits.session_timeout_ms = world_.chance(50) ? 10'000 : 6'000;
         traits.rebalance_timeout_ms = world_.chance(50) ? 20'000 : 8'000;
@@ -38,13 +32,13 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
         // after a failover a client without it would be refused, as by Kafka.
         traits.protocols = {"range", "roundrobin"};
         if (world_.chance(30)) std::reverse(traits.protocols.begin(), traits.protocols.end());
-        clients_.push_back(std::make_unique<Client>(world_, *this, traits, next_offset_));
+        clients_.push_back(std::make_unique<Client>(world_, *this, cluster_, traits, next_offset_));
     }
     // Now and then a second process claims the name of a static member.
     if (clients_[0]->traits().instance_id && world_.chance(40)) {
         auto twin = clients_[0]->traits();
         twin.index = clients;
-        clients_.push_back(std::make_unique<Client>(world_, *this, twin, next_offset_));
+        clients_.push_back(std::make_unique<Client>(world_, *this, cluster_, twin, next_offset_));
     }
     load();
     for (auto& c : clients_)
@@ -56,201 +50,13 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
 
 Simulation::~Simulation() = default;
 
-// ------------------------------------------------------------------------------------- network
-
-void Simulation::transport(Call call, int64_t timeout, Serve serve) {
-    struct Once {
-        Reply reply;
-        bool done = false;
-        void operator()(const Answer::Body* body) {
-            if (!std::exchange(done, true)) reply(body);
-        }
-    };
-    auto once = std::make_shared<Once>(Once{std::move(call.reply)});
-    world_.after(timeout, [once] { (*once)(nullptr); });
-    auto lost = [this] { return !quiet_ && world_.chance(loss_); };
-    auto delay = [this] { return 1 + world_.below(quiet_ ? 20 : slowest_); };
-    call.reply = [this, once, lost, delay](const Answer::Body* body) {
-        if (lost()) return;
-        world_.after(delay(), [once, body = *body] { (*once)(&body); });
-    };
-    const int copies = lost() ? 0 : lost() ? 2 : 1;
-    for (int i = 0; i < copies; ++i)
-        world_.after(delay(), [this, call, serve] {
-            if (!groups_) return;  // nobody listens
-            const auto id = ++last_request_;
-            calls_.emplace(id, call);
-            carry_out(serve(id));
-        });
-}
-
-void Simulation::send(kafka::JoinGroupRequest request, int16_t version, int64_t timeout,
-                      Reply reply) {
-    Call call{std::move(reply), request.group_id, request.member_id, -1, {}};
-    transport(std::move(call), timeout,
-              [this, request = std::move(request), version](RequestId id) {
-                  return groups_->join(world_.clocks(), request,
-                                       {.request = id,
-                                        .version = version,
-                                        .client_id = "c",
-                                        .client_host = "/h",
-                                        .member_suffix = std::to_string(++last_suffix_)});
-              });
-}
-
-void Simulation::send(kafka::SyncGroupRequest request, int16_t version, int64_t timeout,
-                      Reply reply) {
-    Call call{std::move(reply), request.group_id, request.member_id, request.generation_id, {}};
-    transport(std::move(call), timeout,
-              [this, request = std::move(request), version](RequestId id) {
-                  return groups_->sync(world_.clocks(), request, id, version);
-              });
-}
-
-void Simulation::send(kafka::HeartbeatRequest request, int64_t timeout, Reply reply) {
-    Call call{std::move(reply), request.group_id, request.member_id, request.generation_id, {}};
-    transport(std::move(call), timeout, [this, request = std::move(request)](RequestId id) {
-        return groups_->heartbeat(world_.clocks(), request, id);
-    });
-}
-
-void Simulation::send(kafka::LeaveGroupRequest request, int16_t version, int64_t timeout,
-                      Reply reply) {
-    Call call{std::move(reply), request.group_id, request.member_id, -1, {}};
-    transport(std::move(call), timeout,
-              [this, request = std::move(request), version](RequestId id) {
-                  return groups_->leave(world_.clocks(), request, id, version);
-              });
-}
-
-void Simulation::send(kafka::OffsetCommitRequest request, int16_t version, int64_t timeout,
-                      Reply reply) {
-    // Known where it comes in; the topic may be another by the time it arrives.
-    for (auto& topic : request.topics)
-        if (topic.name == "t") topic.topic_id = topic_id_;
-    Call call{std::move(reply),
-              request.group_id,
-              request.member_id,
-              request.generation_id_or_member_epoch,
-              {}};
-    for (const auto& topic : request.topics)
-        for (const auto& p : topic.partitions)
-            call.positions.push_back(
-                {{request.group_id, topic.name, p.partition_index}, p.committed_offset});
-    transport(std::move(call), timeout,
-              [this, request = std::move(request), version](RequestId id) {
-                  const auto expected = expected_commit(request);
-                  auto effects = groups_->commit(world_.clocks(), request, id, version);
-                  check_commit(request.member_id, effects, expected);
-                  return effects;
-              });
-}
-
-// --------------------------------------------------------------------------------- coordinator
-
-void Simulation::carry_out(Effects effects) {
-    for (auto& write : effects.writes) append(std::move(write));
-    for (const auto& answer : effects.answers) {
-        auto node = calls_.extract(answer.to);
-        if (node.empty()) {
-            broken("two answers to one request");
-            continue;
-        }
-        check_answer(answer, node.mapped());
-        node.mapped().reply(&answer.body);
-    }
-    wake();
-}
-
-void Simulation::append(Write write) {
-    if (!quiet_ && world_.chance(failing_disk_)) {
-        // Refused for certain. The news may come at once or late, but the log never had it.
-        world_.after(world_.below(2) * world_.below(slow_disk_),
-                     [this, id = write.id, life = life_] {
-                         if (life != life_ || !groups_) return;
-                         world_.trace("write %llu failed", static_cast<unsigned long long>(id));
-                         const auto why = world_.chance(80) ? ErrorCode::not_enough_replicas
-                                                            : ErrorCode::message_too_large;
-                         carry_out(groups_->persisted(world_.clocks(), id, why));
-                     });
-        return;
-    }
-    if (const auto& marker = write.marker)
-        tail_.push_back({{{}, marker->marker.producer, marker->marker.committed}, write.id});
-    for (size_t i = 0; i < write.records.size(); ++i)
-        tail_.push_back({{std::move(write.records[i]), write.producer.id},
-                         i + 1 == write.records.size() ? write.id : 0});
-    world_.after(1 + world_.below(quiet_ ? 5 : slow_disk_),
-                 [this, life = life_] { make_durable(life); });
-}
-
-/// A sync makes everything appended so far durable, or some of it.
-void Simulation::make_durable(uint64_t life) {
-    if (life != life_ || !groups_) return;
-    size_t writes = 0;
-    for (const auto& a : tail_) writes += a.last_of != 0 ? 1 : 0;
-    for (auto left = writes == 0 ? 0 : 1 + world_.below(static_cast<int64_t>(writes));
-         left > 0 && !tail_.empty();) {
-        auto appended = std::move(tail_.front());
-        tail_.pop_front();
-        if (auto what = ghost_.durable(appended.entry)) broken(*what);
-        log_.push_back(appended.entry);
-        if (appended.last_of == 0) continue;
-        --left;
-        carry_out(groups_->persisted(world_.clocks(), appended.last_of, ErrorCode::none));
-    }
-    if (!tail_.empty())
-        world_.after(1 + world_.below(quiet_ ? 5 : slow_disk_),
-                     [this, life] { make_durable(life); });
-}
-
-void Simulation::wake() {
-    if (!groups_) return;
-    const auto at = groups_->alarm();
-    if (at == no_alarm || at >= woken_at_) return;
-    woken_at_ = at;
-    world_.after(std::max<int64_t>(at - world_.now(), 0), [this, at, life = life_] {
-        if (life != life_ || !groups_ || woken_at_ != at) return;
-        woken_at_ = no_alarm;
-        carry_out(groups_->tick(world_.clocks()));
-    });
-}
-
-/// The coordinator ends; what was appended but not durable is kept from the front, or lost.
-void Simulation::crash(bool loses_tail) {
-    world_.trace("the coordinator ends, %zu records not durable", tail_.size());
-    ++totals_.failovers;
-    if (world_.chance(50)) carry_out(groups_->end(world_.clocks(), ErrorCode::not_coordinator));
-    ++life_;
-    groups_.reset();
-    calls_.clear();
-    woken_at_ = no_alarm;
-    // A batch is whole or not there.
-    size_t keep = loses_tail
-                      ? static_cast<size_t>(world_.below(static_cast<int64_t>(tail_.size()) + 1))
-                      : tail_.size();
-    while (keep > 0 && tail_[keep - 1].last_of == 0) --keep;
-    tail_.resize(keep);
-    world_.after(loses_tail ? world_.below(8'000) : 0, [this] { load(); });
-}
-
-void Simulation::load() {
-    for (auto& appended : tail_) {
-        if (auto what = ghost_.durable(appended.entry)) broken(*what);
-        log_.push_back(std::move(appended.entry));
-    }
-    tail_.clear();
-    const bool takes_over = replica_ != nullptr && world_.chance(70);
-    groups_ = takes_over ? std::move(replica_) : std::make_unique<Groups>(config_);
-    replay(*groups_, takes_over ? replica_next_ : 0, log_.size());
-    totals_.taken_over += takes_over ? 1 : 0;
-    replica_ = std::make_unique<Groups>(config_);
-    replica_next_ = 0;
+void Simulation::replayed() {
     generations_.clear();
     joined_.clear();
-    if (auto what = ghost_.check_loaded(*groups_)) broken("after loading: " + *what);
     if (auto what = differs_from_a_fresh_replay()) broken("after loading: " + *what);
-    carry_out(groups_->loaded(world_.clocks()));
+}
+
+void Simulation::resumed() {
     for (const auto& value : {"g", "alone"})
         if (const auto* group = groups_->find_classic(value))
             for (const auto& [id, member] : group->members())
@@ -260,23 +66,8 @@ void Simulation::load() {
     drop_outlived();
 }
 
-void Simulation::replay(Groups& groups, size_t from, size_t to) const {
-    for (size_t i = from; i < to; ++i)
-        if (auto record = read(log_[i])) groups.replay(*std::move(record), world_.clocks());
-}
-
-void Simulation::follow() {
-    world_.after(50 + world_.below(2'000), [this] { follow(); });
-    if (!replica_) return;
-    const auto to =
-        replica_next_ +
-        static_cast<size_t>(world_.below(static_cast<int64_t>(log_.size() - replica_next_) + 1));
-    replay(*replica_, replica_next_, to);
-    replica_next_ = to;
-}
-
 std::optional<std::string> Simulation::differs_from_a_fresh_replay() const {
-    Groups fresh(config_);
+    Groups fresh(config_, cluster_);
     replay(fresh, 0, log_.size());
     if (fresh.offsets().durable() != groups_->offsets().durable()) return "other positions";
     if (fresh.offsets().pending() != groups_->offsets().pending())
@@ -338,6 +129,25 @@ void Simulation::commit_alone() {
     send(std::move(request), 8, 5'000, [](const Answer::Body*) {});
 }
 
+void Simulation::commit_in_transaction(const Client& client) {
+    const base::ProducerId producer{client.traits().index};
+    if (!open_transaction(producer)) return;
+    const bool as_member = world_.chance(70);
+    kafka::TxnOffsetCommitRequest request;
+    request.producer_id = producer.value;
+    request.group_id = as_member || world_.chance(50) ? client.traits().group : "alone";
+    if (as_member) {
+        request.member_id = client.member_id();
+        request.generation_id_or_member_epoch = client.epoch() - (world_.chance(10) ? 1 : 0);
+    }
+    auto& topic = request.topics.emplace_back();
+    topic.name = "t";
+    auto& partition = topic.partitions.emplace_back();
+    partition.partition_index = static_cast<int32_t>(world_.below(partitions()));
+    partition.committed_offset = ++next_offset_;
+    send_in_transaction(std::move(request));
+}
+
 void Simulation::maintain() {
     world_.after(5'000, [this] { maintain(); });
     if (!quiet_ && world_.chance(10)) make_topic_anew();
@@ -362,8 +172,7 @@ std::optional<std::string> Simulation::run() {
     }
     quiet_ = true;
     world_.trace("quiet");
-    for (const auto& [producer, transaction] : transactions_)
-        end_transaction(producer, transaction.number, world_.chance(50));
+    end_transactions();
     // A cooperative member that was to ask for the second step may have been fenced before it did.
     for (auto& c : clients_) world_.after(60'000, [client = c.get()] { client->rejoin(true); });
     if (!groups_ && !broken_) load();

@@ -1,4 +1,6 @@
 #pragma once
+#include <iterator>
+
 #include "base/sim/world.h"
 #include "groups/effects.h"
 
@@ -8,6 +10,7 @@ namespace groups::sim {
 class World : public base::sim::World {
   public:
     using base::sim::World::World;
+    auto& one_of(auto& values) { return values[static_cast<size_t>(below(std::ssize(values)))]; }
     Now clocks() const { return {now(), 1'700'000'000'000 + now()}; }
 };
 
