@@ -28,12 +28,21 @@ void Leaders::update_session(io::Shard& from, SessionRequest request,
         });
 }
 
+/// One task per shard: a copy of the group id for each partition could need 300 MB.
 void Leaders::release(const SessionView& session) {
+    std::vector<std::vector<base::TopicPartition>> by_shard(locals_.size());
     for (const auto& partition : session.partitions)
-        dependencies_.partitions.home(partition).run(
-            [this, key = Key{session.key.group, partition}, member = session.key.member] {
-                if (const auto served = find(key)) served->release_member(member);
-            });
+        by_shard[dependencies_.partitions.home(partition).index()].push_back(partition);
+    for (size_t i = 0; i < by_shard.size(); ++i) {
+        if (by_shard[i].empty()) continue;
+        locals_[i]->shard.run([this, owner = session.key, partitions = std::move(by_shard[i])] {
+            Key key{owner.group, {}};
+            for (const auto& partition : partitions) {
+                key.partition = partition;
+                if (const auto served = find(key)) served->release_member(owner.member);
+            }
+        });
+    }
 }
 
 void Leaders::close_connection(ConnectionId connection) {
