@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "kafka/printable.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 
@@ -71,7 +72,7 @@ ServedPartition::ServedPartition(const Dependencies& dependencies, GroupCounts& 
       validated_at_(used_at_) {}
 
 std::string ServedPartition::label() const {
-    return "[share group " + key_.group + " " + name_ + "]";
+    return fmt::format("[share group {} {}]", kafka::printable(key_.group), name_);
 }
 
 replication::Partition* ServedPartition::refresh() {
