@@ -7,6 +7,7 @@
 
 #include "base/source_tree.h"
 #include "config/broker_options.h"
+#include "config/group_options.h"
 #include "config/topic_options.h"
 
 namespace config {
@@ -21,7 +22,7 @@ TEST(OptionsDoc, IsWhatTheTablesSay) {
 }
 
 TEST(OptionsDoc, EverySynonymIsABrokerOption) {
-    for (const auto* table : {&topic_options(), &broker_options()})
+    for (const auto* table : {&topic_options(), &broker_options(), &group_options()})
         for (const auto& o : table->all()) {
             EXPECT_FALSE(o.doc.empty()) << o.name;
             for (const auto& s : o.synonyms) {
@@ -36,7 +37,7 @@ TEST(OptionsDoc, NoOptionIsForeignToo) {
     for (const auto& row : {"ssl.engine.factory.class", "security.providers", "ssl.client.auht"})
         EXPECT_EQ(foreign_key(row).answer, Foreign::Answer::refused) << row;
     for (const auto& row : {"zookeeper.connect", "metric.reporters", "replica.fetch.max.bytes",
-                            "producer.purgatory.purge.interval.requests", "group.share.max.size"})
+                            "producer.purgatory.purge.interval.requests", "group.share.assignors"})
         EXPECT_EQ(foreign_key(row).answer, Foreign::Answer::ignored) << row;
     EXPECT_EQ(foreign_key("num.partition").answer, Foreign::Answer::unknown);
     EXPECT_EQ(foreign_key("log.cleaner.thread").answer, Foreign::Answer::refused);

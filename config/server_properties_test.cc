@@ -78,7 +78,8 @@ TEST(ServerProperties, TakesTheFileThatKafkaComesWith) {
     EXPECT_TRUE(p->voters.empty()) << "a cluster of one";
     EXPECT_EQ(p->listeners[0].advertised_host, "localhost");
     EXPECT_EQ(p->configs().at("node.id"), "1");
-    EXPECT_EQ(p->ignored.size(), 2u);
+    EXPECT_EQ(p->configs().at("share.coordinator.state.topic.min.isr"), "1");
+    EXPECT_TRUE(p->ignored.empty());
 }
 
 TEST(ServerProperties, LaterSourcesGoBeforeEarlierOnes) {

@@ -264,7 +264,10 @@ TEST_F(AlterConfigs, GroupsNeedNotBeThere) {
     EXPECT_EQ(cluster.image()->group_configs("g").size(), 2u);
     EXPECT_EQ(code(kGroupResource, "", {{name, kSet, "50000"}}), ErrorCode::invalid_request);
     for (const auto& [config, value] : std::vector<std::pair<std::string, std::string>>{
-             {name, "44999"}, {"retention.ms", "1"}, {"errors.deadletterqueue.topic.name", "dead"}})
+             {name, "44999"},
+             {"retention.ms", "1"},
+             {name, "60001"},
+             {"errors.deadletterqueue.topic.name", "__dead"}})
         EXPECT_EQ(code(kGroupResource, "g", {{config, kSet, value}}), ErrorCode::invalid_config)
             << config;
     EXPECT_EQ(code(kGroupResource, "g",

@@ -142,7 +142,7 @@ TEST_F(TopicsTest, TheFirstSearchForACoordinatorMakesItsTopic) {
     };
     EXPECT_EQ(of_type(1), ErrorCode::none);
     EXPECT_FALSE(describe("__transaction_state").partitions.empty());
-    EXPECT_EQ(of_type(2), ErrorCode::unsupported_version);
+    EXPECT_EQ(of_type(2), ErrorCode::invalid_request) << "a group id is not a share partition";
 }
 
 /// As in Kafka. Only without the option there are as many replicas as brokers.
