@@ -29,7 +29,8 @@ moldau_test(share_group_test SOURCES share/group_test.cc DEPS groups)
 add_library(group_sim_parts OBJECT
     sim/claims.cc sim/client.cc sim/consumer_checks.cc sim/consumer_end.cc sim/consumer_simulation.cc sim/ghost.cc
     sim/harness.cc sim/invariants.cc sim/member.cc sim/membership_checks.cc sim/membership_harness.cc
-    sim/offset_commits.cc sim/removals.cc sim/share_simulation.cc sim/simulation.cc sim/stored_group.cc sim/transactions.cc)
+    sim/offset_commits.cc sim/removals.cc sim/share_simulation.cc sim/simulation.cc sim/stored_group.cc
+    sim/transactions.cc)
 moldau_together(group_sim_parts)
 moldau_use_headers(group_sim_parts moldau_headers)
 target_link_libraries(group_sim_parts PUBLIC moldau_options moldau_sim moldau_kafka)
