@@ -97,15 +97,15 @@ struct GroupList {
         std::set<std::string> topics;
         for (const auto& [group, offsets] : all_offsets) topics.merge(topics_with(offsets));
         ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
-        Table table({"GROUP", "TYPE", "STATE", "PROTOCOL", "LAG"});
+        Table table({"GROUP", "STATE", "PROTOCOL", "LAG", "TYPE"});
         auto json = Json::array();
         for (const auto& group : groups) {
             std::optional<GroupLag> lag;
             if (const auto found = all_offsets.find(group.group_id); found != all_offsets.end())
                 lag = lag_of_group(found->second, topics_with(found->second), ends);
-            table.add({group.group_id, text_or_dash(group.group_type),
-                       text_or_dash(group.group_state), text_or_dash(group.protocol_type),
-                       lag ? lag->text() : "unknown"});
+            table.add({group.group_id, text_or_dash(group.group_state),
+                       text_or_dash(group.protocol_type), lag ? lag->text() : "unknown",
+                       text_or_dash(group.group_type)});
             json.push_back({{"group", group.group_id},
                             {"state", group.group_state},
                             {"protocol_type", group.protocol_type},
