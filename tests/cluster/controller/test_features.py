@@ -1,11 +1,13 @@
 """`cluster features` shows and changes the feature levels."""
 
 from tests.harness.command import ERROR, USAGE
+from tests.support.wire import Body
 
 NAME = "metadata.version"
 TRANSACTIONS = "transaction.version"
 GROUPS = "group.version"
 SHARE_GROUPS = "share.version"
+UNSUPPORTED_VERSION = 35
 
 
 def levels(cluster):
@@ -16,6 +18,16 @@ def levels(cluster):
         assert supported["broker"] == 0
         out[feature["feature"]] = feature["level"], supported["most"]
     return out
+
+
+def heartbeat_errors(cluster):
+    """The errors of a ConsumerGroupHeartbeat and a ShareGroupHeartbeat that join a group."""
+    consumer = Body("ConsumerGroupHeartbeat", 1).string("readers", "ann").i32(0).string(None, None).i32(30_000)
+    consumer.array(["t"], Body.string).string(None, None).array([])
+    share = Body("ShareGroupHeartbeat", 1).string("workers", "ann").i32(0).string(None).array(["t"], Body.string)
+    with cluster.connect() as connection:
+        responses = [connection.call(body.tags()) for body in (consumer, share)]
+    return [(response.i32(), response.i16())[1] for response in responses]
 
 
 def test_levels_are_shown_raised_and_lowered(cluster):
@@ -55,6 +67,7 @@ def test_the_group_features_need_metadata_version_10(cluster):
     cluster.start()
     cluster("cluster", "features", "downgrade", "--feature", f"{NAME}=9")
     assert levels(cluster) == {NAME: (9, 10), TRANSACTIONS: (2, 2), GROUPS: (0, 1), SHARE_GROUPS: (0, 2)}
+    assert heartbeat_errors(cluster) == [UNSUPPORTED_VERSION, UNSUPPORTED_VERSION]
     for feature in (GROUPS, SHARE_GROUPS):
         answer = cluster("cluster", "features", "upgrade", "-f", f"{feature}=1", code=ERROR)
         assert f"{feature} 1 needs {NAME} 10" in answer.err
