@@ -11,7 +11,7 @@ class ConsumerGroupTest : public GroupTest {
     using Request = kafka::ConsumerGroupHeartbeatRequest;
     using Response = kafka::ConsumerGroupHeartbeatResponse;
 
-    /// A member of the consumer protocol, as far as responses have told it.
+    /// A member of the consumer protocol, with the state that it has from responses.
     struct Client {
         std::string id;
         std::optional<std::string> instance = {};
@@ -56,7 +56,7 @@ class ConsumerGroupTest : public GroupTest {
     Response call(const Request& request, TopicFilter may_describe = nullptr) {
         const auto id = send(request, std::move(may_describe));
         persist_all();
-        return answer<Response>(id);
+        return response_to<Response>(id);
     }
     /// Sends a full heartbeat, and follows the response at once.
     Response beat(Client& client) {
@@ -84,7 +84,7 @@ class ConsumerGroupTest : public GroupTest {
         }
     }
 
-    /// What another coordinator makes of these records.
+    /// The state of another coordinator after it replays these records.
     Groups replayed(const std::vector<Record>& records) {
         Groups other(config, cluster);
         for (const auto& record : records) other.replay(*parse(record.key, record.value), now());
@@ -126,13 +126,13 @@ class MixedGroupTest : public ConsumerGroupTest {
         return id;
     }
     /// Joins and syncs in a consumer group. Returns the number of its partitions.
-    size_t rejoin(const Who& who) {
-        const auto request = join(who);
+    size_t rejoin(const Who& member) {
+        const auto request = join(member);
         persist_all();
         const auto& response = joined(request);
         const auto synced = sync(response.member_id, response.generation_id);
         EXPECT_EQ(sync_error(synced), ErrorCode::none);
-        return kafka::assigned_partitions(answer<kafka::SyncGroupResponse>(synced).assignment)
+        return kafka::assigned_partitions(response_to<kafka::SyncGroupResponse>(synced).assignment)
             .size();
     }
     /// A consumer group of a classic member and `a`, at epoch 2.

@@ -49,6 +49,10 @@ class GroupTest : public testing::Test {
         if (!answers.contains(id)) ADD_FAILURE() << "no answer to " << id;
         return std::get<Response>(answers[id]);
     }
+    template <class Response>
+    Response& response_to(RequestId id) {
+        return answer<Response>(id);
+    }
     kafka::JoinGroupResponse& joined(RequestId id) { return answer<kafka::JoinGroupResponse>(id); }
     ErrorCode join_error(RequestId id) { return joined(id).error_code; }
     ErrorCode sync_error(RequestId id) { return answer<kafka::SyncGroupResponse>(id).error_code; }

@@ -45,7 +45,7 @@ void Groups::stage(const std::string& id, Turn& turn, std::optional<AnyGroup> re
             if constexpr (requires { response.response; })
                 response.response.error_message = message;
         };
-        for (auto& answer : turn.effects.answers) std::visit(explain, answer.body);
+        for (auto& outgoing : turn.effects.answers) std::visit(explain, outgoing.body);
         turn.effects.events.push_back(
             {.kind = GroupEvent::too_large, .group = id, .reason = message});
     } else if (changed || is_writing(id)) {
@@ -151,9 +151,9 @@ void Groups::journal_overdue(WriteId write, Turn& turn) {
 }
 
 void Groups::refuse_held(Step& step, ErrorCode why, Turn& turn) {
-    for (auto& answer : std::exchange(step.held.answers, {})) {
-        refuse_all(answer.body, why);
-        turn.effects.answers.push_back(std::move(answer));
+    for (auto& outgoing : std::exchange(step.held.answers, {})) {
+        refuse_all(outgoing.body, why);
+        turn.effects.answers.push_back(std::move(outgoing));
     }
 }
 

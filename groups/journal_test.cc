@@ -27,7 +27,7 @@ TEST_F(Journal, AFailedWriteUndoesAllLaterChanges) {
                                send(bare_request(a))};
     persist(ErrorCode::not_enough_replicas);
     for (const auto request : requests)
-        EXPECT_EQ(answer<Response>(request).error_code, ErrorCode::coordinator_not_available);
+        EXPECT_EQ(response_to<Response>(request).error_code, ErrorCode::coordinator_not_available);
     EXPECT_TRUE(writes.empty() && events.empty());
     expect_memory_is_log();
     run(40, {&a});
@@ -74,9 +74,9 @@ TEST_F(Journal, NoSessionExpiresWhileAWriteIsOverdue) {
     converge({&a});
     const auto join = send(full_request({"b"}));
     take(groups.overdue(now(), writes.at(0).id));
-    EXPECT_EQ(answer<Response>(join).error_code, ErrorCode::coordinator_not_available);
+    EXPECT_EQ(response_to<Response>(join).error_code, ErrorCode::coordinator_not_available);
     pass(60'000);
-    EXPECT_EQ(answer<Response>(send(bare_request(a))).error_code,
+    EXPECT_EQ(response_to<Response>(send(bare_request(a))).error_code,
               ErrorCode::coordinator_not_available);
     persist();
     pass(44'000);
@@ -86,7 +86,7 @@ TEST_F(Journal, NoSessionExpiresWhileAWriteIsOverdue) {
 TEST_F(Journal, HeldResponsesFailWhenTheCoordinatorLeaves) {
     const auto request = send(full_request({"a"}));
     take(groups.end(now(), ErrorCode::not_coordinator));
-    EXPECT_EQ(answer<Response>(request), Response{.error_code = ErrorCode::not_coordinator});
+    EXPECT_EQ(response_to<Response>(request), Response{.error_code = ErrorCode::not_coordinator});
 }
 
 TEST_F(Journal, ALogThatIsCompactedUpToAnyRecordReplaysTheSame) {

@@ -11,7 +11,7 @@ using kafka::ErrorCode;
 
 namespace {
 
-/// The coordinator is not told a classic member's heartbeat interval. This is the clients' default.
+/// A classic member does not send its heartbeat interval. This is the clients' default.
 constexpr int32_t classic_heartbeat_interval_ms = 3'000;
 
 std::string first_protocol(const MemberMetadata& metadata) {
@@ -126,7 +126,7 @@ void Group::heartbeat(const kafka::HeartbeatRequest& request, RequestId to, Turn
         renew_session(entry, classic_heartbeat_interval_ms, turn.now);
         refresh(turn);
         update_target(entry.first, turn);
-        // Rejoining is of no use while a partition that it waits for is still held.
+        // Rejoining gains nothing while a partition that it waits for is still held.
         const bool waits = member.current.epoch == assignment_epoch() &&
                            member.current.state == MemberState::unreleased &&
                            awaits_held_partition(member);

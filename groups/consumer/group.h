@@ -75,7 +75,7 @@ class Group {
     /// The request must have passed check_heartbeat().
     HeartbeatResponse heartbeat(const Heartbeat&, const Caller&, Turn&);
 
-    // The classic protocol. Nothing is parked: each request is answered in its turn.
+    // The classic protocol. Nothing is parked: each request gets its response in its turn.
     void join(const kafka::JoinGroupRequest&, const Caller&, Turn&);
     void sync(const kafka::SyncGroupRequest&, RequestId, Turn&);
     void heartbeat(const kafka::HeartbeatRequest&, RequestId, Turn&);
@@ -93,7 +93,7 @@ class Group {
     kafka::ErrorCode check_commit(const kafka::TxnOffsetCommitRequest&, int16_t version) const;
     kafka::ErrorCode check_fetch(const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&) const;
 
-    /// Starts all timers anew.
+    /// Restarts all timers.
     void resume(Turn&);
     /// Changes have been undone by replay(): repairs the state that is not stored.
     void undone(Turn&);

@@ -10,13 +10,13 @@ using testing::SizeIs;
 
 using ConsumerMembership = ConsumerGroupTest;
 
-TEST_F(ConsumerMembership, AJoinIsAnsweredOnceItsRecordsAreCommitted) {
+TEST_F(ConsumerMembership, AJoinCompletesOnceItsRecordsAreCommitted) {
     const auto request = send(full_request({"a"}));
     EXPECT_FALSE(answered(request));
     EXPECT_THAT(events, IsEmpty());
     ASSERT_THAT(writes, SizeIs(1));
     persist();
-    EXPECT_EQ(answer<Response>(request).member_epoch, 2);
+    EXPECT_EQ(response_to<Response>(request).member_epoch, 2);
     std::vector<int> types;
     for (const auto& record : log) types.push_back(static_cast<int>(record.key[1]));
     EXPECT_THAT(types, ElementsAre(5, 3, 7, 6, 8));
@@ -29,10 +29,10 @@ TEST_F(ConsumerMembership, AStableMembersHeartbeatWritesNothing) {
     Client a{"a"};
     converge({&a});
     cluster.set_topic("other", 1);
-    const auto response = answer<Response>(send(bare_request(a)));
+    const auto response = response_to<Response>(send(bare_request(a)));
     EXPECT_EQ(response,
               (Response{.member_id = "a", .member_epoch = 2, .heartbeat_interval_ms = 5000}));
-    EXPECT_TRUE(answer<Response>(send(full_request(a))).assignment);
+    EXPECT_TRUE(response_to<Response>(send(full_request(a))).assignment);
     EXPECT_THAT(writes, IsEmpty());
 }
 

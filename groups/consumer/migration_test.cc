@@ -51,7 +51,7 @@ TEST_F(Migration, AnUpgradeThatIsNotWrittenIsUndone) {
     const auto old = classic_group();
     const auto request = send(full_request({"a"}));
     persist(ErrorCode::not_enough_replicas);
-    EXPECT_EQ(answer<Response>(request).error_code, ErrorCode::coordinator_not_available);
+    EXPECT_EQ(response_to<Response>(request).error_code, ErrorCode::coordinator_not_available);
     EXPECT_EQ(heartbeat(old, 1), ErrorCode::none);
     EXPECT_EQ(group().state(), State::stable);
 }
@@ -88,7 +88,7 @@ TEST_F(Migration, AClassicGroupsRecordsWaitForTheDowngrade) {
     EXPECT_EQ(writes.size(), 1);
     persist(ErrorCode::not_enough_replicas);
     EXPECT_TRUE(writes.empty());
-    EXPECT_EQ(answer<kafka::LeaveGroupResponse>(request).error_code,
+    EXPECT_EQ(response_to<kafka::LeaveGroupResponse>(request).error_code,
               ErrorCode::coordinator_not_available);
     EXPECT_EQ(consumers().members().size(), 2);
     expect_memory_is_log();
@@ -114,7 +114,7 @@ TEST_F(Migration, WithoutADowngradeClassicMembersStillGetTheirTarget) {
     const auto request = ++last;
     take(groups.heartbeat(now(), {.group_id = "g", .generation_id = 2, .member_id = old}, request));
     persist_all();
-    EXPECT_EQ(answer<kafka::HeartbeatResponse>(request).error_code,
+    EXPECT_EQ(response_to<kafka::HeartbeatResponse>(request).error_code,
               ErrorCode::rebalance_in_progress);
     EXPECT_EQ(rejoin(classic_member(old)), 4);
 }

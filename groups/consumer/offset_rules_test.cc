@@ -20,13 +20,17 @@ class ConsumerOffsets : public ConsumerGroupTest {
         take(groups.commit(now(), request, id, version));
         persist_all();
         if constexpr (std::is_same_v<Commit, kafka::OffsetCommitRequest>) return commit_error(id);
-        else return answer<kafka::TxnOffsetCommitResponse>(id).topics[0].partitions[0].error_code;
+        else
+            return response_to<kafka::TxnOffsetCommitResponse>(id)
+                .topics[0]
+                .partitions[0]
+                .error_code;
     }
     ErrorCode delete_group() {
         const auto id = ++last;
         take(groups.delete_group(now(), "g", id));
         persist_all();
-        return answer<kafka::DeleteGroupsResponse>(id).results.at(0).error_code;
+        return response_to<kafka::DeleteGroupsResponse>(id).results.at(0).error_code;
     }
 };
 

@@ -26,7 +26,7 @@ void Group::start_rebalance_timer(Member& member, Now now) {
     wake_by(member.rebalance_deadline);
 }
 
-/// A member that waits for something is told to ask again soon. See docs/decisions/0038.
+/// A member that waits for something gets a short heartbeat interval. See docs/decisions/0038.
 int32_t Group::next_interval_ms(Entry& entry, Now now) const {
     constexpr int64_t min_interval_ms = 100;
     constexpr int64_t waited_per_interval = 8;

@@ -29,7 +29,7 @@ class ShareGroupTest : public GroupTest {
     Result committed(Effects effects) {
         take(std::move(effects));
         while (!writes.empty()) persist();
-        return answer<Result>(last);
+        return response_to<Result>(last);
     }
     Effects send(const Request& request) {
         return groups.share_heartbeat(now(), request, {++last, 1, "client", "/h", ""});
@@ -200,7 +200,7 @@ TEST_F(ShareGroupTest, HandsOutNoCallUnlessItsIntentIsCommitted) {
     take(send(request_of(ann)));
     EXPECT_FALSE(answered(last));
     persist(ErrorCode::not_enough_replicas);
-    const auto refused = answer<share::HeartbeatResult>(last);
+    const auto refused = response_to<share::HeartbeatResult>(last);
     EXPECT_EQ(refused.response.error_code, ErrorCode::coordinator_not_available);
     EXPECT_FALSE(refused.call.is_due());
     EXPECT_EQ(shared().records(), before);
@@ -210,12 +210,12 @@ TEST_F(ShareGroupTest, HandsOutNoCallUnlessItsIntentIsCommitted) {
 TEST_F(ShareGroupTest, CallsAgainAfterAWriteThatWasOverdue) {
     take(send(request_of(ann)));
     take(groups.overdue(now(), writes.at(0).id));
-    EXPECT_FALSE(answer<share::HeartbeatResult>(last).call.is_due());
+    EXPECT_FALSE(response_to<share::HeartbeatResult>(last).call.is_due());
     persist();
     EXPECT_EQ(partitions_of(beat(ann).call), both());
 }
 
-TEST_F(ShareGroupTest, ARecreatedTopicStartsAnew) {
+TEST_F(ShareGroupTest, ARecreatedTopicStartsFromScratch) {
     enter(ann);
     cluster.delete_topic("t");
     const auto recreated = cluster.set_topic("t", 1);

@@ -18,7 +18,7 @@ class Claims {
     /// The response to `request` gives the member these partitions. False if the member's claims
     /// were voided after the request was served.
     bool give(const std::string& member, RequestId request, int32_t epoch, const PartitionSet&);
-    /// The next give() begins its claims anew. A classic member hears only of some of its epochs.
+    /// The next give() resets its claims. A classic member hears only of some of its epochs.
     void interrupt(const std::string& member);
     /// Voids the claims from all requests up to `last`, also those that have no response yet.
     void void_member(const std::string& member, RequestId last);

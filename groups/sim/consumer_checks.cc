@@ -40,21 +40,21 @@ void ConsumerSimulation::decided(const Effects& effects) {
     for (const auto& member : removed_members(effects)) claims_.void_member(member, last_request_);
 }
 
-void ConsumerSimulation::check_answer(const Answer& answer, const Call& call) {
-    if (const auto* response = std::get_if<kafka::ConsumerGroupHeartbeatResponse>(&answer.body)) {
-        if (const auto given = check_heartbeat(answer.to, call, *response))
-            check_given(response->member_id.value_or(""), answer.to, response->member_epoch,
+void ConsumerSimulation::check_answer(const Answer& outgoing, const Call& call) {
+    if (const auto* response = std::get_if<kafka::ConsumerGroupHeartbeatResponse>(&outgoing.body)) {
+        if (const auto given = check_heartbeat(outgoing.to, call, *response))
+            check_given(response->member_id.value_or(""), outgoing.to, response->member_epoch,
                         *given);
-    } else if (forbidden_.erase(answer.to) == 0) {
+    } else if (forbidden_.erase(outgoing.to) == 0) {
         return;  // a classic group has served it
-    } else if (const auto* sync = std::get_if<kafka::SyncGroupResponse>(&answer.body)) {
-        check_sync(answer.to, call, *sync);
-    } else if (const auto* join = std::get_if<kafka::JoinGroupResponse>(&answer.body)) {
+    } else if (const auto* sync = std::get_if<kafka::SyncGroupResponse>(&outgoing.body)) {
+        check_sync(outgoing.to, call, *sync);
+    } else if (const auto* join = std::get_if<kafka::JoinGroupResponse>(&outgoing.body)) {
         if (join->error_code != ErrorCode::none) return;
         removals_.heard_from(join->member_id, call.served_at);
         if (!stored_.assigned(join->member_id, join->generation_id, std::nullopt))
             broken(join->member_id + " was given a generation that is not durable");
-    } else if (const auto* classic = std::get_if<kafka::HeartbeatResponse>(&answer.body)) {
+    } else if (const auto* classic = std::get_if<kafka::HeartbeatResponse>(&outgoing.body)) {
         if (classic->error_code == ErrorCode::none ||
             classic->error_code == ErrorCode::rebalance_in_progress)
             removals_.heard_from(call.member_id, call.served_at);
@@ -123,7 +123,7 @@ ErrorCode ConsumerSimulation::expected_commit(const kafka::TxnOffsetCommitReques
     return error == ErrorCode::stale_member_epoch ? ErrorCode::illegal_generation : error;
 }
 
-/// KIP-1251, said anew. It must also agree with the responses: the commit of a client that reads
+/// KIP-1251, restated. It must also agree with the responses: the commit of a client that reads
 /// the partition is accepted, and an older epoch's is rejected once another member was given it.
 ErrorCode ConsumerSimulation::expected_commit(const consumer::Group& group,
                                               const std::string& member_id, int32_t epoch,
@@ -139,7 +139,7 @@ ErrorCode ConsumerSimulation::expected_commit(const consumer::Group& group,
     if (!since) since = current.revoking.epoch_of(partition);
     if (since && epoch >= *since) {
         // A static member that returns has its partitions as of epoch 0, as in Kafka.
-if (*since > 0 && claims_.moved_on(member_id, partition, epoch))
+        if (*since > 0 && claims_.moved_on(member_id, partition, epoch))
             broken("a zombie's commit counts: " + member_id);
         return ErrorCode::none;
     }

@@ -115,7 +115,7 @@ void ConsumerSimulation::disturb(Slot& slot) {
     }
 }
 
-/// Commits one of the consumer's partitions, or replays a commit that somebody could once make.
+/// Commits one of the consumer's partitions, or replays a commit that was once valid.
 void ConsumerSimulation::commit(const Slot& slot) {
     const auto& consumer = slot.consumer();
     const auto owned = consumer.owned();

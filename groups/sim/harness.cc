@@ -123,15 +123,15 @@ void Harness::send(kafka::ConsumerGroupHeartbeatRequest request, int16_t version
 void Harness::carry_out(Effects effects) {
     decided(effects);
     for (auto& write : effects.writes) append(std::move(write));
-    for (const auto& answer : effects.answers) {
-        auto node = calls_.extract(answer.to);
+    for (const auto& outgoing : effects.answers) {
+        auto node = calls_.extract(outgoing.to);
         if (node.empty()) {
             broken("two answers to one request");
             continue;
         }
-        check_acknowledged(answer, node.mapped());
-        check_answer(answer, node.mapped());
-        node.mapped().reply(&answer.body);
+        check_acknowledged(outgoing, node.mapped());
+        check_answer(outgoing, node.mapped());
+        node.mapped().reply(&outgoing.body);
     }
     wake();
 }

@@ -32,7 +32,7 @@ void MembershipHarness::arrived(RequestId id, const Call& call) {
         forbidden_[id] = is_heartbeat ? forbidden_errors(*members, call) : std::set<ErrorCode>();
 }
 
-/// Kafka's rules for the epoch of a heartbeat, said anew.
+/// Kafka's rules for the epoch of a heartbeat, restated.
 std::set<ErrorCode> MembershipHarness::forbidden_errors(const consumer::Group::Members& members,
                                                         const Call& call) const {
     std::set<ErrorCode> accepted{ErrorCode::unknown_member_id,  ErrorCode::fenced_member_epoch,

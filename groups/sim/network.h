@@ -6,7 +6,7 @@
 
 namespace groups::sim {
 
-/// What a client asks of the network: each call delivers at most one reply (nothing: timed out).
+/// A client's view of the network: each call delivers at most one reply (nothing: timed out).
 class Network {
   public:
     virtual ~Network() = default;

@@ -27,8 +27,8 @@ void Harness::send(kafka::OffsetCommitRequest request, int16_t version, int64_t 
               });
 }
 
-/// The rule of a classic group, said anew: the current generation and a member of it, or nobody's
-/// group at all.
+/// The rule of a classic group, restated: the current generation and a member of it, or no
+/// generation in an empty group.
 ErrorCode Harness::expected_commit(const kafka::OffsetCommitRequest& request, int16_t /*version*/) {
     const auto* group = groups_->find_classic(request.group_id);
     const auto generation = request.generation_id_or_member_epoch;
@@ -45,16 +45,16 @@ ErrorCode Harness::expected_commit(const kafka::OffsetCommitRequest& request, in
 ErrorCode Harness::expected_commit(const kafka::TxnOffsetCommitRequest& request) {
     const auto* group = groups_->find_classic(request.group_id);
     const auto generation = request.generation_id_or_member_epoch;
-    const bool nobody = group == nullptr || group->state() == classic::Group::State::empty;
-    if (generation < 0 && (nobody || request.member_id.empty())) return ErrorCode::none;
+    const bool is_empty = group == nullptr || group->state() == classic::Group::State::empty;
+    if (generation < 0 && (is_empty || request.member_id.empty())) return ErrorCode::none;
     if (group == nullptr) return ErrorCode::illegal_generation;
     if (!group->members().contains(request.member_id)) return ErrorCode::unknown_member_id;
     return generation == group->generation() ? ErrorCode::none : ErrorCode::illegal_generation;
 }
 
 namespace {
-/// What a commit is told of its only position; nothing if it is no answer to one.
-std::optional<ErrorCode> told_of_commit(const Answer::Body& body) {
+/// The error of a commit's only partition; nothing if `body` is not a commit response.
+std::optional<ErrorCode> commit_error(const Answer::Body& body) {
     if (const auto* commit = std::get_if<kafka::OffsetCommitResponse>(&body))
         return commit->topics[0].partitions[0].error_code;
     if (const auto* commit = std::get_if<kafka::TxnOffsetCommitResponse>(&body))
@@ -71,15 +71,15 @@ void Harness::check_commit(const std::string& member, const Effects& effects, Er
     }
     if (!effects.writes.empty()) return broken("a commit of " + member + " was taken");
     if (effects.answers.size() != 1) return broken("a refused commit got no answer");
-    const auto told = told_of_commit(effects.answers[0].body).value();
-    if (told != expected &&
-        !(expected == ErrorCode::group_id_not_found && told == ErrorCode::illegal_generation))
-        broken("a commit was refused with " + std::to_string(static_cast<int>(told)) + ", not " +
+    const auto error = commit_error(effects.answers[0].body).value();
+    if (error != expected &&
+        !(expected == ErrorCode::group_id_not_found && error == ErrorCode::illegal_generation))
+        broken("a commit was refused with " + std::to_string(static_cast<int>(error)) + ", not " +
                std::to_string(static_cast<int>(expected)));
 }
 
-void Harness::check_acknowledged(const Answer& answer, const Call& call) {
-    if (told_of_commit(answer.body) != ErrorCode::none) return;
+void Harness::check_acknowledged(const Answer& outgoing, const Call& call) {
+    if (commit_error(outgoing.body) != ErrorCode::none) return;
     ++totals_.commits;
     for (const auto& [key, offset] : call.positions)
         if (!ghost_.committed(key, offset)) broken("a commit was acknowledged that is not durable");

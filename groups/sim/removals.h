@@ -34,7 +34,7 @@ class Removals {
     void synced(const std::string& member, RequestId);
     /// Takes note of the members of a classic group that is about to be upgraded.
     void upgrading(const classic::Group&);
-    /// A new coordinator starts all timers anew.
+    /// A new coordinator restarts all timers.
     void restart();
 
     /// Call after each event. Returns the members that the group has lost in it, or the

@@ -123,19 +123,19 @@ void ShareSimulation::administer() {
     });
 }
 
-void ShareSimulation::check_answer(const Answer& answer, const Call& call) {
-    if (const auto* heartbeat = std::get_if<share::HeartbeatResult>(&answer.body)) {
-        const auto given = check_heartbeat(answer.to, call, translated(heartbeat->response));
+void ShareSimulation::check_answer(const Answer& outgoing, const Call& call) {
+    if (const auto* heartbeat = std::get_if<share::HeartbeatResult>(&outgoing.body)) {
+        const auto given = check_heartbeat(outgoing.to, call, translated(heartbeat->response));
         for (const auto& partition : given.value_or(PartitionSet())) {
             if (!state_epochs_.contains(partition) && cluster_.topic(partition.topic))
                 broken(call.member_id + " was given a partition that has no state");
-            if (answer.to > last_administration_) in_use_.insert(partition);
+            if (outgoing.to > last_administration_) in_use_.insert(partition);
         }
         check_call(heartbeat->call);
-    } else if (const auto* state = std::get_if<StateCall>(&answer.body)) {
+    } else if (const auto* state = std::get_if<StateCall>(&outgoing.body)) {
         // The response to a report has no group id in its Call.
         if (!call.group.empty()) check_call(*state);
-    } else if (std::get<kafka::DeleteGroupsResponse>(answer.body).results[0].error_code ==
+    } else if (std::get<kafka::DeleteGroupsResponse>(outgoing.body).results[0].error_code ==
                ErrorCode::none) {
         check_deleted();
     }

@@ -28,24 +28,24 @@ class Member:
     def fetch(self, *acknowledgements: Range, max_records: int = 10, wait_ms: int = 30_000) -> Fetched:
         """Like Kafka's clients, it names the partition only to open the session or to acknowledge."""
         body = self._begin("ShareFetch").i32(wait_ms, 1, 1 << 20, max_records, max_records).i8(1, 0)
-        answer = self._call(self._topics(body, acknowledgements).array([]).tags())
-        fetched = Fetched(error=self._read_head(answer))
-        if answer.length() > 0:
-            answer.take(16), answer.length(), answer.i32()
-            fetched.error, _ = answer.i16(), answer.string()
-            fetched.acknowledge_error, _ = answer.i16(), answer.string()
-            fetched.leader, _, _ = answer.i32(), answer.i32(), answer.tags()
-            fetched.records = answer.blob()
-            fetched.acquired = answer.array(lambda a: (a.i64(), a.i64(), a.i16(), a.tags())[:3])
+        response = self._call(self._topics(body, acknowledgements).array([]).tags())
+        fetched = Fetched(error=self._read_head(response))
+        if response.length() > 0:
+            response.take(16), response.length(), response.i32()
+            fetched.error, _ = response.i16(), response.string()
+            fetched.acknowledge_error, _ = response.i16(), response.string()
+            fetched.leader, _, _ = response.i32(), response.i32(), response.tags()
+            fetched.records = response.blob()
+            fetched.acquired = response.array(lambda a: (a.i64(), a.i64(), a.i16(), a.tags())[:3])
         return fetched
 
     def acknowledge(self, *acknowledgements: Range) -> int:
         """The error of the request, or else of the partition."""
-        answer = self._call(self._topics(self._begin("ShareAcknowledge").i8(0), acknowledgements).tags())
-        if error := self._read_head(answer):
+        response = self._call(self._topics(self._begin("ShareAcknowledge").i8(0), acknowledgements).tags())
+        if error := self._read_head(response):
             return error
-        answer.length(), answer.take(16), answer.length(), answer.i32()
-        return int(answer.i16())
+        response.length(), response.take(16), response.length(), response.i32()
+        return int(response.i16())
 
     def _begin(self, api: str) -> Body:
         return Body(api, 2).string(self.group, self.name).i32(self.epoch)
@@ -61,6 +61,6 @@ class Member:
         return self.connection.call(body)
 
     @staticmethod
-    def _read_head(answer: Answer) -> int:
-        _, error, _, _ = answer.i32(), answer.i16(), answer.string(), answer.i32()
+    def _read_head(response: Answer) -> int:
+        _, error, _, _ = response.i32(), response.i16(), response.string(), response.i32()
         return int(error)

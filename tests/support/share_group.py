@@ -30,17 +30,19 @@ class Group:
     def call(self, body: Body) -> Answer:
         """The response, after its throttle time."""
         with self.cluster.connect(self.coordinator) as connection:
-            answer = connection.call(body.tags())
-        answer.i32()
-        return answer
+            response = connection.call(body.tags())
+        response.i32()
+        return response
 
     def heartbeat(self, epoch: int, topic: str | None = None) -> tuple[int, list[bytes]]:
         """The member's epoch, and the ids of its topics if they have changed."""
         body = Body("ShareGroupHeartbeat", 1).string(self.name, "ann").i32(epoch).string(None)
-        answer = self.call(body.array(topic and [topic], Body.string))
-        assert (answer.i16(), answer.string()) == (0, None)
-        _, epoch, _ = answer.string(), answer.i32(), answer.i32()
-        return epoch, [] if answer.i8() < 0 else answer.array(lambda a: (a.take(16), a.array(Answer.i32), a.tags())[0])
+        response = self.call(body.array(topic and [topic], Body.string))
+        assert (response.i16(), response.string()) == (0, None)
+        _, epoch, _ = response.string(), response.i32(), response.i32()
+        if response.i8() < 0:
+            return epoch, []
+        return epoch, response.array(lambda a: (a.take(16), a.array(Answer.i32), a.tags())[0])
 
     def join(self, topic: str) -> bytes:
         """The topic's id, once it is assigned."""
@@ -55,8 +57,9 @@ class Group:
 
     def describe(self) -> tuple[int, str]:
         """The error and the state."""
-        answer = self.call(Body("ShareGroupDescribe", 1).array([self.name], Body.string).i8(0))
-        _, error, _, _, state = answer.length(), answer.i16(), answer.string(), answer.string(), answer.string()
+        response = self.call(Body("ShareGroupDescribe", 1).array([self.name], Body.string).i8(0))
+        response.length()
+        error, _, _, state = response.i16(), response.string(), response.string(), response.string()
         return error, state
 
     def offsets(self) -> dict[str, tuple[int, int, int]]:
@@ -65,30 +68,30 @@ class Group:
             name, _, _, _ = a.string(), a.take(16), a.length(), a.i32()
             start, _, lag, error, _, _, _ = a.i64(), a.i32(), a.i64(), a.i16(), a.string(), a.tags(), a.tags()
             return name, (start, lag, error)
-        answer = self.call(Body("DescribeShareGroupOffsets", 1).length(1).string(self.name).array(None).tags())
-        answer.length(), answer.string()
-        topics = dict(answer.array(topic))
-        assert answer.i16() == 0
+        response = self.call(Body("DescribeShareGroupOffsets", 1).length(1).string(self.name).array(None).tags())
+        response.length(), response.string()
+        topics = dict(response.array(topic))
+        assert response.i16() == 0
         return topics
 
     def alter(self, topic: str, offset: int, partition: int = 0) -> int:
         """The error of the request, or else of the partition."""
         body = Body("AlterShareGroupOffsets", 0).string(self.name).length(1).string(topic)
-        answer = self.call(body.length(1).i32(partition).i64(offset).tags().tags())
-        if error := answer.i16():
+        response = self.call(body.length(1).i32(partition).i64(offset).tags().tags())
+        if error := response.i16():
             return int(error)
-        answer.string(), answer.length(), answer.string(), answer.take(16), answer.length(), answer.i32()
-        return int(answer.i16())
+        response.string(), response.length(), response.string(), response.take(16), response.length(), response.i32()
+        return int(response.i16())
 
     def delete_offsets(self, topic: str) -> int:
         """The error of the request, or else of the topic."""
-        answer = self.call(Body("DeleteShareGroupOffsets", 0).string(self.name).length(1).string(topic).tags())
-        if error := answer.i16():
+        response = self.call(Body("DeleteShareGroupOffsets", 0).string(self.name).length(1).string(topic).tags())
+        if error := response.i16():
             return int(error)
-        answer.string(), answer.length(), answer.string(), answer.take(16)
-        return int(answer.i16())
+        response.string(), response.length(), response.string(), response.take(16)
+        return int(response.i16())
 
     def delete(self) -> int:
-        answer = self.call(Body("DeleteGroups", 2).array([self.name], Body.string))
-        answer.length(), answer.string()
-        return int(answer.i16())
+        response = self.call(Body("DeleteGroups", 2).array([self.name], Body.string))
+        response.length(), response.string()
+        return int(response.i16())

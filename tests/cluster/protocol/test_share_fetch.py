@@ -19,9 +19,9 @@ def set_group_configs(cluster, configs):
     body.array(configs.items(), lambda b, config: b.string(config[0]).i8(0).string(config[1])).i8(0)
     for broker in ALL:  # a broker responds once it has applied the change
         with cluster.connect(broker) as connection:
-            answer = connection.call(body)
-            answer.i32(), answer.length()
-            assert (answer.i16(), answer.string()) == (0, None)
+            response = connection.call(body)
+            response.i32(), response.length()
+            assert (response.i16(), response.string()) == (0, None)
 
 
 def start(cluster, *settings):

@@ -19,18 +19,18 @@ def create_topic(cluster):
     return cluster("topic", "describe", "jobs", "-o", "json").json[0]["id"]
 
 
-def call(connection, api, topic, write, read=lambda answer: (), version=0):
+def call(connection, api, topic, write, read=lambda response: (), version=0):
     """Sends the same request for all partitions. Returns the distinct results: (error, fields of `read`...)."""
     body = Body(api, version).string("workers").length(1).raw(base64.urlsafe_b64decode(topic + "=="))
     body.array(PARTITIONS, lambda b, partition: write(b.i32(partition)).tags()).tags().tags()
-    answer = connection.call(body)
-    assert answer.length() == 1
-    answer.take(16)
+    response = connection.call(body)
+    assert response.length() == 1
+    response.take(16)
 
     def result(a):
         _, error, _, fields, _ = a.i32(), a.i16(), a.string(), read(a), a.tags()
         return (error,) if error else (error, *fields)
-    return set(answer.array(result))
+    return set(response.array(result))
 
 
 def initialize(connection, topic, state_epoch, start):
@@ -58,9 +58,9 @@ def summary(connection, topic):
 
 def find_coordinator(connection, key):
     """(error, broker)"""
-    answer = connection.call(Body("FindCoordinator", 6).i8(2).array([key], Body.string).tags())
-    answer.i32(), answer.length()
-    _, broker, _, _, error = answer.string(), answer.i32(), answer.string(), answer.i32(), answer.i16()
+    response = connection.call(Body("FindCoordinator", 6).i8(2).array([key], Body.string).tags())
+    response.i32(), response.length()
+    _, broker, _, _, error = response.string(), response.i32(), response.string(), response.i32(), response.i16()
     return error, broker
 
 

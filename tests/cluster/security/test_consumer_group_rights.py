@@ -1,6 +1,6 @@
 """Patterns and descriptions of consumer groups (KIP-848) reveal only topics that the client may describe.
 
-The cluster has a single endpoint, so that every broker answers for every group.
+The cluster has a single endpoint, so that every broker serves every group.
 """
 
 from collections.abc import Iterator
@@ -55,8 +55,8 @@ def join(cluster: Cluster, user: str | None, broker: int, group: str, topics: li
     def joined() -> bool:
         body = Body("ConsumerGroupHeartbeat", 1).string(group, "member").i32(0).string(None, None).i32(60_000)
         with connect(cluster, user, broker) as connection:
-            answer = connection.call(body.array(topics, Body.string).string(pattern, None).length(0).tags())
-        _, error = answer.i32(), answer.i16()
+            response = connection.call(body.array(topics, Body.string).string(pattern, None).length(0).tags())
+        _, error = response.i32(), response.i16()
         assert error in (0, *RETRIABLE)
         return bool(error == 0)
 
