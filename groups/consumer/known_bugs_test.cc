@@ -59,7 +59,7 @@ TEST_F(KnownBugs, Kafka20634_NoResponseSucceedsForRecordsThatWereCut) {
 
 TEST_F(KnownBugs, Kafka20845_ADowngradeThatExceedsABatchLeavesMemoryAsTheLog) {
     Client a{"a"};
-    const auto member = mixed_group(a);
+    const auto classic = mixed_group(a);
     config.max_batch_bytes = 400;
     EXPECT_EQ(depart(a), ErrorCode::none);
     ASSERT_NE(groups.find_consumer("g"), nullptr);
@@ -70,7 +70,7 @@ TEST_F(KnownBugs, Kafka20845_ADowngradeThatExceedsABatchLeavesMemoryAsTheLog) {
 
 TEST_F(KnownBugs, Kafka19760_ADowngradeThatTheLogRejectsLeavesMemoryAsTheLog) {
     Client a{"a"};
-    const auto member = mixed_group(a);
+    const auto classic = mixed_group(a);
     auto leave = bare_request(a);
     leave.member_epoch = consumer::leave_epoch;
     const auto request = send(leave);
@@ -126,7 +126,7 @@ TEST_F(KnownBugs, Kafka19891_APatternThatMatchesNothingAnyMoreReleasesItsPartiti
 
 TEST_F(KnownBugs, Kafka20272_AClassicMemberDoesNotRejoinWhileTheTargetIsDelayed) {
     Client a{"a"};
-    const auto member = mixed_group(a);
+    const auto classic = mixed_group(a);
     settings().membership.assignment_interval_ms = 5'000;
     Client b{"b"};
     beat(b);
@@ -142,7 +142,7 @@ TEST_F(KnownBugs, Kafka20272_AClassicMemberDoesNotRejoinWhileTheTargetIsDelayed)
 
 TEST_F(KnownBugs, Kafka20273_ADowngradeWhileTheTargetIsDelayedRebalances) {
     Client a{"a", "instance"};
-    const auto member = mixed_group(a);
+    const auto classic = mixed_group(a);
     settings().membership.assignment_interval_ms = 5'000;
     cluster.set_topic("t", 6);
     beat(a);
@@ -156,14 +156,14 @@ TEST_F(KnownBugs, Kafka20273_ADowngradeWhileTheTargetIsDelayedRebalances) {
 
 TEST_F(KnownBugs, Kafka21303_AClassicMemberKeepsItsOwnSessionTimeoutAfterAFailover) {
     Client a{"a"};
-    auto member = classic_member(mixed_group(a));
-    member.session_timeout_ms = 300'000;
-    rejoin(member);
+    auto classic = classic_member(mixed_group(a));
+    classic.session_timeout_ms = 300'000;
+    rejoin(classic);
     fail_over();
     run(299, {&a});
-    EXPECT_TRUE(consumers().members().contains(member.member));
+    EXPECT_TRUE(consumers().members().contains(classic.member));
     run(1, {&a});
-    EXPECT_FALSE(consumers().members().contains(member.member));
+    EXPECT_FALSE(consumers().members().contains(classic.member));
 }
 
 TEST_F(KnownBugs, Kafka20747_AStaticMemberReturnsToAFullGroup) {
@@ -176,7 +176,7 @@ TEST_F(KnownBugs, Kafka20747_AStaticMemberReturnsToAFullGroup) {
     EXPECT_EQ(beat(again).error_code, ErrorCode::none);
     EXPECT_EQ(again.owned, a.owned);
 
-    const auto member = join(classic_member("", "instance"));
+    const auto classic = join(classic_member("", "instance"));
     persist_all();
     EXPECT_EQ(join_error(classic), ErrorCode::none);
     EXPECT_EQ(consumers().members().size(), 2);
