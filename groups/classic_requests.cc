@@ -29,6 +29,11 @@ Effects Groups::join(Now now, const kafka::JoinGroupRequest& request, const Call
     }
     if (!request.member_id.empty() && (consumers != nullptr || !groups_.contains(id)))
         return refuse(ErrorCode::unknown_member_id);
+    // The deletion of a group of another kind may yet fail, and leave its records in the log.
+    for (const auto& [write, waiting] : waiting_)
+        if (waiting.removed && waiting.group == id &&
+            !std::holds_alternative<classic::Group>(waiting.removed->kind()))
+            return refuse(ErrorCode::coordinator_load_in_progress);
     std::optional<AnyGroup> replaced;
     if (consumers != nullptr) {
         for (auto& record : consumers->tombstones()) turn.change(std::move(record));

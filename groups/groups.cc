@@ -157,8 +157,11 @@ Effects Groups::persisted(Now now, WriteId id, ErrorCode error) {
     if (node.empty()) return std::move(turn.effects);
     auto& waiting = node.mapped();
     if (error != ErrorCode::none) {
-        if (waiting.removed && !groups_.contains(waiting.group))
-            groups_.emplace(waiting.group, Entry{*std::move(waiting.removed)});
+        // A classic group that has taken the id overwrites a classic one's record. Of any other
+        // kind the records would stay; then the id is held only by a placeholder for offsets.
+        if (waiting.removed && (!groups_.contains(waiting.group) ||
+                                !std::holds_alternative<classic::Group>(waiting.removed->kind())))
+            replace(waiting.group, *std::move(waiting.removed));
         refuse_all(waiting.response, answer_for_failed_write(error));
     } else if (waiting.end) {
         transaction_ended(*waiting.end, now);

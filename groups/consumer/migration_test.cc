@@ -39,6 +39,19 @@ TEST_F(Migration, WithMigrationDisabledNoClassicMemberJoinsAConsumerGroup) {
     EXPECT_EQ(consumers().members().size(), 1);
 }
 
+TEST_F(Migration, AConsumerGroupWhoseDeletionFailsDoesNotBecomeClassic) {
+    Client a{"a"};
+    beat(a);
+    depart(a);
+    take(groups.delete_group(now(), "g", ++last));
+    commit("", -1);
+    EXPECT_EQ(join_error(join(classic_member())), ErrorCode::coordinator_load_in_progress);
+    persist(ErrorCode::not_enough_replicas);
+    persist_all();
+    ASSERT_NE(groups.find_consumer("g"), nullptr);
+    expect_memory_is_log();
+}
+
 TEST_F(Migration, AnUpgradeEndsParkedJoins) {
     classic_group();
     const auto parked = join(classic_member());
