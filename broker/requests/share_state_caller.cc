@@ -27,7 +27,10 @@ size_t approximate_size(const share::state::Request& request) {
 }  // namespace
 
 void ShareStateCaller::submit(share::state::Request request, Reply reply) {
-    if (stopped_ || calls_.size() >= max_calls)
+    // Each call holds a copy of the group id, so long ids get fewer calls.
+    constexpr size_t max_group_id_bytes = 32 << 20;
+    const size_t group_id_bytes = (calls_.size() + 1) * share::state::key_of(request).group.size();
+    if (stopped_ || calls_.size() >= max_calls || group_id_bytes > max_group_id_bytes)
         return shard_.post([stopped = stopped_, reply = std::move(reply)]() mutable {
             reply(share_coordinator_unavailable(stopped ? "the broker is stopping"
                                                         : "too many requests in flight"));

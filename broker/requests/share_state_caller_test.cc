@@ -66,6 +66,15 @@ TEST_F(ShareStateCallerTest, TheCallsOfOneTurnShareAMessagePerBroker) {
     EXPECT_EQ(replies[0].code, Code::fenced_state_epoch);
 }
 
+TEST_F(ShareStateCallerTest, LongGroupIdsGetFewerCalls) {
+    for (int call = 0; call < 1025; ++call)
+        caller.submit(share::SummaryRequest{{std::string(32 << 10, 'g'), {{1, 2}, 0}}},
+                      [this](const share::state::Response& r) { replies.push_back(r.error); });
+    pass(0);
+    ASSERT_EQ(replies.size(), 1u);
+    EXPECT_EQ(replies[0].code, Code::coordinator_not_available);
+}
+
 TEST_F(ShareStateCallerTest, RetriesWhileTheCoordinatorLoadsOrIsUnreachable) {
     submit(0);
     pass(0);
