@@ -217,6 +217,23 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Key files are recognized by their content, whatever `ssl.keystore.type` says",
      .why = "PEM, PKCS #12 and JKS work without further options",
      .test = "security/identity/keys_test.cc::StoresOfKeytoolAreRead"},
+    {.name = "heartbeat-intervals",
+     .what = "A group member that waits for partitions is given a "
+             "[short heartbeat interval](decisions/0038-consumer-groups-apply-then-write.md)",
+     .why = "A new member starts reading sooner",
+     .test = "groups/consumer/membership_test.cc::AWaitingMemberHeartbeatsSoonAndThenLessOften"},
+    {.name = "dead-letters-wait",
+     .what = "A record whose [dead letter](groups.md#retries-and-dead-letters) can't be written "
+             "waits; Kafka archives it anyway",
+     .why = "No rejected record is lost",
+     .test = "share/partition/share_partition_test.cc::ArchivesARecordOnlyAfterItsDeadLetter"},
+    {.name = "share-state",
+     .what = "A share partition's [start offset is stored](decisions/"
+             "0039-share-partitions-live-with-their-leader.md) before its first delivery, and only "
+             "a higher state epoch lowers it. Transaction markers are not delivered",
+     .why = "A failover skips no record, and a repeated request resets nothing",
+     .test = "share/partition/share_partition_test.cc::"
+             "StoresTheResetOffsetBeforeItDeliversAnything"},
 };
 
 }  // namespace
