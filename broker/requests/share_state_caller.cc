@@ -88,7 +88,7 @@ void ShareStateCaller::send(base::BrokerId broker, std::vector<Attempt> attempts
     const auto sent = std::make_shared<const std::vector<Attempt>>(std::move(attempts));
     cluster_.send(
         broker, requests,
-        [this, sent](std::vector<rpc::ShareStateResult> results) {
+        [this, sent](std::vector<rpc::ShareStateResult>&& results) {
             for (auto& [index, response] : results)
                 if (index < sent->size()) on_response((*sent)[index], std::move(response));
         },

@@ -1,5 +1,7 @@
 #include "cli/cluster/groups.h"
 
+#include <absl/strings/str_cat.h>
+
 #include <algorithm>
 
 #include "kafka/messages/alter_share_group_offsets.h"
@@ -213,7 +215,8 @@ base::Status delete_share_offsets(KafkaClient& client, const std::string& group,
     for (const auto& result : response.responses) {
         // Here it means that the group has no state for the topic, which no retry changes.
         if (result.error_code == kafka::ErrorCode::unknown_topic_or_partition)
-            return base::not_found("group '" + group + "' has no offsets in '" + topic + "'");
+            return base::not_found(
+                absl::StrCat("group '", group, "' has no offsets in '", topic, "'"));
         RETURN_IF_ERROR(check_error(result, context));
     }
     return base::ok();

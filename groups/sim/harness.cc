@@ -21,7 +21,7 @@ Harness::Harness(uint64_t seed, bool trace) : world_(seed, trace) {
 
 // ------------------------------------------------------------------------------------- network
 
-void Harness::transport(Call call, int64_t timeout, Serve serve) {
+void Harness::transport(Call call, int64_t timeout, const Serve& serve) {
     struct Once {
         Reply reply;
         bool done = false;

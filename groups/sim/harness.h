@@ -75,7 +75,7 @@ class Harness : public Network {
     void send(kafka::ConsumerGroupHeartbeatRequest, int16_t version, int64_t timeout,
               Reply) override;
     /// Takes a request through the network, perhaps twice or never, and its replies back.
-    void transport(Call, int64_t timeout, Serve);
+    void transport(Call, int64_t timeout, const Serve&);
     /// Serves a request without the network.
     void serve_now(Call, const Serve&);
     Caller caller(RequestId, int16_t version);

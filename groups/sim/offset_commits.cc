@@ -72,8 +72,9 @@ void Harness::check_commit(const std::string& member, const Effects& effects, Er
     if (!effects.writes.empty()) return broken("a commit of " + member + " was taken");
     if (effects.answers.size() != 1) return broken("a refused commit got no answer");
     const auto error = commit_error(effects.answers[0].body).value();
-    if (error != expected &&
-        !(expected == ErrorCode::group_id_not_found && error == ErrorCode::illegal_generation))
+    const bool is_equivalent =
+        expected == ErrorCode::group_id_not_found && error == ErrorCode::illegal_generation;
+    if (error != expected && !is_equivalent)
         broken("a commit was refused with " + std::to_string(static_cast<int>(error)) + ", not " +
                std::to_string(static_cast<int>(expected)));
 }

@@ -56,7 +56,8 @@ std::optional<LogBatch> BatchReader::read(base::Offset offset) {
         deliverable = !aborted_.is_aborted(header.producer_id(), offset);
     }
     const bool fits = uint64_t{bytes} + scan->size() <= limits_.max_bytes;
-    if (deliverable && !fits && !(limits_.at_least_one && bytes == 0)) return std::nullopt;
+    const bool may_exceed = limits_.at_least_one && bytes == 0;
+    if (deliverable && !fits && !may_exceed) return std::nullopt;
     // Clients skip markers, and sending one costs less than starting another slice after it.
     if (deliverable || (header.control() && fits && continues_slices(*scan))) add_to_slices(*scan);
     if (!deliverable) ++skipped_;
