@@ -65,7 +65,7 @@ base::Status ShareLoop::run(Signals& signals) {
     auto idle_since = last_record;
     for (bool ready = true; records_wanted() > 0;) {
         if (signals.wait(ready ? std::chrono::milliseconds{0} : retry_pause)) break;
-        const base::Status polled = poll_leaders();
+        base::Status polled = poll_leaders();
         if (polled.ok()) failures_ = 0;
         else if (is_transient_share_error(polled)) recover(polled);
         else return polled;
@@ -94,7 +94,7 @@ base::Status ShareLoop::poll_leaders() {
     for (const auto& [leader, partitions] : assignment) {
         if (records_wanted() == 0) break;
         begin_step();
-        const base::Status fetched = read(leader, partitions, busy ? 1 : round_wait_ms / leaders);
+        base::Status fetched = read(leader, partitions, busy ? 1 : round_wait_ms / leaders);
         if (fetched.ok()) continue;
         if (!is_transient_share_error(fetched)) return fetched;
         // The other leaders are still read. The response may yet arrive on the old connection.

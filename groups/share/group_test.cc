@@ -39,7 +39,7 @@ class ShareGroupTest : public GroupTest {
         if (worker.epoch == 0) request.subscribed_topic_names = worker.topics;
         return request;
     }
-    kafka::ShareGroupHeartbeatResponse response_to(const Request& request) {
+    kafka::ShareGroupHeartbeatResponse heartbeat_response(const Request& request) {
         return committed<share::HeartbeatResult>(send(request)).response;
     }
     share::HeartbeatResult beat(Worker& worker) {
@@ -228,17 +228,17 @@ TEST_F(ShareGroupTest, AcceptsThePreviousEpochAndFencesOthers) {
     enter(ann);
     auto request = request_of(ann);
     request.member_epoch = ann.epoch - 1;
-    EXPECT_TRUE(response_to(request).assignment);
+    EXPECT_TRUE(heartbeat_response(request).assignment);
     for (const int32_t epoch : {ann.epoch - 2, ann.epoch + 1}) {
         request.member_epoch = epoch;
-        EXPECT_EQ(response_to(request).error_code, ErrorCode::fenced_member_epoch);
+        EXPECT_EQ(heartbeat_response(request).error_code, ErrorCode::fenced_member_epoch);
     }
     request.member_id = "unknown";
-    EXPECT_EQ(response_to(request).error_code, ErrorCode::unknown_member_id);
+    EXPECT_EQ(heartbeat_response(request).error_code, ErrorCode::unknown_member_id);
 
     request = request_of(ann);
     request.subscribed_topic_names = ann.topics;
-    EXPECT_TRUE(response_to(request).assignment);
+    EXPECT_TRUE(heartbeat_response(request).assignment);
 }
 
 TEST_F(ShareGroupTest, RejectsInvalidHeartbeatsWithoutCreatingAGroup) {
@@ -247,8 +247,9 @@ TEST_F(ShareGroupTest, RejectsInvalidHeartbeatsWithoutCreatingAGroup) {
          {Request{"", "m", 0, {}, topics}, Request{"g", "", 0, {}, topics},
           Request{"g", std::string(37, 'm'), 0, {}, topics}, Request{"g", "m", 0, "", topics},
           Request{"g", "m", 0, {}, {}}, Request{"g", "m", -2, {}, topics}})
-        EXPECT_EQ(response_to(request).error_code, ErrorCode::invalid_request);
-    EXPECT_EQ(response_to({"g", "m", 1, {}, topics}).error_code, ErrorCode::group_id_not_found);
+        EXPECT_EQ(heartbeat_response(request).error_code, ErrorCode::invalid_request);
+    EXPECT_EQ(heartbeat_response({"g", "m", 1, {}, topics}).error_code,
+              ErrorCode::group_id_not_found);
     EXPECT_EQ(groups.size(), 0u);
 }
 

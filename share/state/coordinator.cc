@@ -87,7 +87,7 @@ void Coordinator::submit(const Request& request, Reply reply) {
     carry_out(table_->submit(environment_.wall_clock(), request, last_request_));
 }
 
-void Coordinator::carry_out(Effects effects) {
+void Coordinator::carry_out(Effects&& effects) {
     for (const auto& [id, record] : effects.writes) unflushed_.emplace_back(id, encode(record));
     if (!effects.writes.empty()) flush_soon();
     for (auto& [id, response] : effects.responses)

@@ -41,7 +41,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
 
     /// The error that keeps a request from being passed to the table, if any.
     kafka::ErrorCode refusal(const Request&) const;
-    void carry_out(Effects);
+    void carry_out(Effects&&);
     void arm();
 
     const Config config_;
