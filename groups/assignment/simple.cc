@@ -2,6 +2,7 @@
 // gets one. The seats are spread evenly over the subscribers, who keep those they had if they can.
 #include <algorithm>
 #include <deque>
+#include <ranges>
 
 #include "base/check.h"
 #include "base/contains.h"
@@ -53,8 +54,9 @@ class Seating {
                 previous[member].push_back(partition);
         // Members whose heartbeat is due last choose first, so that the others have to change.
         for (const size_t max_load : {min_load_, min_load_ + 1})
-            for (auto it = pool_.subscribers.rbegin(); it != pool_.subscribers.rend(); ++it)
-                for (const size_t partition : previous[*it]) try_seat(*it, partition, max_load);
+            for (const size_t member : std::views::reverse(pool_.subscribers))
+                for (const size_t partition : previous[member])
+                    try_seat(member, partition, max_load);
     }
 
     /// Deals the free seats in turn to the members that have fewer than `max_load`.
