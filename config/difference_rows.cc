@@ -100,6 +100,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
          "with a timeout gets PRODUCER_FENCED. Kafka 4.4 returns INVALID_TXN_STATE for both",
      .why = "They follow Kafka's later fixes, such as KAFKA-20785",
      .test = "transactions/decisions_test.cc::AnEndWithAnEpochBump"},
+    {.name = "reused-sequence",
+     .what = "A transactional batch with the sequence numbers of a batch whose transaction has "
+             "ended gets UNKNOWN_PRODUCER_ID. Kafka acknowledges it as a duplicate",
+     .why = "librdkafka can reuse sequence numbers after an abort, and would commit a transaction "
+            "whose records were never written",
+     .test = "tests/cluster/transactions/test_reused_sequences.py::"
+             "test_a_transaction_after_an_abort_keeps_its_records"},
     {.name = "invalid-new-topic",
      .what =
          "Metadata returns INVALID_TOPIC_EXCEPTION instead of UNKNOWN_TOPIC_OR_PARTITION for a "

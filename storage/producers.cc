@@ -31,6 +31,20 @@ kafka::Error old_epoch(base::ProducerId id, int16_t epoch, const std::string& th
                    "epoch " + std::to_string(epoch) + " is " + than);
 }
 
+bool is_in_open_transaction(const ProducerState& state, const ProducerBatch& batch) {
+    return state.current_transaction_start >= 0 &&
+           batch.last_offset >= state.current_transaction_start;
+}
+
+/// After an abort, librdkafka reuses the sequence numbers of records that were waiting for a retry,
+/// although they may be in the log. Acknowledging the new records as duplicates would lose them.
+/// This error makes it abort again and bump its epoch; OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal.
+kafka::Error reused_sequence(const Producers::Claim& claim) {
+    return refusal(kafka::ErrorCode::unknown_producer_id, claim.id,
+                   "sequence " + std::to_string(claim.first_sequence) +
+                       " belongs to a transaction that has ended; abort and retry");
+}
+
 }  // namespace
 
 kafka::Outcome<std::optional<ProducerBatch>> Producers::check(const Claim& claim,
@@ -66,8 +80,10 @@ kafka::Outcome<std::optional<ProducerBatch>> Producers::check_sequence(const Pro
             claim.id, "a new epoch begins with sequence " + std::to_string(claim.first_sequence));
     }
     for (const auto& b : state.batches) {
-        if (b.first_sequence == claim.first_sequence && b.last_sequence == claim.last_sequence)
-            return Found{b};
+        if (b.first_sequence != claim.first_sequence || b.last_sequence != claim.last_sequence)
+            continue;
+        if (claim.transactional && !is_in_open_transaction(state, b)) return reused_sequence(claim);
+        return Found{b};
     }
     const int32_t last = state.batches.empty() ? -1 : state.batches.back().last_sequence;
     if (follows(last, claim.first_sequence)) return Found{};

@@ -139,6 +139,23 @@ TEST(Producers, OutsideOfItsOpenTransactionAProducerIsRefused) {
     EXPECT_EQ(verdict(p, claim(2, 2, 5)), ErrorCode::none) << "the same epoch goes on counting";
 }
 
+base::Offset duplicate_at(const Producers& p, const Producers::Claim& c) {
+    const auto earlier = p.check(c);
+    return earlier.ok() ? earlier->value_or(ProducerBatch{}).first_offset : -1;
+}
+
+TEST(Producers, ABatchOfAnEndedTransactionIsNoDuplicateOfANewOne) {
+    Producers p = in_transaction();
+    EXPECT_EQ(duplicate_at(p, transactional(0, 5)), 10);
+    p.record_marker(marker(5), 1012);
+    EXPECT_EQ(verdict(p, transactional(0, 5)), ErrorCode::unknown_producer_id);
+
+    const auto next = transactional(2, 5);
+    p.record(next, batch(next, 13));
+    EXPECT_EQ(verdict(p, transactional(0, 5)), ErrorCode::unknown_producer_id);
+    EXPECT_EQ(duplicate_at(p, next), 13);
+}
+
 TEST(Producers, AMarkerOfTheOldVersionsNeedsAnEpochThatIsNotOlder) {
     for (const int16_t version : {0, 1}) {
         const Producers p = in_transaction();
