@@ -10,6 +10,7 @@
 #include "broker/handlers/testing.h"
 #include "kafka/messages/all.h"
 #include "kafka/records/builder.h"
+#include "metadata/features.h"
 
 namespace broker::handlers {
 namespace {
@@ -313,6 +314,10 @@ std::vector<Row> rows() {
 
 class HandlerRights : public testing::Test {
   protected:
+    HandlerRights() {
+        broker.commit({metadata::feature_record(std::string(metadata::kShareVersion), 1)});
+    }
+
     void allow(const std::vector<RequiredAcl>& needs, const std::string& topic) {
         std::vector<rights::Acl> acls;
         for (const RequiredAcl& need : needs)

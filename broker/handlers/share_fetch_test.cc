@@ -128,7 +128,9 @@ TEST_F(ShareFetchTest, WaitsForMinBytesWithoutLockingRecords) {
     start(fetch);
     EXPECT_TRUE(responses.empty());
     produce_record();
-    EXPECT_EQ(row(0).acquired_records.at(0).last_offset, 1);
+    ASSERT_FALSE(row(0).acquired_records.empty());
+    EXPECT_EQ(row(0).acquired_records.front().first_offset, 0);
+    EXPECT_EQ(row(0).acquired_records.back().last_offset, 1);
     fetch.share_session_epoch = 1;
     produce_record();
     start(fetch);

@@ -121,6 +121,7 @@ TEST_F(ShareGroupTest, AssignsPartitionsAsSoonAsTheyAreInitialized) {
     EXPECT_EQ(ann.epoch, 3);
 
     const size_t records = log.size();
+    time += 5'000;  // the first interval after a wait is shorter
     const auto idle = beat(ann);
     EXPECT_EQ(idle.response.heartbeat_interval_ms, 5'000);
     EXPECT_FALSE(idle.response.assignment);

@@ -14,6 +14,7 @@ OPERATIONS = {"all": 2, "read": 3, "write": 4, "create": 5, "remove": 6, "alter"
 # For each resource type, its code and the error for a client that lacks a right to it.
 RESOURCES = {"topic": (2, 29), "group": (3, 30), "cluster": (4, 31), "id": (5, 53), "user": (7, 65)}
 GROUP, QUEUE, TRANSACTIONAL_ID = "walking-group", "walking-queue", "walking-id"
+BUSY_GROUP, BUSY_QUEUE, IDLE_QUEUE = "busy-group", "busy-queue", "idle-queue"
 TIMEOUT_MS = 60_000
 TRANSACTIONAL_BATCH = batch(b"walked", attributes=0x10, producer=(1, 0, 0))
 
@@ -153,17 +154,32 @@ def share_rows(topic: Topic) -> list[KafkaRow]:
         row("ShareFetch", 1, "read topic", fetch, "ihsi[u[i", by_id=True),
         row("ShareAcknowledge", 1, "read group", (QUEUE, "member", 1, []), "i"),
         row("DescribeShareGroupOffsets", 0, "describe group", ([(QUEUE, [])],), "i[s0"),
-        row("DescribeShareGroupOffsets", 0, "describe topic", ([(QUEUE, [(name, [0])])],), "i[s[su[iqi"),
-        row("AlterShareGroupOffsets", 0, "read group", ("idle-queue", []), "i"),
-        row("AlterShareGroupOffsets", 0, "read topic", ("idle-queue", [(name, [(0, i64(0))])]), "ihs[su[i"),
-        row("DeleteShareGroupOffsets", 0, "remove group", ("idle-queue", []), "i"),
-        row("DeleteShareGroupOffsets", 0, "read topic", ("idle-queue", [(name,)]), "ihs[su"),
+        row("AlterShareGroupOffsets", 0, "read group", (IDLE_QUEUE, []), "i"),
+        row("DeleteShareGroupOffsets", 0, "remove group", (IDLE_QUEUE, []), "i"),
         row("InitializeShareGroupState", 0, state, ("other", [(uuid, [(0, 0, i64(0))])]), "[u[i"),
         row("ReadShareGroupState", 0, state, ("other", [(uuid, [(0, 0)])]), "[u[i"),
         row("WriteShareGroupState", 0, state, ("other", [(uuid, [(0, 0, 0, i64(0), [])])]), "[u[i"),
         row("ReadShareGroupStateSummary", 0, state, ("other", [(uuid, [(0, 0)])]), "[u[i"),
         row("DeleteShareGroupState", 0, state, ("other", [(uuid, [(0,)])]), "[u[i"),
     ]
+
+
+def coordinator_rows(topic: Topic) -> list[KafkaRow]:
+    """These refusals come only from the coordinator of a group that uses the topic."""
+    name, row = topic.name, KafkaRow
+    return [
+        row("ConsumerGroupDescribe", 0, "describe topic", ([BUSY_GROUP], i8(0)), "i["),
+        row("ShareGroupDescribe", 1, "describe topic", ([BUSY_QUEUE], i8(0)), "i["),
+        row("DescribeShareGroupOffsets", 0, "describe topic", ([(BUSY_QUEUE, [(name, [0])])],), "i[s[su[iqi"),
+        row("AlterShareGroupOffsets", 0, "read topic", (IDLE_QUEUE, [(name, [(0, i64(0))])]), "ihs[su[i"),
+        row("DeleteShareGroupOffsets", 0, "read topic", (IDLE_QUEUE, [(name,)]), "ihs[su"),
+    ]
+
+
+def session_row(topic: Topic) -> KafkaRow:
+    """Closes a share session, which must be open."""
+    return KafkaRow("ShareAcknowledge", 1, "read topic", (QUEUE, "acknowledger", -1, [(Raw(topic.id), [(0, [])])]),
+                    "ihs[u[i", by_id=True)
 
 
 def transaction_rows(topic: Topic) -> list[KafkaRow]:

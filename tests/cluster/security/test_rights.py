@@ -6,7 +6,7 @@ import hashlib
 import http.client
 import pathlib
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import grpc
@@ -14,23 +14,31 @@ import pytest
 
 from tests.cluster.grpc import test_grpc
 from tests.cluster.security.rights_rows import (
+    BUSY_GROUP,
+    BUSY_QUEUE,
     GROUP,
+    IDLE_QUEUE,
     NODE_METHODS,
     OPEN_APIS,
     OPEN_ROUTES,
     OPERATIONS,
+    QUEUE,
     RESOURCES,
     TRANSACTIONAL_ID,
     ConsoleRow,
     GrpcRow,
+    KafkaRow,
+    Raw,
     Topic,
     console_rows,
+    coordinator_rows,
     encode,
     grpc_rows,
     i8,
     i64,
     kafka_rows,
     refusal_for,
+    session_row,
 )
 from tests.harness.command import moldau
 from tests.harness.local import Cluster
@@ -203,7 +211,7 @@ def test_every_right_of_every_api_has_a_row() -> None:
     # These rights affect only parts of a response: see test_lists_omit_what_is_denied, and broker/handlers/.
     declared = set(re.findall(r"\{ApiKey::(\w+), on_(?:any_)?(\w+)\((\w+)", source("kafka/rights.h")))
     declared -= {("create_topics", "topic", "describe_configs"), ("init_producer_id", "id", "two_phase_commit")}
-    rows = kafka_rows(ANY_TOPIC)
+    rows = [*kafka_rows(ANY_TOPIC), *coordinator_rows(ANY_TOPIC), session_row(ANY_TOPIC)]
     assert declared == {(re.sub(r"(?<!^)(?=[A-Z])", "_", row.api).lower(), *reversed(need.split()))
                         for row in rows for need, _ in row.refusals()}
     only_omit = {"ListGroups", "ListTransactions", "DescribeCluster", "DescribeDelegationToken"}
@@ -228,6 +236,47 @@ def test_kafka_apis(request: pytest.FixtureRequest, way: str) -> None:
     # The same requests are not refused for any other reason.
     assert [(row.api, row.version) for row in rows
             if row.error_in(walk.kafka(UNRESTRICTED, 0, row.body())) in dict(row.refusals()).values()] == []
+
+
+def join_until_assigned(walk: Walk, broker: int, api: str, fields: Callable[[int], tuple[Any, ...]]) -> None:
+    """`fields` makes a heartbeat of a member epoch."""
+    epoch = 0
+
+    def is_assigned() -> bool:
+        nonlocal epoch
+        response = walk.kafka(UNRESTRICTED, broker, encode(Body(api, 1), fields(epoch)))
+        _, error, _, _, epoch, _ = (response.i32(), response.i16(), response.string(), response.string(),
+                                    response.i32(), response.i32())
+        return error == 0 and response.take(1) == b"\1" and bool(response.length())
+
+    wait_until(is_assigned, f"{api} brings an assignment")
+
+
+def test_groups_hide_their_topics(direct: Walk) -> None:
+    topic = direct.topic("of-groups")
+    response = direct.kafka(UNRESTRICTED, 0, encode(Body("FindCoordinator", 0), (GROUP,)))
+    _, coordinator = response.i16(), response.i32()  # of every group
+    join_until_assigned(direct, coordinator, "ConsumerGroupHeartbeat",
+                        lambda epoch: (BUSY_GROUP, "member", epoch, None, None, 60_000, [topic.name], None, None, []))
+    join_until_assigned(direct, coordinator, "ShareGroupHeartbeat",
+                        lambda epoch: (BUSY_QUEUE, "member", epoch, None, [topic.name]))
+    reset = KafkaRow("AlterShareGroupOffsets", 0, "", (IDLE_QUEUE, [(topic.name, [(0, i64(0))])]), "i")
+    assert reset.error_in(direct.kafka(UNRESTRICTED, coordinator, reset.body())) == 0
+
+    for row in coordinator_rows(topic):
+        ((need, refusal),) = row.refusals()
+        assert row.error_in(direct.kafka(lacking(need), coordinator, row.body())) == refusal, row.api
+        assert row.error_in(direct.kafka(UNRESTRICTED, coordinator, row.body())) == 0, row.api
+
+
+def test_acknowledging_needs_the_right_to_read(direct: Walk) -> None:
+    topic = direct.topic("acknowledged")
+    row = session_row(topic)
+    ((need, refusal),) = row.refusals()
+    opening = (QUEUE, "acknowledger", 0, 0, 0, 0, 0, 0, [(Raw(topic.id), [(0, [])])], [])
+    for user, expected in ((lacking(need), refusal), (UNRESTRICTED, 0)):
+        direct.kafka(user, 0, encode(Body("ShareFetch", 1), opening))
+        assert row.error_in(direct.kafka(user, 0, row.body())) == expected, user
 
 
 def test_lists_omit_what_is_denied(direct: Walk) -> None:
