@@ -151,6 +151,10 @@ Effects Groups::persisted(Now now, WriteId id, ErrorCode error) {
         if (journal != journals_.end() && journal->second.write == id)
             journal_persisted(owner.mapped(), error, turn);
         else if (it != groups_.end()) it->second.group.persisted(id, error, turn);
+        // A group that is being deleted comes back if that fails, and must not still await this.
+        for (auto& [write, waiting] : waiting_)
+            if (waiting.removed && waiting.group == owner.mapped())
+                waiting.removed->persisted(id, error, turn);
         settle(owner.mapped(), turn);
     }
     auto node = waiting_.extract(id);

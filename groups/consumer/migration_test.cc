@@ -52,6 +52,17 @@ TEST_F(Migration, AConsumerGroupWhoseDeletionFailsDoesNotBecomeClassic) {
     expect_memory_is_log();
 }
 
+TEST_F(Migration, AClassicGroupWhoseDeletionFailsCanStillBeUpgraded) {
+    EXPECT_EQ(leave(classic_group()), ErrorCode::none);
+    take(groups.delete_group(now(), "g", ++last));
+    ASSERT_EQ(writes.size(), 2);  // the empty generation, and the tombstone
+    persist(ErrorCode::not_enough_replicas);
+    persist(ErrorCode::not_enough_replicas);
+    ASSERT_NE(groups.find_classic("g"), nullptr);
+    EXPECT_EQ(call(full_request({"a"})).error_code, ErrorCode::none);
+    expect_memory_is_log();
+}
+
 TEST_F(Migration, AnUpgradeEndsParkedJoins) {
     classic_group();
     const auto parked = join(classic_member());

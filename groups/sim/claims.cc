@@ -1,5 +1,7 @@
 #include "groups/sim/claims.h"
 
+#include <limits>
+
 #include <algorithm>
 
 namespace groups::sim {
@@ -21,6 +23,12 @@ bool Claims::give(const std::string& member, RequestId request, int32_t epoch,
 
 void Claims::interrupt(const std::string& member) {
     for (auto& [partition, claim] : members_[member].claims) claim.in_last_response = false;
+}
+
+void Claims::forget_epochs(const std::string& member) {
+    interrupt(member);
+    for (auto& [partition, claim] : members_[member].claims)
+        claim.since_epoch = std::numeric_limits<int32_t>::max();
 }
 
 void Claims::void_member(const std::string& member, RequestId last) {

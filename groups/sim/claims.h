@@ -20,6 +20,9 @@ class Claims {
     bool give(const std::string& member, RequestId request, int32_t epoch, const PartitionSet&);
     /// The next give() resets its claims. A classic member hears only of some of its epochs.
     void interrupt(const std::string& member);
+    /// The member may have lost partitions and regained them unseen, so it is not known since when
+    /// it has its claims.
+    void forget_epochs(const std::string& member);
     /// Voids the claims from all requests up to `last`, also those that have no response yet.
     void void_member(const std::string& member, RequestId last);
     void void_all(RequestId last);

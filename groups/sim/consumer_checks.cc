@@ -16,8 +16,9 @@ void ConsumerSimulation::arrived(RequestId id, const Call& call) {
         removals_.joining(call.member_id, id, world_.now());
         last_rebalance_step_ = world_.now();
     }
-    const auto* classic = groups_->find_classic(group_id);
-    if (classic != nullptr && call.kind == Call::consumer_heartbeat && call.generation == 0) {
+    if (call.kind != Call::consumer_heartbeat || call.generation != 0) return;
+    claims_.forget_epochs(call.member_id);
+    if (const auto* classic = groups_->find_classic(group_id)) {
         removals_.upgrading(*classic);
         classic_assignments_ = classic->assignments();
         classic_generation_ = classic->generation();
@@ -72,6 +73,7 @@ void ConsumerSimulation::check_sync(RequestId id, const Call& call,
     // Otherwise a name may stand for another topic by now.
     if (call.cluster_version == cluster_.version())
         check_given(call.member_id, id, call.generation, by_id(response.assignment));
+    else claims_.forget_epochs(call.member_id);
 }
 
 PartitionSet ConsumerSimulation::by_id(const base::Bytes& classic_assignment) const {
@@ -146,8 +148,10 @@ ErrorCode ConsumerSimulation::expected_commit(const consumer::Group& group,
     const bool reads = std::ranges::any_of(slots_, [&](const Slot& slot) {
         return slot.consumer().member_id() == member_id && has(slot.consumer().owned(), partition);
     });
-    if (reads && claims_.has_claim_since(member_id, partition, epoch) &&
-        cluster_.topic(partition.topic))
+    // A classic member knows topics by name, and a topic may have come back with fewer partitions.
+    const auto topic = cluster_.topic(partition.topic);
+    const bool exists = topic && partition.index < topic->partitions;
+    if (reads && exists && claims_.has_claim_since(member_id, partition, epoch))
         broken("an owner's commit is rejected: " + member_id);
     return stale;
 }

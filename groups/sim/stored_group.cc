@@ -48,6 +48,11 @@ StoredGroup::Broken StoredGroup::durable(const AnyRecord& any) {
 StoredGroup::Broken StoredGroup::durable(const ConsumerRecord& record) {
     auto broken = check_change(record);
     const Key key{record.value.index(), record.name};
+    if (std::holds_alternative<std::optional<GroupEpoch>>(record.value)) {
+        // A group that is deleted and created within one write counts its epochs anew.
+        if (deleted_in_write_) member_epochs_.clear();
+        deleted_in_write_ = record.is_tombstone();
+    }
     if (record.is_tombstone()) records_.erase(key);
     else records_.insert_or_assign(key, record);
     if (const auto* current = std::get_if<std::optional<CurrentAssignment>>(&record.value);
@@ -75,6 +80,7 @@ StoredGroup::Broken StoredGroup::check_change(const ConsumerRecord& record) cons
 }
 
 StoredGroup::Broken StoredGroup::end_write() {
+    deleted_in_write_ = false;
     if (classic_ && !records_.empty())
         return "the log has a classic group and a consumer group of one id";
     if (auto broken = check_members()) return broken;

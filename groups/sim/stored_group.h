@@ -53,6 +53,7 @@ class StoredGroup {
     share::StatePartitions state_partitions_;
     std::map<std::string, std::vector<consumer::CurrentAssignment>> history_;
     std::map<std::string, int32_t> member_epochs_;  // after the last write, in either kind of group
+    bool deleted_in_write_ = false;
 };
 
 }  // namespace groups::sim
