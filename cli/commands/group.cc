@@ -5,6 +5,7 @@
 #include "cli/cluster/groups.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
@@ -40,6 +41,17 @@ struct GroupDelete {
     }
 };
 
+/// The brokers accept any name, but a queue stops behind a dead letter that can't be written.
+void warn_of_missing_dead_letter_topic(KafkaClient& client, const std::vector<KeyValue>& options) {
+    for (const auto& [key, topic] : options)
+        if (key == "errors.deadletterqueue.topic.name" && !topic.empty() &&
+            absl::IsNotFound(client.topic(topic).status()))
+            print_warning("topic '" + topic +
+                          "' does not exist. Unless the brokers may create it, dead letters hold "
+                          "up the queue until you create it with "
+                          "errors.deadletterqueue.group.enable=true");
+}
+
 struct GroupConfig {
     Common common;
     std::string group;
@@ -55,6 +67,7 @@ struct GroupConfig {
         RETURN_IF_ERROR(client.retry(
             [&] { return alter_configs(client, {change}, "can't change the configuration"); }));
         print_done(common.format, {group}, "altered");
+        warn_of_missing_dead_letter_topic(client, pairs);
         return base::ok();
     }
 

@@ -134,6 +134,13 @@ def test_released_messages_return_until_the_limit_and_rejected_ones_do_not(group
     groups("group", "config", "flaky", "--set", "share.delivery.count.limit=many", code=ERROR)
 
 
+def test_a_missing_dead_letter_topic_is_pointed_out(groups):
+    configure = ("group", "config", "misspelled", "--set", "errors.deadletterqueue.topic.name=dlq.later")
+    assert "'dlq.later' does not exist" in groups(*configure).err
+    groups("topic", "create", "dlq.later")
+    assert groups(*configure).err == ""
+
+
 def test_messages_that_could_not_be_printed_are_not_accepted(groups):
     queue(groups, "unread", 2)
     with open("/dev/full", "wb") as full:
@@ -157,6 +164,8 @@ def test_the_types_of_groups_are_not_mixed_up(groups):
     groups("group", "seek", "old", "plain", "--to", "beginning")
     assert "not a share group" in groups("consume", "plain", "--share", "old", code=ERROR).err
     assert "classic group" in groups("group", "seek", "old", "plain", "--share", "--to", "end", code=ERROR).err
+    queue(groups, "queued", 1)
+    assert "with --share" in groups("consume", "queued", "-g", "queued", code=ERROR).err
     for options in (["--grep", "a"], ["-g", "old"], ["--from", "beginning"], ["-p", 0]):
         groups("consume", "plain", "--share", "new", *options, code=USAGE)
     groups("consume", "plain", "--ack", "reject", code=USAGE)
