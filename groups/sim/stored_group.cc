@@ -49,7 +49,7 @@ StoredGroup::Broken StoredGroup::durable(const ConsumerRecord& record) {
     auto broken = check_change(record);
     const Key key{record.value.index(), record.name};
     if (std::holds_alternative<std::optional<GroupEpoch>>(record.value)) {
-        // A group that is deleted and created within one write counts its epochs anew.
+        // A group that is deleted and created within one write restarts its epochs.
         if (deleted_in_write_) member_epochs_.clear();
         deleted_in_write_ = record.is_tombstone();
     }
