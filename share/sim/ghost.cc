@@ -184,8 +184,9 @@ void Ghost::inspect(Tenure& tenure, const SharePartition& partition, size_t writ
         if (range.pending() && writes_in_flight == 0)
             violate("a change waits for a write that is not sent", range.first);
         if (range.state != DeliveryState::acquired || range.pending()) continue;
-        locked += range.size();
         const auto deadline = grown_to(tenure.locks, range.first).deadline;
+        // An expired lock comes back if its write fails, and another may have taken its place.
+        if (deadline > world_.now()) locked += range.size();
         if (!timer || *timer > std::max(deadline, world_.now() + max_retry_delay_ms))
             violate("an acquired record has no timer", range.first);
     }
