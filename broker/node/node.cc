@@ -275,6 +275,9 @@ base::Result<std::unique_ptr<Node>> Node::start(const Settings& settings,
     RETURN_IF_ERROR(node->parts_->listen());
     RETURN_IF_ERROR(node->parts_->join());
     node->parts_->monitor->enter(probes::Stage::serving);
+    // Last: Kafka connections wait until here, while the other ports reject early requests. So a
+    // response on the Kafka port means that every port serves.
+    if (settings.cluster.broker) node->parts_->connections->start();
     return node;
 }
 

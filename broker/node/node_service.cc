@@ -124,7 +124,6 @@ base::Status Node::Parts::join() {
     partitions->scrub(settings.scrub, *donors);
     if (Local& first = *locals.front(); first.audit)
         audit_writer = std::make_unique<rpc::AuditWriter>(*services, first);
-    connections->start();
     rpc_service->open(*services, locals, *forwarder, *connections);
     member->set_serving(true);
     console_client = std::make_unique<KafkaClient>(*services, *locals.front());
