@@ -2,9 +2,11 @@
 
 import json
 import re
+from collections.abc import Callable
+from functools import partial
 from typing import Any
 
-from tests.harness.command import moldau
+from tests.harness.command import CommandResult, moldau
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
 from tests.released import sample_access, sample_transactions
@@ -122,6 +124,15 @@ def add(to: List, more: List) -> None:
         to[path] = sorted({*to.get(path, []), *kinds})
 
 
+def settled(cluster: Cluster, *arguments: str, stdin: str) -> CommandResult:
+    """Runs a command. `cluster status` reports a dead controller only some seconds after the latest election."""
+    def attempt() -> CommandResult | None:
+        result = cluster.run(*arguments, stdin=stdin)
+        return None if arguments[:2] == ("cluster", "status") and not result.json["unheard_controllers"] else result
+
+    return wait_until(attempt, "the dead controller is reported")
+
+
 def exit_codes_and_json(cluster: Cluster, authorizing: Cluster) -> tuple[List, List]:
     """Of a cluster that is in trouble. One list names commands with their arguments, the other without."""
     codes: List = {}
@@ -130,7 +141,9 @@ def exit_codes_and_json(cluster: Cluster, authorizing: Cluster) -> tuple[List, L
     def tell(name: str, text: str) -> None:
         add(found, {f"{name} {path}".rstrip(): kinds for path, kinds in keys(json.loads(text)).items()})
 
-    for run, calls in ((moldau, WITHOUT_A_CLUSTER), (cluster.run, COMMANDS), (authorizing.run, WITH_AN_AUTHORIZER)):
+    groups: list[tuple[Callable[..., CommandResult], list[tuple[str, str]]]] = [
+        (moldau, WITHOUT_A_CLUSTER), (partial(settled, cluster), COMMANDS), (authorizing.run, WITH_AN_AUTHORIZER)]
+    for run, calls in groups:
         for command, arguments in calls:
             as_json = [] if command in ("topic", "serve") else ["-o", "json"]
             answer = run(*command.split(), *arguments.split(), *as_json, stdin="one\ntwo\n")
