@@ -1,0 +1,33 @@
+#pragma once
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+/// A qualified subject is `name` in the default context and `:.ctx:name` in context `.ctx`.
+/// Configs and modes also have two more scopes: `:.ctx:` is the context, and "" is the registry.
+namespace registry {
+
+inline constexpr std::string_view kDefaultContext = ".";
+inline constexpr size_t kMaxSubjectBytes = 1024;
+
+/// "." or ".ctx".
+inline std::string_view context_of(std::string_view subject) {
+    if (!subject.starts_with(":.")) return kDefaultContext;
+    return subject.substr(1, subject.find(':', 1) - 1);
+}
+
+/// Empty if the scope is a context or the registry.
+std::string_view name_in_context(std::string_view scope);
+
+/// `name` in `context`. With an empty name, the scope of the context.
+std::string in_context(std::string_view context, std::string_view name);
+
+/// The qualified form of a client's text: `:.:a` is `a`, and `:.ctx` is `:.ctx:`. Nothing if the
+/// text is too long, is not UTF-8, has control characters or names the wildcard context.
+std::optional<std::string> qualify(std::string_view text);
+
+/// A reference without a context is in the context of the subject that has it.
+std::string referenced_subject(std::string_view referrer, std::string_view subject);
+
+}  // namespace registry
