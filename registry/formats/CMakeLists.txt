@@ -1,5 +1,5 @@
 # The interface, and what the formats share.
-moldau_library(schema COLD schema.cc DEPS base)
+moldau_library(schema SOURCES json_text.cc schema.cc DEPS base fmt::fmt nlohmann_json::nlohmann_json)
 
 # AVRO
 

@@ -110,6 +110,9 @@ class Schema {
 
     /// Whether `payload` is exactly one record of this schema, in time linear in its size.
     virtual base::Status validate(base::View payload) const = 0;
+    /// The name by which RecordNameStrategy finds the subject: Avro's or Protobuf's full name of
+    /// the payload's type, or JSON Schema's `title`.
+    virtual base::Result<std::string> record_name(base::View payload) const = 0;
     /// One line of valid UTF-8.
     virtual base::Result<std::string> to_json(base::View payload) const = 0;
     /// `message` names a Protobuf message; empty means the first. Other formats ignore it.
