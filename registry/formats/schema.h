@@ -101,6 +101,10 @@ class Schema {
     virtual std::string canonical_text() const = 0;
     /// The same with `normalize=true`.
     virtual std::string normalized_text() const = 0;
+    /// `format=resolved`: Avro's canonical text with the referenced types written inline.
+    virtual std::string resolved_text() const { return canonical_text(); }
+    /// `format=serialized`: Protobuf's FileDescriptorProto in base64.
+    virtual std::string serialized_text() const { return canonical_text(); }
 
     /// Empty if this schema can read everything that `writer` can write. Schemas of different
     /// types are incompatible.
