@@ -27,6 +27,7 @@ class ClientUsage;
 class ControllerLink;
 class MetadataFollower;
 class ProducerIds;
+class SchemaValidator;
 class ShareStateLinks;
 class TransactionLinks;
 namespace rpc {
@@ -49,8 +50,9 @@ struct Services {
     ClientUsage& usage;
     rpc::Forwarder& forwarder;
     ShareStateLinks& share_state_links;
-    share::StateClient* share_state;          // `share_state_links`, unless a test replaces it
-    share::Leaders* share_leaders = nullptr;  // set later, as it depends on the others
+    share::StateClient* share_state;              // `share_state_links`, unless a test replaces it
+    share::Leaders* share_leaders = nullptr;      // set later, as it depends on the others
+    SchemaValidator* schema_validator = nullptr;  // likewise
 };
 
 }  // namespace broker

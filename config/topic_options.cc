@@ -126,6 +126,38 @@ std::vector<Option> records() {
     };
 }
 
+std::vector<Option> schemas() {
+    const auto strategy = [](const char* name, const char* help) {
+        return string(name, topic_name_strategy, help)
+            .one_of({topic_name_strategy, record_name_strategy, topic_record_name_strategy});
+    };
+    return {
+        boolean("confluent.key.schema.validation", false,
+                "Reject a record unless its key is null, or starts with the id of a schema that is "
+                "registered under the key's subject.")
+            .own(),
+        boolean("confluent.value.schema.validation", false,
+                "Reject a record unless its value is null, or starts with the id of a schema that "
+                "is registered under the value's subject.")
+            .own(),
+        strategy("confluent.key.subject.name.strategy",
+                 "The subject that keys are validated against: TOPIC-key, the record's name, or "
+                 "TOPIC- and the record's name.")
+            .own(),
+        strategy("confluent.value.subject.name.strategy",
+                 "The subject that values are validated against: TOPIC-value, the record's name, "
+                 "or TOPIC- and the record's name.")
+            .own(),
+        boolean("key.schema.validation.strict", false,
+                "As confluent.key.schema.validation, and the key must also decode with its schema.")
+            .own(),
+        boolean("value.schema.validation.strict", false,
+                "As confluent.value.schema.validation, and the value must also decode with its "
+                "schema.")
+            .own(),
+    };
+}
+
 std::vector<Option> safety() {
     return {
         int32("min.insync.replicas", 1,
@@ -201,7 +233,7 @@ std::vector<Option> not_served() {
 
 base::OptionTable topic_table() {
     std::vector<Option> all;
-    for (auto part : {retention(), segments(), records(), safety(), not_served()})
+    for (auto part : {retention(), segments(), records(), schemas(), safety(), not_served()})
         for (auto& option : part) all.push_back(std::move(option).in(base::OptionScope::topic));
     return base::OptionTable(std::move(all));
 }

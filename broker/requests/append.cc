@@ -79,9 +79,11 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             if (verification_->client_version >= 2)
                 sequences_ = storage::Sequences::checked_from_zero;
         }
-        auto rules = local_.topic_rules.of(
-            {*local_.image, services_.settings.id, services_.settings.static_configs},
-            *found.topic);
+        auto rules =
+            local_.topic_rules
+                .of({*local_.image, services_.settings.id, services_.settings.static_configs},
+                    *found.topic)
+                .batch;
         rules.zstd_allowed = request.zstd_allowed;
         auto checked = kafka::validate_batch(batch_, rules, io::wall_clock());
         if (!checked.ok()) {

@@ -1,6 +1,7 @@
 #include "broker/shard/topic_rules.h"
 
 #include "base/contains.h"
+#include "config/topic_options.h"
 #include "metadata/internal_topics.h"
 
 namespace broker {
@@ -22,7 +23,36 @@ std::optional<kafka::Compression> compression(const config::ConfigView& configs,
     return std::nullopt;  // "producer"
 }
 
+/// `part` is "key" or "value".
+SchemaRule schema_rule(const config::ConfigView& configs, const std::string& topic,
+                       const std::string& part) {
+    SchemaRule rule;
+    rule.strict = configs.topic_bool(topic, part + ".schema.validation.strict");
+    rule.enabled =
+        rule.strict || configs.topic_bool(topic, "confluent." + part + ".schema.validation");
+    if (!rule.enabled) return rule;
+    const auto strategy =
+        configs.topic_string(topic, "confluent." + part + ".subject.name.strategy");
+    if (strategy == config::record_name_strategy) {
+        rule.strategy = SubjectStrategy::record;
+    } else if (strategy == config::topic_record_name_strategy) {
+        rule.strategy = SubjectStrategy::topic_record;
+        rule.subject = topic + "-";
+    } else {
+        rule.subject = topic + "-" + part;
+    }
+    return rule;
+}
+
 }  // namespace
+
+std::shared_ptr<const SchemaRules> schema_rules(const config::ConfigView& configs,
+                                                const metadata::Topic& topic) {
+    SchemaRules rules{schema_rule(configs, topic.name, "key"),
+                      schema_rule(configs, topic.name, "value")};
+    if (!rules.key.enabled && !rules.value.enabled) return nullptr;
+    return std::make_shared<const SchemaRules>(std::move(rules));
+}
 
 kafka::BatchRules batch_rules(const config::ConfigView& configs, const metadata::Topic& topic) {
     const auto number = [&](const char* option) { return configs.topic_int(topic.name, option); };

@@ -11,8 +11,6 @@ namespace {
 
 using Refusal = std::optional<BatchRefused>;
 
-constexpr size_t record_errors_most = 64;
-
 BatchRefused refuse(ErrorCode code, std::string message) { return {code, std::move(message), {}}; }
 BatchRefused invalid(std::string message) {
     return refuse(ErrorCode::invalid_record, std::move(message));
@@ -94,7 +92,8 @@ bool in_window(base::TimestampMs timestamp, const BatchRules& rules, base::Times
 /// The records of one batch, looked at one by one.
 class RecordChecks {
   public:
-    RecordChecks(const BatchRules& rules, base::TimestampMs now) : rules_(rules), now_(now) {}
+    RecordChecks(const BatchRules& rules, base::TimestampMs now, RecordVisitor* visitor)
+        : rules_(rules), now_(now), visitor_(visitor) {}
 
     Refusal run(const BatchView& batch, base::Pieces records) {
         RecordReader reader(batch, {});
@@ -121,6 +120,7 @@ class RecordChecks {
 
   private:
     void check(const Record& record, int32_t index) {
+        if (visitor_ != nullptr) visitor_->visit(record, index);
         if (record.offset_delta != index) {
             fail(index, ErrorCode::invalid_record, "the record's offset is not its place");
         }
@@ -139,11 +139,12 @@ class RecordChecks {
     void fail(int32_t index, ErrorCode code, std::string message) {
         // As Kafka answers: a timestamp's error is the batch's, whatever else is wrong.
         if (errors_.empty() || code == ErrorCode::invalid_timestamp) code_ = code;
-        if (errors_.size() < record_errors_most) errors_.push_back({index, std::move(message)});
+        if (errors_.size() < max_record_errors) errors_.push_back({index, std::move(message)});
     }
 
     const BatchRules& rules_;
     base::TimestampMs now_;
+    RecordVisitor* visitor_;
     base::TimestampMs max_timestamp_ = -1;
     ErrorCode code_ = ErrorCode::none;
     std::vector<RecordError> errors_;
@@ -185,7 +186,8 @@ void stamp(const BatchBytes& bytes, TimestampType type, base::TimestampMs max_ti
 
 base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& bytes,
                                                            const BatchRules& rules,
-                                                           base::TimestampMs now) {
+                                                           base::TimestampMs now,
+                                                           RecordVisitor* visitor) {
     if (auto refused = check_framing(bytes)) return *std::move(refused);
     const BatchView batch(bytes.front());
     if (auto refused = check_codec(batch, rules)) return *std::move(refused);
@@ -208,7 +210,7 @@ base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& byt
         decompressed = *std::move(result);
         records = decompressed.bytes();
     }
-    RecordChecks checks(rules, now);
+    RecordChecks checks(rules, now, visitor);
     if (auto refused = checks.run(batch, records)) return *std::move(refused);
 
     const bool append_time = rules.timestamp_type == TimestampType::log_append_time;

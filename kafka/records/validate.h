@@ -16,6 +16,8 @@
 
 namespace kafka {
 
+struct Record;
+
 /// What a topic and a Produce request ask of a client's batch.
 struct BatchRules {
     uint32_t max_message_bytes = 1'048'588;                     // max.message.bytes
@@ -33,6 +35,16 @@ struct BatchRules {
 struct RecordError {
     int32_t index = 0;  // in the batch, from 0
     std::string message;
+};
+
+/// A response lists only the first ones.
+inline constexpr size_t max_record_errors = 64;
+
+/// Sees each well-formed record of a batch. The record's views are valid only during the call.
+class RecordVisitor {
+  public:
+    virtual ~RecordVisitor() = default;
+    virtual void visit(const Record&, int32_t index) = 0;
 };
 
 /// Why a batch was refused. One bad record refuses the whole batch.
@@ -53,7 +65,7 @@ struct BatchAccepted {
 /// largest timestamp, the timestamp type and the checksum in place, or builds it anew with the
 /// topic's codec. Offsets and leader epoch are the log's to set. Refused bytes are left as they
 /// were. Of records in several places only what lies in two of them is copied, unless they are
-/// compressed, or to be.
+/// compressed, or to be. `visitor` may see records of a batch that is then refused.
 ///
 ///   2   lengths or checksum don't match, or the compressed stream is corrupt
 ///   10  larger than max_message_bytes, or than decompressed_max_bytes once decompressed
@@ -63,7 +75,7 @@ struct BatchAccepted {
 ///   87  not exactly one batch; counts, offsets, producer fields, keys or records that make no
 ///   sense
 base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& bytes,
-                                                           const BatchRules&,
-                                                           base::TimestampMs now);
+                                                           const BatchRules&, base::TimestampMs now,
+                                                           RecordVisitor* visitor = nullptr);
 
 }  // namespace kafka
