@@ -27,6 +27,7 @@ class ClientUsage;
 class ControllerLink;
 class MetadataFollower;
 class ProducerIds;
+class SchemaRegistry;
 class SchemaValidator;
 class ShareStateLinks;
 class TransactionLinks;
@@ -53,6 +54,7 @@ struct Services {
     share::StateClient* share_state;              // `share_state_links`, unless a test replaces it
     share::Leaders* share_leaders = nullptr;      // set later, as it depends on the others
     SchemaValidator* schema_validator = nullptr;  // likewise
+    SchemaRegistry* schema_registry = nullptr;    // likewise
 };
 
 }  // namespace broker

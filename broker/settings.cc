@@ -91,6 +91,17 @@ std::optional<HttpSettings> http_settings(const config::ServerProperties& proper
         .open_metrics = view.broker_bool("http.metrics.open")};
 }
 
+std::optional<RegistryListenerSettings> registry_listener_settings(
+    const config::ServerProperties& properties, const config::ConfigView& view) {
+    const auto& at = properties.registry_listener;
+    if (!at || properties.listeners.empty()) return std::nullopt;
+    return RegistryListenerSettings{
+        .host = at->host,
+        .port = at->port,
+        .protocol = at->protocol,
+        .max_connections = static_cast<size_t>(view.broker_int("schema.registry.max.connections"))};
+}
+
 std::optional<rights::Authorizer::Settings> authorizer_settings(const config::ConfigView& view) {
     if (view.broker_string("authorizer.class.name").empty()) return std::nullopt;
     return rights::Authorizer::Settings{
@@ -145,6 +156,8 @@ Settings settings_from(const config::ServerProperties& properties) {
     out.differences = config::Differences(view.broker_list("disabled.differences"));
     out.librdkafka_names = view.broker_list("librdkafka.software.names");
     out.http = http_settings(properties, view);
+    out.registry_listener = registry_listener_settings(properties, view);
+    out.registry_topic = view.broker_string("schema.registry.topic");
     out.log_dirs = view.broker_list("log.dirs");
     if (view.broker_set("metadata.log.dir"))
         out.metadata_dir = view.broker_string("metadata.log.dir");

@@ -48,6 +48,15 @@ struct HttpSettings {
     bool open_metrics = true;                                 // http.metrics.open
 };
 
+/// Where the schema registry's REST API is served.
+struct RegistryListenerSettings {
+    static constexpr char kListener[] = "SCHEMA_REGISTRY";
+    std::string host;  // to bind; empty: all interfaces
+    uint16_t port = 8081;
+    config::Protocol protocol = config::Protocol::plaintext;  // or ssl: https://
+    size_t max_connections = 1024;                            // schema.registry.max.connections
+};
+
 /// How this node takes part in the cluster.
 struct ClusterSettings {
     bool broker = true;                 // process.roles; one of the two at least
@@ -82,9 +91,12 @@ struct Settings {
     config::Differences differences;            // disabled.differences
     std::vector<std::string> librdkafka_names;  // librdkafka.software.names
     std::optional<HttpSettings> http;           // http.listener; nothing: not served
-    std::vector<std::string> log_dirs;          // log.dirs
-    std::string metadata_dir;                   // metadata.log.dir; the first log dir by default
-    uint64_t storage_reserve_bytes = 0;         // storage.reserve.bytes
+    /// schema.registry.listener; nullopt if it is empty, or if this node is not a broker.
+    std::optional<RegistryListenerSettings> registry_listener;
+    std::string registry_topic = "_schemas";  // schema.registry.topic
+    std::vector<std::string> log_dirs;        // log.dirs
+    std::string metadata_dir;                 // metadata.log.dir; the first log dir by default
+    uint64_t storage_reserve_bytes = 0;       // storage.reserve.bytes
     /// log.sync.method
     storage::SyncMethod sync_method = storage::SyncMethod::partition;
     replication::ScrubOptions scrub;  // log.scrub.bytes.per.second, log.scrub.interval.ms

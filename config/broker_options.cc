@@ -25,9 +25,15 @@ constexpr int64_t kMsPerHour = 3'600'000;
 constexpr int64_t kMsPerMinute = 60'000;
 
 /// What differs between the nodes of a cluster that are configured alike.
-constexpr std::string_view kWithTemplates[] = {
-    "advertised.listeners",     "broker.id", "broker.rack", "cluster.id", "single.endpoint",
-    "controller.quorum.voters", "listeners", "node.id"};
+constexpr std::string_view kWithTemplates[] = {"advertised.listeners",
+                                               "broker.id",
+                                               "broker.rack",
+                                               "cluster.id",
+                                               "single.endpoint",
+                                               "controller.quorum.voters",
+                                               "listeners",
+                                               "node.id",
+                                               "schema.registry.advertised.url"};
 
 const char* const kSyncedAnyway = "every acks=all produce is synced, unless write.caching is on";
 
@@ -292,6 +298,30 @@ std::vector<Option> network() {
     };
 }
 
+std::vector<Option> schema_registry() {
+    return {
+        string("schema.registry.listener", "",
+               "Address of the schema registry's REST API, as host:port, usually :8081; without a "
+               "host, all addresses. https://host:port enables TLS, with the keys of "
+               "listener.name.schema_registry.ssl.keystore.location or ssl.keystore.location. "
+               "Empty: this broker does not serve it.")
+            .own(),
+        string("schema.registry.advertised.url", "",
+               "The URL at which moldau's commands reach this broker's schema registry. Empty: the "
+               "broker's advertised host, with the port of schema.registry.listener.")
+            .own(),
+        string("schema.registry.topic", "_schemas",
+               "The name with which the schema registry's topic is created, at the first change. "
+               "Set it if another registry uses _schemas. It has no effect afterwards.")
+            .own(),
+        int32("schema.registry.max.connections", 1024,
+              "Maximum number of connections to schema.registry.listener. Beyond it, the address "
+              "with the most connections loses the one that has been idle for longest.")
+            .at_least(1)
+            .own(),
+    };
+}
+
 std::vector<Option> topics() {
     return {
         boolean("auto.create.topics.enable", true,
@@ -441,8 +471,9 @@ std::vector<Option> compaction() {
 
 base::OptionTable table() {
     std::vector<Option> all;
-    for (auto part : {identity(), network(), topics(), logs(), compaction(), coordinator_options(),
-                      group_broker_options(), balancer_options(), security_options()})
+    for (auto part :
+         {identity(), network(), schema_registry(), topics(), logs(), compaction(),
+          coordinator_options(), group_broker_options(), balancer_options(), security_options()})
         for (auto& option : part) all.push_back(std::move(option));
     return base::OptionTable(std::move(all));
 }

@@ -232,13 +232,13 @@ base::Status advertise_one_address(const std::string& address, int32_t broker,
     return base::ok();
 }
 
-base::Result<std::optional<ListenerConfig>> resolve_http(const std::string& text) {
+base::Result<std::optional<ListenerConfig>> resolve_http(const std::string& option,
+                                                         const std::string& text) {
     if (text.empty()) return std::nullopt;
     const bool secured = text.starts_with("https://");
     const size_t scheme = secured ? 8 : text.starts_with("http://") ? 7 : 0;
     const auto uri = parse_listener("HTTP://" + text.substr(scheme));
-    if (!uri.ok())
-        return base::invalid("http.listener: " + text.substr(0, 200) + " is not host:port");
+    if (!uri.ok()) return base::invalid(option + ": " + text.substr(0, 200) + " is not host:port");
     return opened(*uri, secured ? Protocol::ssl : Protocol::plaintext);
 }
 

@@ -64,7 +64,8 @@ base::Result<Listeners> resolve_listeners(const ListenerOptions&);
 base::Status advertise_one_address(const std::string& address, int32_t broker,
                                    std::vector<ListenerConfig>& clients);
 
-/// Of http.listener, `host:port` or `https://host:port`; nothing if the text is empty.
-base::Result<std::optional<ListenerConfig>> resolve_http(const std::string& text);
+/// Parses the value of `option`, `host:port` or `https://host:port`; nullopt if it is empty.
+base::Result<std::optional<ListenerConfig>> resolve_http(const std::string& option,
+                                                         const std::string& text);
 
 }  // namespace config

@@ -219,7 +219,8 @@ void Reader::settle_listeners() {
     };
     add_from("listeners");
     add_from("controller.listener.names");
-    names.emplace_back("HTTP");  // http.listener
+    names.emplace_back("HTTP");             // http.listener
+    names.emplace_back("SCHEMA_REGISTRY");  // schema.registry.listener
     if (view.broker_set(kProtocols)) add_from(kProtocols);
     for (const auto& said : of_listeners_) {
         const auto key = parse_listener_key(said.key, names);
@@ -357,7 +358,11 @@ base::Status Reader::check_cluster(const ConfigView& view) {
                 "they have to believe each other who asks: set " +
                 own->name + ":SSL in listener.security.protocol.map");
     }
-    ASSIGN_OR_RETURN(out_.http_listener, resolve_http(view.broker_string("http.listener")));
+    const auto http = [&view](const std::string& option) {
+        return resolve_http(option, view.broker_string(option));
+    };
+    ASSIGN_OR_RETURN(out_.http_listener, http("http.listener"));
+    ASSIGN_OR_RETURN(out_.registry_listener, http("schema.registry.listener"));
     out_.listeners = std::move(listeners.clients);
     out_.controller_listener = std::move(listeners.controller);
     return base::ok();

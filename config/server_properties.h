@@ -67,6 +67,7 @@ struct ServerProperties {
     std::vector<ListenerConfig> listeners;              // for clients; none on a mere controller
     std::optional<ListenerConfig> controller_listener;  // where nodes of the cluster connect
     std::optional<ListenerConfig> http_listener;        // of health and metrics
+    std::optional<ListenerConfig> registry_listener;    // of the schema registry
     std::vector<VoterConfig> voters;                    // empty: this node alone
     /// process.roles. Where that is not set: a broker, and a controller unless the voters leave
     /// this node out, so that nodes that come later need no other configuration than the first

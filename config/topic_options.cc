@@ -190,6 +190,10 @@ std::vector<Option> safety() {
                "Replicas on dead and leaving brokers are replaced in any case.")
             .one_of({"auto", "all", "off"})
             .own(),
+        boolean("schema.registry.store", false,
+                "Marks the topic in which the brokers' schema registry stores its state. Brokers "
+                "set it when they create that topic; clients can't.")
+            .own(),
     };
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "metadata/features.h"
+#include "metadata/internal_topics.h"
 #include "metadata/records.h"
 #include "proto/metadata.pb.h"
 
@@ -322,6 +323,7 @@ base::Status Delta::set_topic_config(const v1::Config& r) {
     Topic& topic = edit(*current(*id));
     topic.configs = with(*topic.configs, r);
     topics_[*id].configs = true;
+    if (is_registry_topic(topic)) next_.registry_topic_id_ = *id;
     return base::ok();
 }
 

@@ -16,7 +16,7 @@ base::Status needs_newer_version(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithGroupProtocols}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithSchemaRegistry}},
                                    {kGroupVersion, {0, 1}},
                                    {kShareVersion, {0, 2}},
                                    {kTransactionVersion, {0, 2}}};
@@ -65,6 +65,10 @@ bool audit_served(const Image& image) {
 
 bool balancer_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithBalancer;
+}
+
+bool schema_registry_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithSchemaRegistry;
 }
 
 bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }

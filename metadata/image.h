@@ -173,6 +173,8 @@ class Image final : public config::DynamicConfigs {
     std::shared_ptr<const Topic> topic(std::string_view name) const;
     std::shared_ptr<const Topic> topic(const base::TopicId&) const;
     const Partition* partition(const base::TopicPartition&) const;
+    /// The topic of the brokers' schema registry, whatever its name; null if there is none.
+    std::shared_ptr<const Topic> registry_topic() const { return topic(registry_topic_id_); }
 
     /// Dynamic configs of a topic, a broker or a group; empty where nothing is set.
     const config::Configs& topic_configs(std::string_view topic) const override;
@@ -233,6 +235,7 @@ class Image final : public config::DynamicConfigs {
     PersistentMap<std::string, std::string> token_ids_;
     std::shared_ptr<const rights::Acls> acls_;
     std::shared_ptr<const rights::Quotas> quotas_;
+    base::TopicId registry_topic_id_;
     int64_t next_producer_id_ = 0;
     std::map<std::string, int16_t> features_;
     size_t partition_count_ = 0;

@@ -38,6 +38,8 @@ base::Result<std::unique_ptr<Access>> Access::open(const Settings& settings) {
                                      : cluster.protocol));
     if (settings.http)
         RETURN_IF_ERROR(out->add(settings, HttpSettings::kListener, settings.http->protocol));
+    if (const auto& at = settings.registry_listener)
+        RETURN_IF_ERROR(out->add(settings, RegistryListenerSettings::kListener, at->protocol));
     out->follow_controller_listener(settings.cluster.listener);
     const bool renews = std::ranges::any_of(out->listeners_,
                                             [](const auto& l) { return l.second.keys != nullptr; });

@@ -73,8 +73,7 @@ base::Result<TopicPage> select_topics(const metadata::Image& image,
             continue;
         if (!search.found_in(topic.name) || !is_visible(topic.name)) continue;
         if (filter.unhealthy && TopicHealth(states, topic).ok()) continue;
-        if (filter.hide_internal && metadata::topic_policy(topic.name).listed_as_internal)
-            ++page.hidden;
+        if (filter.hide_internal && metadata::topic_policy(topic).listed_as_internal) ++page.hidden;
         else if (page.topics.size() == filter.limit) page.more = true;
         else page.topics.push_back(at->value);
     }
@@ -91,7 +90,7 @@ http::Response topics(const metadata::Image& image, const config::Configs& stati
         for (const auto& partition : topic->partitions)
             replicas = std::max(replicas, partition->replicas.size());
         rows.push_back({{"topic", topic->name},
-                        {"internal", metadata::topic_policy(topic->name).listed_as_internal},
+                        {"internal", metadata::topic_policy(*topic).listed_as_internal},
                         {"partitions", topic->partitions.size()},
                         {"replicas", replicas},
                         {"offline", health.offline},

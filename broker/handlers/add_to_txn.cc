@@ -50,7 +50,7 @@ std::map<std::string, ErrorCode> authorize_topics(const Call& call, const Topics
     std::map<std::string, ErrorCode> out;
     if (call.version >= first_leader_version) return out;
     for (const auto& topic : topics)
-        out[topic.name] = !metadata::clients_may_write(topic.name)
+        out[topic.name] = !metadata::topic_policy(*call.local.image, topic.name).clients_may_write()
                               ? ErrorCode::topic_authorization_failed
                               : authorize(call, to_write, topic.name);
     return out;

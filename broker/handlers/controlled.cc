@@ -83,6 +83,15 @@ std::optional<kafka::Error> why_not_cordoned(const Call& call, const Resource& r
     return std::nullopt;
 }
 
+std::optional<kafka::Error> reserved_config_error(
+    const kafka::CreateTopicsRequest::CreatableTopic& topic) {
+    for (const auto& c : topic.configs)
+        if (c.name == metadata::registry_marker && c.value != "false")
+            return kafka::Error{kafka::ErrorCode::policy_violation,
+                                std::string(metadata::registry_marker_is_reserved)};
+    return std::nullopt;
+}
+
 /// Each topic or resource by itself.
 template <class Request, class Response>
 void change(CallPtr call, Request request, Reply<Response> reply) {
@@ -96,6 +105,8 @@ void change(CallPtr call, Request request, Reply<Response> reply) {
                 return fixed ? fixed : why_not_cordoned(*call, resource);
             },
             refused);
+    if constexpr (std::is_same_v<Request, kafka::CreateTopicsRequest>)
+        controller::take_refused_rows(request, &Request::topics, reserved_config_error, refused);
     if (has_no_resources(request) && !controller::resource_results(refused).empty())
         return reply(refused);
     ask_controller(
@@ -128,8 +139,8 @@ bool has_unresolved_topic(const Call& call, const kafka::DeleteTopicsRequest& re
            });
 }
 
-/// Calls `done` once the call's image has everything that was committed before now, or with why it
-/// does not.
+}  // namespace
+
 void when_metadata_is_current(const CallPtr& call, base::InstantMs deadline,
                               base::Function<void(const kafka::Error&)> done) {
     kafka::ListPartitionReassignmentsRequest probe;  // its response comes with the log's end
@@ -149,8 +160,6 @@ void when_metadata_is_current(const CallPtr& call, base::InstantMs deadline,
                                       time_until(deadline), call->local.shard, std::move(wait));
 }
 
-}  // namespace
-
 bool BrokerCheck::may(const kafka::Right& right, std::string_view name) const {
     return broker::is_authorized(call_, right, name);
 }
@@ -160,7 +169,7 @@ std::optional<kafka::Error> BrokerCheck::why_refused(const kafka::Right& right,
     if (auto why = broker::authorization_error(call_, right, name)) return why;
     // The partition count of __consumer_offsets decides where each group's offsets are stored.
     if (right.on != ResourceType::topic || right.operation == Operation::alter_configs ||
-        metadata::topic_policy(name).clients_may_manage)
+        metadata::topic_policy(image(), name).clients_may_manage)
         return std::nullopt;
     return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
                         "internal topics are managed by the cluster itself"};

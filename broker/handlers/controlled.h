@@ -40,6 +40,11 @@ std::chrono::milliseconds patience(const Request& request) {
     return std::chrono::milliseconds(10'000);
 }
 
+/// Calls `done` once the call's image has everything that was committed before now, or with why it
+/// does not.
+void when_metadata_is_current(const CallPtr&, base::InstantMs deadline,
+                              base::Function<void(const kafka::Error&)> done);
+
 /// Sends a request to the controller. `done` runs on the call's shard: with OK once what it changed
 /// is in effect on this broker, or when its time is over (it was decided then, and this broker acts
 /// by it later); or with why it was not decided. `version` and `for_client`: as below.

@@ -34,7 +34,7 @@ void delete_records(CallPtr call, DeleteRecordsRequest request,
         auto at = resolve(*call->local.image, *call->local.newest, {topic.name, {}, false},
                           p.partition_index, call->services.settings.id);
         // Positions of groups are not for a client to cut.
-        if (at.error == ErrorCode::none && !metadata::topic_policy(topic.name).clients_may_trim)
+        if (at.error == ErrorCode::none && !metadata::topic_policy(*at.topic).clients_may_trim)
             at.error = ErrorCode::invalid_topic_exception;
         if (at.error == ErrorCode::none && !deletes(configs(*call), topic.name))
             at.error = ErrorCode::policy_violation;

@@ -45,6 +45,16 @@ std::vector<config::ConfigEntry> each_described(std::vector<config::ConfigEntry>
     return entries;
 }
 
+/// Clients find the schema registry by these options, so reading only them needs no permission.
+bool is_registry_discovery(const DescribeConfigsRequest::DescribeConfigsResource& of) {
+    const auto is_address = [](const std::string& key) {
+        return key == "schema.registry.listener" || key == "schema.registry.advertised.url";
+    };
+    const auto& keys = of.configuration_keys;
+    return of.resource_type == resource::broker && keys && !keys->empty() &&
+           std::ranges::all_of(*keys, is_address);
+}
+
 /// The resource's entries, or why there are none.
 kafka::Outcome<std::vector<config::ConfigEntry>> entries(
     const Call& call, const DescribeConfigsRequest::DescribeConfigsResource& of) {
@@ -53,7 +63,8 @@ kafka::Outcome<std::vector<config::ConfigEntry>> entries(
     const auto [right, checked_name] =
         kafka::config_right<kafka::ApiKey::describe_configs, rights::Operation::describe_configs>(
             of.resource_type, name);
-    if (auto why = authorization_error(call, right, checked_name)) return *std::move(why);
+    if (!is_registry_discovery(of))
+        if (auto why = authorization_error(call, right, checked_name)) return *std::move(why);
     switch (of.resource_type) {
         case resource::topic:
             if (const auto why = controller::refused_name(name))

@@ -70,7 +70,7 @@ void describe_topic_partitions(CallPtr call, DescribeTopicPartitionsRequest requ
             continue;
         }
         out.topic_id = topic->id;
-        out.is_internal = metadata::topic_policy(name).listed_as_internal;
+        out.is_internal = metadata::topic_policy(*topic).listed_as_internal;
         out.topic_authorized_operations =
             authorized_operations(*call, rights::ResourceType::topic, name);
         const bool resumed = request.cursor && request.cursor->topic_name == name;

@@ -36,7 +36,7 @@ MetadataResponse::MetadataResponseTopic describe(const Call& call, const metadat
     MetadataResponse::MetadataResponseTopic out;
     out.name = topic.name;
     out.topic_id = topic.id;
-    out.is_internal = metadata::topic_policy(topic.name).listed_as_internal;
+    out.is_internal = metadata::topic_policy(topic).listed_as_internal;
     if (with_operations)
         out.topic_authorized_operations =
             authorized_operations(call, rights::ResourceType::topic, topic.name);

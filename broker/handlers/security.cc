@@ -43,7 +43,8 @@ rights::AclFilter filter_of(const kafka::DescribeAclsRequest& in) {
             in.principal_filter,
             in.host_filter,
             static_cast<Operation>(in.operation),
-            static_cast<rights::Permission>(in.permission_type)};
+            static_cast<rights::Permission>(in.permission_type),
+            /*any_is_kafka_only=*/true};
 }
 
 /// Groups the ACLs by resource. ACLs of one resource are adjacent in `acls`.

@@ -68,10 +68,12 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         if (found.error != ErrorCode::none) return reject(found.error, {});
         if (request.acks < -1 || request.acks > 1)
             return reject(ErrorCode::invalid_required_acks, "acks must be -1, 0 or 1");
-        if (const auto error = internal_topic_error(found.topic->name, request.may_write_audit))
+        const auto& policy = metadata::topic_policy(*found.topic);
+        if (const auto error = internal_topic_error(policy, request.from_broker))
             return reject(error->code, error->message);
         if (batch_.front().data() == nullptr)
             return reject(ErrorCode::invalid_record, "no record batch");
+        if (policy.writer == metadata::TopicPolicy::Writer::schema_registry) take_expected_end();
         if (has_header() && header().transactional()) {
             if (const auto error = check_transaction(request); error.code != ErrorCode::none)
                 return reject(error.code, error.message);
@@ -106,6 +108,11 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
   private:
     bool has_header() const { return batch_.size() >= kafka::batch_header_size; }
     kafka::BatchView header() const { return kafka::BatchView(batch_.front()); }
+    void take_expected_end() {
+        if (!has_header()) return;
+        expected_end_ = header().base_offset();
+        kafka::BatchEditor(batch_.front()).set_base_offset(0);
+    }
     kafka::Error check_transaction(const AppendRequest& request) const {
         if (!metadata::transactions_served(*local_.newest))
             return {ErrorCode::invalid_txn_state,
@@ -143,6 +150,10 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         const auto found = services_.partitions.find(id_);
         if (!found.ok()) return finish(found.error(), true, -1);
         auto* partition = *found;
+        if (expected_end_ && partition->serving() && *expected_end_ != partition->log().end())
+            return finish(kafka::Error{ErrorCode::offset_out_of_range,
+                                       "the log does not end at the batch's base offset"},
+                          true, -1);
         if (earlier_error == ErrorCode::none && may_follow_rejected_batch())
             // Its error is unknown here, but one that clears this fast is retriable.
             earlier_error = ErrorCode::not_enough_replicas;
@@ -248,6 +259,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     std::optional<VerificationRequest> verification_;  // of a transactional batch, until sent
     storage::Sequences sequences_ = storage::Sequences::checked;
     bool guards_order_ = false;
+    std::optional<base::Offset> expected_end_;  // see AppendRequest::from_broker
     AppendOutcome outcome_;
     bool in_append_call_ = false;  // inside Partition::append; used on its shard
 };
@@ -261,9 +273,9 @@ void append(Services& services, Local& local, const AppendRequest& request,
         ->run(request);
 }
 
-std::optional<kafka::Error> internal_topic_error(std::string_view topic, bool from_audit_trail) {
-    if (metadata::clients_may_write(topic) ||
-        (from_audit_trail && metadata::written_by_audit_trail(topic)))
+std::optional<kafka::Error> internal_topic_error(const metadata::TopicPolicy& policy,
+                                                 bool from_broker) {
+    if (policy.clients_may_write() || (from_broker && policy.produced_by_brokers()))
         return std::nullopt;
     return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
                         "clients can't write to internal topics"};

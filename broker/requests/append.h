@@ -15,6 +15,7 @@
 #include "kafka/errors.h"
 #include "kafka/records/batch_bytes.h"
 #include "kafka/records/validate.h"
+#include "metadata/internal_topics.h"
 #include "storage/log.h"
 
 namespace broker {
@@ -42,7 +43,9 @@ struct AppendRequest {
     /// Whether the client may write to a topic that this broker has heard of only while the request
     /// has waited for it. Null: it may write to any.
     std::function<std::optional<kafka::Error>(const std::string& topic)> why_refused = nullptr;
-    bool may_write_audit = false;  // the batch is from a broker's own audit trail
+    /// A broker has built the batch. In the schema registry's topic, it is appended only if the log
+    /// ends at its base offset, and is otherwise rejected with OFFSET_OUT_OF_RANGE.
+    bool from_broker = false;
 };
 
 struct AppendOutcome {
@@ -65,6 +68,6 @@ void append(Services&, Local&, const AppendRequest&, const kafka::BatchBytes& ba
             std::shared_ptr<const void> keep, base::Function<void(AppendOutcome)> done);
 
 /// Returns INVALID_TOPIC_EXCEPTION if the topic is internal and closed to this writer.
-std::optional<kafka::Error> internal_topic_error(std::string_view topic, bool from_audit_trail);
+std::optional<kafka::Error> internal_topic_error(const metadata::TopicPolicy&, bool from_broker);
 
 }  // namespace broker

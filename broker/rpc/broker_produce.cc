@@ -22,7 +22,7 @@ void produce_as_broker(Services& services, Local& local, const metadata::Topic& 
     if (partition.leader == services.settings.id) {
         AppendRequest request{
             .topic = {topic.name, {}, false}, .partition = partition.index, .timeout = timeout};
-        request.may_write_audit = true;
+        request.from_broker = true;
         const auto bytes = std::make_shared<base::Bytes>(std::move(batch));
         return append(services, local, request, *bytes, bytes,
                       [done = std::move(done)](const AppendOutcome& outcome) mutable {

@@ -14,6 +14,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "broker/rpc/message.h"
+#include "metadata/internal_topics.h"
 #include "proto/broker.pb.h"
 #include "replication/partitions.h"
 
@@ -147,6 +148,10 @@ void Fetch::begin() {
 std::optional<kafka::Error> Fetch::why_refused(const metadata::Topic* topic) const {
     constexpr auto to_read =
         kafka::right(kafka::ApiKey::fetch, rights::Operation::read, rights::ResourceType::topic);
+    // Every broker follows the schema registry's topic.
+    if (ask_.forwarded && topic != nullptr && metadata::is_registry_topic(*topic) &&
+        may_be_node(host_, *call_->principal))
+        return std::nullopt;
     if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
     return broker::authorization_error(*call_, to_read,

@@ -40,6 +40,10 @@ inline constexpr kafka::Right to_forward{rights::Operation::cluster_action,
                                          rights::ResourceType::cluster,
                                          kafka::ErrorCode::cluster_authorization_failed};
 
+/// Whether a forwarded call may be another broker's own. A listener that accepts connections
+/// without TLS can't tell nodes from clients.
+bool may_be_node(const Host&, const Principal&);
+
 /// For what requests of the Kafka port are worked on with, too.
 inline CallPtr call_of(const Host& host, const Client& client, kafka::Version version = 0) {
     return std::make_shared<Call>(Call{.services = host.services,

@@ -145,8 +145,9 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
     constexpr auto to_write_as_id = kafka::right(ApiKey::produce, rights::Operation::write,
                                                  rights::ResourceType::transactional_id);
     const std::string& name = topic == nullptr ? ask_.topic.name : topic->name;
-    const bool to_audit = metadata::written_by_audit_trail(name);
-    if (to_audit && from_audit_writer()) return std::nullopt;
+    const auto& policy =
+        topic == nullptr ? metadata::topic_policy(name) : metadata::topic_policy(*topic);
+    if (policy.produced_by_brokers() && from_broker()) return std::nullopt;
     if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (!ask_.transactional_id.empty())
         if (auto why = broker::authorization_error(*call_, to_write_as_id, ask_.transactional_id))
@@ -154,15 +155,17 @@ std::optional<kafka::Error> Produce::why_refused(const metadata::Topic* topic) c
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
     auto why = broker::authorization_error(*call_, to_write, name);
     // Here, because the leader would take the forwarded call for one of this broker's own.
-    if (why || !to_audit) return why;
-    audit_refused_forgery(*call_);
-    return internal_topic_error(name, /*from_audit_trail=*/false);
+    if (why || !policy.produced_by_brokers()) return why;
+    if (metadata::written_by_audit_trail(name)) audit_refused_forgery(*call_);
+    return internal_topic_error(policy, /*from_broker=*/false);
 }
 
-/// A listener that accepts connections without TLS can't tell nodes from clients.
-bool Produce::from_audit_writer() const {
-    return ask_.forwarded &&
-           (call_->principal->node || host_.security == nullptr || host_.security->mixed());
+bool Produce::from_broker() const {
+    return ask_.forwarded && may_be_node(host_, *call_->principal);
+}
+
+bool may_be_node(const Host& host, const Principal& caller) {
+    return caller.node || host.security == nullptr || host.security->mixed();
 }
 
 void Produce::create_topic() {
@@ -246,7 +249,7 @@ void Produce::attempt() {
 void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
-    request.may_write_audit = from_audit_writer();
+    request.from_broker = from_broker();
     request.guards_order = differs(*call_, config::Difference::order_at_new_leader);
     request.waits_for_topic = differs(*call_, config::Difference::wait_for_new_topic);
     if (!ask_.transactional_id.empty())

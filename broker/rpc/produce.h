@@ -43,7 +43,7 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     void wait_for_quota();
     void look_for_topic();
     std::optional<kafka::Error> why_refused(const metadata::Topic*) const;
-    bool from_audit_writer() const;
+    bool from_broker() const;
     void create_topic();
     void choose(const metadata::Topic&);
     base::PartitionIndex in_turn(const metadata::Topic&);

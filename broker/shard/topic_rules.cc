@@ -93,7 +93,7 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.log.message_timestamp_after_append =
         configs.topic_string(topic.name, "message.timestamp.type") == "LogAppendTime";
     out.log.producer_id_expiration_ms = configs.broker_int("producer.id.expiration.ms");
-    out.options.uses_reserve = metadata::topic_policy(topic.name).uses_disk_reserve;
+    out.options.uses_reserve = metadata::topic_policy(topic).uses_disk_reserve;
     out.options.write_caching = configs.topic_bool(topic.name, "write.caching");
     out.options.lag_max_ms = configs.broker_int("replica.lag.time.max.ms");
     return out;

@@ -135,8 +135,7 @@ void Model::add_topic(const metadata::Topic& topic) {
     const auto first = static_cast<PartitionIndex>(partitions.size());
     for (const auto& row : topic.partitions)
         partitions.push_back({.row = row.get(), .topic = static_cast<uint32_t>(topics.size())});
-    const bool internal = std::ranges::any_of(
-        metadata::internal_topics, [&](const auto& policy) { return policy.name == topic.name; });
+    const bool internal = &metadata::topic_policy(topic) != &metadata::ordinary_topic;
     topics.push_back({&topic, first, static_cast<PartitionIndex>(partitions.size()), internal});
 }
 

@@ -2,7 +2,7 @@ moldau_library(decisions
     SOURCES
         acls.cc brokers.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
         liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
-        reassignments.cc rebalance.cc scram_users.cc security.cc tokens.cc topics.cc
+        reassignments.cc rebalance.cc registry_topic.cc scram_users.cc security.cc tokens.cc topics.cc
     # election_mutants_test links a mutated copy instead.
     APART log_election.cc
     DEPS base identity proto kafka metadata rights)
@@ -11,7 +11,7 @@ moldau_test(controller_test
     SOURCES
         brokers_test.cc configs_test.cc drains_test.cc elections_test.cc features_test.cc liveness_test.cc
         log_election_test.cc log_reports_test.cc mutation_quotas_test.cc partitions_test.cc placement_test.cc
-        reassignments_test.cc rebalance_test.cc security_test.cc tokens_test.cc topics_test.cc
+        reassignments_test.cc rebalance_test.cc registry_topic_test.cc security_test.cc tokens_test.cc topics_test.cc
     DEPS decisions)
 
 add_executable(decisions_bench decisions_bench.cc)

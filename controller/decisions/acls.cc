@@ -31,7 +31,8 @@ rights::AclFilter filter_of(const Filter& in) {
             in.principal_filter,
             in.host_filter,
             static_cast<rights::Operation>(in.operation),
-            static_cast<rights::Permission>(in.permission_type)};
+            static_cast<rights::Permission>(in.permission_type),
+            /*any_is_kafka_only=*/true};
 }
 
 FilterResult::DeleteAclsMatchingAcl matching_acl_of(const rights::Acl& acl) {
@@ -50,6 +51,12 @@ FilterResult::DeleteAclsMatchingAcl matching_acl_of(const rights::Acl& acl) {
 
 std::optional<Error> newer_acl_refusal(const metadata::Image& image,
                                        const kafka::CreateAclsRequest& request) {
+    const auto is_for_subject = [](const auto& creation) {
+        return acl_to_create(creation).pattern.type == rights::ResourceType::subject;
+    };
+    if (!metadata::schema_registry_served(image) &&
+        std::ranges::any_of(request.creations, is_for_subject))
+        return needs_level("ACLs for subjects", metadata::kLevelWithSchemaRegistry);
     const auto is_newer = [](const auto& creation) {
         return rights::names_range_or_group(acl_to_create(creation));
     };

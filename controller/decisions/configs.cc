@@ -14,6 +14,7 @@
 #include "config/topic_options.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/rebalance.h"
+#include "controller/decisions/registry_topic.h"
 #include "controller/decisions/security.h"
 #include "metadata/features.h"
 #include "metadata/records.h"
@@ -216,8 +217,10 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
         if (!seen.insert(c.name).second) return invalid_request("duplicate config " + c.name);
         if (auto e = apply(state, *resource, c, next)) return *e;
     }
-    if (resource->type == kTopicResource)
+    if (resource->type == kTopicResource) {
         if (auto e = check_together(next)) return *e;
+        if (auto e = registry_configs_error(resource->now, next)) return *e;
+    }
 
     Records records;
     for (const auto& [key, value] : next)

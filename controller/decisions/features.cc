@@ -31,6 +31,12 @@ Error refused(std::string why) { return {ErrorCode::invalid_update_version, std:
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithSchemaRegistry) {
+        if (state.image.registry_topic())
+            return "the cluster has schemas, which" + at + " neither serves nor protects";
+        if (!state.image.acls()->matching({.type = rights::ResourceType::subject}).empty())
+            return "there are ACLs for subjects, which" + at + " can't record: delete them";
+    }
     if (level < metadata::kLevelWithGroupProtocols &&
         state.image.topic(metadata::share_state_topic))
         return "the cluster has the state of share groups, which" + at + " does not maintain";

@@ -181,10 +181,13 @@ Records add_internal_replicas(const State& state, size_t most) {
             able.push_back(id);
     Records records;
     std::optional<Placement> placement;  // looks at every partition there is
-    for (const auto& policy : metadata::internal_topics) {
-        const auto option = policy.replication_factor_option;
-        const auto topic = state.image.topic(policy.name);
-        if (!topic || option.empty()) continue;
+    std::vector<std::shared_ptr<const metadata::Topic>> topics;
+    for (const auto& policy : metadata::internal_topics)
+        topics.push_back(state.image.topic(policy.name));
+    topics.push_back(state.image.registry_topic());
+    for (const auto& topic : topics) {
+        if (!topic) continue;
+        const auto option = metadata::topic_policy(*topic).replication_factor_option;
         const auto wanted = std::min(static_cast<size_t>(state.configs().broker_int(option)),
                                      state.image.brokers().size());
         for (const auto& p : topic->partitions) {

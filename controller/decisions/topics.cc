@@ -9,6 +9,7 @@
 #include "controller/decisions/configs.h"
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
+#include "controller/decisions/registry_topic.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
 #include "metadata/records.h"
@@ -157,6 +158,7 @@ kafka::Outcome<Planned> plan(const State& state, const CreatableTopic& topic,
     if (!replicas) return replicas.error();
     auto configs = configs_of(topic);
     if (!configs) return configs.error();
+    if (auto e = registry_creation_error(state.image, *configs)) return *e;
     return Planned{*std::move(replicas), *std::move(configs)};
 }
 

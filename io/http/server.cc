@@ -30,6 +30,7 @@ using Parser = beast::request_parser<beast::string_body>;
 
 /// For a client that was refused to end the connection itself, as what it sent may be unread.
 constexpr std::chrono::milliseconds kEndLimit{1000};
+constexpr size_t kSmallBodyBytes = 64 << 10;
 
 io::Piece piece(std::string text) {
     auto owner = std::make_shared<const std::string>(std::move(text));
@@ -78,6 +79,7 @@ class Server::Connections : public std::enable_shared_from_this<Connections> {
 
     const Options options;
     Handler handler;
+    size_t body_bytes = 0;  // reserved by connections
 
   private:
     void add(std::unique_ptr<io::Stream>, identity::Certificate of_client);
@@ -102,6 +104,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         : all_(std::move(all)), stream_(std::move(stream)), of_client_(std::move(of_client)) {}
 
     void await_request() {
+        release_body();
         parser_.emplace();
         parser_->header_limit(all_->options.most_header_bytes);
         parser_->body_limit(all_->options.most_body_bytes);
@@ -117,6 +120,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         if (!std::exchange(open_, false)) return;
         const auto self = shared_from_this();
         timer_.reset();
+        release_body();
         stream_->close();
         all_->erase(self);
     }
@@ -137,13 +141,23 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
     void parse() {
         while (!parser_->is_header_done() || (takes_body() && !parser_->is_done())) {
+            if (parser_->is_header_done() && body_bytes_ == 0) {
+                if (!reserve_body()) {
+                    begin(false);
+                    return reject({503, "too many request bodies are in memory; try again\n"});
+                }
+                if (text_.empty() && expects_continue()) return send_continue();
+            }
             if (text_.empty()) return read();
             boost::system::error_code error;
             text_.erase(0, parser_->put(boost::asio::buffer(text_), error));
+            // The parser limits the header and the body, but not the lines between chunks.
+            if (error == beast::error::need_more && text_.size() > all_->options.most_header_bytes)
+                error = beast::error::header_limit;
             if (error == beast::error::need_more) return read();
             if (!error) continue;
             begin(false);
-            return answer(refusal(error));
+            return reject(refusal(error));
         }
         handle();
     }
@@ -153,9 +167,40 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         const auto& request = parser_->get();
         const auto method = method_of(request.method());
         const auto& has_route = all_->options.has_route;
-        if (!method || is_read(method) || parser_->chunked() || !has_route) return false;
+        if (!method || is_read(method) || !has_route) return false;
+        if (parser_->chunked() && !all_->options.accepts_chunked_bodies) return false;
         const std::string_view target(request.target().data(), request.target().size());
         return has_route(*method, target.substr(0, target.find_first_of("?#")));
+    }
+
+    bool reserve_body() {
+        const auto& options = all_->options;
+        const size_t bytes = parser_->content_length().value_or(options.most_body_bytes);
+        // A few large bodies that stall must not keep small requests out.
+        if (bytes > kSmallBodyBytes && all_->body_bytes + bytes > options.max_total_body_bytes)
+            return false;
+        all_->body_bytes += bytes;
+        body_bytes_ = bytes;
+        return true;
+    }
+    void release_body() { all_->body_bytes -= std::exchange(body_bytes_, 0); }
+
+    bool expects_continue() const {
+        return boost::beast::iequals(parser_->get()[beast::field::expect], "100-continue");
+    }
+    void send_continue() {
+        std::vector<io::Piece> pieces;
+        pieces.push_back(piece("HTTP/1.1 100 Continue\r\n\r\n"));
+        stream_->write(std::move(pieces), [self = shared_from_this()](const base::Status& status) {
+            if (!self->open_) return;
+            if (!status.ok()) return self->close();
+            self->read();
+        });
+    }
+
+    void reject(Response response) {
+        const auto& format = all_->options.format_rejection;
+        answer(format ? format(std::move(response)) : std::move(response));
     }
 
     void begin(bool stays) {
@@ -172,10 +217,10 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         const bool stray_body =
             is_read(method) && (parser_->chunked() || parser_->content_length().value_or(0) > 0);
         begin(accepted && !stray_body && request.keep_alive());
-        if (!method || !accepted) return answer({405, "only GET and HEAD are served\n"});
-        if (stray_body) return answer({413, "no body is taken\n"});
+        if (!method || !accepted) return reject({405, "only GET and HEAD are served\n"});
+        if (stray_body) return reject({413, "no body is taken\n"});
         auto target = parse_target({request.target().data(), request.target().size()});
-        if (!target) return answer({400, "the path is none\n"});
+        if (!target) return reject({400, "the path is none\n"});
         const auto header = [&request](auto name) {
             const auto value = request[name];
             return std::string(value.data(), value.size());
@@ -188,7 +233,8 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
                             .host = header(beast::field::host),
                             .origin = header(beast::field::origin),
                             .requested_with = header("X-Requested-With"),
-                            .body = request.body()};
+                            .body = std::move(parser_->get().body()),
+                            .raw_target = {request.target().data(), request.target().size()}};
         all_->handler(asked, [self = shared_from_this()](Response response) {
             self->answer(std::move(response));
         });
@@ -239,6 +285,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     std::array<std::byte, 4096> received_;
     std::string text_;  // received, not parsed yet
     std::optional<base::InstantMs> idle_since_;
+    size_t body_bytes_ = 0;  // its part of Connections::body_bytes
     bool head_only_ = false;
     bool stays_ = false;
     bool open_ = true;

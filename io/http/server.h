@@ -40,12 +40,13 @@ struct Request {
     // As the headers of these names have it; empty: there is none.
     std::string host;
     std::string origin;
-    std::string requested_with;  // X-Requested-With
-    std::string body;            // of a POST, PUT or DELETE
+    std::string requested_with;   // X-Requested-With
+    std::string body;             // of a POST, PUT or DELETE
+    std::string raw_target = {};  // as in the request line, not decoded
 };
 
 /// A small HTTP/1.1 and HTTPS server. Passes GET and HEAD to its handler, and POST, PUT and DELETE
-/// where `Options::has_route` accepts them. Rejects other requests with 400, 405, 413 or 431.
+/// where `Options::has_route` accepts them. Rejects other requests with 400, 405, 413, 431 or 503.
 class Server {
   public:
     struct Options {
@@ -57,6 +58,12 @@ class Server {
         /// receives the path before it is decoded. If unset, none is accepted.
         std::function<bool(Method, std::string_view path)> has_route = nullptr;
         uint32_t most_body_bytes = 1 << 20;
+        /// Of all requests that are being read or handled. Beyond it, a request whose body is
+        /// larger than 64 KiB gets 503. A chunked body counts as `most_body_bytes`.
+        size_t max_total_body_bytes = size_t{64} << 20;
+        bool accepts_chunked_bodies = false;
+        /// Changes the server's own rejections, whose body is a line of text.
+        std::function<Response(Response)> format_rejection = nullptr;
         /// From an answer, or the connection's begin, until the next request is there.
         std::chrono::milliseconds idle_limit{60'000};
         /// From there until the client has taken the answer.

@@ -16,6 +16,7 @@ using Names = std::span<const std::string_view>;
 constexpr auto resource_types =
     std::to_array<std::string_view>({"UNKNOWN", "ANY", "TOPIC", "GROUP", "CLUSTER",
                                      "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"});
+constexpr std::string_view subject_type = "SUBJECT";
 constexpr auto pattern_types =
     std::to_array<std::string_view>({"UNKNOWN", "ANY", "MATCH", "LITERAL", "PREFIXED"});
 constexpr auto operations = std::to_array<std::string_view>(
@@ -58,12 +59,15 @@ std::string invalid(std::string_view field, std::string_view name) {
 
 }  // namespace
 
-std::string_view name(ResourceType code) { return name_in(resource_types, code); }
+std::string_view name(ResourceType code) {
+    return code == ResourceType::subject ? subject_type : name_in(resource_types, code);
+}
 std::string_view name(PatternType code) { return name_in(pattern_types, code); }
 std::string_view name(Operation code) { return name_in(operations, code); }
 std::string_view name(Permission code) { return name_in(permissions, code); }
 
 std::optional<ResourceType> resource_type(std::string_view text) {
+    if (same_name(subject_type, text)) return ResourceType::subject;
     return code_in<ResourceType>(resource_types, text);
 }
 std::optional<PatternType> pattern_type(std::string_view text) {
@@ -118,6 +122,8 @@ std::string entry_string(const Acl& acl) {
 
 bool AclFilter::matches(const Pattern& pattern) const {
     if (type != ResourceType::any && type != pattern.type) return false;
+    if (any_is_kafka_only && type == ResourceType::any && pattern.type == ResourceType::subject)
+        return false;
     if (kind == PatternType::match) return !name || pattern.covers(*name);
     return (kind == PatternType::any || kind == pattern.kind) && (!name || *name == pattern.name);
 }

@@ -18,6 +18,7 @@ enum class ResourceType : int8_t {
     transactional_id = 5,
     delegation_token = 6,
     user = 7,
+    subject = 100,  // of the schema registry; ours, far from the codes that Kafka may add
 };
 enum class PatternType : int8_t {
     any = 1,    // in filters only
@@ -111,6 +112,9 @@ struct AclFilter {
     std::optional<std::string> host;
     Operation operation = Operation::any;
     Permission permission = Permission::any;
+    /// Whether the type `any` excludes subjects. Set for requests: Kafka's clients fail on a
+    /// response with a resource type that they don't know.
+    bool any_is_kafka_only = false;
 
     bool matches(const Acl&) const;
     /// Whether the filter can match an ACL with this pattern.

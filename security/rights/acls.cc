@@ -111,7 +111,7 @@ void Acls::link() {
         while (!prefixes.empty() && !covers(prefixes.back())) prefixes.pop_back();
         rows_[at].parent = prefixes.empty() ? kNone : prefixes.back();
         if (pattern.kind == PatternType::prefixed) prefixes.push_back(at);
-        else if (pattern.name == kWildcard) wildcards_[static_cast<size_t>(pattern.type)] = at;
+        else if (pattern.name == kWildcard) wildcards_[slot(pattern.type)] = at;
         for (const Entry& entry : entries)
             size_ +=
                 static_cast<size_t>(std::popcount(entry.allowed) + std::popcount(entry.denied));

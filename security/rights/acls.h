@@ -87,7 +87,11 @@ class Acls {
 
     Acls changed(std::vector<Acl>, bool add) const;
     void link();
-    uint32_t wildcard(ResourceType type) const { return wildcards_[static_cast<size_t>(type)]; }
+    /// The index into `wildcards_`. Subjects use that of the invalid code 0.
+    static size_t slot(ResourceType type) {
+        return type == ResourceType::subject ? 0 : static_cast<size_t>(type);
+    }
+    uint32_t wildcard(ResourceType type) const { return wildcards_[slot(type)]; }
     /// The last row of this type whose name is not greater than `name`, or kNone. Every prefix of
     /// `name` is that row or one of its ancestors.
     uint32_t last_up_to(ResourceType, std::string_view name) const;

@@ -188,6 +188,8 @@ Operations operations_of(ResourceType type) {
             return set(describe);
         case ResourceType::user:
             return set(create_tokens, describe_tokens);
+        case ResourceType::subject:
+            return set(read, write, remove, describe, describe_configs, alter_configs);
         case ResourceType::any:
             break;
     }

@@ -1,0 +1,46 @@
+#include "controller/decisions/registry_topic.h"
+
+#include <string>
+
+#include "controller/decisions/security.h"
+#include "metadata/features.h"
+#include "metadata/internal_topics.h"
+
+namespace controller {
+
+namespace {
+
+std::optional<std::string_view> own_value(const config::Configs& configs, std::string_view name) {
+    const auto found = configs.find(name);
+    if (found == configs.end()) return std::nullopt;
+    return found->second;
+}
+
+}  // namespace
+
+std::optional<kafka::Error> registry_creation_error(const metadata::Image& image,
+                                                    const config::Configs& configs) {
+    if (!metadata::has_registry_marker(configs)) return std::nullopt;
+    if (!metadata::schema_registry_served(image))
+        return needs_level("Schemas", metadata::kLevelWithSchemaRegistry);
+    if (const auto existing = image.registry_topic())
+        return kafka::Error{kafka::ErrorCode::topic_already_exists,
+                            "the schema registry already has the topic " + existing->name};
+    return std::nullopt;
+}
+
+std::optional<kafka::Error> registry_configs_error(const config::Configs& before,
+                                                   const config::Configs& after) {
+    constexpr auto violation = kafka::ErrorCode::policy_violation;
+    if (!metadata::has_registry_marker(before)) {
+        if (!metadata::has_registry_marker(after)) return std::nullopt;
+        return kafka::Error{violation, std::string(metadata::registry_marker_is_reserved)};
+    }
+    for (const auto& fixed : metadata::registry_topic.configs)
+        if (own_value(before, fixed.name) != own_value(after, fixed.name))
+            return kafka::Error{violation, std::string(fixed.name) +
+                                               " of the schema registry's topic can't be changed"};
+    return std::nullopt;
+}
+
+}  // namespace controller

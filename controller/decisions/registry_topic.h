@@ -1,0 +1,19 @@
+#pragma once
+#include <optional>
+
+#include "config/dynamic_configs.h"
+#include "kafka/errors.h"
+#include "metadata/image.h"
+
+/// Guards the topic of the schema registry: there is at most one, and it keeps its records.
+namespace controller {
+
+/// The error for a new topic with these configs, if they mark it as the registry's and it can't be.
+std::optional<kafka::Error> registry_creation_error(const metadata::Image&, const config::Configs&);
+
+/// The error for a change of a topic's configs that would mark it as the registry's, or that would
+/// endanger the registry's records.
+std::optional<kafka::Error> registry_configs_error(const config::Configs& before,
+                                                   const config::Configs& after);
+
+}  // namespace controller
