@@ -1,11 +1,11 @@
 # The interface, and what the formats share.
 moldau_library(schema SOURCES json_text.cc schema.cc DEPS base fmt::fmt nlohmann_json::nlohmann_json)
 
-# AVRO
+add_subdirectory(avro)
 
 # PROTOBUF
 
 # JSON
 
 # parse_schema(), with all formats.
-moldau_library(schema_formats COLD parse.cc DEPS schema)
+moldau_library(schema_formats COLD parse.cc DEPS schema schema_avro)

@@ -1,5 +1,8 @@
 #include <fmt/core.h>
 
+#include <set>
+
+#include "registry/formats/avro/avro.h"
 #include "registry/formats/schema.h"
 
 namespace registry {
@@ -18,18 +21,42 @@ base::Status check_source_size(const SchemaSource& source, const Limits& limits)
                                        limits.max_bytes));
 }
 
-}  // namespace
-
-base::Result<SchemaPtr> parse_schema(SchemaType type, const SchemaSource& source,
+base::Result<SchemaPtr> parse_format(SchemaType type, const SchemaSource& source,
                                      const Limits& limits) {
     RETURN_IF_ERROR(check_source_size(source, limits));
-    // AVRO
+    if (type == SchemaType::Avro) return parse_avro(source, limits);
 
     // PROTOBUF
 
     // JSON
 
     return base::invalid(fmt::format("unknown schema type {}", type_name(type)));
+}
+
+/// The registry stores a rewritten text, which may exceed a limit that the source does not. Such a
+/// version could never be compared again.
+base::Status check_stored_texts(const Schema& schema, const SchemaSource& source,
+                                const Limits& limits) {
+    const std::set<std::string> texts = {schema.canonical_text(), schema.normalized_text()};
+    for (const std::string& text : texts) {
+        if (text == source.text) continue;
+        const auto stored =
+            parse_format(schema.type(), {text, source.references, Strictness::Stored}, limits);
+        if (!stored.ok())
+            return {stored.status().code(),
+                    "in the form in which it would be stored, " + base::message(stored.status())};
+    }
+    return base::ok();
+}
+
+}  // namespace
+
+base::Result<SchemaPtr> parse_schema(SchemaType type, const SchemaSource& source,
+                                     const Limits& limits) {
+    ASSIGN_OR_RETURN(SchemaPtr schema, parse_format(type, source, limits));
+    if (source.strictness == Strictness::New)
+        RETURN_IF_ERROR(check_stored_texts(*schema, source, limits));
+    return schema;
 }
 
 }  // namespace registry

@@ -153,7 +153,8 @@ struct SchemaSource {
     Strictness strictness = Strictness::New;
 };
 
-/// Never reads from the network or the disk.
+/// Never reads from the network or the disk. If a New schema is accepted, its canonical and
+/// normalized texts are accepted as Stored.
 base::Result<SchemaPtr> parse_schema(SchemaType type, const SchemaSource& source,
                                      const Limits& limits = {});
 
