@@ -5,9 +5,7 @@
 
 namespace http {
 
-namespace {
-
-std::optional<std::string> decoded(std::string_view text, bool plus_is_blank) {
+std::optional<std::string> percent_decode(std::string_view text, bool plus_is_blank) {
     std::string out;
     for (size_t i = 0; i < text.size(); ++i) {
         if (text[i] == '+' && plus_is_blank) {
@@ -28,14 +26,12 @@ std::optional<std::string> decoded(std::string_view text, bool plus_is_blank) {
     return out;
 }
 
-}  // namespace
-
 std::optional<Target> parse_target(std::string_view text) {
     text = text.substr(0, text.find('#'));
     if (!text.starts_with('/')) return std::nullopt;
     const size_t mark = text.find('?');
     Target out;
-    const auto path = decoded(text.substr(0, mark), false);
+    const auto path = percent_decode(text.substr(0, mark), false);
     if (!path) return std::nullopt;
     out.path = *path;
     auto rest = mark == std::string_view::npos ? std::string_view() : text.substr(mark + 1);
@@ -43,8 +39,8 @@ std::optional<Target> parse_target(std::string_view text) {
         const auto pair = rest.substr(0, rest.find('&'));
         rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
         const size_t equals = std::min(pair.find('='), pair.size());
-        const auto name = decoded(pair.substr(0, equals), true);
-        const auto value = decoded(pair.substr(std::min(equals + 1, pair.size())), true);
+        const auto name = percent_decode(pair.substr(0, equals), true);
+        const auto value = percent_decode(pair.substr(std::min(equals + 1, pair.size())), true);
         if (!name || !value) return std::nullopt;
         if (!name->empty()) out.query[*name] = *value;
     }

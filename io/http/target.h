@@ -18,6 +18,9 @@ struct Target {
     bool operator==(const Target&) const = default;
 };
 
+/// Nothing if `text` has an invalid escape. In a query, `+` stands for a blank.
+std::optional<std::string> percent_decode(std::string_view text, bool plus_is_blank = false);
+
 /// Nothing if it is no path of a server, or has an escape that is none.
 std::optional<Target> parse_target(std::string_view text);
 
