@@ -5,7 +5,7 @@ add_subdirectory(avro)
 
 # PROTOBUF
 
-# JSON
+add_subdirectory(json)
 
 # parse_schema(), with all formats.
-moldau_library(schema_formats COLD parse.cc DEPS schema schema_avro)
+moldau_library(schema_formats COLD parse.cc DEPS schema schema_avro schema_json)

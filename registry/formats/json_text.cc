@@ -23,7 +23,11 @@ class BoundedJsonBuilder {
     bool boolean(bool value) { return add(value); }
     bool number_integer(int64_t value) { return add(value); }
     bool number_unsigned(uint64_t value) { return add(value); }
-    bool number_float(double value, const std::string&) { return add(value); }
+    bool number_float(double value, const std::string& literal) {
+        if (!options_.real_as_text) return add(value);
+        const std::string text = options_.real_as_text(literal);
+        return add(OrderedJson::binary({text.begin(), text.end()}));
+    }
     bool string(std::string& value) { return add(std::move(value)); }
     bool binary(OrderedJson::binary_t&) { return false; }
     bool start_array(size_t) { return open(); }
@@ -163,6 +167,8 @@ void append_json(std::string& out, const OrderedJson& value, KeyOrder order) {
         out += ']';
     } else if (value.is_string()) {
         append_json_string(out, value.get_ref<const std::string&>());
+    } else if (value.is_binary()) {
+        out.append(value.get_binary().begin(), value.get_binary().end());
     } else if (value.is_number_float()) {
         append_json_number(out, value.get<double>());
     } else if (value.is_number_unsigned()) {

@@ -17,6 +17,9 @@ struct JsonOptions {
     /// Values of any kind.
     size_t max_nodes = 0;
     bool allow_comments = false;
+    /// If set, a number that is no 64-bit integer is not rounded to a double, but kept as the text
+    /// that this returns for its literal. Only append_json() understands such a value.
+    std::string (*real_as_text)(std::string_view literal) = nullptr;
 };
 
 /// kInvalidArgument with the line and column, or kResourceExhausted. A repeated key keeps its

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "registry/formats/avro/avro.h"
+#include "registry/formats/json/json_schema.h"
 #include "registry/formats/schema.h"
 
 namespace registry {
@@ -28,7 +29,7 @@ base::Result<SchemaPtr> parse_format(SchemaType type, const SchemaSource& source
 
     // PROTOBUF
 
-    // JSON
+    if (type == SchemaType::Json) return parse_json_schema(source, limits);
 
     return base::invalid(fmt::format("unknown schema type {}", type_name(type)));
 }
