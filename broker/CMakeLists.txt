@@ -26,6 +26,7 @@ moldau_library(broker
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
         requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
+        requests/schema_check.cc requests/schema_validator.cc
         requests/share_state_caller.cc requests/share_state_links.cc
         requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
         rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc
@@ -93,7 +94,7 @@ moldau_test(broker_test
         requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc
         requests/markers_test.cc requests/pipeline_test.cc requests/produce_routing_test.cc
         requests/produce_window_test.cc requests/refused_batches_test.cc requests/resolve_test.cc
-        requests/share_state_caller_test.cc
+        requests/schema_validator_test.cc requests/share_state_caller_test.cc
         requests/transaction_gate_test.cc requests/transaction_links_test.cc requests/tunnel_test.cc
         rpc/asks_test.cc rpc/client_test.cc rpc/gate_test.cc rpc/group_member_test.cc rpc/kafka_translation_test.cc
         rpc/message_test.cc rpc/produce_queues_test.cc rpc/replies_test.cc

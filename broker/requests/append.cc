@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/requests/schema_validator.h"
 #include "broker/requests/transaction_gate.h"
 #include "broker/requests/transaction_links.h"
 #include "io/shard.h"
@@ -47,7 +48,6 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         id_ = found.id;
         if (has_header() && header().has_producer()) {
             refused_batches_ = request.refused_batches;
-            if (refused_batches_) reported_refusals_ = refused_batches_->refusals_told;
             requested_partition_ = requested_partition(request);
             guards_order_ = request.guards_order;
         }
@@ -81,31 +81,52 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             if (verification_->client_version >= 2)
                 sequences_ = storage::Sequences::checked_from_zero;
         }
-        auto rules =
-            local_.topic_rules
-                .of({*local_.image, services_.settings.id, services_.settings.static_configs},
-                    *found.topic)
-                .batch;
+        validate(request, *found.topic);
+    }
+
+  private:
+    void validate(const AppendRequest& request, const metadata::Topic& topic) {
+        const auto& topic_rules = local_.topic_rules.of(
+            {*local_.image, services_.settings.id, services_.settings.static_configs}, topic);
+        auto rules = topic_rules.batch;
         rules.zstd_allowed = request.zstd_allowed;
-        auto checked = kafka::validate_batch(batch_, rules, io::wall_clock());
-        if (!checked.ok()) {
-            outcome_.records = checked.error().records;
-            return reject(checked.error().code, checked.error().message);
-        }
+        auto* validator = services_.schema_validator;
+        std::optional<SchemaCheck> schemas;
+        if (topic_rules.schemas)
+            schemas.emplace(validator->quick_check(local_.shard, *topic_rules.schemas));
+        auto checked =
+            kafka::validate_batch(batch_, rules, io::wall_clock(), schemas ? &*schemas : nullptr);
+        if (!checked.ok()) return reject(checked.error());
         if (checked->rebuilt) {
             rebuilt_ = std::move(*checked->rebuilt);
             batch_ = rebuilt_;
         }
+        const auto acks = static_cast<replication::Acks>(request.acks);
+        const auto timeout = std::max(request.timeout, std::chrono::milliseconds(0));
+        const bool may_overtake = validator != nullptr && validator->has_waiting(local_.shard);
+        if (!may_overtake && (!schemas || schemas->verdict().accepts()))
+            return post_to_partition(acks, timeout);
+        validator->validate(
+            local_.shard,
+            {.order = {id_, header().producer_id(), request.refused_batches.get()},
+             .topic = topic.name,
+             .rules = topic_rules.schemas,
+             .batch = batch_,
+             .quick_verdict = schemas ? std::move(schemas->verdict()) : SchemaVerdict()},
+            [self = shared_from_this(), acks,
+             timeout](const std::optional<kafka::BatchRefused>& refused) {
+                if (refused) return self->reject(*refused);
+                self->post_to_partition(acks, timeout);
+            });
+    }
+    void post_to_partition(replication::Acks acks, std::chrono::milliseconds timeout) {
+        if (refused_batches_) reported_refusals_ = refused_batches_->refusals_told;
         services_.partitions.home(id_).run(
-            [self = shared_from_this(), acks = static_cast<replication::Acks>(request.acks),
-             timeout = std::max(request.timeout, std::chrono::milliseconds(0)),
-             earlier_error = earlier_batch_error()] {
+            [self = shared_from_this(), acks, timeout, earlier_error = earlier_batch_error()] {
                 if (self->verification_) self->verify_and_append(acks, timeout, earlier_error);
                 else self->append(acks, timeout, earlier_error);
             });
     }
-
-  private:
     bool has_header() const { return batch_.size() >= kafka::batch_header_size; }
     kafka::BatchView header() const { return kafka::BatchView(batch_.front()); }
     void take_expected_end() {
@@ -227,6 +248,10 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         local_.counters.produced(id_.topic, messages, done.duplicate ? 0 : batch_.size());
     }
 
+    void reject(const kafka::BatchRefused& refused) {
+        outcome_.records = refused.records;
+        reject(refused.code, refused.message);
+    }
     void reject(ErrorCode code, std::string message) {
         local_.counters.produce_failed(id_.topic, code);
         if (refused_batches_)

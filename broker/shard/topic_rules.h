@@ -22,9 +22,6 @@ struct SchemaRule {
     SubjectStrategy strategy = SubjectStrategy::topic;
     /// The whole subject, or the part before the record name.
     std::string subject;
-
-    /// Whether the id's subjects are not enough.
-    bool needs_schema() const { return enabled && (strict || strategy != SubjectStrategy::topic); }
 };
 
 struct SchemaRules {

@@ -220,6 +220,7 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
     if (resource->type == kTopicResource) {
         if (auto e = check_together(next)) return *e;
         if (auto e = registry_configs_error(resource->now, next)) return *e;
+        if (auto e = schema_validation_error(state.image, next)) return *e;
     }
 
     Records records;

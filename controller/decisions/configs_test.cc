@@ -253,6 +253,15 @@ TEST_F(AlterConfigs, WhatKafkaTakesAtRunTimeIsTaken) {
               ErrorCode::none);
 }
 
+TEST_F(AlterConfigs, SchemaValidationNeedsALevelThatOlderBrokersLack) {
+    const std::string name = "value.schema.validation.strict";
+    set_level(metadata::kLevelWithSchemaRegistry - 1);
+    EXPECT_EQ(code(kTopicResource, "t", {{name, kSet, "TRUE"}}), ErrorCode::unsupported_version);
+    EXPECT_EQ(code(kTopicResource, "t", {{name, kSet, "false"}}), ErrorCode::none);
+    set_level(metadata::kLevelWithSchemaRegistry);
+    EXPECT_EQ(code(kTopicResource, "t", {{name, kSet, "true"}}), ErrorCode::none);
+}
+
 TEST_F(AlterConfigs, GroupsNeedNotBeThere) {
     const std::string name = "consumer.session.timeout.ms";
     EXPECT_EQ(code(kGroupResource, "g", {{name, kSet, "50000"}}), ErrorCode::unsupported_version);

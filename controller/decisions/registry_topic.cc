@@ -43,4 +43,14 @@ std::optional<kafka::Error> registry_configs_error(const config::Configs& before
     return std::nullopt;
 }
 
+std::optional<kafka::Error> schema_validation_error(const metadata::Image& image,
+                                                    const config::Configs& configs) {
+    if (metadata::schema_registry_served(image)) return std::nullopt;
+    for (const char* name : {"confluent.key.schema.validation", "confluent.value.schema.validation",
+                             "key.schema.validation.strict", "value.schema.validation.strict"})
+        if (own_value(configs, name) == "true")
+            return needs_level("Topics with schema validation", metadata::kLevelWithSchemaRegistry);
+    return std::nullopt;
+}
+
 }  // namespace controller

@@ -159,6 +159,7 @@ kafka::Outcome<Planned> plan(const State& state, const CreatableTopic& topic,
     auto configs = configs_of(topic);
     if (!configs) return configs.error();
     if (auto e = registry_creation_error(state.image, *configs)) return *e;
+    if (auto e = schema_validation_error(state.image, *configs)) return *e;
     return Planned{*std::move(replicas), *std::move(configs)};
 }
 
