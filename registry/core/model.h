@@ -36,6 +36,9 @@ struct StoredSchema {
 };
 using StoredSchemaPtr = std::shared_ptr<const StoredSchema>;
 
+/// Whether two schemas are the same, so that they can have one id.
+bool same_content(const StoredSchema&, const StoredSchema&);
+
 /// A schema registered under a subject.
 struct Version {
     std::string subject;  // qualified; see subject.h
@@ -101,6 +104,7 @@ struct Options {
     size_t max_stored_bytes = size_t{1} << 30;
     /// Subjects that have a config or a mode, or once had a version or one of these removed.
     size_t max_subject_settings = 1'000'000;
+    size_t max_contexts = 1000;
 };
 
 }  // namespace registry

@@ -25,6 +25,8 @@ class SchemaCache {
     /// `max_bytes` counts text. A parsed schema takes several times as much.
     explicit SchemaCache(const Limits& limits = {}, size_t max_bytes = size_t{4} << 20)
         : limits_(limits), max_bytes_(max_bytes) {}
+    SchemaCache(SchemaCache&&) = default;
+    SchemaCache& operator=(SchemaCache&&) = default;
 
     struct Parsed {
         SchemaPtr schema;

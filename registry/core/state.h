@@ -22,7 +22,7 @@ struct Settings {
     std::string scope;
     std::optional<Config> config;
     std::optional<Mode> mode;
-    /// Of the versions that the subject had at its last removal; see Summary in records.h.
+    /// Of the versions that the subject had when one was last removed.
     int32_t highest_version = 0;
 };
 
@@ -48,7 +48,8 @@ class State {
     const Version* find(std::string_view subject, int32_t number) const;
     /// In ascending order.
     std::vector<const Version*> versions(std::string_view subject) const;
-    /// A version of `subject` with this id or GUID, or null. Linear in the subject's versions.
+    /// A version of `subject` with this id or GUID, if possible one that is not deleted; or null.
+    /// Linear in the subject's versions.
     const Version* find_in_subject(std::string_view subject, int32_t id) const;
     const Version* find_in_subject(std::string_view subject, const Guid&) const;
 

@@ -9,7 +9,8 @@
 namespace registry {
 
 inline constexpr std::string_view kDefaultContext = ".";
-inline constexpr size_t kMaxSubjectBytes = 1024;
+/// With it, the tombstones of a subject with 10,000 versions fit a batch of 16 MiB.
+inline constexpr size_t kMaxSubjectBytes = 768;
 
 /// "." or ".ctx".
 inline std::string_view context_of(std::string_view subject) {
@@ -26,6 +27,10 @@ std::string in_context(std::string_view context, std::string_view name);
 /// The qualified form of a client's text: `:.:a` is `a`, and `:.ctx` is `:.ctx:`. Nothing if the
 /// text is too long, is not UTF-8, has control characters or names the wildcard context.
 std::optional<std::string> qualify(std::string_view text);
+
+/// Whether `scope` is the subject itself, or its context. The registry's scope stands for the
+/// default context.
+bool is_in_scope(std::string_view subject, std::string_view scope);
 
 /// A reference without a context is in the context of the subject that has it.
 std::string referenced_subject(std::string_view referrer, std::string_view subject);

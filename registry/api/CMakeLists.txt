@@ -1,0 +1,10 @@
+moldau_library(registry_api
+    COLD api.cc handlers.cc ids.cc lists.cc settings.cc subjects.cc
+    DEPS registry_core http_routes)
+
+moldau_test(registry_api_test
+    SOURCES api_test.cc ids_test.cc lists_test.cc settings_test.cc subjects_test.cc
+    DEPS registry_api)
+
+add_executable(registry_bench registry_bench.cc)
+target_link_libraries(registry_bench PRIVATE moldau_registry_api benchmark::benchmark)

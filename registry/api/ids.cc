@@ -1,0 +1,134 @@
+#include <fmt/format.h>
+
+#include <set>
+
+#include "registry/api/handlers.h"
+#include "registry/core/guid.h"
+#include "registry/core/subject.h"
+
+namespace registry::api {
+
+namespace {
+
+/// Unless the user can read a version, whether there is one.
+Error unavailable(const Call& call, bool exists) {
+    if (!exists)
+        return {ErrorCode::schema_not_found,
+                fmt::format("Schema {} not found.", call.operation.item)};
+    return {ErrorCode::forbidden, fmt::format("Reading schema {} needs the READ permission on a "
+                                              "subject that has it.",
+                                              call.operation.item)};
+}
+
+/// Deserializers send the topic's subject with an id. If that has no context, the same name in
+/// another context also counts.
+const Version* find_by_subject(const State& state, std::string_view subject, int32_t id) {
+    if (name_in_context(subject).empty()) return nullptr;
+    const Version* version = state.find_in_subject(subject, id);
+    if (version || context_of(subject) != kDefaultContext) return version;
+    for (const std::string& context : state.contexts()) {
+        version = state.find_in_subject(in_context(context, subject), id);
+        if (version) break;
+    }
+    return version;
+}
+
+/// A version that has the id in the path, and that the user may read.
+Checked<const Version*> find_readable(const Call& call) {
+    const std::optional<int32_t> id = parse_number(call.operation.item);
+    if (!id) return unavailable(call, false);
+    const std::string subject = qualify(call.parameter("subject")).value_or("");
+    bool exists = false;
+    const auto is_readable = [&](const Version& version) {
+        exists = true;
+        return call.allows(rights::Operation::read, version.subject);
+    };
+    const Version* version = find_by_subject(call.state, subject, *id);
+    if (version && is_readable(*version)) return version;
+    const std::string_view context = context_of(version ? version->subject : subject);
+    version = call.state.find_by_id(context, *id, is_readable);
+    if (version) return version;
+    return unavailable(call, exists);
+}
+
+/// The subjects and versions that have the id in the path, and that the user may see.
+Checked<std::set<std::pair<std::string_view, int32_t>>> find_uses(const Call& call) {
+    const auto found = find_readable(call);
+    if (!found) return found.error();
+    std::set<std::pair<std::string_view, int32_t>> uses;
+    const Deleted deleted = call.deleted();
+    call.state.find_by_id(context_of((*found)->subject), (*found)->id, [&](const Version& version) {
+        if (is_selected(version, deleted) &&
+            call.allows(rights::Operation::describe, version.subject))
+            uses.emplace(version.subject, version.number);
+        return false;
+    });
+    return uses;
+}
+
+}  // namespace
+
+Result get_schema_by_id(const Call& call) {
+    const auto found = find_readable(call);
+    if (!found) return found.error();
+    const Version& version = **found;
+    const auto text = formatted_text(call, version);
+    if (!text) return text.error();
+    ObjectWriter out;
+    if (name_in_context(call.parameter("subject")) == name_in_context(version.subject))
+        out.text("subject", version.subject).number("version", version.number);
+    write_schema(call, out, version, *text);
+    if (call.flag("fetchMaxId"))
+        out.number("maxId", call.state.highest_id(context_of(version.subject)));
+    return respond(out.finish());
+}
+
+Result get_text_by_id(const Call& call) {
+    const auto found = find_readable(call);
+    if (!found) return found.error();
+    auto text = formatted_text(call, **found);
+    if (!text) return text.error();
+    return respond(*std::move(text));
+}
+
+Result get_subjects_by_id(const Call& call) {
+    const auto uses = find_uses(call);
+    if (!uses) return uses.error();
+    Page page(call);
+    std::string_view previous;
+    for (const auto& [subject, number] : *uses) {
+        if (subject != previous && page.next()) page.items().text(subject);
+        previous = subject;
+    }
+    return respond(page.items().finish());
+}
+
+Result get_versions_by_id(const Call& call) {
+    const auto uses = find_uses(call);
+    if (!uses) return uses.error();
+    Page page(call);
+    for (const auto& [subject, number] : *uses) {
+        if (page.next())
+            page.items().json(
+                ObjectWriter().text("subject", subject).number("version", number).finish());
+    }
+    return respond(page.items().finish());
+}
+
+Result get_schema_by_guid(const Call& call) {
+    const std::optional<Guid> guid = parse_guid(call.operation.item);
+    if (!guid) return unavailable(call, false);
+    bool exists = false;
+    const Version* version = call.state.find_by_guid(*guid, [&](const Version& candidate) {
+        exists = true;
+        return call.allows(rights::Operation::read, candidate.subject);
+    });
+    if (!version) return unavailable(call, exists);
+    const auto text = formatted_text(call, *version);
+    if (!text) return text.error();
+    ObjectWriter out;
+    write_schema(call, out, *version, *text);
+    return respond(out.finish());
+}
+
+}  // namespace registry::api

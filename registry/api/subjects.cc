@@ -1,0 +1,143 @@
+#include <fmt/format.h>
+
+#include "registry/api/handlers.h"
+#include "registry/core/compatibility.h"
+#include "registry/core/deletion.h"
+#include "registry/core/json_reader.h"
+#include "registry/core/registration.h"
+#include "registry/core/subject.h"
+
+namespace registry::api {
+
+namespace {
+
+Workspace workspace(const Call& call) {
+    CHECK(call.environment.cache);
+    return {call.state, call.environment.options, *call.environment.cache};
+}
+
+/// Clients send 0 or -1 for "none".
+std::optional<int32_t> if_positive(std::optional<int32_t> number) {
+    return number > 0 ? number : std::nullopt;
+}
+
+Checked<Submission> read_submission(const Call& call) {
+    ObjectReader body(call.operation.body);
+    const std::string_view type_text = body.text("schemaType").value_or("");
+    Submission submission{.subject = call.operation.subject,
+                          .content = {.text = std::string(body.text("schema").value_or("")),
+                                      .references = body.references(),
+                                      .metadata = body.object_text("metadata"),
+                                      .rule_set = body.object_text("ruleSet")},
+                          .normalize = call.flag("normalize"),
+                          .id = if_positive(body.number("id")),
+                          .version = if_positive(body.number("version"))};
+    if (!body.error().empty())
+        return Error{ErrorCode::bad_request,
+                     fmt::format(R"(Invalid body: {}. Send {{"schema": "…"}}, with the schema as )"
+                                 "a JSON string.",
+                                 body.error())};
+    if (submission.content.text.empty())
+        return Error{ErrorCode::invalid_schema,
+                     R"(Empty schema. Send {"schema": "…"}, with the schema as a JSON string.)"};
+    const auto type = type_text.empty() ? SchemaType::Avro : type_named(type_text);
+    if (!type)
+        return Error{
+            ErrorCode::invalid_schema,
+            fmt::format("Invalid schemaType '{}'. Use AVRO, PROTOBUF or JSON.", type_text)};
+    submission.content.type = *type;
+    // A reference would reveal its target, in messages and with format=resolved.
+    for (const Reference& reference : submission.content.references) {
+        const std::string target = referenced_subject(submission.subject, reference.subject);
+        if (!call.allows(rights::Operation::read, target))
+            return Error{ErrorCode::forbidden,
+                         fmt::format("A reference to subject '{}' needs the READ permission on it.",
+                                     target)};
+    }
+    return submission;
+}
+
+Checked<const Version*> version_in_path(const Call& call) {
+    const auto number = call.version();
+    if (!number) return number.error();
+    return find_version(call.state, call.operation.subject, *number, call.deleted());
+}
+
+Result respond_with_version(const Call& call, const Version& version,
+                            std::vector<Record> records = {}) {
+    auto json = version_json(call, version);
+    if (!json) return json.error();
+    return respond(*std::move(json), std::move(records));
+}
+
+}  // namespace
+
+Result get_version(const Call& call) {
+    const auto version = version_in_path(call);
+    if (!version) return version.error();
+    return respond_with_version(call, **version);
+}
+
+Result get_version_text(const Call& call) {
+    const auto version = version_in_path(call);
+    if (!version) return version.error();
+    auto text = formatted_text(call, **version);
+    if (!text) return text.error();
+    return respond(*std::move(text));
+}
+
+Result post_version(const Call& call) {
+    const auto submission = read_submission(call);
+    if (!submission) return submission.error();
+    auto decision = register_schema(workspace(call), *submission);
+    if (!decision) return decision.error();
+    return respond_with_version(call, decision->result, std::move(decision->records));
+}
+
+Result post_look_up(const Call& call) {
+    const auto submission = read_submission(call);
+    if (!submission) return submission.error();
+    const auto version = look_up(workspace(call), *submission, call.deleted());
+    if (!version) return version.error();
+    return respond_with_version(call, **version);
+}
+
+Result post_compatibility(const Call& call) {
+    std::optional<int32_t> number;
+    if (!call.operation.item.empty()) {
+        const auto parsed = call.version();
+        if (!parsed) return parsed.error();
+        number = *parsed;
+    }
+    const auto submission = read_submission(call);
+    if (!submission) return submission.error();
+    const auto findings = check_compatibility(workspace(call), *submission, number);
+    if (!findings) return findings.error();
+    ObjectWriter out;
+    out.boolean("is_compatible", findings->empty());
+    if (call.flag("verbose")) {
+        ArrayWriter messages;
+        for (const std::string& finding : *findings) messages.text(finding);
+        out.json("messages", messages.finish());
+    }
+    return respond(out.finish());
+}
+
+Result remove_version(const Call& call) {
+    const auto number = call.version();
+    if (!number) return number.error();
+    auto decision =
+        delete_version(call.state, call.operation.subject, *number, call.flag("permanent"));
+    if (!decision) return decision.error();
+    return respond(std::to_string(decision->result), std::move(decision->records));
+}
+
+Result remove_subject(const Call& call) {
+    auto decision = delete_subject(call.state, call.operation.subject, call.flag("permanent"));
+    if (!decision) return decision.error();
+    ArrayWriter numbers;
+    for (const int32_t number : decision->result) numbers.number(number);
+    return respond(numbers.finish(), std::move(decision->records));
+}
+
+}  // namespace registry::api

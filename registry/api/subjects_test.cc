@@ -1,0 +1,202 @@
+#include "registry/api/api_fixture.h"
+
+namespace registry::api {
+namespace {
+
+TEST_F(ApiTest, GivesASchemaOneIdAndOneVersionInEachSubject) {
+    EXPECT_EQ(add("a", order(1)), "id 1 version 1");
+    EXPECT_EQ(add("a", order(2)), "id 2 version 2");
+    EXPECT_EQ(add("a", R"({"fields": [], "doc": "1", "name": "Order", "type": "record"})"),
+              "id 1 version 1");
+    EXPECT_EQ(log.size(), 2U);
+    EXPECT_EQ(add("b", order(2)), "id 2 version 1");
+    EXPECT_EQ(add("b", order(3), R"("version":3)"), "42201");
+    EXPECT_EQ(add("b", order(3), R"("version":2)"), "id 3 version 2");
+    EXPECT_EQ(
+        add("b", order(4),
+            R"("id":-1,"version":0,"schemaType":null,"references":null,"metadata":null,"x":1)"),
+        "id 4 version 3");
+}
+
+TEST_F(ApiTest, ReadsVersions) {
+    add("a", order(1));
+    const std::string registered = post("/subjects/a/versions", order(2));
+    EXPECT_THAT(registered, StartsWith(R"({"subject":"a","version":2,"id":2,"guid":")"));
+    EXPECT_THAT(registered, Not(HasSubstr("schemaType")));
+    for (const std::string version : {"2", "latest", "-1"})
+        EXPECT_EQ(get("/subjects/a/versions/" + version), registered);
+    EXPECT_EQ(get("/subjects/a/versions/3"), "40402");
+    EXPECT_EQ(get("/subjects/b/versions/1"), "40401");
+    EXPECT_EQ(find("a", order(1)), "id 1 version 1");
+    EXPECT_EQ(find("a", order(3)), "40403");
+    EXPECT_EQ(find("b", order(1)), "40401");
+}
+
+TEST_F(ApiTest, RejectsInvalidBodiesAndSchemas) {
+    for (const std::string& body :
+         {std::string("{"), std::string(R"({"schema":{"type":"int"}})"),
+          std::string(R"({"schema":"\udc00"})"), std::string(100'000, '[')})
+        EXPECT_EQ(send(http::Method::post, "/subjects/a/versions", body), "400")
+            << body.substr(0, 40);
+    EXPECT_EQ(add("a", ""), "42201");
+    EXPECT_EQ(add("a", R"("integer")"), "42201");
+    EXPECT_EQ(add("a", order(1), R"("schemaType":"XML")"), "42201");
+    EXPECT_TRUE(log.empty());
+}
+
+TEST_F(ApiTest, NormalizesOnRequestOrByConfig) {
+    const std::string first = R"({"type":"int","b":1,"a":2})";
+    const std::string second = R"({"type":"int","a":2,"b":1})";
+    add("a", first);
+    EXPECT_EQ(find("a?normalize=False", second), "40403");
+    EXPECT_EQ(find("a?normalize=True", second), "id 1 version 1");
+    put("/config/b", R"({"normalize":true})");
+    EXPECT_EQ(add("b", first), "id 2 version 1");
+    EXPECT_EQ(add("b", second), "id 2 version 1");
+    EXPECT_EQ(get("/schemas/ids/2/schema"), second);
+}
+
+TEST_F(ApiTest, KeepsMetadataAndRulesAsPartOfASchema) {
+    const std::string more = R"("metadata":{"properties":{"b":"1","a":"2"}},)"
+                             R"("ruleSet":{"domainRules":[{"name":"r","expr":"true"}]})";
+    add("a", order(1));
+    EXPECT_EQ(add("a", order(1), more), "id 2 version 2");
+    compact_and_reload();
+    EXPECT_THAT(get("/schemas/ids/2"), HasSubstr(more));
+    EXPECT_EQ(find("a", order(1),
+                   R"("metadata":{"tags":null,"properties":{"a":"2","b":"1"}},)"
+                   R"("ruleSet":{"domainRules":[{"expr":"true","name":"r","disabled":false}]})"),
+              "id 2 version 2");
+    EXPECT_EQ(find("a", order(1), R"("metadata":{"properties":{"a":"3"}})"), "40403");
+}
+
+TEST_F(ApiTest, ExplainsAnIncompatibility) {
+    const std::string changed =
+        R"({"type":"record","name":"Order","fields":[{"name":"note","type":"int"}]})";
+    add("a", order(1));
+    EXPECT_EQ(add("a", changed), "40901");
+    EXPECT_EQ(last.status, 409);
+    EXPECT_THAT(last.body, HasSubstr("at level BACKWARD: against version 1, Order.note: "));
+    EXPECT_EQ(post("/compatibility/subjects/a/versions/latest", changed),
+              R"({"is_compatible":false})");
+    EXPECT_THAT(post("/compatibility/subjects/a/versions?verbose=true", changed),
+                StartsWith(R"({"is_compatible":false,"messages":["against version 1, Order.note)"));
+    EXPECT_EQ(post("/compatibility/subjects/a/versions/2", changed), "40402");
+    EXPECT_EQ(post("/compatibility/subjects/new/versions/latest?verbose=true", changed),
+              R"({"is_compatible":true,"messages":[]})");
+    EXPECT_EQ(post("/compatibility/subjects/a/versions/1", "{"), "42201");
+    del("/subjects/a");
+    EXPECT_EQ(add("a", changed), "id 2 version 2");
+}
+
+TEST_F(ApiTest, ComparesInTheDirectionsAndWithTheVersionsOfEachLevel) {
+    put("/config", R"({"compatibility":"NONE"})");
+    add("a", R"("string")");
+    add("a", R"("long")");
+    // For int, long, double, and a union of string and long.
+    const std::map<std::string, std::string> verdicts = {
+        {"NONE", "yyyy"},           {"BACKWARD", "nyyy"},           {"BACKWARD_TRANSITIVE", "nnny"},
+        {"FORWARD", "yynn"},        {"FORWARD_TRANSITIVE", "nnnn"}, {"FULL", "nynn"},
+        {"FULL_TRANSITIVE", "nnnn"}};
+    for (const auto& [level, expected] : verdicts) {
+        put("/config", ObjectWriter().text("compatibility", level).finish());
+        std::string found;
+        for (const char* schema : {R"("int")", R"("long")", R"("double")", R"(["string","long"])"})
+            found +=
+                post("/compatibility/subjects/a/versions", schema).ends_with("true}") ? 'y' : 'n';
+        EXPECT_EQ(found, expected) << level;
+    }
+}
+
+TEST_F(ApiTest, DeletesAVersionSoftlyThenPermanently) {
+    add("a", order(1));
+    add("a", order(2));
+    EXPECT_EQ(del("/subjects/a/versions/2?permanent=true"), "40407");
+    EXPECT_EQ(del("/subjects/a/versions/latest"), "2");
+    EXPECT_EQ(del("/subjects/a/versions/2"), "40406");
+    EXPECT_EQ(id_and_version(get("/subjects/a/versions/latest")), "id 1 version 1");
+    EXPECT_EQ(get("/subjects/a/versions/2"), "40402");
+    EXPECT_THAT(get("/subjects/a/versions/2?deleted=true"), HasSubstr(R"("deleted":true)"));
+    EXPECT_EQ(find("a", order(2)), "40403");
+    EXPECT_EQ(find("a?deleted=true", order(2)), "id 2 version 2");
+    EXPECT_EQ(get("/schemas/ids/2/schema"), order(2));
+    EXPECT_EQ(del("/subjects/a/versions/2?permanent=true"), "2");
+    EXPECT_EQ(get("/schemas/ids/2"), "40403");
+    EXPECT_EQ(del("/subjects/a/versions/2?permanent=true"), "40402");
+}
+
+TEST_F(ApiTest, NeverReusesAnIdOrAVersionOfADeletedSubject) {
+    add("a", order(1));
+    put("/config/a", R"({"compatibility":"FULL"})");
+    put("/mode/a", R"({"mode":"READWRITE"})");
+    EXPECT_EQ(del("/subjects/a?permanent=true"), "40405");
+    EXPECT_EQ(del("/subjects/a"), "[1]");
+    EXPECT_EQ(del("/subjects/a"), "40404");
+    EXPECT_EQ(add("a", order(1)), "id 1 version 2");
+    EXPECT_EQ(del("/subjects/a"), "[2]");
+    EXPECT_EQ(del("/subjects/a?permanent=true"), "[1,2]");
+    compact_and_reload();
+    EXPECT_EQ(del("/subjects/a"), "40401");
+    EXPECT_EQ(get("/config/a"), "40408");
+    EXPECT_EQ(get("/mode/a"), "40409");
+    EXPECT_EQ(add("a", order(2)), "id 2 version 3");
+}
+
+TEST_F(ApiTest, PinsAndProtectsReferences) {
+    EXPECT_EQ(add("cart", kCart, kItemReference), "42201");
+    add("item", kItem);
+    EXPECT_EQ(add("cart", kCart, R"("references":[{"name":"Item","subject":"item","version":-1}])"),
+              "id 2 version 1");
+    EXPECT_THAT(get("/subjects/cart/versions/1"), HasSubstr(kItemReference));
+    EXPECT_EQ(get("/subjects/item/versions/1/referencedby"), "[2]");
+    EXPECT_EQ(del("/subjects/item"), "42206");
+    EXPECT_EQ(del("/subjects/item/versions/1"), "42206");
+
+    del("/subjects/cart");
+    EXPECT_EQ(get("/subjects/item/versions/1/referencedby"), "[]");
+    EXPECT_EQ(del("/subjects/item"), "[1]");
+    EXPECT_EQ(add("other", kCart, kItemReference), "42201");
+    EXPECT_EQ(del("/subjects/item?permanent=true"), "42206");
+    del("/subjects/cart?permanent=true");
+    EXPECT_EQ(del("/subjects/item?permanent=true"), "[1]");
+}
+
+TEST_F(ApiTest, FindsASchemaWhoseReferencesAreWrittenInline) {
+    add("item", kItem);
+    add("cart", kCart, kItemReference);
+    EXPECT_EQ(add("cart", get("/schemas/ids/2/schema?format=resolved")), "id 2 version 1");
+}
+
+TEST_F(ApiTest, NeedsTheRightToReadAReferencedSubject) {
+    add("item", kItem);
+    add("cart", kCart, kItemReference);
+    hidden = {"cart"};
+    EXPECT_EQ(get("/subjects/item/versions/1/referencedby"), "[]");
+    hidden = {"item"};
+    EXPECT_EQ(add("other", kCart, kItemReference), "40301");
+    EXPECT_EQ(post("/compatibility/subjects/cart/versions", kCart, kItemReference), "40301");
+}
+
+TEST_F(ApiTest, RefusesARegistrationBeyondEachLimit) {
+    put("/config", R"({"compatibility":"FULL_TRANSITIVE"})");
+    add("a", order(1));
+    add("a", order(2));
+    const auto expect = [&](const Options& limited, const char* subject, const char* code) {
+        options = limited;
+        EXPECT_EQ(add(subject, order(3)), code) << last.body;
+    };
+    expect({.limits = {.max_bytes = 10}}, "a", "42209");
+    expect({.max_comparison_steps = 0}, "a", "42209");
+    expect({.max_compared_bytes = order(1).size()}, "a", "42209");
+    expect({.max_record_bytes = 100}, "a", "42209");
+    expect({.max_versions_per_subject = 2}, "a", "42205");
+    expect({.max_versions = 2}, "b", "42205");
+    expect({.max_stored_bytes = 200}, "b", "42205");
+    expect({.max_contexts = 1}, ":.eu:a", "42205");
+    expect({.max_subject_settings = 1}, "b", "42205");
+    EXPECT_EQ(put("/config/b", R"({"compatibility":"NONE"})"), "42205");
+    expect({}, "a", "id 3 version 3");
+}
+
+}  // namespace
+}  // namespace registry::api

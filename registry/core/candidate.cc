@@ -1,0 +1,161 @@
+#include "registry/core/candidate.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "registry/core/guid.h"
+#include "registry/core/settings.h"
+#include "registry/core/subject.h"
+
+namespace registry {
+
+namespace {
+
+/// A stored text can differ from its canonical form: it was imported, or it was registered without
+/// normalization, or it has references that the client has written inline. Finding it takes
+/// parsing, which is bounded to the latest versions.
+constexpr size_t kMaxEquivalenceVersions = 100;
+constexpr size_t kMaxEquivalenceBytes = size_t{2} << 20;
+
+Error missing_reference(const Reference& reference) {
+    const std::string version =
+        reference.version == kLatest ? "a version" : fmt::format("version {}", reference.version);
+    return {ErrorCode::invalid_schema,
+            fmt::format("Invalid schema: reference '{}' needs {} of subject '{}', which does not "
+                        "exist or is deleted. Register that schema first.",
+                        reference.name, version, reference.subject)};
+}
+
+/// Replaces kLatest with a number.
+std::optional<Error> pin_references(const State& state, std::string_view subject,
+                                    std::vector<Reference>& references) {
+    for (Reference& reference : references) {
+        const auto target =
+            find_version(state, referenced_subject(subject, reference.subject), reference.version,
+                         reference.version == kLatest ? Deleted::excluded : Deleted::included);
+        if (!target) return missing_reference(reference);
+        reference.version = (*target)->number;
+    }
+    return std::nullopt;
+}
+
+/// In Confluent's order, and each once.
+std::vector<Reference> normalized(std::vector<Reference> references) {
+    std::sort(references.begin(), references.end(), [](const Reference& a, const Reference& b) {
+        return std::tie(a.subject, a.version, a.name) < std::tie(b.subject, b.version, b.name);
+    });
+    references.erase(std::unique(references.begin(), references.end()), references.end());
+    return references;
+}
+
+bool same_annotations(const StoredSchema& a, const StoredSchema& b) {
+    return compute_guid({.metadata = a.metadata, .rule_set = a.rule_set}) ==
+           compute_guid({.metadata = b.metadata, .rule_set = b.rule_set});
+}
+
+bool is_equivalent(const Candidate& candidate, const StoredSchema& stored, const Schema& parsed) {
+    const StoredSchema& wanted = candidate.canonical;
+    if (wanted.references.empty() && !stored.references.empty())
+        return parsed.resolved_text() == candidate.parsed->canonical_text();
+    if (candidate.normalize)
+        return normalized(stored.references) == wanted.references &&
+               parsed.normalized_text() == wanted.text;
+    return stored.references == wanted.references && parsed.canonical_text() == wanted.text;
+}
+
+/// `versions` is in descending order.
+const Version* find_equivalent(const Workspace& work, const Candidate& candidate,
+                               std::vector<const Version*> versions) {
+    versions.resize(std::min(versions.size(), kMaxEquivalenceVersions));
+    size_t bytes = 0;
+    for (const Version* version : versions) {
+        if (bytes > kMaxEquivalenceBytes) break;
+        const StoredSchema& stored = *version->schema;
+        if (stored.type != candidate.canonical.type) continue;
+        const auto parsed = work.cache.parse(work.state, *version);
+        bytes += parsed.ok() ? parsed->bytes : stored.text.size();
+        if (parsed.ok() && is_equivalent(candidate, stored, *parsed->schema) &&
+            same_annotations(stored, candidate.canonical))
+            return version;
+    }
+    return nullptr;
+}
+
+}  // namespace
+
+Error schema_error(std::string_view summary, const base::Status& status) {
+    return {absl::IsResourceExhausted(status) ? ErrorCode::too_large : ErrorCode::invalid_schema,
+            fmt::format("{}: {}", summary, base::message(status))};
+}
+
+Checked<Candidate> parse_candidate(const Workspace& work, const Submission& submission) {
+    const Limits& limits = work.options.limits;
+    Candidate candidate{.subject = submission.subject, .as_sent = submission.content};
+    StoredSchema& sent = candidate.as_sent;
+    if (sent.references.size() > limits.max_references)
+        return Error{ErrorCode::too_large,
+                     fmt::format("Invalid schema: it has {} references, and the limit is {}.",
+                                 sent.references.size(), limits.max_references)};
+    if (auto error = pin_references(work.state, candidate.subject, sent.references)) return *error;
+    auto references = resolve_references(work.state, candidate.subject, sent.references, limits);
+    if (!references.ok()) return schema_error("Invalid schema", references.status());
+    candidate.references = *std::move(references);
+    auto parsed =
+        parse_schema(sent.type, {sent.text, candidate.references, Strictness::Stored}, limits);
+    if (!parsed.ok()) return schema_error("Invalid schema", parsed.status());
+    candidate.parsed = *std::move(parsed);
+    sent.guid = compute_guid(sent);
+
+    const Config config = effective_config(work.state, work.options, candidate.subject);
+    candidate.normalize = submission.normalize || config.normalize.value_or(false);
+    StoredSchema& canonical = candidate.canonical = sent;
+    canonical.text = candidate.normalize ? candidate.parsed->normalized_text()
+                                         : candidate.parsed->canonical_text();
+    if (candidate.normalize) canonical.references = normalized(sent.references);
+    canonical.guid = compute_guid(canonical);
+    return candidate;
+}
+
+std::optional<Error> check_new_schema(const Workspace& work, const Candidate& candidate) {
+    const StoredSchema& sent = candidate.as_sent;
+    for (const Reference& reference : sent.references) {
+        const std::string subject = referenced_subject(candidate.subject, reference.subject);
+        if (work.state.find(subject, reference.version)->deleted)
+            return missing_reference(reference);
+    }
+    const auto parsed = parse_schema(sent.type, {sent.text, candidate.references, Strictness::New},
+                                     work.options.limits);
+    if (!parsed.ok()) return schema_error("Invalid schema", parsed.status());
+    return std::nullopt;
+}
+
+const Version* find_registered(const Workspace& work, const Candidate& candidate, Deleted deleted) {
+    std::vector<const Version*> versions = select_versions(work.state, candidate.subject, deleted);
+    std::reverse(versions.begin(), versions.end());
+    for (const StoredSchema* wanted : {&candidate.canonical, &candidate.as_sent}) {
+        for (const Version* version : versions) {
+            if (same_content(*version->schema, *wanted)) return version;
+        }
+    }
+    return find_equivalent(work, candidate, std::move(versions));
+}
+
+Checked<const Version*> look_up(const Workspace& work, const Submission& submission,
+                                Deleted deleted) {
+    if (select_versions(work.state, submission.subject, deleted).empty())
+        return subject_not_found(submission.subject);
+    const auto candidate = parse_candidate(work, submission);
+    if (!candidate) return candidate.error();
+    const Version* version = find_registered(work, *candidate, Deleted::excluded);
+    if (!version && deleted != Deleted::excluded)
+        version = find_registered(work, *candidate, Deleted::only);
+    if (version) return version;
+    return Error{
+        ErrorCode::schema_not_found,
+        fmt::format(
+            "Schema not found in subject '{}'. Register it{}.", submission.subject,
+            candidate->normalize ? "" : ", or add normalize=true if it differs only in its order")};
+}
+
+}  // namespace registry
