@@ -58,7 +58,7 @@ ROOMS = {
     "registry": [
         ("formats",),
         ("core",),
-        ("api",),
+        ("api", "remote"),
         ("sim",),
     ],
     "broker": [
@@ -84,6 +84,7 @@ ROOMS = {
         ("help", "terminal"),
         ("client",),
         ("cluster", "node"),
+        ("schemas",),
         ("partitions", "local", "records"),
         ("commands",),
     ],
@@ -117,7 +118,7 @@ PURE = [
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|pending_offsets)",
     r"groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
     r"groups/(assignment/\w+|share/\w+|share_\w+)",
-    r"registry/(formats(/\w+)?|core|api)/\w+",
+    r"registry/(formats(/\w+)?|core|api|remote)/\w+",
     r"share/(types|partition/\w+|state/(batches|config|records|requests|table))",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"(config|metadata)/\w+",
