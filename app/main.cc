@@ -21,6 +21,7 @@ void add_commands(CLI::App& app, cli::Chosen& chosen) {
     cli::add_topic(app, chosen);
     cli::add_produce(app, chosen);
     cli::add_consume(app, chosen);
+    cli::add_schema(app, chosen);
     cli::add_group(app, chosen);
     cli::add_transaction(app, chosen);
     cli::add_broker(app, chosen);

@@ -13,6 +13,19 @@ moldau_test(cli_survey_test
     DEPS cli_survey
     THREADS)
 
+# The client of a schema registry.
+moldau_library(cli_schemas
+    COLD
+        schemas/import_plan.cc schemas/record_codec.cc schemas/registry_client.cc schemas/schema_file.cc
+        schemas/settings.cc schemas/snapshot.cc schemas/transport.cc
+    DEPS cli_survey schema_remote CURL::libcurl)
+
+moldau_test(cli_schemas_test
+    SOURCES
+        schemas/import_plan_test.cc schemas/record_codec_test.cc schemas/registry_client_test.cc
+        schemas/schema_file_test.cc schemas/settings_test.cc
+    DEPS cli_schemas registry_api)
+
 # Help, suggestions and completion; profiles.
 moldau_embed(help_texts cli::help help/examples.txt help/moldau.bash help/moldau.fish help/moldau.zsh)
 
@@ -41,6 +54,8 @@ moldau_library(cli
         commands/profile.cc commands/quota.cc commands/serve.cc commands/token.cc commands/topic.cc
         commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
         commands/wait.cc
+        commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
+        commands/schema_import.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
@@ -51,7 +66,7 @@ moldau_library(cli
         terminal/secret_arguments.cc terminal/signals.cc
     APART ${help_texts}
     DEPS
-        cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time
+        cli_schemas cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time
         PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog CLI11::CLI11)
 
 moldau_test(cli_test

@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "base/text_file.h"
 #include "io/shard.h"
-#include "io/tls/options.h"
+#include "io/tls/curl.h"
 
 namespace broker {
 
@@ -42,23 +42,6 @@ base::Result<io::tls::Material> read_stores(const identity::JaasLogin& jaas) {
     return base::invalid("oauthbearer.sasl.jaas.config: " + base::message(material.status()));
 }
 
-void set_pem(CURL* curl, CURLoption option, std::string pem) {
-    curl_blob blob{.data = pem.data(), .len = pem.size(), .flags = CURL_BLOB_COPY};
-    CHECK(curl_easy_setopt(curl, option, &blob) == CURLE_OK);
-}
-
-void use_stores(CURL* curl, const io::tls::Material& material) {
-    if (!material.config.trusted.empty()) {
-        set_pem(curl, CURLOPT_CAINFO_BLOB, identity::to_pem(material.config.trusted));
-        // A trust store replaces the system's authorities.
-        curl_easy_setopt(curl, CURLOPT_CAINFO, nullptr);
-        curl_easy_setopt(curl, CURLOPT_CAPATH, nullptr);
-    }
-    if (!material.identity) return;
-    set_pem(curl, CURLOPT_SSLCERT_BLOB, identity::to_pem(material.identity->chain));
-    set_pem(curl, CURLOPT_SSLKEY_BLOB, identity::to_pem(*material.identity->key));
-}
-
 base::Result<std::string> download_jwks(const std::string& url, const io::tls::Material& material,
                                         const std::atomic<bool>& cancelled) {
     std::string body;
@@ -82,7 +65,7 @@ base::Result<std::string> download_jwks(const std::string& url, const io::tls::M
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
     curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, &abort_if_cancelled);
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &cancelled);
-    use_stores(curl, material);
+    io::tls::use_stores(curl, material);
     const CURLcode code = curl_easy_perform(curl);
     if (code == CURLE_OK) return body;
     if (code == CURLE_WRITE_ERROR) return base::unavailable("the response is longer than 1 MiB");

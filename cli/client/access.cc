@@ -148,7 +148,7 @@ base::Result<ClientProperties> read_client_properties(const std::string& file) {
     return out;
 }
 
-base::Result<Access> read_access(const std::string& file) {
+base::Result<ClientProperties> read_client_settings(const std::string& file) {
     ClientProperties set;
     if (!file.empty()) {
         ASSIGN_OR_RETURN(set, read_client_properties(file));
@@ -163,14 +163,22 @@ base::Result<Access> read_access(const std::string& file) {
                 set.erase(other);
         set[std::string(option)] = option == "sasl.password" ? value : base::trimmed(value);
     }
-    const ClientOptions options = [&](std::string_view option) -> std::optional<std::string> {
+    return set;
+}
+
+ClientOptions options_in(const ClientProperties& set) {
+    return [&set](std::string_view option) -> std::optional<std::string> {
         // An empty value means unset, except that it disables host name verification.
         const auto found = set.find(option);
         if (found == set.end() || (found->second.empty() && option != kNameAlgorithm))
             return std::nullopt;
         return found->second;
     };
-    auto access = parse_access(options, io::wall_clock());
+}
+
+base::Result<Access> read_access(const std::string& file) {
+    ASSIGN_OR_RETURN(const ClientProperties set, read_client_settings(file));
+    auto access = parse_access(options_in(set), io::wall_clock());
     if (!access.ok() && !file.empty())
         return base::invalid(file + ": " + base::message(access.status()));
     return access;

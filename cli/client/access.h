@@ -9,6 +9,7 @@
 
 #include "base/status.h"
 #include "base/time.h"
+#include "cli/client/properties.h"
 #include "config/protocol.h"
 
 namespace io::tls {
@@ -56,6 +57,10 @@ inline constexpr auto access_variables = std::to_array<std::pair<std::string_vie
 });
 
 /// Reads the settings from a properties file ("" for none) and the environment.
+base::Result<ClientProperties> read_client_settings(const std::string& file);
+/// `set` must outlive the result.
+ClientOptions options_in(const ClientProperties& set);
+/// Reads and parses the settings.
 base::Result<Access> read_access(const std::string& file);
 
 /// Returns the current token in an Access::token_file, or the last one read if the file is

@@ -138,6 +138,12 @@ base::Result<ClusterTarget> choose_target(const ConnectionFlags& flags) {
     const Profiles profiles;
     if (!flags.profile) {
         ASSIGN_OR_RETURN(out.profile, implied_profile(flags, profiles));
+        if (flags.names_registry && !out.profile.empty())
+            return base::invalid(
+                "the profile '" + out.profile +
+                "' is in use, but --registry or MOLDAU_REGISTRY names another address\n"
+                "To send the profile's credentials there, add --profile " +
+                out.profile + ". Otherwise add --profile none.");
     } else if (flags.profile->empty()) {
         return base::invalid("--profile is empty\nName a profile, or none.");
     } else if (*flags.profile != kNoProfile) {

@@ -49,6 +49,8 @@ struct ConnectionFlags {
     std::optional<std::string> profile;
     /// The command is destructive or concerns this machine, so only --profile selects a profile.
     bool explicit_only = false;
+    /// --registry or its variable names a schema registry, which would get the profile's password.
+    bool names_registry = false;
 };
 
 struct ClusterTarget {

@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 
 #include "absl/strings/numbers.h"
 #include "cli/client/kafka_client.h"
 #include "cli/client/profile.h"
 #include "cli/cluster/groups.h"
 #include "cli/commands/shell.h"
+#include "cli/schemas/registry_client.h"
 #include "cli/terminal/output.h"
 #include "config/broker_options.h"
 #include "config/group_options.h"
@@ -36,14 +38,14 @@ std::optional<std::string> given_value(const help::Completion& line, const std::
     return found == line.given.end() ? std::nullopt : std::optional(found->second);
 }
 
-/// Connects to the cluster that the command being completed would use.
-base::Result<KafkaClient> connect_for_completion(const help::Completion& line) {
+/// The cluster that the command being completed would use. Ends the process soon after the timeout.
+base::Result<Common> cluster_for_completion(const help::Completion& line, bool names_registry) {
     if (line.command->option("--profile") == nullptr) return base::not_found("it uses no cluster");
     ASSIGN_OR_RETURN(
         const ClusterTarget target,
         choose_target({given_value(line, "--bootstrap"), given_value(line, "--command-config"),
                        given_value(line, "--profile"),
-                       line.command->path.starts_with("moldau lab ")}));
+                       line.command->path.starts_with("moldau lab "), names_registry}));
     Common common;
     if (!target.bootstrap.empty()) common.bootstrap = target.bootstrap;
     common.command_config = target.command_config;
@@ -54,7 +56,21 @@ base::Result<KafkaClient> connect_for_completion(const help::Completion& line) {
     // The shell is blocked meanwhile, and neither DNS lookups nor file reads have a deadline.
     std::signal(SIGALRM, [](int) { _exit(0); });
     alarm(seconds + 1);
+    return common;
+}
+
+base::Result<KafkaClient> connect_for_completion(const help::Completion& line) {
+    ASSIGN_OR_RETURN(const Common common, cluster_for_completion(line, false));
     return KafkaClient::connect(common);
+}
+
+base::Result<Words> subject_names(const help::Completion& line) {
+    const char* variable = std::getenv("MOLDAU_REGISTRY");
+    const std::string urls =
+        given_value(line, "--registry").value_or(variable == nullptr ? "" : variable);
+    ASSIGN_OR_RETURN(const Common common, cluster_for_completion(line, !urls.empty()));
+    ASSIGN_OR_RETURN(RegistryClient client, RegistryClient::connect(common, urls));
+    return client.subjects("", Deleted::excluded);
 }
 
 base::Result<Words> topic_names(const help::Completion& line) {
@@ -98,6 +114,8 @@ Words values_for(const help::Completion& line, const Words& scenarios) {
     Words out;
     if (value == "TOPIC" && line.command->name != "create") out = topic_names(line).value_or(out);
     if (value == "GROUP") out = group_names(line).value_or(out);
+    if (value == "SUBJECT") out = subject_names(line).value_or(out);
+    if (value == "VERSION" || value == "SCHEMA") out = {"latest"};
     if (value == "PROFILE") out = Profiles().names();
     if (value == "POSITION") out = {"beginning", "end"};
     if (value == "KEY" || value == "KEY=VALUE") out = config_keys(line);

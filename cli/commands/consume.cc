@@ -5,6 +5,7 @@
 #include "cli/client/kafka_client.h"
 #include "cli/client/rdkafka.h"
 #include "cli/cluster/offsets.h"
+#include "cli/commands/schema.h"
 #include "cli/records/consume_loop.h"
 #include "cli/records/share_loop.h"
 #include "cli/terminal/command.h"
@@ -30,6 +31,9 @@ struct Consume {
     std::string acknowledgement = "accept";
     std::string isolation = "read_committed";
     std::string format = "%s\\n";
+    std::string decode;  // empty: nothing
+    std::string registry_urls;
+    std::string context;
     FilterOptions filter;
     ConsumeLimits limits;
     bool has_timeout = false;
@@ -42,6 +46,7 @@ struct Consume {
     base::Result<ReadRange> parse_range() const;
     base::Status filter_by_timestamp(ReadRange& range);
     base::Result<std::set<TopicPartition>> find_partitions() const;
+    base::Result<std::optional<RecordDecoder>> make_decoder() const;
     base::Result<RdKafka> make_consumer(const ReadRange& range) const;
     base::Status read(rd_kafka_t* consumer, const ReadRange& range, RecordPrinter& printer,
                       Signals& signals) const;
@@ -96,6 +101,13 @@ base::Result<std::set<TopicPartition>> Consume::find_partitions() const {
     return select_partitions(found, partitions);
 }
 
+base::Result<std::optional<RecordDecoder>> Consume::make_decoder() const {
+    if (decode.empty()) return std::optional<RecordDecoder>();
+    ASSIGN_OR_RETURN(RegistryClient client, RegistryClient::connect(common, registry_urls));
+    return std::optional(RecordDecoder({std::move(client), parse_context(context)},
+                                       decode != "value", decode != "key"));
+}
+
 base::Result<RdKafka> Consume::make_consumer(const ReadRange& range) const {
     RdConfig config(common);
     if (group.empty()) config.set("auto.commit.enable", "false");
@@ -136,9 +148,10 @@ base::Status Consume::read_shared(const std::string& name) {
     ShareOptions options{.group = name, .topics = topics_of(found), .exit_when_idle = exit_at_end};
     if (acknowledgement == "release") options.outcome = Acknowledgement::release;
     if (acknowledgement == "reject") options.outcome = Acknowledgement::reject;
+    ASSIGN_OR_RETURN(auto decoder, make_decoder());
     ignore_closed_pipes();
     Signals signals;
-    RecordPrinter printer(std::move(compiled), common.format, format);
+    RecordPrinter printer(std::move(compiled), common.format, format, std::move(decoder));
     return consume_shared(common, options, printer, signals, limits);
 }
 
@@ -149,10 +162,11 @@ base::Status Consume::run() {
     if (by_timestamp) RETURN_IF_ERROR(filter_by_timestamp(range));
     ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
     ASSIGN_OR_RETURN(range.partitions, find_partitions());
+    ASSIGN_OR_RETURN(auto decoder, make_decoder());
     ignore_closed_pipes();  // `| head` must not keep it from leaving its group
     Signals signals;        // before librdkafka starts its threads
     ASSIGN_OR_RETURN(const RdKafka consumer, make_consumer(range));
-    RecordPrinter printer(std::move(compiled), common.format, format);
+    RecordPrinter printer(std::move(compiled), common.format, format, std::move(decoder));
     base::Status status = read(consumer.get(), range, printer, signals);
     if (group.empty()) return status;
     const rd_kafka_resp_err_t error = rd_kafka_consumer_close(consumer.get());  // commits
@@ -181,6 +195,18 @@ void add_record_filter_options(CLI::App& command, FilterOptions& filter) {
     each_once(command.add_option("-H,--header", filter.headers,
                                  "Only messages with this header, NAME or NAME=VALUE; any number "
                                  "of times"));
+}
+
+void add_decode_options(CLI::App& command, Consume& consume) {
+    CLI::Option* decode = command
+                              .add_option("--decode", consume.decode,
+                                          "Print this as JSON where it starts with the id of an "
+                                          "Avro, Protobuf or JSON schema")
+                              ->type_name("PART")
+                              ->check(CLI::IsMember({"value", "key", "all"}));
+    add_registry_option(command, consume.registry_urls);
+    command.add_option("--context", consume.context, "The registry's context that has the ids")
+        ->needs(decode);
 }
 
 /// After the options that it excludes.
@@ -238,6 +264,7 @@ void add_consume(CLI::App& app, Chosen& chosen) {
         ->check(CLI::IsMember({"read_committed", "read_uncommitted"}))
         ->capture_default_str();
     add_share_options(*command, *consume);
+    add_decode_options(*command, *consume);
     command->add_option("-f,--format", consume->format, std::string(record_format_help))
         ->capture_default_str();
     add_timeout_option(*command, consume->common,

@@ -10,7 +10,9 @@
 #include "base/text_file.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/topics.h"
+#include "cli/commands/schema.h"
 #include "cli/records/record_sender.h"
+#include "cli/schemas/record_codec.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
@@ -18,6 +20,15 @@
 
 namespace cli {
 namespace {
+
+/// The keys, or the values, of the input.
+struct ProducedPart {
+    std::string name;
+    SchemaChoice choice = {};
+    std::optional<FieldEncoder> encoder = {};  // opened when it is needed
+
+    bool has_schema() const { return !choice.schema.empty(); }
+};
 
 struct Produce {
     Common common;
@@ -32,12 +43,19 @@ struct Produce {
     std::string acks = "all";
     std::string compression = "none";
     std::optional<int32_t> batch;
+    ProducedPart keys{"key"};
+    ProducedPart values{"value"};
+    std::string registry_urls;
+    std::string context;
 
     base::Status run();
 
   private:
     base::Status parse_options();
     base::Status find_limits();
+    base::Status open_encoder(ProducedPart& part) const;
+    base::Status encode(ProducedPart& part, const std::optional<SchemaTag>& tag,
+                        std::optional<std::string>& bytes) const;
     RdConfig config() const;
     base::Status send_lines(RecordSender& sender);
     base::Status send_line(RecordSender& sender, std::string line, int64_t number);
@@ -56,6 +74,8 @@ struct Produce {
 base::Status Produce::run() {
     RETURN_IF_ERROR(parse_options());
     RETURN_IF_ERROR(find_limits());
+    for (ProducedPart* part : {&keys, &values})
+        if (part->has_schema()) RETURN_IF_ERROR(open_encoder(*part));
     RecordSender sender(topic);
     RETURN_IF_ERROR(sender.open(config()));
     const base::Status sent = send_lines(sender);
@@ -94,6 +114,21 @@ base::Status Produce::find_limits() {
     ASSIGN_OR_RETURN(limits_, client.retry([&] { return topic_limits(client, topic); }));
     if (partition && limits_.partitions > 0 && *partition >= limits_.partitions)
         return no_such_partition(topic, *partition, limits_.partitions);
+    return base::ok();
+}
+
+base::Status Produce::open_encoder(ProducedPart& part) const {
+    ASSIGN_OR_RETURN(RegistryClient client, RegistryClient::connect(common, registry_urls));
+    ASSIGN_OR_RETURN(part.encoder, FieldEncoder::open(std::move(client), part.choice, part.name,
+                                                      topic, parse_context(context)));
+    return base::ok();
+}
+
+base::Status Produce::encode(ProducedPart& part, const std::optional<SchemaTag>& tag,
+                             std::optional<std::string>& bytes) const {
+    if (!bytes || (!tag && !part.has_schema())) return base::ok();
+    if (!part.encoder) RETURN_IF_ERROR(open_encoder(part));
+    ASSIGN_OR_RETURN(bytes, part.encoder->encode(*bytes, tag));
     return base::ok();
 }
 
@@ -141,13 +176,19 @@ base::Status Produce::send_lines(RecordSender& sender) {
 
 base::Status Produce::send_line(RecordSender& sender, std::string line, int64_t number) {
     const bool is_json = input == "json";
-    if (is_json && base::trimmed(line).empty()) return base::ok();
+    const bool skips_blanks = is_json || (values.has_schema() && !empty_as_null);
+    if (skips_blanks && base::trimmed(line).empty()) return base::ok();
     ASSIGN_OR_RETURN(InputRecord record,
                      is_json ? json_record(line) : text_record(std::move(line)));
-    if (key) record.key = key;
+    if (key) {
+        record.key = key;
+        record.key_schema.reset();
+    }
     if (partition) record.partition = partition;
     record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
     if (empty_as_null && record.value == "") record.value.reset();
+    RETURN_IF_ERROR(encode(keys, record.key_schema, record.key));
+    RETURN_IF_ERROR(encode(values, record.value_schema, record.value));
     return sender.send(record, number);
 }
 
@@ -163,7 +204,7 @@ base::Result<InputRecord> Produce::text_record(std::string line) const {
 }
 
 base::Result<InputRecord> Produce::json_record(const std::string& line) {
-    auto record = parse_record_json(line);
+    auto record = parse_record_json(line, {keys.has_schema(), values.has_schema()});
     if (!record.ok())
         return base::precondition(
             base::message(record.status()) +
@@ -238,6 +279,26 @@ void Produce::print(const Deliveries& deliveries) const {
                 topic.c_str());
 }
 
+void add_encoding_options(CLI::App& command, ProducedPart& part) {
+    const std::string flag = "--" + part.name;
+    CLI::Option* schema =
+        command
+            .add_option(flag + "-schema", part.choice.schema,
+                        "Encode each " + part.name +
+                            " from JSON with this schema: latest, a version, or id:ID")
+            ->type_name("SCHEMA");
+    command
+        .add_option(flag + "-subject", part.choice.subject,
+                    "The subject of that version (default: TOPIC-" + part.name + ")")
+        ->type_name("SUBJECT")
+        ->needs(schema);
+    command
+        .add_option(flag + "-message", part.choice.message,
+                    "The Protobuf message (default: the schema's first)")
+        ->type_name("NAME")
+        ->needs(schema);
+}
+
 }  // namespace
 
 void add_produce(CLI::App& app, Chosen& chosen) {
@@ -276,6 +337,11 @@ void add_produce(CLI::App& app, Chosen& chosen) {
     constexpr int max_messages = 1'000'000;
     command->add_option("--batch", produce->batch, "Maximum number of messages in a batch")
         ->check(CLI::Range(1, max_messages));
+    add_encoding_options(*command, produce->values);
+    add_encoding_options(*command, produce->keys);
+    add_registry_option(*command, produce->registry_urls);
+    command->add_option("--context", produce->context,
+                        "The registry's context of subjects and ids");
 }
 
 }  // namespace cli

@@ -14,6 +14,7 @@
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/commands/shell.h"
+#include "cli/schemas/settings.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
 #include "io/shard.h"
@@ -82,9 +83,14 @@ struct ProfileCreate {
             return base::invalid("--set takes KEY=VALUE, such as security.protocol=SSL");
         const std::string key = setting.substr(0, equals);
         const std::string value(base::trimmed(std::string_view(setting).substr(equals + 1)));
+        if (key == kRegistryUrlKey) {
+            to[key] = value;
+            return parse_registry_urls(value).status();
+        }
         if (key != "security.protocol" && !key.starts_with("ssl.") && !key.starts_with("sasl."))
-            return base::invalid("--set " + key +
-                                 ": a profile has only security.protocol, ssl.* and sasl.*");
+            return base::invalid(
+                "--set " + key +
+                ": a profile has only security.protocol, ssl.*, sasl.* and schema.registry.url");
         if (!is_public_property(key) && !value.starts_with("file://"))
             return base::invalid("--set " + key +
                                  " is unknown or holds a secret, which others could read on the "
@@ -149,7 +155,8 @@ struct ProfileShow {
         Table table({"PROPERTY", "VALUE"});
         auto json = nlohmann::ordered_json::object();
         for (auto& [key, value] : properties) {
-            if (!is_public_property(key)) value = "[hidden]";
+            const bool is_plain_url = key == kRegistryUrlKey && parse_registry_urls(value).ok();
+            if (!is_public_property(key) && !is_plain_url) value = "[hidden]";
             table.add({key, value});
             json[key] = value;
         }
@@ -213,8 +220,9 @@ void add_profile_create(CLI::App& parent, Chosen& chosen) {
                         "Bootstrap servers, HOST:PORT[,HOST:PORT] (default: those of the file)");
     command->add_option("--command-config", create->common.command_config,
                         "Properties of a client, which are copied into the profile");
-    each_once(command->add_option("--set", create->set,
-                                  "security.protocol, ssl.* or sasl.*, any number of times"));
+    each_once(command->add_option(
+        "--set", create->set,
+        "security.protocol, ssl.*, sasl.* or schema.registry.url, any number of times"));
     command->add_flag("--ask-password", create->prompt_for_password,
                       "Prompt for sasl.password, or read it from standard input");
     command->add_flag("--replace", create->replace, "Overwrite a profile of that name");
@@ -227,6 +235,8 @@ ConnectionFlags connection_flags(const CLI::App& command) {
     const CLI::App* parent = command.get_parent();
     ConnectionFlags out = parent == nullptr ? ConnectionFlags{} : connection_flags(*parent);
     if (command.get_name() == "lab") out.explicit_only = true;
+    const CLI::Option* registry_option = command.get_option_no_throw("--registry");
+    out.names_registry = registry_option != nullptr && registry_option->count() > 0;
     for (const CLI::Option* option : command.parse_order()) {
         const std::string value = option->results().empty() ? "" : option->results().back();
         if (option->check_lname("bootstrap")) out.bootstrap = value;

@@ -71,7 +71,9 @@ base::Status ConsumeLoop::handle(const rd_kafka_message_t& message) {
     if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR)
         return rd_failure(message.err, "can't read '" + partition.first + "'");
     received_ = true;
-    if (source_.on_record(partition, message.offset)) printer_.add(rd_record(message));
+    const RecordView record = rd_record(message);
+    RETURN_IF_ERROR(printer_.prepare(record));
+    if (source_.on_record(partition, message.offset)) printer_.add(record);
     return base::ok();
 }
 
@@ -81,7 +83,7 @@ base::Status consume_records(RecordSource& source, RecordPrinter& printer, Signa
                              const ConsumeLimits& limits) {
     const base::Status status = ConsumeLoop(source, printer, limits).run(signals);
     printer.finish();
-    return absl::IsCancelled(status) ? base::ok() : status;
+    return status.ok() || absl::IsCancelled(status) ? printer.decoding_status() : status;
 }
 
 }  // namespace cli

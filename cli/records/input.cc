@@ -8,6 +8,8 @@
 
 #include "absl/strings/escaping.h"
 #include "cli/terminal/output.h"
+#include "registry/formats/json_text.h"
+#include "registry/formats/schema.h"
 
 namespace cli {
 namespace {
@@ -73,20 +75,52 @@ base::Result<std::vector<InputRecord::Header>> headers_field(const InputJson& ob
     return out;
 }
 
+base::Result<std::optional<SchemaTag>> schema_fields(const InputJson& object,
+                                                     const std::string& name) {
+    ASSIGN_OR_RETURN(const auto id, number_field<int32_t>(object, name + "_schema_id"));
+    if (!id) return std::optional<SchemaTag>();
+    if (!object.contains(name))
+        return base::precondition("'" + name + "_schema_id' needs '" + name + "'");
+    ASSIGN_OR_RETURN(const auto message, bytes_field(object, name + "_message"));
+    return std::optional(SchemaTag{*id, message.value_or("")});
+}
+
+/// A key or value: JSON text if it has a schema.
+base::Result<std::optional<std::string>> part_field(std::string_view line, const InputJson& object,
+                                                    const std::string& name, bool has_tag,
+                                                    bool is_encoded) {
+    const auto found = object.find(name);
+    const bool is_json = has_tag || (is_encoded && found != object.end() && !found->is_string() &&
+                                     !found->is_null());
+    if (!is_json) return bytes_field(object, name);
+    // Parsed again with a limit on nesting, because printing is recursive, and in the order of
+    // keys.
+    ASSIGN_OR_RETURN(const auto ordered,
+                     registry::parse_json(line, {registry::kMaxRecordDepth + 1, line.size()}));
+    std::string text;
+    registry::append_json(text, ordered.at(name));
+    return std::optional(std::move(text));
+}
+
 }  // namespace
 
-base::Result<InputRecord> parse_record_json(std::string_view line) {
+base::Result<InputRecord> parse_record_json(std::string_view line, EncodedParts encoded) {
     const auto object = InputJson::parse(line, nullptr, false);
     if (!object.is_object()) return base::precondition("not a JSON object on one line, in UTF-8");
     RETURN_IF_ERROR(
         check_fields(object, {"topic", "partition", "offset", "timestamp", "delivery_count", "key",
-                              "key_base64", "value", "value_base64", "headers"}));
+                              "key_base64", "value", "value_base64", "headers", "key_schema_id",
+                              "key_message", "value_schema_id", "value_message"}));
     // A tombstone deletes data, so it must be explicit.
     if (!object.contains("value") && !object.contains("value_base64"))
         return base::precondition("'value' is missing; it is null for a tombstone");
     InputRecord out;
-    ASSIGN_OR_RETURN(out.key, bytes_field(object, "key"));
-    ASSIGN_OR_RETURN(out.value, bytes_field(object, "value"));
+    ASSIGN_OR_RETURN(out.key_schema, schema_fields(object, "key"));
+    ASSIGN_OR_RETURN(out.value_schema, schema_fields(object, "value"));
+    ASSIGN_OR_RETURN(out.key,
+                     part_field(line, object, "key", out.key_schema.has_value(), encoded.key));
+    ASSIGN_OR_RETURN(
+        out.value, part_field(line, object, "value", out.value_schema.has_value(), encoded.value));
     ASSIGN_OR_RETURN(out.headers, headers_field(object));
     ASSIGN_OR_RETURN(out.partition, number_field<base::PartitionIndex>(object, "partition"));
     ASSIGN_OR_RETURN(out.timestamp, number_field<base::TimestampMs>(object, "timestamp"));

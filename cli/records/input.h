@@ -9,6 +9,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "base/time.h"
+#include "cli/terminal/record_text.h"
 
 // Parses the input of `moldau produce`.
 namespace cli {
@@ -25,12 +26,21 @@ struct InputRecord {
     std::vector<Header> headers{};
     std::optional<base::PartitionIndex> partition{};
     std::optional<base::TimestampMs> timestamp{};
+    std::optional<SchemaTag> key_schema{};
+    std::optional<SchemaTag> value_schema{};
     bool operator==(const InputRecord&) const = default;
+};
+
+/// The parts of a record that are to be encoded with a schema, and so may be any JSON value. A
+/// string is then JSON text, unless the record names the part's schema.
+struct EncodedParts {
+    bool key = false;
+    bool value = false;
 };
 
 /// The inverse of record_json(). Only the value is required; topic and offset are ignored.
 /// kFailedPrecondition says what is wrong, without quoting the record's contents.
-base::Result<InputRecord> parse_record_json(std::string_view line);
+base::Result<InputRecord> parse_record_json(std::string_view line, EncodedParts encoded = {});
 
 /// Splits a stream of any length into lines, which may be binary.
 class LineReader {

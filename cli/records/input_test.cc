@@ -48,6 +48,29 @@ TEST(ParseRecordJson, RejectsMalformedOrLossyInput) {
         EXPECT_TRUE(absl::IsFailedPrecondition(parse_record_json(line).status())) << line;
 }
 
+TEST(ParseRecordJson, ReadsDecodedKeysAndValuesAsTheyWereWritten) {
+    const RecordView written{.key = "null",
+                             .value = R"({"z":9007199254740993,"a":"x"})",
+                             .key_schema = SchemaTag{1},
+                             .value_schema = SchemaTag{2, "shop.Order"}};
+    const auto read = parse_record_json(record_json(written));
+    ASSERT_TRUE(read.ok()) << read.status();
+    EXPECT_EQ(read->key, written.key);
+    EXPECT_EQ(read->value, written.value);
+    EXPECT_EQ(read->key_schema, written.key_schema);
+    EXPECT_EQ(read->value_schema, written.value_schema);
+}
+
+TEST(ParseRecordJson, AValueToEncodeIsJsonOrItsText) {
+    const EncodedParts value{.value = true};
+    EXPECT_EQ(parse_record_json(R"({"value": [1]})", value)->value, "[1]");
+    EXPECT_EQ(parse_record_json(R"({"value": "[1]"})", value)->value, "[1]");
+    EXPECT_EQ(parse_record_json(R"({"value": null})", value)->value, std::nullopt);
+    EXPECT_FALSE(parse_record_json(R"({"key": [1], "value": null})", value).ok());
+    const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
+    EXPECT_FALSE(parse_record_json(R"({"value": )" + deep + "}", value).ok());
+}
+
 TEST(LineReader, RemovesLineEndsAndAByteOrderMark) {
     EXPECT_EQ(input_lines("\xEF\xBB\xBFx\r\n\r\n\ny\rz\nlast"),
               (std::vector<std::string>{"x", "", "", "y\rz", "last"}));

@@ -12,15 +12,38 @@
 
 namespace cli {
 
-RecordPrinter::RecordPrinter(RecordFilter filter, Format format, std::string text_format)
+RecordPrinter::RecordPrinter(RecordFilter filter, Format format, std::string text_format,
+                             std::optional<RecordDecoder> decoder)
     : filter_(std::move(filter)),
       format_(format),
       text_format_(std::move(text_format)),
+      decoder_(std::move(decoder)),
       to_terminal_(isatty(STDOUT_FILENO) == 1),
       shows_progress_(filter_.has_conditions() && isatty(STDERR_FILENO) == 1),
       next_progress_(std::chrono::steady_clock::now() + std::chrono::seconds(1)) {}
 
+base::Status RecordPrinter::prepare(const RecordView& record) {
+    return decoder_ ? decoder_->prepare(record) : base::ok();
+}
+
 void RecordPrinter::add(const RecordView& record) {
+    if (!decoder_) return add_decoded(record);
+    constexpr int64_t max_warnings = 5;
+    RecordView decoded = record;
+    if (const base::Status status = decoder_->decode(decoded);
+        !status.ok() && ++undecoded_ <= max_warnings)
+        warn(base::message(status));
+    add_decoded(decoded);
+}
+
+base::Status RecordPrinter::decoding_status() const {
+    if (undecoded_ == 0) return base::ok();
+    return base::precondition(counted(undecoded_, "message") +
+                              " could not be decoded, and stayed unchanged\nIf their ids are of "
+                              "another registry or context: --registry URL, --context NAME");
+}
+
+void RecordPrinter::add_decoded(const RecordView& record) {
     ++scanned_;
     if (!filter_.matches(record)) return;
     ++matched_;

@@ -133,8 +133,11 @@ base::Status ShareLoop::read(int32_t leader,
 /// Returns the first error of a partition, after it has printed the records of the others.
 base::Status ShareLoop::print(const kafka::ShareFetchResponse& response,
                               ShareAcknowledgements& to) {
-    const auto handle = [this](const RecordView& record) {
+    base::Status prepared;
+    const auto handle = [this, &prepared](const RecordView& record) {
         if (limits_.count && printer_.matched() >= *limits_.count) return Acknowledgement::release;
+        if (prepared.ok()) prepared = printer_.prepare(record);
+        if (!prepared.ok()) return Acknowledgement::release;
         received_ = true;
         printer_.add(record);
         return options_.outcome;
@@ -155,7 +158,7 @@ base::Status ShareLoop::print(const kafka::ShareFetchResponse& response,
             to.back().partitions.push_back({partition.partition_index, *std::move(batches)});
         }
     }
-    return first_error;
+    return prepared.ok() ? first_error : prepared;
 }
 
 void ShareLoop::recover(const base::Status& error) {
@@ -181,7 +184,7 @@ base::Status consume_shared(const Common& common, const ShareOptions& options,
     ShareLoop loop(client, options, printer, limits);
     const base::Status status = loop.run(signals);
     loop.close();
-    return absl::IsCancelled(status) ? base::ok() : status;
+    return status.ok() || absl::IsCancelled(status) ? printer.decoding_status() : status;
 }
 
 }  // namespace cli

@@ -63,6 +63,7 @@ void add_local(CLI::App& app, Chosen& chosen);
 void add_topic(CLI::App& app, Chosen& chosen);
 void add_produce(CLI::App& app, Chosen& chosen);
 void add_consume(CLI::App& app, Chosen& chosen);
+void add_schema(CLI::App& app, Chosen& chosen);
 void add_group(CLI::App& app, Chosen& chosen);
 void add_transaction(CLI::App& app, Chosen& chosen);
 void add_broker(CLI::App& app, Chosen& chosen);

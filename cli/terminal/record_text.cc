@@ -15,6 +15,27 @@ void put(Json& to, const std::string& name, const std::optional<std::string_view
     else to[name + "_base64"] = absl::Base64Escape({bytes->data(), bytes->size()});
 }
 
+/// Appends the members of `object`, each after a comma.
+void append_members(std::string& line, const Json& object) {
+    const std::string text = object.dump(-1, ' ', false, Json::error_handler_t::replace);
+    line.append(",").append(text, 1, text.size() - 2);
+}
+
+/// Decoded JSON is not parsed again, which could round its numbers.
+void append_part(std::string& line, const std::string& name,
+                 const std::optional<std::string_view>& bytes,
+                 const std::optional<SchemaTag>& tag) {
+    Json members;
+    if (tag && bytes) {
+        line.append(",\"").append(name).append("\":").append(*bytes);
+        members[name + "_schema_id"] = tag->id;
+        if (!tag->message.empty()) members[name + "_message"] = tag->message;
+    } else {
+        put(members, name, bytes);
+    }
+    append_members(line, members);
+}
+
 std::string headers_text(const RecordView& record) {
     std::string out;
     for (const RecordView::Header& h : record.headers) {
@@ -64,6 +85,8 @@ std::string escaped(char letter) {
     }
 }
 
+}  // namespace
+
 std::string displayable_lines(std::string_view text) {
     std::string out;
     while (true) {
@@ -75,16 +98,16 @@ std::string displayable_lines(std::string_view text) {
     }
 }
 
-}  // namespace
-
 std::string record_json(const RecordView& record) {
     Json out{{"topic", std::string(record.topic)},
              {"partition", record.partition},
              {"offset", record.offset},
              {"timestamp", record.timestamp}};
     if (record.delivery_count) out["delivery_count"] = *record.delivery_count;
-    put(out, "key", record.key);
-    put(out, "value", record.value);
+    std::string line = out.dump(-1, ' ', false, Json::error_handler_t::replace);
+    line.pop_back();
+    append_part(line, "key", record.key, record.key_schema);
+    append_part(line, "value", record.value, record.value_schema);
     Json headers = Json::array();
     for (const RecordView::Header& h : record.headers) {
         Json one{{"name", std::string(h.name)}};
@@ -92,8 +115,8 @@ std::string record_json(const RecordView& record) {
         put(one, "value", h.value);
         headers.push_back(std::move(one));
     }
-    out["headers"] = std::move(headers);
-    return out.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+    append_members(line, {{"headers", std::move(headers)}});
+    return line + "}\n";
 }
 
 std::string record_text(const RecordView& record, std::string_view format, bool for_terminal) {

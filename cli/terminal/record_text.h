@@ -9,6 +9,14 @@
 
 namespace cli {
 
+/// Marks a key or value as JSON text that stands for a record of this schema.
+struct SchemaTag {
+    int32_t id = 0;
+    std::string message = {};  // the full name of a Protobuf message; empty in other formats
+
+    bool operator==(const SchemaTag&) const = default;
+};
+
 /// A record as `moldau consume` shows it; the views are the client's.
 struct RecordView {
     struct Header {
@@ -23,10 +31,13 @@ struct RecordView {
     std::optional<std::string_view> value;
     std::vector<Header> headers;
     std::optional<int16_t> delivery_count = {};  // only in a share group
+    std::optional<SchemaTag> key_schema = {};
+    std::optional<SchemaTag> value_schema = {};
 };
 
 /// One line of JSON with its newline. What isn't UTF-8 comes base64-coded, under "key_base64",
-/// "value_base64" and, for a header, "name_base64".
+/// "value_base64" and, for a header, "name_base64". A decoded key or value is not quoted, and is
+/// followed by "value_schema_id" and, for Protobuf, "value_message".
 std::string record_json(const RecordView& record);
 
 /// Fills a format of kcat's kind: %t topic, %p partition, %o offset, %T timestamp, %k key,
@@ -34,6 +45,9 @@ std::string record_json(const RecordView& record);
 /// `for_terminal` escapes the control characters in fields, other than newlines and tabs.
 std::string record_text(const RecordView& record, std::string_view format,
                         bool for_terminal = false);
+
+/// Like displayable(), but keeps newlines and tabs.
+std::string displayable_lines(std::string_view text);
 
 inline constexpr std::string_view record_format_help =
     "%t topic, %p partition, %o offset, %T timestamp, %k key, %s value, %h headers; "

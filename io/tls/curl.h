@@ -1,0 +1,28 @@
+#pragma once
+#include <curl/curl.h>
+
+#include <string>
+
+#include "base/check.h"
+#include "io/tls/options.h"
+
+namespace io::tls {
+
+/// Gives a libcurl handle copies of the trusted authorities and of the client's key.
+inline void use_stores(CURL* curl, const Material& material) {
+    const auto set_pem = [curl](CURLoption option, std::string pem) {
+        curl_blob blob{.data = pem.data(), .len = pem.size(), .flags = CURL_BLOB_COPY};
+        CHECK(curl_easy_setopt(curl, option, &blob) == CURLE_OK);
+    };
+    if (!material.config.trusted.empty()) {
+        set_pem(CURLOPT_CAINFO_BLOB, identity::to_pem(material.config.trusted));
+        // A trust store replaces the system's authorities.
+        curl_easy_setopt(curl, CURLOPT_CAINFO, nullptr);
+        curl_easy_setopt(curl, CURLOPT_CAPATH, nullptr);
+    }
+    if (!material.identity) return;
+    set_pem(CURLOPT_SSLCERT_BLOB, identity::to_pem(material.identity->chain));
+    set_pem(CURLOPT_SSLKEY_BLOB, identity::to_pem(*material.identity->key));
+}
+
+}  // namespace io::tls
