@@ -4,7 +4,7 @@ moldau_embed(console_files broker::console
     console/page/console.html console/page/console.js console/page/decode.js console/page/dom.js
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
     console/page/charts.js console/page/forms.js console/page/security.js console/page/status.js
-    console/page/balance.js console/page/topic_stats.js
+    console/page/balance.js console/page/topic_stats.js console/page/schemas.js
     ${CMAKE_SOURCE_DIR}/base/theme/theme.css)
 
 moldau_library(broker
@@ -43,6 +43,7 @@ moldau_library(broker
         console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
         console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
         console/reset.cc console/safety.cc console/sampler.cc console/timeline.cc console/topic_admin.cc
+        console/decoding.cc console/registry_session.cc console/subjects.cc
         console/topic_stats.cc console/topics.cc console/users.cc
         handlers/api_versions.cc handlers/auto_create_topics.cc handlers/controlled.cc handlers/delegation_tokens.cc
         handlers/delete_records.cc handlers/describe_client_quotas.cc handlers/describe_cluster.cc
@@ -70,6 +71,7 @@ moldau_library(broker
         settings.cc
     APART ${console_files}
     DEPS
+        schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         share_leader
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
@@ -117,6 +119,7 @@ moldau_test(console_test
     SOURCES
         console/charts_test.cc console/cluster_test.cc console/groups_test.cc console/messages_test.cc
         console/balance_test.cc console/safety_test.cc console/scan_test.cc console/timeline_test.cc
+        console/decoding_test.cc
     DEPS broker
     THREADS)
 

@@ -12,6 +12,7 @@
 #include "broker/console/produce.h"
 #include "broker/console/reset.h"
 #include "broker/console/safety.h"
+#include "broker/console/subjects.h"
 #include "broker/console/topic_admin.h"
 #include "broker/console/topic_stats.h"
 #include "broker/console/users.h"
@@ -23,7 +24,7 @@ namespace broker::console {
 // The files of page/ and base/theme/, embedded by CMake.
 extern const std::string_view api_js, balance_js, charts_js, cluster_js, configs_js, console_css,
     console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css,
-    message_js, messages_js, produce_js, reader_js, reset_js, security_js, status_js,
+    message_js, messages_js, produce_js, reader_js, reset_js, schemas_js, security_js, status_js,
     topic_stats_js, topics_js;
 
 namespace {
@@ -74,6 +75,7 @@ const http::Router<StaticRoute>& static_routes() {
             public_file("/produce.js", produce_js, kScript),
             public_file("/reader.js", reader_js, kScript),
             public_file("/reset.js", reset_js, kScript),
+            public_file("/schemas.js", schemas_js, kScript),
             public_file("/security.js", security_js, kScript),
             public_file("/status.js", status_js, kScript),
             public_file("/topic_stats.js", topic_stats_js, kScript),
@@ -103,7 +105,7 @@ struct Console::Route {
     Requirement requirement;
     void (Console::*handler)(const RequestContext&, Reply);
     Method method = Method::get;  // the server accepts other methods only with console.write
-    bool reads_records = false;
+    bool reads_records = false;   // schemas count as records
 };
 
 const http::Router<Console::Route>& Console::api() {
@@ -135,6 +137,10 @@ const http::Router<Console::Route>& Console::api() {
         {"copy", Route::none, &Console::with_body<copy_message>, Method::post},
         {"reset-preview", Route::topic, &Console::with_query<preview_reset>},
         {"reset", Route::none, &Console::with_body<reset_offsets>, Method::post},
+        {"subjects", Route::none, &Console::with_query<list_subjects>, Method::get,
+         /*reads_records=*/true},
+        {"subject", Route::none, &Console::with_query<describe_subject>, Method::get,
+         /*reads_records=*/true},
         {"groups", Route::none, &Console::with_query<list_groups>},
         {"group", Route::none, &Console::with_query<describe_group>},
         {"configs", Route::none, &Console::with_query<describe_configs>},
@@ -151,6 +157,7 @@ Console::Console(const Services& services, const std::vector<std::unique_ptr<Loc
     : settings_(services.settings),
       monitor_shards_(monitor_shards),
       kafka_(std::make_shared<KafkaClient*>(&kafka)),
+      schema_registry_(std::make_shared<SchemaRegistry*>(services.schema_registry)),
       timeline_(io::wall_clock()),
       charts_(settings_.id) {
     if (settings_.authorizer) authorizer_.emplace(*settings_.authorizer, nullptr);
@@ -161,6 +168,7 @@ Console::Console(const Services& services, const std::vector<std::unique_ptr<Loc
 
 void Console::detach() {
     *kafka_ = nullptr;
+    *schema_registry_ = nullptr;
     sampler_.reset();
 }
 
@@ -211,7 +219,9 @@ void Console::handle(const http::Request& request, std::shared_ptr<const Princip
         return send(error_response(503, "too much is asked for at once; try again"));
     ++in_flight_;
     const RequestContext context{
-        request, principal, Session(kafka_, monitor_shards_, image_, {principal, request.peer})};
+        request, principal,
+        Session(kafka_, monitor_shards_, image_, {principal, request.peer},
+                {schema_registry_, monitor_shards_, principal, request.peer})};
     auto finish = [this, send](http::Response response) {
         --in_flight_;
         if (contact_.stale())

@@ -80,6 +80,7 @@ class Console final : public ConsoleHandler {
     const Settings& settings_;
     io::Shards& monitor_shards_;
     const std::shared_ptr<KafkaClient*> kafka_;
+    const std::shared_ptr<SchemaRegistry*> schema_registry_;
     std::optional<rights::Authorizer> authorizer_;  // unset: every user may see everything
     metadata::ImagePtr image_ = metadata::Image::empty();
     ControllerContact contact_;

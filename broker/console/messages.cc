@@ -9,6 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "base/utf8.h"
+#include "broker/console/decoding.h"
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
@@ -47,7 +48,18 @@ Json messages_json(const ScanRange& range) {
     return out;
 }
 
-http::Response scan_response(const Scan& scan) {
+Json decoded_messages_json(const ScanRange& range, MessageDecoder& decoder) {
+    auto out = Json::array();
+    for (const auto& message : range.messages) {
+        Json json = message_json(message);
+        json["key_schema"] = decoder.decode(message.payload.key, message.key_bytes);
+        json["value_schema"] = decoder.decode(message.payload.value, message.value_bytes);
+        out.push_back(std::move(json));
+    }
+    return out;
+}
+
+http::Response scan_response(const Scan& scan, MessageDecoder decoder) {
     auto ranges = Json::array();
     for (const auto& range : scan.ranges) {
         if (absl::IsPermissionDenied(range.error)) return error_response_for(range.error);
@@ -56,9 +68,21 @@ http::Response scan_response(const Scan& scan) {
                           {"dropped", range.dropped},
                           {"error", range.error.ok() ? Json() : Json(base::message(range.error))},
                           {"out_of_range", absl::IsOutOfRange(range.error)},
-                          {"messages", messages_json(range)}});
+                          {"messages", decoded_messages_json(range, decoder)}});
     }
     return json_response({{"scanned", scan.scanned}, {"ranges", std::move(ranges)}});
+}
+
+void respond_with_scan(const RegistrySession& schemas, Scan scan, Reply reply) {
+    const auto ids = schema_ids_in(scan);
+    schemas.parse(ids, [schemas, scan = std::move(scan),
+                        reply = std::move(reply)](ParsedSchemas parsed) mutable {
+        schemas.compute(
+            [scan = std::move(scan), parsed = std::move(parsed)] {
+                return scan_response(scan, MessageDecoder(parsed));
+            },
+            std::move(reply));
+    });
 }
 
 base::Result<std::vector<ScanRange>> parse_ranges(const std::string& text) {
@@ -177,9 +201,10 @@ base::Result<Scan> parse_scan(const Query& query) {
 void scan_messages(const Session& session, const Query& query, Reply reply) {
     auto scan = parse_scan(query);
     if (!scan.ok()) return reply(error_response_for(scan.status()));
-    run_scan(session, *std::move(scan), [reply = std::move(reply)](const Scan& finished) mutable {
-        reply(scan_response(finished));
-    });
+    run_scan(session, *std::move(scan),
+             [schemas = session.schemas(), reply = std::move(reply)](Scan finished) mutable {
+                 respond_with_scan(schemas, std::move(finished), std::move(reply));
+             });
 }
 
 }  // namespace broker::console

@@ -33,7 +33,8 @@ void list_messages(const Session&, const Query&, Reply);
 ///     key, search, in (key, value or headers), since: see MessageFilter
 base::Result<Scan> parse_scan(const Query&);
 
-/// api/scan. Keys, values and the values of headers are in base64.
+/// api/scan. Keys, values and the values of headers are in base64. `key_schema` and
+/// `value_schema` are the results of MessageDecoder.
 void scan_messages(const Session&, const Query&, Reply);
 
 }  // namespace broker::console

@@ -52,7 +52,8 @@ bool is_trusted_host(const std::string& host, const std::vector<std::string>& kn
 
 std::optional<std::string> remote_access_error(const std::string& peer, bool allow_remote) {
     if (allow_remote || io::is_loopback(io::host_of(peer))) return std::nullopt;
-    return "without a log-in, messages are read and changes are made only on the broker's own "
+    return "without a log-in, messages and schemas are read and changes are made only on the "
+           "broker's own "
            "machine. To allow it to everybody who reaches this port: console.messages=true";
 }
 

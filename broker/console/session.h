@@ -7,6 +7,7 @@
 #include "base/function.h"
 #include "base/status.h"
 #include "broker/console/json.h"
+#include "broker/console/registry_session.h"
 #include "broker/network/kafka_client.h"
 #include "io/http/server.h"
 #include "io/shard.h"
@@ -31,13 +32,15 @@ class Session {
   public:
     /// `*kafka` becomes null when the broker stops.
     Session(std::shared_ptr<KafkaClient*> kafka, io::Shards& monitor_shards,
-            metadata::ImagePtr image, KafkaClient::Caller client_info)
+            metadata::ImagePtr image, KafkaClient::Caller client_info, RegistrySession schemas)
         : kafka_(std::move(kafka)),
           monitor_shards_(&monitor_shards),
           image_(std::move(image)),
-          client_info_(std::move(client_info)) {}
+          client_info_(std::move(client_info)),
+          schemas_(std::move(schemas)) {}
 
     const metadata::Image& image() const { return *image_; }
+    const RegistrySession& schemas() const { return schemas_; }
 
     /// Sends a request as the console's user. `read` converts the response on the thread pool, and
     /// `done` receives a base::Result of its value on the shard.
@@ -90,6 +93,7 @@ class Session {
     io::Shards* monitor_shards_;
     metadata::ImagePtr image_;
     KafkaClient::Caller client_info_;
+    RegistrySession schemas_;
 };
 
 using Reply = http::Server::Reply;

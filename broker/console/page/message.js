@@ -1,8 +1,8 @@
 // One message as an expandable row, with its actions.
-import { bytesOf, readable, recordLine, textOf } from "./decode.js";
+import { bytesOf, jsonOf, readable, recordLine, textOf } from "./decode.js";
 import { badge, el, field, named, number, options, time } from "./dom.js";
 import { copyDialog } from "./produce.js";
-import { loadWhole } from "./reader.js";
+import { isPartial, loadWhole } from "./reader.js";
 import { movePastDialog } from "./reset.js";
 
 const maxShownBytes = 1 << 20;
@@ -20,7 +20,9 @@ function excerpt(text, search) {
   return [start > 0 && "…", text.slice(start, match.index), el("mark", {}, match[0]), text.slice(end, end + 300)];
 }
 
-function preview(base64, name, search) {
+function preview(base64, schema, name, search) {
+  if (schema?.json !== undefined) return named(excerpt(schema.json, search));
+  if (schema && !schema.error) return el("span", { class: "none" }, `schema ${schema.id}; open to decode`);
   if (!base64) return el("span", { class: "none" }, base64 === null ? `no ${name}` : `empty ${name}`);
   const bytes = bytesOf(base64);
   const text = textOf(bytes, true);
@@ -38,12 +40,24 @@ function content(base64, size, format) {
     truncated && el("p", { class: "muted" }, `The first ${number(shown.length)} of ${number(size)} bytes.`)];
 }
 
+/** A key or value: as JSON if it starts with the id of a schema, unless its bytes were chosen. */
+function part(message, name, format) {
+  const schema = message[`${name}_schema`];
+  const bytes = () => content(message[name], message[`${name}_bytes`], format);
+  const note = (text) => el("p", { class: "muted" }, text);
+  if (schema?.error) return [bytes(), note(`Not decoded with schema ${schema.id}: ${schema.error}`)];
+  if (schema?.json === undefined || format === "text" || format === "hex") return bytes();
+  const shown = schema.json.slice(0, maxShownBytes);
+  return [el("pre", { dir: "auto", tabindex: "0" }, jsonOf(shown) ?? shown),
+    note(`Decoded with schema ${schema.id}.${shown.length < schema.json.length ? " Only the start is shown." : ""}`)];
+}
+
 function fields(message, format) {
   const entry = (term, value) => [el("dt", {}, term), el("dd", {}, value)];
   const date = new Date(message.time);
   return el("dl", {},
-    entry("Key", content(message.key, message.key_bytes, format)),
-    entry("Value", content(message.value, message.value_bytes, format)),
+    entry("Key", part(message, "key", format)),
+    entry("Value", part(message, "value", format)),
     message.headers.map((header) => entry(["Header ", named(header.key)], content(header.value, null, format))),
     entry("Timestamp", message.time < 0 || Number.isNaN(date.getTime()) ? String(message.time) : `${date.toISOString()} (${message.time})`),
     message.transaction && entry("Transaction", "Written in a transaction."),
@@ -70,8 +84,8 @@ async function writeClipboard(text) {
 }
 
 async function copyValue(message) {
-  const { value } = await loadComplete(message);
-  const text = textOf(bytesOf(value));
+  const { value, value_schema: schema } = await loadComplete(message);
+  const text = schema?.json ?? textOf(bytesOf(value));
   await writeClipboard(text ?? value);
   return text === null ? "Copied as base64" : "Copied";
 }
@@ -124,7 +138,7 @@ function openedMessage(message, view) {
     render();
   };
   render();
-  if (message.truncated) {
+  if (isPartial(message)) {
     loadWhole(message).then((whole) => {
       message = whole;
       render();
@@ -140,6 +154,7 @@ export function messageRow(message, view) {
   return el("li", {}, el("details", { ontoggle: render },
     el("summary", {},
       el("span", {}, String(message.partition)), el("span", {}, String(message.offset)), el("span", {}, time(message.time)),
-      el("code", {}, preview(message.key, "key", view.search)), el("code", {}, preview(message.value, "value", view.search))),
+      el("code", {}, preview(message.key, message.key_schema, "key", view.search)),
+      el("code", {}, preview(message.value, message.value_schema, "value", view.search))),
     body));
 }

@@ -149,9 +149,13 @@ function advanceBackward(source, range) {
   Object.assign(source, { end, window: null });
 }
 
+/** Whether the response left out bytes of the message, or did not decode them. */
+export const isPartial = (message) => message.truncated ||
+  [message.key_schema, message.value_schema].some((schema) => schema && schema.json === undefined && !schema.error);
+
 /** The message without the limits of a preview. It is still `truncated` if it is very large. */
 export async function loadWhole(message) {
-  if (!message.truncated) return message;
+  if (!isPartial(message)) return message;
   const { topic, partition, offset } = message;
   const query = { topic, ranges: `${partition}:${offset}:${offset + 1}`, isolation: "read_uncommitted", payload: "whole" };
   const { ranges: [range] } = await getJson("scan", query);

@@ -355,3 +355,5 @@ def console_rows(topic: Topic) -> list[ConsoleRow]:
 
 
 OPEN_ROUTES = {"visitor"}
+# These need rights on subjects, which monitoring/test_console_schemas.py checks.
+SUBJECT_ROUTES = {"subjects", "subject"}

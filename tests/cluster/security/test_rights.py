@@ -24,6 +24,7 @@ from tests.cluster.security.rights_rows import (
     OPERATIONS,
     QUEUE,
     RESOURCES,
+    SUBJECT_ROUTES,
     TRANSACTIONAL_ID,
     ConsoleRow,
     GrpcRow,
@@ -222,7 +223,7 @@ def test_every_call_and_route_has_a_row() -> None:
     methods = set(re.findall(r"^\s*rpc (\w+)", source("proto/broker.proto"), re.MULTILINE))
     assert methods == {row.method for row in grpc_rows(ANY_TOPIC)} | NODE_METHODS
     routes = set(re.findall(r'\{"([\w/-]+)",\s+Route::', source("broker/console/console.cc")))
-    assert routes == {row.path.split("?")[0] for row in console_rows(ANY_TOPIC)} | OPEN_ROUTES
+    assert routes == {row.path.split("?")[0] for row in console_rows(ANY_TOPIC)} | OPEN_ROUTES | SUBJECT_ROUTES
 
 
 @pytest.mark.parametrize("way", ["direct", "relayed"])
