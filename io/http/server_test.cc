@@ -123,6 +123,38 @@ TEST_F(HttpServerTest, TakesPostsBelowOnePath) {
     EXPECT_THAT(answer("POST / HTTP/1.1\r\nContent-Length: 3\r\n\r\nabc"), HasSubstr(" 405 "));
 }
 
+TEST_F(HttpServerTest, ReadsChunkedBodiesIfToldTo) {
+    start({.has_route = [](Method, std::string_view) { return true; },
+           .most_body_bytes = 10,
+           .accepts_chunked_bodies = true});
+    const std::string head =
+        "PUT /item HTTP/1.1\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
+    EXPECT_EQ(body_of(answer(head + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n")), "PUT abc");
+    EXPECT_THAT(answer(head + "b\r\n12345678901\r\n0\r\n\r\n"), HasSubstr(" 413 "));
+    EXPECT_THAT(answer(head + "1;" + std::string(20'000, 'a')), HasSubstr(" 431 "));
+}
+
+TEST_F(HttpServerTest, LimitsLargeBodiesOfAllConnectionsTogether) {
+    start({.has_route = [](Method, std::string_view) { return true; },
+           .max_total_body_bytes = 150'000,
+           .format_rejection =
+               [](Response plain) {
+                   return Response{plain.status, "formatted"};
+               }});
+    const std::string head = "PUT /item HTTP/1.1\r\nConnection: close\r\nExpect: 100-continue\r\n";
+    const std::string large = head + "Content-Length: 100000\r\n\r\n";
+    const std::string go_on = "HTTP/1.1 100 Continue\r\n\r\n";
+    auto first = client();
+    first.send(large);
+    ASSERT_EQ(first.receive(go_on.size()), go_on);
+    const auto rejected = answer(large);
+    EXPECT_THAT(rejected, HasSubstr(" 503 "));
+    EXPECT_EQ(body_of(rejected), "formatted");
+    EXPECT_EQ(body_of(answer(head + "Content-Length: 1\r\n\r\na")), "PUT a");
+    first.send(std::string(100'000, 'a'));
+    EXPECT_THAT(first.receive(1 << 20), StartsWith("HTTP/1.1 200"));
+}
+
 TEST_F(HttpServerTest, AcceptsPutAndDeleteOnlyWhereARouteHasThem) {
     start({.has_route = [](Method method, std::string_view path) {
         return method != Method::post && path == "/item";
