@@ -121,10 +121,24 @@ void list_acls(const Session& session, const Query& query, Reply reply) {
                                              .host_filter = std::nullopt,
                                              .operation = any,
                                              .permission_type = any};
-    session.respond<kafka::DescribeAclsResponse>(
-        request,
-        [search = *search](const auto& response) { return acls_response(response, search); },
-        std::move(reply));
+    // The type `any` excludes subjects.
+    auto of_subjects = request;
+    of_subjects.resource_type_filter = static_cast<int8_t>(rights::ResourceType::subject);
+    session.send<kafka::DescribeAclsResponse>(
+        of_subjects, kafka::DescribeAclsRequest::api.versions.to,
+        [session, request, search = *search,
+         reply = std::move(reply)](base::Result<kafka::DescribeAclsResponse> subjects) mutable {
+            if (!subjects.ok()) return reply(error_response(503, base::message(subjects.status())));
+            if (subjects->error_code != kafka::ErrorCode::none)
+                return reply(acls_response(*subjects, search));
+            session.respond<kafka::DescribeAclsResponse>(
+                request,
+                [search, more = std::move(subjects->resources)](kafka::DescribeAclsResponse all) {
+                    all.resources.insert(all.resources.end(), more.begin(), more.end());
+                    return acls_response(all, search);
+                },
+                std::move(reply));
+        });
 }
 
 void create_acl(const Session& session, const std::string& posted, Reply reply) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/cluster/features.h"
 #include "kafka/messages/create_acls.h"
 #include "kafka/messages/delete_acls.h"
 #include "kafka/messages/describe_acls.h"
@@ -35,9 +36,37 @@ Acl acl_of(const Resource& resource, const Entry& entry) {
             static_cast<rights::Permission>(entry.permission_type)};
 }
 
+/// Kafka closes the connection of a request with an unknown resource type.
+base::Result<bool> knows_subjects(KafkaClient& client) {
+    ASSIGN_OR_RETURN(Connection * broker, client.any());
+    return has_subject_acls(*broker, client.deadline());
+}
+
+base::Status require_subjects(KafkaClient& client) {
+    ASSIGN_OR_RETURN(const bool known, knows_subjects(client));
+    if (known) return base::ok();
+    return base::precondition(
+        "this cluster has no ACLs for subjects: they need Moldau with metadata.version 11\nOnce "
+        "every node is upgraded: moldau cluster features upgrade");
+}
+
+/// In a request, the type `any` excludes subjects, so they need a filter of their own.
+base::Result<std::vector<AclFilter>> request_filters(KafkaClient& client, const AclFilter& filter) {
+    std::vector<AclFilter> out{filter};
+    if (filter.type == rights::ResourceType::subject) RETURN_IF_ERROR(require_subjects(client));
+    if (filter.type != rights::ResourceType::any) return out;
+    ASSIGN_OR_RETURN(const bool known, knows_subjects(client));
+    if (known) out.emplace_back(filter).type = rights::ResourceType::subject;
+    return out;
+}
+
 }  // namespace
 
 base::Status create_acls(KafkaClient& client, const std::vector<Acl>& acls) {
+    const auto for_subject = [](const Acl& acl) {
+        return acl.pattern.type == rights::ResourceType::subject;
+    };
+    if (std::ranges::any_of(acls, for_subject)) RETURN_IF_ERROR(require_subjects(client));
     kafka::CreateAclsRequest request;
     for (const Acl& acl : acls)
         request.creations.push_back({static_cast<int8_t>(acl.pattern.type), acl.pattern.name,
@@ -51,20 +80,24 @@ base::Status create_acls(KafkaClient& client, const std::vector<Acl>& acls) {
 }
 
 base::Result<std::vector<Acl>> find_acls(KafkaClient& client, const AclFilter& filter) {
-    kafka::DescribeAclsRequest request;
-    set_filter_fields(request, filter);
-    ASSIGN_OR_RETURN(const auto response, client.call<kafka::DescribeAclsResponse>(request));
-    RETURN_IF_ERROR(check_error(response, "can't list ACLs"));
+    ASSIGN_OR_RETURN(const auto filters, request_filters(client, filter));
     std::vector<Acl> out;
-    for (const auto& resource : response.resources)
-        for (const auto& entry : resource.acls) out.push_back(acl_of(resource, entry));
+    for (const AclFilter& one : filters) {
+        kafka::DescribeAclsRequest request;
+        set_filter_fields(request, one);
+        ASSIGN_OR_RETURN(const auto response, client.call<kafka::DescribeAclsResponse>(request));
+        RETURN_IF_ERROR(check_error(response, "can't list ACLs"));
+        for (const auto& resource : response.resources)
+            for (const auto& entry : resource.acls) out.push_back(acl_of(resource, entry));
+    }
     std::ranges::sort(out);
     return out;
 }
 
 base::Result<std::vector<Acl>> remove_acls(KafkaClient& client, const AclFilter& filter) {
     kafka::DeleteAclsRequest request;
-    set_filter_fields(request.filters.emplace_back(), filter);
+    ASSIGN_OR_RETURN(const auto filters, request_filters(client, filter));
+    for (const AclFilter& one : filters) set_filter_fields(request.filters.emplace_back(), one);
     ASSIGN_OR_RETURN(const auto response, client.call<kafka::DeleteAclsResponse>(request));
     std::vector<Acl> out;
     for (const auto& result : response.filter_results) {

@@ -5,6 +5,7 @@
 
 #include "cli/cluster/describe.h"
 #include "kafka/messages/api_versions.h"
+#include "metadata/features.h"
 
 namespace cli {
 namespace {
@@ -40,6 +41,21 @@ base::Result<int16_t> finalized_level(Connection& broker, const std::string& fea
     for (const auto& f : versions.finalized_features)
         if (f.name == feature) return f.max_version_level;
     return int16_t{0};
+}
+
+base::Result<bool> has_subject_acls(Connection& broker, Deadline deadline) {
+    ASSIGN_OR_RETURN(const auto versions, features_of(broker, deadline));
+    const auto supports = [&versions](const std::string& feature) {
+        return std::ranges::any_of(versions.supported_features,
+                                   [&](const auto& f) { return f.name == feature; });
+    };
+    // Kafka's levels mean something else. Each of its releases with share.version has
+    // kraft.version.
+    if (!supports(metadata::kShareVersion) || supports("kraft.version")) return false;
+    return std::ranges::any_of(versions.finalized_features, [](const auto& f) {
+        return f.name == metadata::kMetadataVersion &&
+               f.max_version_level >= metadata::kLevelWithSchemaRegistry;
+    });
 }
 
 int16_t Feature::max_supported() const {

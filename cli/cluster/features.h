@@ -36,6 +36,9 @@ base::Status require_validate_only(Connection&, Deadline);
 /// The cluster's level of a feature; 0 if it is disabled or unknown.
 base::Result<int16_t> finalized_level(Connection&, const std::string& feature, Deadline);
 
+/// Whether the cluster is Moldau's, at a metadata.version with ACLs for subjects.
+base::Result<bool> has_subject_acls(Connection&, Deadline);
+
 /// Returns the features, sorted by name. Queries each unfenced broker for its supported levels.
 base::Result<std::vector<Feature>> describe_features(KafkaClient&);
 

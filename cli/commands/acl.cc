@@ -57,7 +57,7 @@ struct AclAdd {
         if (acls.empty())
             return base::invalid(
                 "what on which resource?\nSay --operation, --producer or --consumer, and --topic, "
-                "--group, --transactional-id or --cluster.");
+                "--group, --transactional-id, --subject or --cluster.");
         for (const Acl& acl : acls)
             if (const std::string reason = rights::creation_error(acl); !reason.empty())
                 return base::invalid(reason);
@@ -88,6 +88,8 @@ struct AclAdd {
         for (const std::string& name : operations) add({*rights::operation(name)});
         if (producer && type == ResourceType::topic) add({write, describe, create});
         if (producer && type == ResourceType::transactional_id) add({write, describe});
+        if (producer && type == ResourceType::subject) add({read, write, describe_configs});
+        if (consumer && type == ResourceType::subject) add({read});
         if (consumer && type == ResourceType::topic) add({read, describe});
         if (consumer && type == ResourceType::group) add({read});
         return out;

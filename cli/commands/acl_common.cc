@@ -11,6 +11,7 @@ void AclResources::add_options(CLI::App& command) {
     each_once(command.add_option("--transactional-id", ids, "A transactional id"));
     each_once(command.add_option("--delegation-token", tokens, "Id of a delegation token"));
     each_once(command.add_option("--user-principal", users, "A user whose tokens it is about"));
+    each_once(command.add_option("--subject", subjects, "A subject of the schema registry"));
     command.add_flag("--cluster", cluster, "The cluster itself");
 }
 
@@ -32,6 +33,7 @@ std::vector<rights::Pattern> AclResources::patterns() const {
     add(rights::ResourceType::transactional_id, ids);
     add(rights::ResourceType::delegation_token, tokens);
     add(rights::ResourceType::user, users);
+    add(rights::ResourceType::subject, subjects);
     if (cluster)
         out.push_back({rights::ResourceType::cluster, std::string(rights::kClusterName),
                        rights::PatternType::literal});

@@ -12,7 +12,7 @@ namespace cli {
 
 /// The resources named on the command line, by type.
 struct AclResources {
-    std::vector<std::string> topics, groups, ids, tokens, users;
+    std::vector<std::string> topics, groups, ids, tokens, users, subjects;
     bool cluster = false;
     std::string kind;  // --resource-pattern-type; empty if not given
 
