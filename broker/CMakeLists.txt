@@ -65,6 +65,9 @@ moldau_library(broker
         monitor/routes.cc
         network/advertised_loopback.cc network/serve_admin.cc
         node/image_cluster.cc node/node.cc node/node_service.cc node/start_check.cc
+        metrics/of_registry.cc rpc/broker_fetch.cc
+        registry/caller.cc registry/listener.cc registry/logins.cc registry/replayer.cc registry/service.cc
+        registry/topic_log.cc registry/worker.cc registry/writer.cc
         replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
@@ -73,7 +76,7 @@ moldau_library(broker
     DEPS
         schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
-        share_leader
+        share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
         CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog share_coordinator)
@@ -108,6 +111,10 @@ moldau_test(broker_test
 
 moldau_test(audit_test
     SOURCES audit/changes_test.cc audit/event_test.cc audit/queue_test.cc audit/trail_test.cc
+    DEPS broker)
+
+moldau_test(registry_node_test
+    SOURCES registry/replayer_test.cc registry/worker_test.cc registry/writer_test.cc
     DEPS broker)
 
 moldau_test(metrics_test

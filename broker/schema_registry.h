@@ -37,10 +37,6 @@ class SchemaRegistry {
     virtual uint64_t version() const = 0;
     /// Delivers a state with every change that was acknowledged before this call.
     virtual void catch_up(base::Function<void(base::Result<registry::Snapshot>)> done) = 0;
-    /// Parses a version that belongs to the snapshot, on the registry's worker. kUnavailable if its
-    /// queue is full.
-    virtual void parse(registry::Snapshot, const registry::Version&,
-                       base::Function<void(base::Result<registry::SchemaPtr>)> done) = 0;
 
     virtual metrics::RegistryFigures figures() const = 0;
 };

@@ -12,6 +12,7 @@
 #include "broker/audit/queue.h"
 #include "broker/metrics/changes.h"
 #include "broker/metrics/figures.h"
+#include "broker/metrics/registry_figures.h"
 #include "broker/settings.h"
 #include "io/process.h"
 #include "metadata/image.h"
@@ -67,6 +68,7 @@ struct Observed {
     Authorizations http_authorizations;
     std::array<audit::Counts, audit::kCategories> audit_counts;
     std::vector<CertificateStatus> certificates;
+    std::optional<RegistryFigures> registry;  // unset if this node is not a broker
     base::TimestampMs wall_clock = 0;
 };
 

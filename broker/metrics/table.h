@@ -44,6 +44,7 @@ Section of_certificates();
 Section of_groups();
 Section of_share_groups();
 Section of_transactions();
+Section of_registry();
 Section of_controllers();
 Section of_balancer();
 Section of_process();

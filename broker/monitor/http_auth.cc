@@ -21,10 +21,6 @@ http::Response unauthorized(const char* why) {
             .challenge = "Basic realm=\"Moldau\", charset=\"UTF-8\""};
 }
 
-audit::Client http_client(const std::string& principal, const std::string& peer) {
-    return {principal, io::host_of(peer), HttpSettings::kListener};
-}
-
 std::string times_suffix(uint64_t times) {
     return times > 1 ? fmt::format("; {} times since it was last logged", times) : "";
 }
@@ -41,10 +37,12 @@ std::optional<BasicLogin> basic_login(std::string_view authorization) {
     return BasicLogin{text->substr(0, colon), text->substr(colon + 1)};
 }
 
-HttpAuth::HttpAuth(const Settings& settings, const Access& access, io::Shards& shards)
+HttpAuth::HttpAuth(const Settings& settings, const Access& access, io::Shards& shards,
+                   const Options& options)
     : settings_(settings),
       access_(access),
-      passwords_(shards, {.max_waiting = 256, .max_per_address = 4}) {
+      options_(options),
+      passwords_(shards, options.passwords) {
     if (settings.authorizer) authorizer_.emplace(*settings.authorizer, nullptr);
 }
 
@@ -75,14 +73,14 @@ void HttpAuth::admit(const http::Request& request, Done done) {
 }
 
 void HttpAuth::identify(const http::Request& request, base::Function<void(Identity)> done) {
-    if (!authorizer_) return done(std::make_shared<const Principal>());
+    if (!authorizer_ && !options_.requires_login) return done(std::make_shared<const Principal>());
     if (request.certificate != nullptr) {
-        auto principal = access_.owner(HttpSettings::kListener, request.certificate);
+        auto principal = access_.owner(options_.listener, request.certificate);
         if (!principal.ok()) {
             note_failed_login({}, request.peer, "TLS", base::message(principal.status()));
             return done(http::Response{403, base::message(principal.status()) + "\n"});
         }
-        record(audit::login_succeeded(http_client(principal->name, request.peer), "TLS"));
+        note_login(principal->name, request.peer, "TLS");
         return done(std::make_shared<const Principal>(*std::move(principal)));
     }
     auto login = basic_login(request.authorization);
@@ -98,10 +96,21 @@ void HttpAuth::identify(const http::Request& request, base::Function<void(Identi
                 note_failed_login(name, peer, "Basic", wrong);
                 return done(unauthorized(wrong));
             }
-            record(audit::login_succeeded(http_client("User:" + name, peer), "Basic"));
+            note_login("User:" + name, peer, "Basic");
             done(std::make_shared<const Principal>(
                 Principal{.name = "User:" + name, .authenticated = true}));
         });
+}
+
+audit::Client HttpAuth::http_client(const std::string& principal, const std::string& peer) const {
+    return {principal, io::host_of(peer), options_.listener};
+}
+
+void HttpAuth::note_login(const std::string& principal, const std::string& peer,
+                          const char* mechanism, audit::Details details) {
+    auto event = audit::login_succeeded(http_client(principal, peer), mechanism);
+    std::ranges::move(details, std::back_inserter(event.details));
+    record(std::move(event));
 }
 
 void HttpAuth::note_failed_login(const std::string& user, const std::string& peer,
@@ -110,8 +119,8 @@ void HttpAuth::note_failed_login(const std::string& user, const std::string& pee
     const bool exists = image_->scram_users().contains(user);
     const auto client = http_client(exists ? "User:" + user : "", peer);
     record(audit::login_failed(client, mechanism, reason));
-    const std::string line = fmt::format("[listener HTTP] log-in by {} from {} failed: {}",
-                                         mechanism, client.address, reason);
+    const std::string line = fmt::format("[listener {}] log-in by {} from {} failed: {}",
+                                         options_.listener, mechanism, client.address, reason);
     if (const auto times = log_limiter_.should_log(line, io::monotonic_clock()))
         spdlog::warn("{}{}", line, times_suffix(*times));
 }

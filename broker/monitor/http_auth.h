@@ -17,16 +17,21 @@ namespace broker::monitor {
 /// Authenticates and authorizes HTTP requests. Without an authorizer, all paths are public. With
 /// one, only the probes are, and the metrics unless http.metrics.open is false. Other paths need a
 /// client certificate or a Basic password, and the right to describe the cluster. Runs on the
-/// monitor's shard.
+/// first of its shards. The schema registry uses only identify().
 class HttpAuth {
   public:
-    HttpAuth(const Settings&, const Access&, io::Shards& shards);
+    struct Options {
+        const char* listener = HttpSettings::kListener;
+        bool requires_login = false;  // even without an authorizer
+        Passwords::Limits passwords{.max_waiting = 256, .max_per_address = 4};
+    };
+    HttpAuth(const Settings&, const Access&, io::Shards& shards, const Options&);
 
     /// Uses the image's users and ACLs from now on.
     void set_image(const metadata::ImagePtr&);
 
-    /// Authenticates by certificate or password; without an authorizer, every client is anonymous.
-    /// `done` may run inline, and receives the principal or an error response.
+    /// Authenticates by certificate or password; unless a log-in is required, every client is
+    /// anonymous. `done` may run inline, and receives the principal or an error response.
     using Identity = base::Expected<std::shared_ptr<const Principal>, http::Response>;
     void identify(const http::Request&, base::Function<void(Identity)> done);
 
@@ -40,18 +45,22 @@ class HttpAuth {
     /// `peer`: ADDRESS:PORT.
     void note_denial(const std::string& principal, const std::string& peer,
                      const std::string& path);
+    void note_login(const std::string& principal, const std::string& peer, const char* mechanism,
+                    audit::Details details = {});
+    /// `user`: the name that the client gave, if any.
+    void note_failed_login(const std::string& user, const std::string& peer, const char* mechanism,
+                           const std::string& reason);
     uint64_t failed_logins() const { return failed_logins_; }
     uint64_t denials() const { return denials_; }
 
   private:
-    /// `user`: the name that the client gave, if any.
-    void note_failed_login(const std::string& user, const std::string& peer, const char* mechanism,
-                           const std::string& reason);
+    audit::Client http_client(const std::string& principal, const std::string& peer) const;
     void record(audit::Event);
     bool is_public(const std::string& path) const;
 
     const Settings& settings_;
     const Access& access_;
+    const Options options_;
     metadata::ImagePtr image_ = metadata::Image::empty();
     std::optional<rights::Authorizer> authorizer_;  // unset: all paths are public
     Passwords passwords_;

@@ -139,7 +139,7 @@ Monitor::Core::Core(const Settings& settings, const Access& access, io::Shards& 
     : settings_(settings),
       access_(access),
       own_(own),
-      auth_(settings_, access, own),
+      auth_(settings_, access, own, {}),
       changes_(settings.id),
       readiness_(settings.http->ready_patience.count()) {}
 

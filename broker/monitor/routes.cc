@@ -5,6 +5,7 @@
 #include "broker/metrics/table.h"
 #include "broker/monitor/cluster_json.h"
 #include "broker/monitor/core.h"
+#include "broker/schema_registry.h"
 #include "broker/services.h"
 #include "io/process.h"
 #include "replication/partitions.h"
@@ -171,6 +172,11 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
     if (audit_) out.audit_counts = audit_->counts();
     out.certificates = access_.certificates();
     out.wall_clock = io::wall_clock();
+    if (services_ != nullptr && services_->schema_registry != nullptr) {
+        const auto& registry = out.registry.emplace(services_->schema_registry->figures());
+        out.http_logins.failed += registry.failed_logins;
+        out.http_authorizations.denied += registry.denials;
+    }
     if (services_) {
         const auto add = [&out](const char* name, const io::MemoryBudget& budget) {
             out.memory.push_back({name, budget.size(), budget.used()});

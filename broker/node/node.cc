@@ -174,11 +174,13 @@ base::Status Node::Parts::open_broker() {
         for (const auto& [id, broker] : image->brokers())
             awaited = awaited || broker->in_controlled_shutdown;
         registration->caught_up_to(index, awaited);
+        locals.front()->shard.post([this] { registry_log->on_image(); });
     });
     services = std::make_unique<Services>(Services{settings, *shards, *partitions, *groups,
                                                    *transactions, *transaction_links, *link,
                                                    *follower, *producer_ids, memory, *access, usage,
                                                    *forwarder, *share_state, share_state.get()});
+    open_registry();
     open_share_leaders();
     monitor->watch(*services, locals);
     connections = std::make_unique<Connections>(*services, locals);
@@ -215,6 +217,14 @@ void Node::Parts::open_coordinators() {
                                                                 *transactions_outside);
     transaction_links->connect(*transactions);
     share_state = std::make_unique<ShareStateLinks>(settings, *shards, locals, *link, *forwarder);
+}
+
+void Node::Parts::open_registry() {
+    Local& first = *locals.front();
+    registry_log = std::make_unique<schemas::TopicLog>(*services, first);
+    registry =
+        std::make_unique<schemas::Service>(settings, first.shard, *registry_log, first.audit);
+    services->schema_registry = registry.get();
 }
 
 void Node::Parts::open_share_leaders() {

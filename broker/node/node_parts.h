@@ -19,6 +19,8 @@
 #include "broker/node/node.h"
 #include "broker/node/transactions_outside.h"
 #include "broker/peers/forwarder.h"
+#include "broker/registry/listener.h"
+#include "broker/registry/topic_log.h"
 #include "broker/replicas/isr_changes.h"
 #include "broker/replicas/load_reporter.h"
 #include "broker/replicas/metadata_follower.h"
@@ -119,6 +121,9 @@ class Node::Parts {
     std::unique_ptr<Services> services;
     std::unique_ptr<rpc::ShareEnvironment> share_environment;
     std::unique_ptr<share::Leaders> share_leaders;
+    std::unique_ptr<schemas::TopicLog> registry_log;
+    std::unique_ptr<schemas::Service> registry;
+    std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;
@@ -132,6 +137,8 @@ class Node::Parts {
     base::Status open_broker();
     void open_coordinators();
     void open_share_leaders();
+    void open_registry();
+    void stop_registry();
     void connect_replicas();
     void disconnect_replicas();
     base::Status wait_for_cluster();

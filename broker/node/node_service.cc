@@ -99,6 +99,7 @@ base::Status Node::Parts::join() {
         });
     member->service().subscribe(home(), [this](const auto& image, const auto& delta) {
         load_reporter->update(image);
+        registry->set_image(image);
         partitions->limit_set_aside(set_aside_options(image, settings.id, settings.static_configs));
         partitions->set_move_options(move_options(*image, settings));
         follower->take(image, delta);
@@ -124,6 +125,7 @@ base::Status Node::Parts::join() {
     partitions->scrub(settings.scrub, *donors);
     if (Local& first = *locals.front(); first.audit)
         audit_writer = std::make_unique<rpc::AuditWriter>(*services, first);
+    registry->start();
     rpc_service->open(*services, locals, *forwarder, *connections);
     member->set_serving(true);
     console_client = std::make_unique<KafkaClient>(*services, *locals.front());
@@ -143,7 +145,17 @@ base::Status Node::Parts::listen() {
                                 }));
         listeners.push_back(std::move(listener));
     }
+    if (registry && settings.registry_listener) {
+        ASSIGN_OR_RETURN(registry_listener, schemas::Listener::start(settings, *access, *registry,
+                                                                     locals.front()->audit));
+    }
     return base::ok();
+}
+
+void Node::Parts::stop_registry() {
+    io::run_on(locals.front()->shard, [this] { registry_log->stop(); });
+    registry->stop();
+    if (registry_listener) registry_listener->stop();
 }
 
 base::Status Node::Parts::stop_broker() {
@@ -184,6 +196,7 @@ base::Status Node::Parts::stop_broker() {
     if (console_client) console_client->stop();
     io::run_on(home(), [this] { lost_leaders->stop(); });
     connections->stop();
+    stop_registry();
     for (const auto& local : locals)
         io::run_on(local->shard, [&] { share_leaders->stop(local->shard); });
     if (audit_writer) {

@@ -14,8 +14,6 @@ namespace broker {
 using kafka::ApiKey;
 using kafka::ErrorCode;
 
-namespace {
-
 Principal to_principal(const identity::AuthenticatedUser& authenticated) {
     Principal principal{.name = "User:" + authenticated.name,
                         .by_token = !authenticated.token.empty(),
@@ -23,6 +21,8 @@ Principal to_principal(const identity::AuthenticatedUser& authenticated) {
     for (const auto& group : authenticated.groups) principal.groups.push_back("Group:" + group);
     return principal;
 }
+
+namespace {
 
 /// A user may be deleted, or its password changed, while a password check is queued.
 bool same_credentials(const Passwords::Users& before, const Passwords::Users& now,

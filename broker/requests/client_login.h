@@ -14,6 +14,8 @@
 
 namespace broker {
 
+Principal to_principal(const identity::AuthenticatedUser&);
+
 /// The SASL authentication of one connection, including re-authentication. Used on the connection's
 /// shard.
 class ClientLogin : public std::enable_shared_from_this<ClientLogin> {

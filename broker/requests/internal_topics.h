@@ -16,7 +16,9 @@ inline kafka::CreateTopicsRequest::CreatableTopic internal_topic(
     const config::ConfigView& view) {
     kafka::CreateTopicsRequest::CreatableTopic topic;
     topic.name = policy.name;
-    topic.num_partitions = static_cast<int32_t>(view.broker_int(policy.partitions_option));
+    topic.num_partitions = policy.partitions_option.empty()
+                               ? 1
+                               : static_cast<int32_t>(view.broker_int(policy.partitions_option));
     int64_t replicas = view.broker_int(policy.replication_factor_option);
     if (!view.broker_set(policy.replication_factor_option)) {
         const auto brokers = static_cast<int64_t>(image.brokers().size());

@@ -1,16 +1,15 @@
 #include "broker/rpc/donors.h"
 
 #include <grpcpp/support/byte_buffer.h>
-#include <grpcpp/support/proto_buffer_reader.h>
 
 #include <utility>
 
 #include "broker/peers/forwarder.h"
 #include "broker/rpc/asks.h"
+#include "broker/rpc/broker_fetch.h"
 #include "broker/rpc/fetch.h"
 #include "broker/rpc/message.h"
 #include "kafka/errors.h"
-#include "proto/broker.pb.h"
 
 namespace broker::rpc {
 
@@ -19,14 +18,9 @@ namespace {
 constexpr std::chrono::milliseconds kRepairFetchTimeout{10'000};
 
 base::Result<base::Bytes> parse_fetched_batches(grpc::ByteBuffer& buffer) {
-    moldau::broker::v1::FetchReply reply;
-    grpc::ProtoBufferReader reader(&buffer);
-    if (!reply.ParseFromZeroCopyStream(&reader)) return base::unavailable("malformed response");
-    if (reply.error_code() != 0)
-        return base::unavailable(
-            std::string(kafka::name(static_cast<kafka::ErrorCode>(reply.error_code()))));
-    const auto bytes = base::as_bytes(reply.batches());
-    return base::Bytes(bytes.begin(), bytes.end());
+    auto fetched = parse_fetched(buffer);
+    if (!fetched.ok()) return base::unavailable(std::string(kafka::name(fetched.error().code)));
+    return std::move(fetched->batches);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "broker/registry/logins.h"
 #include "config/listener_options.h"
 #include "config/view.h"
 #include "io/host.h"
@@ -98,6 +99,26 @@ void check_http_listener(const broker::Settings& settings, Exposures& out) {
                    "set authorizer.class.name"});
 }
 
+void check_registry_listener(const broker::Settings& settings, Exposures& out) {
+    if (!settings.registry_listener) return;
+    const auto& at = *settings.registry_listener;
+    const std::string name = broker::RegistryListenerSettings::kListener;
+    const bool requires_login = broker::schemas::requires_login(settings);
+    if (!config::uses_tls(at.protocol))
+        out.push_back({"no-tls", name,
+                       requires_login ? "passwords and schemas are not encrypted"
+                                      : "traffic is not encrypted",
+                       absl::StrCat("set schema.registry.listener=https://",
+                                    io::host_port(at.host, at.port))});
+    else if (config::text_of(config::ListenerView(settings.static_configs, name),
+                             "ssl.client.auth") == "required")
+        return;
+    if (!requires_login)
+        out.push_back({"no-login", name,
+                       "schemas can be read, changed and deleted without a log-in",
+                       "set authorizer.class.name"});
+}
+
 void check_secret_files(const config::Configs& configs, Exposures& out) {
     namespace fs = std::filesystem;
     for (const auto& [key, path] : configs) {
@@ -121,6 +142,7 @@ std::vector<Exposure> find_exposures(const broker::Settings& settings) {
         check_client_listener(listener, settings.static_configs, out);
     check_controller_listener(settings, out);
     check_http_listener(settings, out);
+    check_registry_listener(settings, out);
     check_secret_files(settings.static_configs, out);
     return out;
 }

@@ -1,0 +1,34 @@
+#pragma once
+#include <cstdint>
+
+#include "base/bytes.h"
+#include "base/function.h"
+#include "base/ids.h"
+#include "base/status.h"
+
+/// The shell around the pure schema registry of registry/. See decision 41.
+namespace broker::schemas {
+
+/// The partition in which the registry stores its records, wherever its leader is. Until its topic
+/// exists, it is empty. Used on one shard, where each callback runs at most once, and never inline.
+/// kUnavailable is worth a retry; kFailedPrecondition needs an operator, and says why.
+class Log {
+  public:
+    virtual ~Log() = default;
+
+    struct Chunk {
+        base::Bytes batches;  // committed; the first may begin before the requested offset
+        base::Offset high_watermark = 0;
+        /// Changes with an election that may have lost records.
+        int32_t generation = 0;
+    };
+    /// Waits for records, but may deliver none. kOutOfRange if the log ends before `from`.
+    virtual void read(base::Offset from, base::Function<void(base::Result<Chunk>)> done) = 0;
+    /// Delivers an offset past all records that were committed before this call.
+    virtual void find_end(base::Function<void(base::Result<base::Offset>)> done) = 0;
+    /// Appends the batch if the log ends at its base offset, and succeeds once it is committed.
+    /// kAborted if the log ends elsewhere. After kUnavailable, the batch may be in the log.
+    virtual void append(base::Bytes batch, base::Function<void(base::Status)> done) = 0;
+};
+
+}  // namespace broker::schemas

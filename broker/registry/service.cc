@@ -1,0 +1,261 @@
+#include "broker/registry/service.h"
+
+#include <utility>
+
+#include "io/host.h"
+#include "io/run_on.h"
+#include "spdlog/spdlog.h"
+
+namespace broker::schemas {
+
+namespace api = registry::api;
+
+namespace {
+
+base::Status not_serving() { return base::unavailable("the broker is starting or stopping"); }
+base::Status worker_busy() {
+    return base::unavailable("too many schemas are waiting to be parsed; try again");
+}
+
+/// The codes are Confluent's, which its clients retry.
+api::Response store_error(const base::Status& status) {
+    constexpr int store_failed = 50001, timed_out = 50002;
+    return api::error_response(absl::IsDeadlineExceeded(status) ? timed_out : store_failed,
+                               "The schema registry is unavailable: " + base::message(status));
+}
+
+/// The start of a response: the id and version of a schema, the deleted versions, or the setting.
+std::string result_for_audit(std::string_view body) {
+    constexpr size_t max_bytes = 200;
+    const std::string_view start = body.substr(0, max_bytes);
+    const size_t text = start.find(",\"schema\":");
+    return text == std::string_view::npos ? std::string(start)
+                                          : std::string(start.substr(0, text)) + "}";
+}
+
+}  // namespace
+
+http::Response to_http(api::Response response) {
+    http::Response out{response.status, std::move(response.body), std::string(api::kMediaType)};
+    if (!response.allow.empty()) out.headers.emplace_back("Allow", std::move(response.allow));
+    return out;
+}
+
+Service::Service(const Settings& settings, io::Shard& home, Log& log,
+                 std::shared_ptr<audit::Trail> trail)
+    : settings_(settings),
+      home_(home),
+      trail_(std::move(trail)),
+      threads_(io::Shards::start(1, 1)),
+      worker_(threads_->at(0), options_.limits),
+      replayer_(
+          home, log, [this](base::Function<void()> work) { threads_->block(std::move(work)); },
+          [this](const View& view, const auto& batches) { on_replayed(view, batches); }),
+      writer_(home, log, replayer_.view(), io::wall_clock),
+      rules_(std::make_shared<const Rules>(settings, metadata::Image::empty())),
+      view_(replayer_.view()) {}
+
+Service::~Service() { threads_->stop(); }
+
+void Service::set_image(metadata::ImagePtr image) {
+    auto rules = std::make_shared<const Rules>(settings_, std::move(image));
+    const std::lock_guard lock(mutex_);
+    rules_.swap(rules);
+}
+
+metadata::ImagePtr Service::image() const {
+    const std::lock_guard lock(mutex_);
+    return rules_->image;
+}
+
+void Service::start() {
+    home_.post([this] { replayer_.start(); });
+    serving_ = true;
+}
+
+void Service::stop() {
+    serving_ = false;
+    worker_.stop();
+    io::run_on(home_, [this] {
+        replayer_.stop();
+        writer_.stop();
+    });
+    threads_->stop();
+}
+
+void Service::on_replayed(const View& view, const std::vector<BatchId>& batches) {
+    View previous = view;  // freed outside the lock
+    {
+        const std::lock_guard lock(mutex_);
+        std::swap(view_, previous);
+    }
+    ++version_;
+    writer_.on_replayed(batches);
+}
+
+registry::Snapshot Service::snapshot() const {
+    const std::lock_guard lock(mutex_);
+    return view_.loaded ? view_.state : nullptr;
+}
+
+void Service::catch_up(base::Function<void(base::Result<registry::Snapshot>)> done) {
+    if (!serving_) return done(not_serving());
+    home_.post([this, done = std::move(done)]() mutable { replayer_.catch_up(std::move(done)); });
+}
+
+void Service::handle(const http::Request& http, std::shared_ptr<const Principal> principal,
+                     base::Function<void(http::Response)> done) {
+    auto request = std::make_shared<Request>(
+        Request{.operation = {.name = metrics::RegistryFigures::kNoOperation},
+                .caller = {.principal = std::move(principal), .address = io::host_of(http.peer)},
+                .done = std::move(done)});
+    auto routed = api::route(http.method, http.raw_target, http.body);
+    if (!routed.ok()) return respond(*request, routed.error());
+    request->operation = *std::move(routed);
+    if (!serving_) return respond(*request, store_error(not_serving()));
+
+    registry::Snapshot state;
+    {
+        const std::lock_guard lock(mutex_);
+        request->caller.rules = rules_;
+        state = view_.state;
+    }
+    const api::Operation& operation = request->operation;
+    if (const auto denial = request->caller.denial(operation)) return deny(*request, *denial);
+    if (operation.consistency == api::Consistency::none)
+        return respond(*request, run(*request, *state, nullptr).response);
+    if (operation.consistency != api::Consistency::cached) return run_when_current(request);
+
+    auto on_outcome = [this, request](base::Result<api::Outcome> outcome) {
+        if (!outcome.ok()) return respond(*request, store_error(outcome.status()));
+        if (outcome->response.status != 200) return run_when_current(request);
+        respond(*request, std::move(outcome->response));
+    };
+    if (operation.slow) run_on_worker(request, std::move(state), std::move(on_outcome));
+    else on_outcome(run(*request, *state, nullptr));
+}
+
+void Service::deny(Request& request, const Caller::Denial& denial) {
+    std::optional<uint64_t> times;
+    {
+        const std::lock_guard lock(mutex_);
+        ++counters_.denials;
+        times = denials_.should_log(denial.log_line, io::monotonic_clock());
+    }
+    if (times) spdlog::info("authorization failed, {}", denial.log_line);
+    record(request.caller, request.caller.event(request.operation, audit::Outcome::denied));
+    constexpr int forbidden = 40301;
+    respond(request, api::error_response(forbidden, denial.message));
+}
+
+void Service::run_when_current(RequestPtr request) {
+    catch_up([this, request = std::move(request)](base::Result<registry::Snapshot> state) {
+        if (!state.ok()) return respond(*request, store_error(state.status()));
+        if (request->operation.consistency == api::Consistency::write) return write(request);
+        // Even a quick query copies a schema, which is no work for a shard that serves records.
+        if (!request->operation.slow)
+            return threads_->block([this, request, state = *std::move(state)] {
+                respond(*request, run(*request, *state, nullptr).response);
+            });
+        run_on_worker(request, *std::move(state), [this, request](base::Result<api::Outcome> out) {
+            respond(*request, out.ok() ? std::move(out->response) : store_error(out.status()));
+        });
+    });
+}
+
+api::Outcome Service::run(const Request& request, const registry::State& state,
+                          registry::SchemaCache* cache) const {
+    const Caller& caller = request.caller;
+    api::Environment environment{.state = state,
+                                 .options = options_,
+                                 .cache = cache,
+                                 .cluster_id = caller.rules->image->cluster_id(),
+                                 .version = MOLDAU_VERSION};
+    if (caller.rules->authorizer)
+        environment.allows = [&caller](rights::Operation operation, std::string_view subject) {
+            return caller.may(operation, subject);
+        };
+    return api::run(request.operation, environment);
+}
+
+void Service::run_on_worker(RequestPtr request, registry::Snapshot state, Writer::Done done) {
+    worker_.run([this, request = std::move(request), state = std::move(state),
+                 done = std::move(done)](registry::SchemaCache* cache) mutable {
+        if (cache == nullptr) done(worker_busy());
+        else done(run(*request, *state, cache));
+    });
+}
+
+void Service::write(const RequestPtr& request) {
+    auto decide = [this, request](registry::Snapshot state, Writer::Done done) {
+        run_on_worker(
+            request, std::move(state),
+            [this, done = std::move(done)](base::Result<api::Outcome> outcome) mutable {
+                home_.post([done = std::move(done), outcome = std::move(outcome)]() mutable {
+                    done(std::move(outcome));
+                });
+            });
+    };
+    writer_.write(std::move(decide), [this, request](base::Result<api::Outcome> outcome) {
+        on_written(request, std::move(outcome));
+    });
+}
+
+void Service::on_written(const RequestPtr& request, base::Result<api::Outcome> outcome) {
+    const bool changed = outcome.ok() && !outcome->records.empty();
+    const bool unknown = absl::IsDeadlineExceeded(outcome.status());
+    api::Response response =
+        outcome.ok() ? std::move(outcome->response) : store_error(outcome.status());
+    // Serializers register their schemas at every start, which changes nothing.
+    if (!trail_ || (!changed && response.error_code == 0))
+        return respond(*request, std::move(response));
+
+    auto event = request->caller.event(request->operation, changed   ? audit::Outcome::succeeded
+                                                           : unknown ? audit::Outcome::unknown
+                                                                     : audit::Outcome::failed);
+    if (changed) event.details.emplace_back("result", result_for_audit(response.body));
+    else event.details.emplace_back("error_code", std::to_string(response.error_code));
+    record(request->caller, std::move(event));
+    if (!changed) return respond(*request, std::move(response));
+    trail_->after_changes_written(
+        io::monotonic_clock(), [this, request, response = std::move(response)]() mutable {
+            home_.post([this, request, response = std::move(response)]() mutable {
+                respond(*request, std::move(response));
+            });
+        });
+}
+
+void Service::respond(Request& request, api::Response response) {
+    {
+        const std::lock_guard lock(mutex_);
+        counters_.count_request(request.operation.name, response.status);
+    }
+    request.done(to_http(std::move(response)));
+}
+
+void Service::record(const Caller& caller, audit::Event event) {
+    if (!trail_) return;
+    event.time = io::wall_clock();
+    trail_->record(*caller.rules->image, std::move(event), io::monotonic_clock());
+}
+
+void Service::count_failed_login() {
+    const std::lock_guard lock(mutex_);
+    ++counters_.failed_logins;
+}
+
+metrics::RegistryFigures Service::figures() const {
+    const size_t waiting_jobs = worker_.waiting();
+    const std::lock_guard lock(mutex_);
+    metrics::RegistryFigures out = counters_;
+    const auto counts = view_.state->counts();
+    out.subjects = counts.subjects;
+    out.schemas = counts.schemas;
+    out.schema_bytes = counts.bytes;
+    out.offset = view_.end;
+    out.conflicts = writer_.conflicts();
+    out.waiting_jobs = waiting_jobs;
+    return out;
+}
+
+}  // namespace broker::schemas

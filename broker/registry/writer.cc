@@ -1,0 +1,159 @@
+#include "broker/registry/writer.h"
+
+#include <utility>
+
+#include "base/contains.h"
+#include "kafka/records/builder.h"
+
+namespace broker::schemas {
+
+namespace {
+
+constexpr std::chrono::milliseconds kResendPause{20};
+constexpr std::chrono::milliseconds kGiveWayPause{25};
+constexpr base::Offset kGiveWayEvery = 32;
+constexpr base::InstantMs kStarvingMs = 100;
+
+base::Bytes batch_at(base::Offset offset, const std::vector<registry::Record>& records,
+                     base::TimestampMs now) {
+    kafka::BatchBuilder builder({.base_offset = offset});
+    for (const registry::Record& record : records) {
+        std::optional<base::View> value;
+        if (record.value) value = base::as_bytes(*record.value);
+        builder.add({.timestamp = now, .key = base::as_bytes(record.key), .value = value});
+    }
+    return std::move(builder).build();
+}
+
+base::Status unknown_outcome(const std::string& cause) {
+    return absl::DeadlineExceededError("the change may or may not have been applied: " + cause);
+}
+
+}  // namespace
+
+Writer::Writer(io::Shard& shard, Log& log, const View& view,
+               std::function<base::TimestampMs()> clock)
+    : shard_(shard), log_(log), view_(view), clock_(std::move(clock)) {}
+
+void Writer::write(Decide decide, Done done) {
+    if (stopped_) return done(base::unavailable("the broker is stopping"));
+    if (changes_.size() >= kMaxWaiting)
+        return done(base::unavailable("too many changes are waiting; try again"));
+    changes_.push_back({std::move(decide), std::move(done), shard_.now() + kTimeoutMs});
+    if (changes_.size() > 1) return;
+    first_since_ = shard_.now();
+    deadline_timer_ = shard_.after(std::chrono::milliseconds(kTimeoutMs), [this] { expire(); });
+    advance();
+}
+
+void Writer::stop() {
+    stopped_ = true;
+    pause_.reset();
+    if (proposal_) finish(unknown_outcome("the broker is stopping"));
+    while (!changes_.empty()) finish(base::unavailable("the broker is stopping"));
+}
+
+void Writer::advance() {
+    if (stopped_ || changes_.empty() || deciding_ || sending_ || pause_) return;
+    if (proposal_) return send();
+    if (!view_.loaded || view_.end < committed_end_ || gives_way()) return;
+    deciding_ = true;
+    changes_.front().decide(view_.state, [this, change = finished_, view = view_](
+                                             base::Result<registry::api::Outcome> outcome) {
+        deciding_ = false;
+        if (change == finished_) {
+            if (outcome.ok() && !outcome->records.empty()) propose(*std::move(outcome), view);
+            else finish(std::move(outcome));
+        }
+        advance();
+    });
+}
+
+/// The broker that leads the partition sees each commit first, and would win every race. So at
+/// offsets that all brokers agree on, they pause for the changes that have been losing.
+bool Writer::gives_way() {
+    if ((view_.end + 1) % kGiveWayEvery != 0 || view_.end == gave_way_at_ ||
+        shard_.now() - first_since_ >= kStarvingMs)
+        return false;
+    gave_way_at_ = view_.end;
+    pause_ = shard_.after(kGiveWayPause, [this] {
+        pause_.reset();
+        advance();
+    });
+    return true;
+}
+
+void Writer::propose(registry::api::Outcome outcome, const View& decided_on) {
+    if (decided_on.end != view_.end || decided_on.resets != view_.resets) {
+        ++conflicts_;
+        return;
+    }
+    base::Bytes batch = batch_at(view_.end, outcome.records, clock_());
+    const BatchId id{view_.end, kafka::BatchView(batch).crc()};
+    proposal_ = {std::move(outcome), std::move(batch), id};
+}
+
+/// Repeating it is safe: only one batch can ever be committed at its offset.
+void Writer::send() {
+    if (!proposal_) return;
+    sending_ = true;
+    log_.append(proposal_->batch, [this, id = proposal_->id](const base::Status& status) {
+        sending_ = false;
+        if (proposal_ && proposal_->id == id) on_appended(status);
+        advance();
+    });
+}
+
+void Writer::on_appended(const base::Status& status) {
+    if (status.ok() && proposal_) {
+        committed_end_ = kafka::BatchView(proposal_->batch).next_offset();
+        return finish(std::move(proposal_->outcome));
+    }
+    if (absl::IsFailedPrecondition(status)) return finish(status);
+    // Even after a conflict, the batch at that offset may be an earlier attempt. Replay will tell.
+    last_error_ = status;
+    pause_ = shard_.after(kResendPause, [this] {
+        pause_.reset();
+        advance();
+    });
+}
+
+void Writer::on_replayed(const std::vector<BatchId>& batches) {
+    if (std::exchange(resets_, view_.resets) != view_.resets) {
+        committed_end_ = 0;
+        if (proposal_) finish(unknown_outcome("the registry's topic may have lost records"));
+    } else if (proposal_ && view_.end > proposal_->id.offset) {
+        pause_.reset();
+        if (base::contains(batches, proposal_->id)) {
+            finish(std::move(proposal_->outcome));
+        } else {
+            ++conflicts_;
+            proposal_.reset();
+        }
+    }
+    advance();
+}
+
+void Writer::finish(base::Result<registry::api::Outcome> result) {
+    Done done = std::move(changes_.front().done);
+    changes_.pop_front();
+    proposal_.reset();
+    last_error_ = base::ok();
+    ++finished_;
+    first_since_ = shard_.now();
+    deadline_timer_.reset();
+    if (!changes_.empty() && !stopped_) {
+        const std::chrono::milliseconds left(changes_.front().deadline - shard_.now());
+        deadline_timer_ = shard_.after(left, [this] { expire(); });
+    }
+    done(std::move(result));
+}
+
+void Writer::expire() {
+    const std::string cause = last_error_.ok() ? "it timed out" : base::message(last_error_);
+    finish(proposal_ ? unknown_outcome(cause)
+                     : base::unavailable("the change was not applied: " + cause));
+    advance();
+}
+
+}  // namespace broker::schemas
