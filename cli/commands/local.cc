@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "cli/local/foreground.h"
+#include "cli/local/port.h"
 #include "cli/local/security.h"
 #include "cli/terminal/output.h"
 
@@ -75,6 +76,7 @@ struct Start {
     Common common;
     std::optional<int32_t> brokers;
     std::optional<uint16_t> port;
+    std::optional<uint16_t> registry_port;
     std::optional<int32_t> only;
     bool detach = false;
     bool secure = false;
@@ -97,7 +99,23 @@ struct Start {
             out.port = static_cast<uint16_t>(first + folder.id());
         }
         if (!only || !set.empty()) out.set = set;
+        if (port && out.registry_port != 0) out.registry_port.reset();
+        ASSIGN_OR_RETURN(out.registry_port, registry_port_of(folder, out));
         return out;
+    }
+
+    /// Only a port that was asked for is insisted on.
+    base::Result<uint16_t> registry_port_of(const BrokerFolder& folder,
+                                            const LaunchSettings& settings) const {
+        if (!registry_port) return local::free_registry_port(settings);
+        if (*registry_port == 0) return uint16_t{0};
+        if (*registry_port > UINT16_MAX - folder.id())
+            return base::invalid("--registry-port " + std::to_string(*registry_port) +
+                                 " is too high");
+        const auto own = static_cast<uint16_t>(*registry_port + folder.id());
+        // A broker that runs already is reported as such later.
+        if (!folder.process()) RETURN_IF_ERROR(local::port_is_free(own, "--registry-port"));
+        return own;
     }
 
     base::Status start_one() const {
@@ -225,6 +243,9 @@ void add_start(CLI::App& local, Chosen& chosen) {
         ->add_option("--port", start->port,
                      "Kafka port of broker 0, the others follow (default: as last time, or 9092)")
         ->check(CLI::Range(1, UINT16_MAX));
+    command->add_option("--registry-port", start->registry_port,
+                        "Schema registry port of broker 0, the others follow; 0: none (default: as "
+                        "last time, or 8081 for --port 9092; another if it is taken)");
     command->add_flag("--secure", start->secure,
                       "Encrypt, ask for log-ins and check rights (default: as last time)");
     command->add_flag("--detach", start->detach, "Return once every broker serves");

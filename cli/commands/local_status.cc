@@ -17,8 +17,8 @@ struct Status {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
-        Table table({"BROKER", "STATE", "ROLE", "PID", "ADDRESS", "HTTP", "UPTIME", "MEMORY",
-                     "CUT FROM", "DATA"});
+        Table table({"BROKER", "STATE", "ROLE", "PID", "ADDRESS", "HTTP", "REGISTRY", "UPTIME",
+                     "MEMORY", "CUT FROM", "DATA"});
         auto json = Json::array();
         const local::Faults faults(directory.absolute());
         const auto cuts = faults.read();
@@ -42,6 +42,9 @@ struct Status {
             settings.ok() ? Json("localhost:" + std::to_string(settings->port)) : nullptr;
         const std::string http = settings.ok() ? local::http_address(*settings) : "";
         row["http"] = http.empty() ? nullptr : Json(http);
+        const std::string registry =
+            settings.ok() ? local::local_url(local::registry_address({folder, *settings})) : "";
+        row["schema_registry"] = registry.empty() ? nullptr : Json(registry);
         row["uptime_seconds"] = runs ? Json(std::round(look.uptime_seconds * 100) / 100) : nullptr;
         row["memory_bytes"] = runs ? Json(look.resident_bytes) : nullptr;
         row["controller"] = controller ? Json(controller == folder.id()) : nullptr;
@@ -51,13 +54,14 @@ struct Status {
         row["cut_from"] = cut_from;
         row["data"] = folder.data_path();
         row["log"] = folder.log_path();
-        table.add(
-            {std::to_string(folder.id()), state, controller == folder.id() ? "controller" : "-",
-             runs ? std::to_string(process->pid) : "-",
-             settings.ok() ? row["address"].get<std::string>() : "-", http.empty() ? "-" : http,
-             runs ? std::to_string(static_cast<int64_t>(look.uptime_seconds)) + " s" : "-",
-             runs ? bytes_text(look.resident_bytes) : "-",
-             cut_from.empty() ? "-" : joined(cut_from), folder.data_path()});
+        table.add({std::to_string(folder.id()), state,
+                   controller == folder.id() ? "controller" : "-",
+                   runs ? std::to_string(process->pid) : "-",
+                   settings.ok() ? row["address"].get<std::string>() : "-",
+                   http.empty() ? "-" : http, registry.empty() ? "-" : registry,
+                   runs ? std::to_string(static_cast<int64_t>(look.uptime_seconds)) + " s" : "-",
+                   runs ? bytes_text(look.resident_bytes) : "-",
+                   cut_from.empty() ? "-" : joined(cut_from), folder.data_path()});
         json.push_back(std::move(row));
     }
 };

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "absl/strings/str_replace.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/quorum.h"
 #include "cli/local/faults.h"
@@ -26,6 +27,14 @@ uint16_t port_beside(uint16_t port, uint16_t apart) {
 }
 
 uint16_t http_port(uint16_t kafka_port) { return port_beside(kafka_port, 9644 - 9092); }
+
+/// The value that `--set` gives the option, or else `fallback`.
+std::string overridden(const LaunchSettings& settings, const std::string& option,
+                       std::string fallback) {
+    for (const std::string& one : settings.set)
+        if (one.starts_with(option + "=")) fallback = one.substr(option.size() + 1);
+    return fallback;
+}
 
 base::Result<Access> access_to(const Member& member) {
     return Security(member.folder.cluster_path()).access();
@@ -67,6 +76,8 @@ std::vector<std::string> addresses(const Member& member, const std::string& vote
         all += ",CONTROLLER://" + address(member.settings.controller_port);
     std::vector<std::string> out{"listeners=" + all, "advertised.listeners=" + kafka,
                                  "http.listener=" + address(http_port(member.settings.port))};
+    if (const std::string registry = registry_address(member); !registry.empty())
+        out.push_back("schema.registry.listener=" + registry);
     if (voters.empty()) return out;
     out.push_back("controller.quorum.voters=" + voters);
     out.push_back("local.faults.file=" + Faults(member.folder.cluster_path()).path());
@@ -92,11 +103,17 @@ base::Result<Member> next_member(const std::vector<Member>& all) {
     if (last.settings.port == UINT16_MAX)
         return base::precondition("there is no port above that of " + name_of(last.folder));
     const auto port = static_cast<uint16_t>(last.settings.port + 1);
+    LaunchSettings settings{.port = port,
+                            .controller_port = controller_port(port),
+                            .set = all.front().settings.set,
+                            .controller = false,
+                            .registry_port = last.settings.registry_port};
+    if (const uint16_t before = settings.registry_port.value_or(0); before != 0) {
+        settings.registry_port = static_cast<uint16_t>(before + 1);
+        settings.registry_port = free_registry_port(settings);
+    }
     return Member{BrokerFolder(last.folder.cluster_path(), last.folder.id() + 1),
-                  {.port = port,
-                   .controller_port = controller_port(port),
-                   .set = all.front().settings.set,
-                   .controller = false}};
+                  std::move(settings)};
 }
 
 base::Result<Common> client_options(const std::vector<Member>& all, Common common) {
@@ -125,11 +142,35 @@ std::string voters(const std::vector<Member>& all) {
 uint16_t controller_port(uint16_t kafka_port) { return port_beside(kafka_port, 10'000); }
 
 std::string http_address(const LaunchSettings& settings) {
-    std::string out = address(http_port(settings.port));
-    constexpr std::string_view option = "http.listener=";
-    for (const std::string& one : settings.set)
-        if (one.starts_with(option)) out = one.substr(option.size());
-    return out;
+    return overridden(settings, "http.listener", address(http_port(settings.port)));
+}
+
+uint16_t free_registry_port(const LaunchSettings& settings) {
+    if (const auto last = settings.registry_port; last && (*last == 0 || port_is_free(*last).ok()))
+        return *last;
+    constexpr int apart = 9092 - 8081, first_unprivileged = 1024, step = 100, tries = 10;
+    const int first =
+        settings.port - apart >= first_unprivileged ? settings.port - apart : settings.port + apart;
+    for (int i = 0; i < tries; ++i)
+        if (const auto port = static_cast<uint16_t>(first + i * step); port_is_free(port).ok())
+            return port;
+    return 0;
+}
+
+std::string registry_address(const Member& member) {
+    const uint16_t port = member.settings.registry_port.value_or(0);
+    const std::string scheme =
+        Security(member.folder.cluster_path()).is_enabled() ? "https://" : "";
+    return overridden(member.settings, "schema.registry.listener",
+                      port == 0 ? "" : scheme + address(port));
+}
+
+std::string local_url(std::string address) {
+    if (address.empty()) return address;
+    if (address.find("://") == std::string::npos) address.insert(0, "http://");
+    return absl::StrReplaceAll(address, {{"//:", "//localhost:"},
+                                         {"//0.0.0.0:", "//localhost:"},
+                                         {"//127.0.0.1:", "//localhost:"}});
 }
 
 base::Status can_start(const std::vector<Member>& starting) {

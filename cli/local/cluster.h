@@ -35,6 +35,13 @@ uint16_t controller_port(uint16_t kafka_port);
 /// Where it tells of health and metrics: HOST:PORT, 552 above the Kafka port (or below, likewise)
 /// if its options don't say otherwise. Empty: nowhere.
 std::string http_address(const LaunchSettings&);
+/// Chooses a free port for its schema registry: the one of last time, or 1,011 below the Kafka port
+/// (8081 for 9092), or that plus a multiple of 100. Keeps 0, and yields 0 if all are taken.
+uint16_t free_registry_port(const LaunchSettings&);
+/// Its schema.registry.listener. Empty: none.
+std::string registry_address(const Member&);
+/// The URL at which a client on this machine reaches such an address; empty if that is.
+std::string local_url(std::string address);
 
 /// kAlreadyExists: one of them runs, or a port that one of them needs is taken.
 base::Status can_start(const std::vector<Member>& starting);

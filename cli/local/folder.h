@@ -17,6 +17,8 @@ struct LaunchSettings {
     uint16_t controller_port = 0;  // of the gRPC listener there; 0: none
     std::vector<std::string> set;  // key=value, over server.properties
     bool controller = true;        // false: process.roles=broker, and not among the voters
+    /// Of the schema registry; 0: none. Unset if none was chosen yet, which starts it without one.
+    std::optional<uint16_t> registry_port = std::nullopt;
 };
 
 /// What `moldau local` keeps of one broker: DIR/broker-ID with

@@ -6,7 +6,6 @@
 #include <map>
 #include <utility>
 
-#include "absl/strings/str_replace.h"
 #include "cli/client/profile.h"
 #include "cli/local/faults.h"
 #include "cli/local/security.h"
@@ -24,17 +23,6 @@ std::string own_name() {
     const fs::path self = fs::read_symlink("/proc/self/exe", error);
     const fs::path near = fs::proximate(self, error);
     return error || near.begin() == near.end() || *near.begin() == ".." ? self : near;
-}
-
-/// Empty if the broker has no HTTP listener.
-std::string console_url(const LaunchSettings& settings) {
-    std::string url = http_address(settings);
-    if (url.empty()) return url;
-    if (url.find("://") == std::string::npos) url.insert(0, "http://");
-    return absl::StrReplaceAll(url, {{"//:", "//localhost:"},
-                                     {"//0.0.0.0:", "//localhost:"},
-                                     {"//127.0.0.1:", "//localhost:"}}) +
-           "/console/";
 }
 
 }  // namespace
@@ -98,8 +86,13 @@ void Foreground::tell_ready() const {
         security.is_enabled() ? " --command-config " + security.client_path() : std::string();
     std::printf("ready\n  bootstrap  %s\n", bootstrap.c_str());
     if (!grpc.empty()) std::printf("  grpc       %s\n", grpc.c_str());
-    if (const std::string url = console_url(all_.front().settings); !url.empty())
-        std::printf("  console    %s\n", url.c_str());
+    if (const std::string url = local_url(http_address(all_.front().settings)); !url.empty())
+        std::printf("  console    %s/console/\n", url.c_str());
+    std::string registry;
+    for (const Member& one : all_)
+        if (const std::string url = local_url(registry_address(one)); !url.empty())
+            registry += (registry.empty() ? "" : ",") + url;
+    if (!registry.empty()) std::printf("  registry   %s\n", registry.c_str());
     std::printf("  data       %s\n  try        %s produce test -b %s%s\n", path_.c_str(),
                 self.c_str(), bootstrap.c_str(), config.c_str());
     if (detach_) std::printf("  stop       %s local stop --dir %s\n", self.c_str(), path_.c_str());

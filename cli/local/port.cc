@@ -68,7 +68,7 @@ std::string holder(uint16_t port) {
 
 }  // namespace
 
-base::Status port_is_free(uint16_t port) {
+base::Status port_is_free(uint16_t port, const char* option) {
     const int descriptor = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (descriptor < 0)
         return base::internal(std::string("can't make a socket: ") + std::strerror(errno));
@@ -86,7 +86,7 @@ base::Status port_is_free(uint16_t port) {
     if (error != EADDRINUSE) return base::internal(where + ": " + std::strerror(error));
     const std::string who = holder(port);
     return base::already_exists(where + " is taken" + (who.empty() ? "" : " by " + who) +
-                                "\nStop that, or choose another port with --port.");
+                                "\nStop that, or choose another port with " + option + ".");
 }
 
 }  // namespace cli::local

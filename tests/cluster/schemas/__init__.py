@@ -1,0 +1,1 @@
+"""The gRPC API and Moldau's own clients."""
