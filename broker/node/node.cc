@@ -225,6 +225,8 @@ void Node::Parts::open_registry() {
     registry =
         std::make_unique<schemas::Service>(settings, first.shard, *registry_log, first.audit);
     services->schema_registry = registry.get();
+    schema_validator = std::make_unique<SchemaValidator>(shards->count(), *registry);
+    services->schema_validator = schema_validator.get();
 }
 
 void Node::Parts::open_share_leaders() {

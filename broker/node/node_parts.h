@@ -26,6 +26,7 @@
 #include "broker/replicas/metadata_follower.h"
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
+#include "broker/requests/schema_validator.h"
 #include "broker/requests/share_state_links.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/rpc/audit_writer.h"
@@ -123,6 +124,7 @@ class Node::Parts {
     std::unique_ptr<share::Leaders> share_leaders;
     std::unique_ptr<schemas::TopicLog> registry_log;
     std::unique_ptr<schemas::Service> registry;
+    std::unique_ptr<SchemaValidator> schema_validator;
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
