@@ -56,6 +56,9 @@ void Comparison::compare_combined(Shape w, Shape r) {
     const std::vector<Shape> written = parts_of(w);
     const std::vector<Shape> read = parts_of(r);
     if (!proceed(written.size() + read.size())) return;
+    // Such as an enum of strings that becomes nullable.
+    for (const Shape branch : read)
+        if (w.is_product() && r.is_sum() && branch.is_product() && fits(w, branch)) return;
     if (!combines_as_widely(w, written.size(), r, read.size()))
         return fail_kinds("COMBINED_TYPE_CHANGED", w, r);
     match_parts(written, read, r.is_product() || (w.is_product() && written.size() > read.size()));
@@ -88,12 +91,12 @@ void Comparison::match_parts(const std::vector<Shape>& w, const std::vector<Shap
             continue;
         std::string_view rule = of_reader ? "PRODUCT_TYPE_EXTENDED" : "SUM_TYPE_NARROWED";
         if (sources.size() <= targets.size()) rule = "COMBINED_TYPE_SUBSCHEMAS_CHANGED";
-        const std::string part = "number " + std::to_string(i + 1) + ", " + shape_name(sources[i]);
+        const std::string part = std::to_string(i + 1) + " (" + shape_name(sources[i]) + ")";
         if (of_reader)
-            fail(rule, "", "{0} has a condition ({2}) that {1} lacks",
+            fail(rule, "", "condition {2} of {0} has no match in {1}",
                  {"remove that condition", "keep that condition"}, part);
         else
-            fail(rule, "", "{1} has an alternative ({2}) that {0} lacks",
+            fail(rule, "", "alternative {2} of {1} has no match in {0}",
                  {"keep that alternative", "remove that alternative"}, part);
     }
 }

@@ -121,7 +121,9 @@ void Comparison::fail_kinds(std::string_view rule, Shape w, Shape r) {
     failed_ = true;
     if (!explaining_) return;
     fail(rule, "", fmt::format("{{0}} expects {}, but {{1}} has {}", shape_name(r), shape_name(w)),
-         {"keep the old definition, alone or as a branch of \"anyOf\"", "keep the old definition"});
+         {w.is_sum() ? "keep all old alternatives, in an \"anyOf\""
+                     : "keep the old definition, alone or as a branch of \"anyOf\"",
+          "keep the old definition"});
 }
 
 }  // namespace registry::json_schema

@@ -181,6 +181,8 @@ TEST(JsonCompatibility, Combinators) {
         {"{'type':'string','enum':['a']}", "{'type':'string'}", "", "TYPE_CHANGED $"},
         {"{'type':'string','enum':['a']}", "{'type':'string','enum':['a','b']}", "",
          "ENUM_ARRAY_NARROWED $"},
+        {"{'type':'string','enum':['a']}", "{'anyOf':[{'const':1},{'type':'string','enum':['a']}]}",
+         "", "COMBINED_TYPE_CHANGED $"},
         // The first branch fits both, and must leave the wider one to the second.
         {"{'anyOf':[{'maximum':1},{'maximum':9}]}", "{'anyOf':[{'maximum':9},{'maximum':1}]}", "",
          ""},

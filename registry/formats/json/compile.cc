@@ -85,9 +85,10 @@ class Compiler {
     void read_general(Node& node, const OrderedJson& value) {
         if (is("type")) read_types(node, value);
         if (is("$ref")) read_ref(node, value);
-        // The dynamic scope is not tracked: these act as "$ref".
-        if (is("$recursiveRef", Draft::V2019) || is("$dynamicRef", Draft::V2019))
+        if (is("$recursiveRef", Draft::V2019) || is("$dynamicRef", Draft::V2019)) {
             read_ref(node, value);
+            node.is_ref_ambiguous = value.is_string() && documents_.is_ambiguous(text_of(value));
+        }
         if (is("const", Draft::V6)) created(node.constant).insert(value_key(value));
         if (is("connect.type"))
             node.is_connect_bytes = value.is_string() && text_of(value) == "bytes";

@@ -158,6 +158,8 @@ base::Status Documents::identify(const OrderedJson& schema, Place& place) {
     if (resources_.size() > kMaxResources)
         return base::exhausted(
             fmt::format("more than {} parts of the schema have their own \"$id\"", kMaxResources));
+    if (find_member(schema, "$dynamicAnchor") || find_member(schema, "$recursiveAnchor"))
+        ++dynamic_anchors_[string_member(schema, "$dynamicAnchor")];
     for (const std::string_view anchor : {fragment_of(id), string_member(schema, "$anchor"),
                                           string_member(schema, "$dynamicAnchor")})
         if (!anchor.empty()) place.resource->anchors.emplace(anchor, &schema);
@@ -205,6 +207,11 @@ const OrderedJson* Documents::find(const OrderedJson& object, std::string_view r
         if (!target) break;
     }
     return target;
+}
+
+bool Documents::is_ambiguous(std::string_view dynamic_ref) const {
+    const auto declared = dynamic_anchors_.find(fragment_of(dynamic_ref));
+    return declared != dynamic_anchors_.end() && declared->second > 1;
 }
 
 Draft Documents::draft_of(const OrderedJson& object) const {

@@ -24,6 +24,9 @@ class Documents {
     /// The target of the `$ref` in `object`, or null.
     const OrderedJson* find(const OrderedJson& object, std::string_view ref);
 
+    /// Whether the target of this `$dynamicRef` or `$recursiveRef` depends on the path to it.
+    bool is_ambiguous(std::string_view dynamic_ref) const;
+
     /// These take an object of a document that was added.
     Draft draft_of(const OrderedJson& object) const;
     bool is_in_reference(const OrderedJson& object) const;
@@ -57,6 +60,8 @@ class Documents {
     std::deque<Resource> resources_;
     std::map<std::string_view, const Resource*> by_name_;
     std::map<std::string, const Resource*> by_uri_;
+    /// How often each name is declared. That of a `$recursiveAnchor` is empty.
+    std::map<std::string_view, size_t> dynamic_anchors_;
     /// Of every object and array.
     std::map<const OrderedJson*, Place> places_;
     /// Of the objects that a JSON pointer has passed through.

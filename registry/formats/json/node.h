@@ -95,6 +95,8 @@ struct Node {
     bool has_default = false;
     /// `"connect.type": "bytes"`, by which Kafka Connect marks a decimal of either JSON type.
     bool is_connect_bytes = false;
+    /// A dynamic reference with several possible targets, of which `ref` is the nearest.
+    bool is_ref_ambiguous = false;
     /// A chain of these ends within kMaxRefChain nodes.
     const Node* ref = nullptr;
     /// A `$ref` to a meta-schema, or to a document that another registry has fetched.

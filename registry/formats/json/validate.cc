@@ -111,6 +111,10 @@ class Validator {
             return stop(base::invalid(fmt::format(
                 "the record can't be checked: the schema refers to {}, which is not registered",
                 quoted_name(text_of(*node.unresolved_ref)))));
+        if (node.is_ref_ambiguous)
+            return stop(
+                base::invalid("the record can't be checked: a \"$dynamicRef\" or \"$recursiveRef\" "
+                              "has several possible targets; use \"$ref\" in the schema"));
         const Type type = type_of(value);
         const uint32_t types = bit(type) | (type == Type::Integer ? bit(Type::Number) : 0);
         if (node.types && !(node.types & types))

@@ -104,6 +104,14 @@ TEST(JsonValidation, APatternThatCannotRunGivesNoVerdict) {
     }
 }
 
+TEST(JsonValidation, ADynamicReferenceWithSeveralTargetsGivesNoVerdict) {
+    const SchemaPtr schema =
+        parsed(in_2020("'$ref':'list','x':{'$dynamicAnchor':'item','type':'null'}"),
+               {{"list", "{'items':{'$dynamicRef':'#item'},'x':{'$dynamicAnchor':'item'}}"}});
+    EXPECT_EQ(violation(schema, "[]"), "");
+    EXPECT_THAT(violation(schema, "[1]"), HasSubstr("several possible targets"));
+}
+
 TEST(JsonValidation, PatternsShareALimitOnMemory) {
     const SchemaPtr schema =
         parsed("{'properties':{" + repeated(600, "'p{0}':{{'pattern':'{0}'}}") + "}}");
