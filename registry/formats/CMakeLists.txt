@@ -3,9 +3,9 @@ moldau_library(schema SOURCES json_text.cc schema.cc DEPS base fmt::fmt nlohmann
 
 add_subdirectory(avro)
 
-# PROTOBUF
+add_subdirectory(protobuf)
 
 add_subdirectory(json)
 
 # parse_schema(), with all formats.
-moldau_library(schema_formats COLD parse.cc DEPS schema schema_avro schema_json)
+moldau_library(schema_formats COLD parse.cc DEPS schema schema_avro schema_json schema_protobuf)

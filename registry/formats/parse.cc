@@ -4,6 +4,7 @@
 
 #include "registry/formats/avro/avro.h"
 #include "registry/formats/json/json_schema.h"
+#include "registry/formats/protobuf/protobuf.h"
 #include "registry/formats/schema.h"
 
 namespace registry {
@@ -27,7 +28,7 @@ base::Result<SchemaPtr> parse_format(SchemaType type, const SchemaSource& source
     RETURN_IF_ERROR(check_source_size(source, limits));
     if (type == SchemaType::Avro) return parse_avro(source, limits);
 
-    // PROTOBUF
+    if (type == SchemaType::Protobuf) return parse_protobuf(source, limits);
 
     if (type == SchemaType::Json) return parse_json_schema(source, limits);
 

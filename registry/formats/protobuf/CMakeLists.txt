@@ -1,0 +1,5 @@
+moldau_library(schema_protobuf
+    SOURCES record.cc
+    COLD bounds.cc builtins.cc compatibility.cc from_json.cc linker.cc normalize.cc options.cc parser.cc printer.cc
+         protobuf.cc to_json.cc
+    DEPS schema protobuf::libprotobuf absl::strings)

@@ -1,0 +1,242 @@
+#include "registry/formats/protobuf/compatibility.h"
+
+#include <fmt/core.h>
+
+#include <deque>
+#include <set>
+#include <utility>
+
+namespace registry::protobuf {
+namespace {
+
+using Field = pb::FieldDescriptor;
+
+/// The same type for all types whose encodings are interchangeable.
+Field::Type encoding_of(const Field& field) {
+    switch (field.type()) {
+        case Field::TYPE_INT64:
+        case Field::TYPE_UINT32:
+        case Field::TYPE_UINT64:
+        case Field::TYPE_BOOL:
+        case Field::TYPE_ENUM:
+            return Field::TYPE_INT32;
+        case Field::TYPE_SINT64:
+            return Field::TYPE_SINT32;
+        case Field::TYPE_SFIXED32:
+            return Field::TYPE_FIXED32;
+        case Field::TYPE_SFIXED64:
+            return Field::TYPE_FIXED64;
+        case Field::TYPE_BYTES:
+            return Field::TYPE_STRING;
+        default:
+            return field.type();
+    }
+}
+
+/// The full name without the package.
+std::string local_name(const pb::Descriptor& type) {
+    const std::string& package = type.file()->package();
+    return type.full_name().substr(package.empty() ? 0 : package.size() + 1);
+}
+
+std::string field_path(const Field& field) {
+    return local_name(*field.containing_type()) + "." + field.name();
+}
+
+std::string type_in_words(const Field& field) {
+    if (field.is_map())
+        return fmt::format("map<{}, {}>", type_in_words(*field.message_type()->map_key()),
+                           type_in_words(*field.message_type()->map_value()));
+    if (field.type() == Field::TYPE_GROUP) return "group " + field.message_type()->name();
+    if (field.message_type() != nullptr) return field.message_type()->full_name();
+    return field.enum_type() != nullptr ? field.enum_type()->full_name() : field.type_name();
+}
+
+std::string_view label_in_words(const Field& field) {
+    if (field.is_repeated()) return "repeated";
+    if (field.is_required()) return "required";
+    return field.has_optional_keyword() ? "optional" : "singular";
+}
+
+class FileComparison {
+  public:
+    FileComparison(const CompareOptions& options, Budget& budget)
+        : options_(options), budget_(budget) {}
+
+    base::Result<Incompatibilities> run(const pb::FileDescriptor& reader,
+                                        const pb::FileDescriptor& writer) {
+        if (reader.package() != writer.package())
+            report_change("PACKAGE_CHANGED", "package", "the package",
+                          fmt::format("\"{}\"", reader.package()),
+                          fmt::format("\"{}\"", writer.package()),
+                          "keep the package, or use another subject");
+        for (int i = 0; i < writer.message_type_count() && proceed(); ++i) {
+            const pb::Descriptor& type = *writer.message_type(i);
+            pair_messages(reader.FindMessageTypeByName(type.name()), type);
+        }
+        // A queue, because a chain of message fields can be longer than the stack allows.
+        for (; !pending_.empty() && proceed(); pending_.pop_front())
+            compare_messages(*pending_.front().first, *pending_.front().second);
+        if (budget_.exhausted()) return budget_.error();
+        return std::move(found_);
+    }
+
+  private:
+    using MessagePair = std::pair<const pb::Descriptor*, const pb::Descriptor*>;
+
+    void pair_messages(const pb::Descriptor* reader, const pb::Descriptor& writer) {
+        if (reader == nullptr)
+            report("MESSAGE_REMOVED", local_name(writer),
+                   options_.reader_is_new ? "the new schema removes this message"
+                                          : "the old schema lacks this message",
+                   options_.reader_is_new
+                       ? "keep it, even if no field uses it"
+                       : "define it in an imported schema, or use BACKWARD compatibility");
+        else if (reader != &writer && seen_.emplace(reader, &writer).second)
+            pending_.emplace_back(reader, &writer);
+    }
+
+    void compare_messages(const pb::Descriptor& reader, const pb::Descriptor& writer) {
+        for (int i = 0; i < writer.field_count() && proceed(); ++i) {
+            const Field& written = *writer.field(i);
+            const Field* read = reader.FindFieldByNumber(written.number());
+            if (read != nullptr) compare_fields(*read, written);
+            else if (written.is_required())
+                report_required("REQUIRED_FIELD_REMOVED", written, false);
+        }
+        for (int i = 0; i < reader.field_count() && proceed(); ++i) {
+            const Field& read = *reader.field(i);
+            if (read.is_required() && writer.FindFieldByNumber(read.number()) == nullptr)
+                report_required("REQUIRED_FIELD_ADDED", read, true);
+        }
+        for (int i = 0; i < reader.real_oneof_decl_count() && proceed(); ++i) {
+            check_moved_fields(*reader.oneof_decl(i), writer);
+            check_removed_fields(*reader.oneof_decl(i), writer);
+        }
+        for (int i = 0; i < writer.nested_type_count() && proceed(); ++i) {
+            const pb::Descriptor& type = *writer.nested_type(i);
+            if (!type.options().map_entry())
+                pair_messages(reader.FindNestedTypeByName(type.name()), type);
+        }
+    }
+
+    void compare_fields(const Field& reader, const Field& writer) {
+        const auto report_field = [&](std::string_view rule, std::string_view in_reader,
+                                      std::string_view in_writer, std::string_view property) {
+            report_change(
+                rule, field_path(options_.reader_is_new ? reader : writer),
+                fmt::format("field {}", reader.number()), in_reader, in_writer,
+                fmt::format("keep its {}, or add a field with a new number instead", property));
+        };
+        if (const std::string_view rule = compare_types(reader, writer); !rule.empty())
+            report_field(rule, type_in_words(reader), type_in_words(writer), "type");
+        else if (const std::string_view label_rule = compare_labels(reader, writer);
+                 !label_rule.empty())
+            report_field(label_rule, label_in_words(reader), label_in_words(writer), "label");
+    }
+
+    /// These return the rule that the change breaks, if any.
+    std::string_view compare_types(const Field& reader, const Field& writer) {
+        const pb::Descriptor* read = reader.message_type();
+        const pb::Descriptor* written = writer.message_type();
+        if (read == nullptr && written == nullptr)
+            return encoding_of(reader) == encoding_of(writer) ? "" : "FIELD_SCALAR_KIND_CHANGED";
+        if (reader.type() != writer.type() || reader.is_map() != writer.is_map())
+            return "FIELD_KIND_CHANGED";
+        if (reader.is_map()) {
+            const std::string_view rule = compare_types(*read->map_key(), *written->map_key());
+            return rule.empty() ? compare_types(*read->map_value(), *written->map_value()) : rule;
+        }
+        if (local_name(*read) != local_name(*written)) return "FIELD_NAMED_TYPE_CHANGED";
+        pair_messages(read, *written);
+        return "";
+    }
+
+    static std::string_view compare_labels(const Field& reader, const Field& writer) {
+        if (reader.label() == writer.label()) return "";
+        if (reader.is_required()) return "REQUIRED_FIELD_ADDED";
+        return Field::IsTypePackable(reader.type()) ? "FIELD_NUMERIC_LABEL_CHANGED" : "";
+    }
+
+    /// A reader keeps only one field of a oneof, so the writer must not be able to set two.
+    void check_moved_fields(const pb::OneofDescriptor& oneof, const pb::Descriptor& writer) {
+        const Field* moved = nullptr;
+        const Field* existing = nullptr;
+        for (int i = 0; i < oneof.field_count() && proceed(); ++i) {
+            const Field& field = *oneof.field(i);
+            const Field* written = writer.FindFieldByNumber(field.number());
+            if (written == nullptr) continue;
+            if (written->real_containing_oneof() != nullptr) existing = &field;
+            else if (moved == nullptr) moved = &field;
+            else return report_oneof("MULTIPLE_FIELDS_MOVED_TO_ONEOF", field, *moved);
+        }
+        if (moved != nullptr && existing != nullptr)
+            report_oneof("FIELD_MOVED_TO_EXISTING_ONEOF", *moved, *existing);
+    }
+
+    void check_removed_fields(const pb::OneofDescriptor& oneof, const pb::Descriptor& writer) {
+        const pb::OneofDescriptor* written = writer.FindOneofByName(oneof.name());
+        if (written == nullptr || written->is_synthetic()) return;
+        for (int i = 0; i < written->field_count() && proceed(); ++i) {
+            const Field& field = *written->field(i);
+            const Field* read = oneof.containing_type()->FindFieldByNumber(field.number());
+            if (read != nullptr && read->containing_oneof() == &oneof) continue;
+            report("ONEOF_FIELD_REMOVED", field_path(field),
+                   fmt::format("the oneof {} has field {} in {}, but not in {}", oneof.name(),
+                               field.number(), options_.writer(), options_.reader()),
+                   options_.reader_is_new
+                       ? "keep it there, and mark it as deprecated"
+                       : "put it outside the oneof, or use BACKWARD compatibility");
+        }
+    }
+
+    void report_oneof(std::string_view rule, const Field& field, const Field& other) {
+        report(rule, field_path(field),
+               fmt::format("{} can set both this field and {}, but {} has them in the oneof {}",
+                           options_.writer(), other.name(), options_.reader(),
+                           field.containing_oneof()->name()),
+               options_.reader_is_new ? "leave it outside the oneof, or use a new number inside it"
+                                      : "keep it in the oneof");
+    }
+
+    void report_required(std::string_view rule, const Field& field, bool in_reader) {
+        const bool added = in_reader == options_.reader_is_new;
+        report(rule, field_path(field),
+               fmt::format("the new schema {} the required field {}", added ? "adds" : "removes",
+                           field.number()),
+               added ? "make it optional" : "keep it");
+    }
+
+    void report_change(std::string_view rule, std::string path, std::string_view subject,
+                       std::string_view in_reader, std::string_view in_writer, std::string remedy) {
+        report(rule, std::move(path),
+               fmt::format("{} was {} and is now {}", subject,
+                           options_.reader_is_new ? in_writer : in_reader,
+                           options_.reader_is_new ? in_reader : in_writer),
+               std::move(remedy));
+    }
+
+    void report(std::string_view rule, std::string path, std::string cause, std::string remedy) {
+        if (found_.size() < kMaxIncompatibilities)
+            found_.push_back(
+                {std::string(rule), std::move(path), std::move(cause), std::move(remedy)});
+    }
+
+    bool proceed() { return found_.size() < kMaxIncompatibilities && budget_.spend(); }
+
+    const CompareOptions& options_;
+    Budget& budget_;
+    std::set<MessagePair> seen_;
+    std::deque<MessagePair> pending_;
+    Incompatibilities found_;
+};
+
+}  // namespace
+
+base::Result<Incompatibilities> compare_files(const pb::FileDescriptor& reader,
+                                              const pb::FileDescriptor& writer,
+                                              const CompareOptions& options, Budget& budget) {
+    return FileComparison(options, budget).run(reader, writer);
+}
+
+}  // namespace registry::protobuf

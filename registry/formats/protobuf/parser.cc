@@ -1,0 +1,92 @@
+#include "registry/formats/protobuf/parser.h"
+
+#include <fmt/core.h>
+#include <google/protobuf/compiler/parser.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+
+#include <optional>
+
+#include "absl/strings/escaping.h"
+#include "registry/formats/protobuf/bounds.h"
+#include "registry/formats/protobuf/options.h"
+#include "registry/formats/protobuf/printer.h"
+
+namespace registry::protobuf {
+namespace {
+
+/// Ends the input at the first error, because the parser's recovery from errors can recurse deeper
+/// than the text nests.
+class TextUntilError : public pb::io::CopyingInputStream, public pb::io::ErrorCollector {
+  public:
+    static constexpr int kBlockBytes = 256;
+
+    explicit TextUntilError(std::string_view text) : remaining_(text) {}
+
+    int Read(void* buffer, int size) override {
+        const size_t copied = remaining_.copy(static_cast<char*>(buffer), size);
+        remaining_.remove_prefix(copied);
+        return static_cast<int>(copied);
+    }
+
+    void AddError(int line, pb::io::ColumnNumber column, const std::string& message) override {
+        remaining_ = "";
+        status_.Update(base::invalid(
+            fmt::format("line {}, column {}: {}", line + 1, column + 1, excerpt(message))));
+    }
+
+    const base::Status& status() const { return status_; }
+
+  private:
+    std::string_view remaining_;
+    base::Status status_;
+};
+
+base::Result<pb::FileDescriptorProto> parse_text(std::string_view text, const Limits& limits) {
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+    if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+    RETURN_IF_ERROR(check_tokens(text, limits));
+    TextUntilError source(text);
+    pb::io::CopyingInputStreamAdaptor input(&source, TextUntilError::kBlockBytes);
+    pb::io::Tokenizer tokenizer(&input, &source);
+    pb::compiler::Parser parser;
+    parser.RecordErrorsTo(&source);
+    pb::FileDescriptorProto file;
+    const bool parsed = parser.Parse(&tokenizer, &file);
+    RETURN_IF_ERROR(source.status());
+    if (!parsed) return base::invalid("the text is not a Protobuf schema");
+    return file;
+}
+
+/// A .proto text is never base64, as each statement has a semicolon or a brace.
+std::optional<pb::FileDescriptorProto> decode_descriptor(std::string_view text) {
+    std::string bytes;
+    pb::FileDescriptorProto file;
+    if (!absl::Base64Unescape({text.data(), text.size()}, &bytes) || !file.ParseFromString(bytes))
+        return std::nullopt;
+    return file;
+}
+
+base::Result<std::string> descriptor_text(pb::FileDescriptorProto file, Budget budget) {
+    if (file.syntax() == "editions")
+        return base::invalid("editions are not supported; use syntax proto2 or proto3");
+    RETURN_IF_ERROR(check_declarations(file, budget));
+    file.clear_source_code_info();
+    for_each_options(file, uninterpret_options);
+    return print_file(file, KeyOrder::AsParsed);
+}
+
+}  // namespace
+
+base::Result<pb::FileDescriptorProto> parse_file(std::string_view text, const Limits& limits,
+                                                 Budget& budget) {
+    std::string printed;
+    if (auto descriptor = decode_descriptor(text)) {
+        ASSIGN_OR_RETURN(printed, descriptor_text(*std::move(descriptor), budget));
+        text = printed;
+    }
+    ASSIGN_OR_RETURN(pb::FileDescriptorProto file, parse_text(text, limits));
+    RETURN_IF_ERROR(check_declarations(file, budget));
+    return file;
+}
+
+}  // namespace registry::protobuf

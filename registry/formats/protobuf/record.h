@@ -1,0 +1,76 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/protobuf.h"
+#include "base/status.h"
+#include "registry/formats/protobuf/library.h"
+
+/// Records are read in place. libprotobuf's DynamicMessage would allocate room for all declared
+/// fields of each message, which lets a small record of a wide schema exhaust the memory.
+namespace registry::protobuf {
+
+/// Takes the message indexes from the front of `payload`, and returns the type that they select.
+base::Result<const pb::Descriptor*> take_message_indexes(const pb::FileDescriptor& file,
+                                                         base::View& payload);
+void put_message_indexes(base::Bytes& out, const pb::Descriptor& type);
+
+/// One value in the encoding.
+struct WireValue {
+    /// A varint, or the bits of a fixed-size number.
+    uint64_t number = 0;
+    /// The content of a string, a message, a group, or packed numbers.
+    base::View bytes;
+    bool packed = false;
+};
+
+/// Iterates over the occurrences of known fields and extensions in a message.
+class KnownFields {
+  public:
+    KnownFields(const pb::Descriptor& type, base::View message)
+        : type_(type), message_(message), reader_(message) {}
+
+    /// False at the end, and at the first error.
+    bool next();
+    const base::Status& status() const { return status_; }
+
+    const pb::FieldDescriptor& field() const { return *field_; }
+    const WireValue& value() const { return value_; }
+
+  private:
+    bool read_value(base::View encoded);
+
+    const pb::Descriptor& type_;
+    base::View message_;
+    base::FieldReader reader_;
+    const pb::FieldDescriptor* field_ = nullptr;
+    WireValue value_;
+    base::Status status_;
+};
+
+/// Takes the next of `field`'s packed numbers. False if it is cut short.
+bool take_packed(const pb::FieldDescriptor& field, base::View& packed, uint64_t& number);
+
+/// Checks that libprotobuf would parse a message, and that each known field has its declared wire
+/// type. Unknown fields are allowed.
+class RecordValidator {
+  public:
+    /// For the types of `file` and of its imports.
+    explicit RecordValidator(const pb::FileDescriptor& file);
+
+    base::Status validate(const pb::Descriptor& type, base::View message, size_t depth = 1) const;
+
+  private:
+    void add_required_fields(const pb::Descriptor& type);
+    base::Status validate_value(const pb::FieldDescriptor& field, const WireValue& value,
+                                size_t depth) const;
+
+    /// Only of the types that have any.
+    std::map<const pb::Descriptor*, std::vector<const pb::FieldDescriptor*>> required_;
+};
+
+base::Status record_depth_error();
+
+}  // namespace registry::protobuf
