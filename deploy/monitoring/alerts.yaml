@@ -236,3 +236,14 @@ groups:
         annotations:
           summary: "{{ $value }} replicas should leave their brokers, but the balancer can't move them"
           runbook_url: docs/runbooks/alerts.md#moldaubalancerstalled
+
+      # Clients cache schemas, so that only those that start or meet a new schema notice.
+      - alert: MoldauSchemaRegistryFails
+        expr: |-
+          sum by (namespace, job, instance) (increase(moldau_schema_registry_requests_total{result="failed"}[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The schema registry on {{ $labels.instance }} keeps failing requests"
+          runbook_url: docs/runbooks/alerts.md#moldauschemaregistryfails

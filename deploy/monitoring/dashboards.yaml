@@ -94,6 +94,15 @@ moldau-overview:
       queries:
         "{{instance}} partitions": kafka_server_replicamanager_partitioncount{JOB}
         "{{instance}} leaders": kafka_server_replicamanager_leadercount{JOB}
+    - title: Schema registry, requests
+      about: Rejected requests (HTTP 4xx) include the look-ups of schemas that are not registered yet.
+      unit: reqps
+      queries:
+        "{{result}}": sum by (result) (rate(moldau_schema_registry_requests_total{JOB}[$__rate_interval]))
+    - title: Schema registry, contents
+      queries:
+        subjects: max(moldau_schema_registry_subjects{JOB})
+        schemas: max(moldau_schema_registry_schemas{JOB})
 
 moldau-failover:
   title: Moldau / Failover

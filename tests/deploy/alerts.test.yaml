@@ -414,3 +414,18 @@ tests:
         eval_time: 15m
         exp_samples: [{labels: '{alertname="MoldauNodeDown", job="early"}', value: 1}]
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 80m}
+
+  - name: a schema registry that keeps failing, one that fails during a failover, and one that rejects requests
+    interval: 1m
+    input_series:
+      - series: moldau_schema_registry_requests_total{job="m", instance="0", operation="register", result="failed"}
+        values: 0+2x30
+      - series: moldau_schema_registry_requests_total{job="once", instance="0", operation="register", result="failed"}
+        values: 0x8 9x22
+      - series: moldau_schema_registry_requests_total{job="ok", instance="0", operation="register", result="rejected"}
+        values: 0+2x30
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="MoldauSchemaRegistryFails", job="m"}', value: 1}]

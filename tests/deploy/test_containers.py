@@ -3,6 +3,7 @@
 import contextlib
 import json
 import signal
+import urllib.request
 
 import pytest
 
@@ -15,6 +16,7 @@ from tests.support.builtin_scenarios import READY, REFUSED, short
 MOST_IMAGE_BYTES = 120 << 20
 COMPOSE = DEPLOY / "docker/compose.yaml"
 FAILOVER = DEPLOY / "docker/compose.failover.yaml"
+REGISTRY = DEPLOY / "docker/compose.registry.yaml"
 BOOTSTRAP = "localhost:9092,localhost:9093,localhost:9094"
 
 
@@ -33,7 +35,7 @@ def compose(podman):
     """Three containers that are a healthy cluster."""
     program = python_program("podman-compose")
 
-    def run(*arguments, files=(COMPOSE,)):
+    def run(*arguments, files=(COMPOSE, REGISTRY)):
         return podman.inside(program, *(f"--file={path}" for path in files), *arguments)
 
     run("up", "-d")
@@ -89,6 +91,19 @@ def test_clients_of_this_machine_reach_all_three(podman, compose):
     assert "3/3 brokers" in moldau(podman, "cluster", "status")
 
 
+def registry_call(port, path, body=None):
+    request = urllib.request.Request(f"http://localhost:{port}{path}", body and json.dumps(body).encode(),
+                                     {"Content-Type": "application/json"})
+    with urllib.request.urlopen(request, timeout=60) as response:
+        return json.load(response)
+
+
+def test_all_three_serve_one_schema_registry(podman, compose):
+    registered = podman.call(registry_call, 8081, "/subjects/orders-value/versions", {"schema": '"string"'})
+    for port in (8082, 8083):
+        assert podman.call(registry_call, port, f"/schemas/ids/{registered['id']}")["schema"] == '"string"'
+
+
 def test_health_checks_are_as_compose_says(podman, compose):
     for broker in range(3):
         podman("healthcheck", "run", container(broker))
@@ -132,7 +147,7 @@ def test_a_container_comes_back_with_an_empty_volume(podman, compose):
 
 
 def test_the_client_of_the_failover_example_goes_on(podman, compose):
-    compose("up", "-d", files=(COMPOSE, FAILOVER))
+    compose("up", "-d", files=(COMPOSE, REGISTRY, FAILOVER))
     wait_until(lambda: "acknowledged" in podman("logs", "moldau_client_1"), "it produces")
     podman("kill", container(0))
     podman("start", container(0))

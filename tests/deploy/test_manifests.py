@@ -132,6 +132,9 @@ SAME = {
     "zone": (["rackFromZone=true"], ["rack-zone"]),
     "machine": (["rackFromMachine=true"], ["rack-machine"]),
     "monitoring": (["monitoring=true"], ["monitoring"]),
+    "registry": (["schemaRegistry=true"], ["schema-registry"]),
+    "registry-tls": (["schemaRegistry=true", "tls.secret=moldau-tls"], ["schema-registry", "tls"]),
+    "tls-registry": (["schemaRegistry=true", "tls.secret=moldau-tls"], ["tls", "schema-registry"]),
     "tls": (["tls.secret=moldau-tls", "tls.certManager=true"], ["tls", "cert-manager"]),
     "tls-monitoring": (["tls.secret=moldau-tls", "monitoring=true"], ["monitoring", "tls"]),
     "tls-nodeport": (["tls.secret=moldau-tls", "external.type=NodePort"], ["tls", "external-nodeport"]),
@@ -310,7 +313,7 @@ def test_a_machine_has_an_address_of_either_kind(machine, told):
 @pytest.mark.parametrize("still_open, listeners", [
     ("", ["SASL_SSL"]), ("nodes", ["SASL_SSL"]), ("clients", ["SASL_SSL", "PLAINTEXT"])])
 def test_moldau_takes_the_configuration_of_a_secured_node(still_open, listeners, tmp_path):
-    settings = environment(objects(helm("tls.secret=moldau-tls", f"tls.open={still_open}")))
+    settings = environment(objects(helm("tls.secret=moldau-tls", f"tls.open={still_open}", "schemaRegistry=true")))
     # The secrets, as a pod has them mounted.
     moldau("certificate", "make", "moldau-node", "--host", "localhost", "--dir", tmp_path)
     for name, source in (("tls.key", "moldau-node.pem"), ("tls.crt", "moldau-node.pem"), ("ca.crt", "ca.pem")):
@@ -319,6 +322,16 @@ def test_moldau_takes_the_configuration_of_a_secured_node(still_open, listeners,
     settings = {name: re.sub("^/etc/moldau/(tls|users)", str(tmp_path), value) for name, value in settings.items()}
     checked = moldau("config", "check", "-o", "json", env=settings)
     assert [one["name"] for one in checked.json["listeners"]] == [*listeners, "CONTROLLER"], checked
+
+
+@pytest.mark.parametrize("components, listener", [
+    ([], None), (["tls"], None), (["schema-registry"], "http://:8081"),
+    (["schema-registry", "tls"], "https://:8081"), (["tls", "schema-registry"], "https://:8081")])
+def test_the_schema_registry_is_optional_and_uses_tls_where_clients_log_in(components, listener, tmp_path):
+    text = kustomize(overlay(tmp_path, *(DEPLOY / "kustomize/components" / name for name in components)))
+    found = objects(re.sub(r"moldau-[bcdfghkmt2456789]{10}\b", "moldau", text))
+    assert environment(found).get("MOLDAU_SCHEMA_REGISTRY_LISTENER") == listener
+    assert ("8081" in text) == (listener is not None)
 
 
 def http_schemes(template):

@@ -102,6 +102,7 @@ def live(cluster, prometheus):
                 "sum(kafka_server_replicamanager_underreplicatedpartitions) == 0 and "
                 "max(kafka_controller_kafkacontroller_fencedbrokercount) == 0"), "all is in sync again")
         cluster("consume", "orders", "--share", "workers", "--count", 1)
+        cluster("schema", "list")
     finally:
         for process in (client, member):
             process.send_signal(signal.SIGTERM)

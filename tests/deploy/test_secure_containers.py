@@ -1,6 +1,7 @@
 """The three containers of compose.secure.yaml, set up as described in docs/runbooks/containers.md."""
 
 import ssl
+import urllib.error
 import urllib.request
 
 import pytest
@@ -38,8 +39,8 @@ def start(podman, users):
     (users / "initial.users").write_text("admin=first secret\n", encoding="ascii")
     (users / "client.properties").write_text(
         CLIENT.format(authority="/etc/moldau/tls/ca.pem", user="admin", password="first secret"), encoding="ascii")
-    podman.inside(python_program("podman-compose"), f"--file={DEPLOY / 'docker/compose.secure.yaml'}", "up", "-d",
-                  MOLDAU_USERS=str(users))
+    podman.inside(python_program("podman-compose"), f"--file={DEPLOY / 'docker/compose.secure.yaml'}",
+                  f"--file={DEPLOY / 'docker/compose.secure-registry.yaml'}", "up", "-d", MOLDAU_USERS=str(users))
     for node in map(container, ("moldau-0", "moldau-1", "moldau-2")):
         wait_until(lambda name=node: "ready: node" in podman("logs", name), f"{node} serves")
 
@@ -58,6 +59,8 @@ def test_clients_are_limited_by_their_acls(podman, tmp_path):
     created = podman("exec", node, "moldau", "user", "create", "billing", "--generate")
     podman("cp", f"{node}:/etc/moldau/tls/ca.pem", tmp_path / "ca.pem")
     assert podman.call(https_get, "https://localhost:9644/livez", tmp_path / "ca.pem") == b"ok\n"
+    with pytest.raises(urllib.error.HTTPError, match="401"):
+        podman.call(https_get, "https://localhost:8082/subjects", tmp_path / "ca.pem")
     client = tmp_path / "client.properties"
     client.write_text(CLIENT.format(authority=tmp_path / "ca.pem", user="billing",
                                     password=created.split("password: ")[1].strip()), encoding="ascii")

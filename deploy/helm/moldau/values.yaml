@@ -61,6 +61,9 @@ tls:
 # HOST:PORT. All clients are told this one address, and any broker takes what is another's.
 singleEndpoint: ""
 
+# Every broker serves the schema registry on port 8081, with TLS and authentication if tls.secret is set.
+schemaRegistry: false
+
 # Objects for the Prometheus operator, and dashboards for Grafana's sidecar.
 monitoring: false
 # Where a browser finds the folder docs/ of this version, for the links in alerts:

@@ -64,6 +64,11 @@ all:
 {{- join "," $protocols }},EXTERNAL:{{ $external }},CONTROLLER:{{ $nodes }}
 {{- end }}
 
+{{/* The schema registry uses TLS wherever clients log in. */}}
+{{- define "moldau.registryScheme" -}}
+{{ ternary "https" "http" (ne .Values.tls.secret "") }}
+{{- end }}
+
 {{/* Options of the nodes that follow from other values. */}}
 {{- define "moldau.options" -}}
 KAFKA_NODE_ID: "{ordinal}"

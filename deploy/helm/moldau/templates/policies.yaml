@@ -36,6 +36,9 @@ spec:
         - port: {{ .name }}
         {{- end }}
         - port: http
+        {{- if .Values.schemaRegistry }}
+        - port: schema-registry
+        {{- end }}
         {{- if .Values.external.type }}
         - port: external
         {{- end }}

@@ -17,6 +17,11 @@ spec:
       port: {{ .port }}
       targetPort: {{ .name }}
     {{- end }}
+    {{- if .Values.schemaRegistry }}
+    - name: schema-registry
+      port: 8081
+      targetPort: schema-registry
+    {{- end }}
 ---
 # A name for each pod, also before it is ready.
 apiVersion: v1

@@ -124,6 +124,12 @@ spec:
               value: {{ join "," $listeners }}
             - name: CLIENT_ADDRESSES
               value: {{ join "," $addresses }}
+            - name: REGISTRY_SCHEME
+              value: {{ include "moldau.registryScheme" . }}
+            {{- if .Values.schemaRegistry }}
+            - name: MOLDAU_SCHEMA_REGISTRY_LISTENER
+              value: $(REGISTRY_SCHEME)://:8081
+            {{- end }}
             - name: KAFKA_LISTENERS
               value: $(CLIENT_LISTENERS),{{ if .Values.external.type }}EXTERNAL://:9094,{{ end }}CONTROLLER://:19092
             - name: KAFKA_ADVERTISED_LISTENERS
@@ -141,6 +147,10 @@ spec:
             {{- if .Values.external.type }}
             - name: external
               containerPort: 9094
+            {{- end }}
+            {{- if .Values.schemaRegistry }}
+            - name: schema-registry
+              containerPort: 8081
             {{- end }}
             - name: controller
               containerPort: 19092

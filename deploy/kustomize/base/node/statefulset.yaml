@@ -71,6 +71,9 @@ spec:
               value: PLAINTEXT://:9092
             - name: CLIENT_ADDRESSES
               value: PLAINTEXT://{pod}.moldau-nodes.$(NAMESPACE).svc:9092
+            # For the component schema-registry.
+            - name: REGISTRY_SCHEME
+              value: http
             - name: KAFKA_LISTENERS
               value: $(CLIENT_LISTENERS),CONTROLLER://:19092
             - name: KAFKA_ADVERTISED_LISTENERS

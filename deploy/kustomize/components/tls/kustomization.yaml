@@ -31,6 +31,8 @@ patches:
                     value: SASL_SSL://:9093
                   - name: CLIENT_ADDRESSES
                     value: SASL_SSL://{pod}.moldau-nodes.$(NAMESPACE).svc:9093
+                  - name: REGISTRY_SCHEME
+                    value: https
                   # Not in the ConfigMap: it must change together with the probes.
                   - name: MOLDAU_HTTP_LISTENER
                     value: https://:9644
