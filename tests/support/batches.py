@@ -27,7 +27,7 @@ def record(delta, value, key=None, headers=None):
     """`headers` is the count that is told; none follow."""
     body = b"\0" + varint(0) + varint(delta)
     body += varint(-1) if key is None else varint(len(key)) + key
-    body += varint(len(value)) + value + varint(headers or 0)
+    body += (varint(-1) if value is None else varint(len(value)) + value) + varint(headers or 0)
     return varint(len(body)) + body
 
 

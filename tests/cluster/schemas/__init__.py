@@ -1,1 +1,1 @@
-"""The gRPC API and Moldau's own clients."""
+"""The schema registry, and the validation of records against it."""

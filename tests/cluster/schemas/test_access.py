@@ -14,7 +14,7 @@ from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
 from tests.support.issuer import Issuer
 from tests.support.login import Login
-from tests.support.schema_api import SchemaApi, basic, fixed
+from tests.support.schema_registry import SchemaApi, basic, fixed
 from tests.support.wire import Body, Connection
 
 AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"

@@ -16,7 +16,7 @@ from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls, web
 from tests.support.batches import batch
 from tests.support.cluster_state import ALL, others
-from tests.support.schema_api import SchemaApi, fixed
+from tests.support.schema_registry import SchemaApi, fixed
 
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
 TOPIC = "_schemas"
@@ -43,7 +43,7 @@ def leader_of(cluster: Cluster, to: int = 0) -> int:
 def test_a_change_is_visible_at_every_broker_at_once(trio: Cluster) -> None:
     apis = [SchemaApi(trio, broker) for broker in ALL]
     for n in range(15):
-        schema_id = apis[n % 3].register(f"a%2F{n}", 100 + n)
+        schema_id = apis[n % 3].register(f"a/{n}", 100 + n)
         assert apis[(n + 1) % 3]("GET", f"/schemas/ids/{schema_id}")[0] == 200
         assert apis[(n + 2) % 3]("DELETE", f"/subjects/a%2F{n}") == (200, [1])
         assert apis[n % 3]("GET", f"/subjects/a%2F{n}/versions")[0] == 404
