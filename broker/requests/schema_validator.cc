@@ -155,7 +155,7 @@ void SchemaValidator::finish(const PendingPtr& pending,
     const OrderKey& key = pending->request.order;
     pending->is_decided = true;
     pending->refusal = std::move(refusal);
-    // The queue is looked up anew each time, because a callback may validate another batch.
+    // The queue is looked up again each time, because a callback may validate another batch.
     for (auto found = queues.find(key); found != queues.end() && found->second.front()->is_decided;
          found = queues.find(key)) {
         auto& queue = found->second;
