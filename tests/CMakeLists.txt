@@ -2,6 +2,7 @@ add_subdirectory(node)
 add_subdirectory(replication)
 add_subdirectory(fuzz)
 add_subdirectory(lab)
+add_subdirectory(programs/avro_library)
 
 # Preloaded into brokers by tests of whole processes. Like the lab's shims, it uses no sanitizer.
 add_library(moldau_sleep_shim SHARED shims/sleep_shim.cc)

@@ -9,3 +9,5 @@ add_subdirectory(json)
 
 # parse_schema(), with all formats.
 moldau_library(schema_formats COLD parse.cc DEPS schema schema_avro schema_json schema_protobuf)
+
+moldau_test(schema_formats_test SOURCES json_text_test.cc schema_test.cc DEPS schema_formats)

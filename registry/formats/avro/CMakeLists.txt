@@ -2,3 +2,7 @@ moldau_library(schema_avro
     SOURCES decoder.cc types.cc
     COLD avro.cc compatibility.cc defaults.cc encoder.cc messages.cc parser.cc printer.cc
     DEPS schema)
+
+moldau_test(schema_avro_test
+    SOURCES compatibility_test.cc parser_test.cc printer_test.cc records_test.cc
+    DEPS schema_avro)

@@ -235,7 +235,7 @@ class Parser {
         return strings;
     }
 
-    /// Without repetitions. An alias may be an invalid name: that is how such a name is repaired.
+    /// Without repetitions.
     static base::Result<std::vector<std::string_view>> parse_aliases(const OrderedJson& json,
                                                                      const Scope& scope) {
         const OrderedJson* list = attribute(json, "aliases");
@@ -248,13 +248,15 @@ class Parser {
         return aliases;
     }
 
-    static base::Status parse_type_aliases(const OrderedJson& json, Type& type,
-                                           const Scope& scope) {
+    /// The specification allows any alias, but Java could not parse a type with an invalid one.
+    base::Status parse_type_aliases(const OrderedJson& json, Type& type, const Scope& scope) const {
         ASSIGN_OR_RETURN(const auto aliases, parse_aliases(json, scope));
         std::set<Name> seen;
-        for (const std::string_view text : aliases)
-            if (const Name alias = Name::parse(text, type.name.space); seen.insert(alias).second)
-                type.aliases.push_back(alias);
+        for (const std::string_view text : aliases) {
+            const Name alias = Name::parse(text, type.name.space);
+            RETURN_IF_ERROR(check_name("alias", alias.simple, scope));
+            if (seen.insert(alias).second) type.aliases.push_back(alias);
+        }
         return base::ok();
     }
 

@@ -1,0 +1,89 @@
+// Any schema is either parsed or rejected with a message, and so is any record of it. An input is
+// a letter for the type (A, P or J) and four parts with NULs between them: a schema, a second
+// schema, a record as JSON, and a payload.
+#include <algorithm>
+#include <array>
+
+#include "base/check.h"
+#include "base/utf8.h"
+#include "registry/formats/schema.h"
+
+namespace {
+
+using namespace registry;
+
+constexpr Limits kFuzzLimits{.max_bytes = size_t{64} << 10};
+
+bool succeeded(const base::Status& status) {
+    CHECK(status.ok() || ((absl::IsInvalidArgument(status) || absl::IsResourceExhausted(status)) &&
+                          !status.message().empty()))
+        << status;
+    return status.ok();
+}
+
+/// Registering the text that the registry returns must not make a new version.
+void check_texts(const Schema& schema, std::span<const ResolvedReference> references) {
+    for (const auto form : {&Schema::canonical_text, &Schema::normalized_text}) {
+        const std::string text = (schema.*form)();
+        const auto again = parse_schema(schema.type(), {text, references, Strictness::Stored});
+        CHECK(again.ok()) << text << again.status();
+        CHECK(((**again).*form)() == text) << text;
+    }
+    CHECK(!schema.resolved_text().empty());
+}
+
+void check_comparison(const Schema& reader, const Schema& writer, bool reader_is_new) {
+    Budget budget(100'000);
+    const auto found = reader.incompatibilities(writer, {.reader_is_new = reader_is_new}, budget);
+    if (!succeeded(found.status())) return;
+    CHECK(found->size() <= kMaxIncompatibilities);
+    for (const Incompatibility& one : *found) CHECK(!one.cause.empty() && !one.remedy.empty());
+}
+
+void check_records(const Schema& schema, std::string_view json, base::View payload) {
+    succeeded(schema.validate(payload));
+    succeeded(schema.record_name(payload).status());
+    if (const auto text = schema.to_json(payload); succeeded(text.status())) {
+        CHECK(base::valid_utf8(*text) && text->find('\n') == std::string::npos) << *text;
+    }
+    if (const auto encoded = schema.from_json(json, ""); succeeded(encoded.status())) {
+        const base::Status valid = schema.validate(*encoded);
+        CHECK(valid.ok() || absl::IsResourceExhausted(valid)) << valid;
+    }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+    if (size == 0) return 0;
+    const SchemaType type = data[0] == 'A'   ? SchemaType::Avro
+                            : data[0] == 'P' ? SchemaType::Protobuf
+                                             : SchemaType::Json;
+    std::string_view rest(reinterpret_cast<const char*>(data) + 1, size - 1);
+    std::array<std::string_view, 3> parts;
+    for (std::string_view& part : parts) {
+        part = rest.substr(0, rest.find('\0'));
+        rest.remove_prefix(std::min(part.size() + 1, rest.size()));
+    }
+
+    // If the schema is invalid alone, it may be valid with the second one as the reference "other".
+    std::vector<ResolvedReference> references;
+    auto schema = parse_schema(type, {parts[0]}, kFuzzLimits);
+    if (!succeeded(schema.status())) {
+        references.push_back({"other", std::string(parts[1])});
+        schema = parse_schema(type, {parts[0], references}, kFuzzLimits);
+    }
+    if (succeeded(schema.status())) {
+        check_texts(**schema, references);
+        check_records(**schema, parts[2], base::as_bytes(rest));
+    }
+
+    const auto stored = parse_schema(type, {parts[1], {}, Strictness::Stored}, kFuzzLimits);
+    if (!succeeded(stored.status())) return 0;
+    check_records(**stored, parts[2], base::as_bytes(rest));
+    if (schema.ok()) {
+        check_comparison(**schema, **stored, true);
+        check_comparison(**stored, **schema, false);
+    }
+    return 0;
+}
