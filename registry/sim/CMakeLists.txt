@@ -6,7 +6,12 @@ target_link_libraries(registry_sim_parts PUBLIC moldau_options moldau_sim moldau
 
 add_executable(registry_sim registry_sim.cc)
 target_link_libraries(registry_sim PRIVATE registry_sim_parts)
-moldau_run(registry_sim sim --seeds 1..60 --fresh 40)
+# Fewer than MOLDAU_SEEDS: a seed parses hundreds of schemas, in cold code.
+if(MOLDAU_SANITIZE)
+    moldau_run(registry_sim sim --seeds 1..10 --fresh 10)
+else()
+    moldau_run(registry_sim sim --seeds 1..60 --fresh 40)
+endif()
 
 # A copy of the core with faults that can be switched on; see mutants/mutants.txt. It defines everything that the
 # core's cold unit and state.cc do, so the linker takes neither from the library.
