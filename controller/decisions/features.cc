@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "controller/decisions/registry_topic.h"
 #include "metadata/broker_flags.h"
 #include "metadata/internal_topics.h"
 #include "metadata/records.h"
@@ -36,6 +37,10 @@ std::string needs_more_than(int16_t level, const State& state) {
             return "the cluster has schemas, which" + at + " neither serves nor protects";
         if (!state.image.acls()->matching({.type = rights::ResourceType::subject}).empty())
             return "there are ACLs for subjects, which" + at + " can't record: delete them";
+        for (const auto& [name, topic] : state.image.topics())
+            if (has_schema_validation(*topic->configs))
+                return "topic " + std::string(name) + " has schema validation, which" + at +
+                       " does not enforce: switch it off";
     }
     if (level < metadata::kLevelWithGroupProtocols &&
         state.image.topic(metadata::share_state_topic))

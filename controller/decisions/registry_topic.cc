@@ -40,17 +40,29 @@ std::optional<kafka::Error> registry_configs_error(const config::Configs& before
         if (own_value(before, fixed.name) != own_value(after, fixed.name))
             return kafka::Error{violation, std::string(fixed.name) +
                                                " of the schema registry's topic can't be changed"};
+    if (has_schema_validation(after))
+        return kafka::Error{violation, "the schema registry's own records have no schema ids"};
     return std::nullopt;
+}
+
+std::optional<kafka::Error> registry_change_error(const metadata::Topic& topic) {
+    if (!metadata::is_registry_topic(topic)) return std::nullopt;
+    return kafka::Error{kafka::ErrorCode::invalid_topic_exception,
+                        "internal topics are managed by the cluster itself"};
+}
+
+bool has_schema_validation(const config::Configs& configs) {
+    for (const char* name : {"confluent.key.schema.validation", "confluent.value.schema.validation",
+                             "key.schema.validation.strict", "value.schema.validation.strict"})
+        if (own_value(configs, name) == "true") return true;
+    return false;
 }
 
 std::optional<kafka::Error> schema_validation_error(const metadata::Image& image,
                                                     const config::Configs& configs) {
-    if (metadata::schema_registry_served(image)) return std::nullopt;
-    for (const char* name : {"confluent.key.schema.validation", "confluent.value.schema.validation",
-                             "key.schema.validation.strict", "value.schema.validation.strict"})
-        if (own_value(configs, name) == "true")
-            return needs_level("Topics with schema validation", metadata::kLevelWithSchemaRegistry);
-    return std::nullopt;
+    if (metadata::schema_registry_served(image) || !has_schema_validation(configs))
+        return std::nullopt;
+    return needs_level("Topics with schema validation", metadata::kLevelWithSchemaRegistry);
 }
 
 }  // namespace controller

@@ -96,7 +96,20 @@ TEST_F(RegistryTopicTest, KeepsTheConfigsThatItsRecordsDependOn) {
     ASSERT_EQ(create("_schemas", true), Code::none);
     EXPECT_EQ(set("_schemas", "cleanup.policy", "delete"), Code::policy_violation);
     EXPECT_EQ(set("_schemas", "schema.registry.store", "false"), Code::policy_violation);
+    EXPECT_EQ(set("_schemas", "value.schema.validation.strict", "TRUE"), Code::policy_violation);
     EXPECT_EQ(set("_schemas", "min.insync.replicas", "1"), Code::none);
+}
+
+TEST_F(RegistryTopicTest, IsNeitherDeletedNorGrownForABrokerThatDoesNotKnowItYet) {
+    ASSERT_EQ(create("_schemas", true), Code::none);
+    kafka::DeleteTopicsRequest deletion;
+    deletion.topic_names = {"_schemas"};
+    EXPECT_EQ(delete_topics(cluster.state(), deletion).response.responses.at(0).error_code,
+              Code::invalid_topic_exception);
+    kafka::CreatePartitionsRequest growth;
+    growth.topics.push_back({.name = "_schemas", .count = 2, .assignments = std::nullopt});
+    EXPECT_EQ(create_partitions(cluster.state(), growth, 0).response.results.at(0).error_code,
+              Code::invalid_topic_exception);
 }
 
 TEST_F(RegistryTopicTest, GetsReplicasAsBrokersJoin) {
@@ -113,8 +126,11 @@ TEST_F(RegistryTopicTest, NeitherItNorAclsForSubjectsExistBesideOlderNodes) {
     EXPECT_EQ(allow_subject(), Code::unsupported_version);
 }
 
-TEST_F(RegistryTopicTest, ItAndAclsForSubjectsPreventADowngrade) {
+TEST_F(RegistryTopicTest, ItAndValidationAndAclsForSubjectsPreventADowngrade) {
     EXPECT_EQ(downgrade_error(), "");
+    ASSERT_EQ(create("orders", false), Code::none);
+    ASSERT_EQ(set("orders", "confluent.value.schema.validation", "true"), Code::none);
+    EXPECT_TRUE(downgrade_error().starts_with("topic orders has schema validation"));
     ASSERT_EQ(allow_subject(), Code::none);
     EXPECT_TRUE(downgrade_error().starts_with("there are ACLs for subjects"));
     ASSERT_EQ(create("_schemas", true), Code::none);

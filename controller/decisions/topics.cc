@@ -254,6 +254,7 @@ Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
         else if (!topic) error = {ErrorCode::unknown_topic_id, "there is no topic of this id"};
         else if (count[topic->id] > 1)
             error = {ErrorCode::invalid_request, "duplicate topic in the request"};
+        else error = registry_change_error(*topic).value_or(Error());
         if (!answered.emplace(w.name, w.topic_id).second) continue;
         auto& row = d.response.responses.emplace_back();
         row.name = w.name;
@@ -280,6 +281,7 @@ kafka::Outcome<Replicas> growth(const State& state, const GrownTopic& wanted,
                                 Placement& placement, uint64_t start) {
     if (!topic)
         return Error{ErrorCode::unknown_topic_or_partition, "there is no topic " + wanted.name};
+    if (auto e = registry_change_error(*topic)) return *e;
     const size_t now = topic->partitions.size();
     if (wanted.count < 1 || static_cast<size_t>(wanted.count) <= now)
         return Error{ErrorCode::invalid_partitions, "The topic " + wanted.name + " currently has " +
