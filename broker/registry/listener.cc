@@ -50,9 +50,11 @@ base::Result<std::unique_ptr<Listener>> Listener::start(const Settings& settings
     // Leaves most descriptors to the Kafka port.
     options.most_connections =
         io::connections_within(at.max_connections, io::descriptor_limit() / 4);
+    out->max_requests_ = options.most_connections;
     options.most_header_bytes = 32 << 10;  // bearer tokens with many groups are long
     options.has_route = [](http::Method, std::string_view) { return true; };
     options.most_body_bytes = kMaxBodyBytes;
+    options.max_total_response_bytes = size_t{256} << 20;
     options.accepts_chunked_bodies = true;
     options.format_rejection = as_registry_error;
     if (uses_tls(at.protocol))
@@ -94,6 +96,8 @@ void Listener::on_request(const http::Request& request, http::Server::Reply repl
         return reply(as_registry_error({503, "the broker is starting or stopping"}));
     if (is_cross_site_change(request))
         return reply(as_registry_error({403, "pages of other sites can't change the registry"}));
+    if (replies_.size() >= max_requests_)
+        return reply(as_registry_error({503, "too many requests are waiting; try again"}));
     const uint64_t id = next_id_++;
     replies_.emplace(id, std::move(reply));
     logins_->set_image(service_.image());

@@ -33,6 +33,7 @@ class Listener {
     std::unique_ptr<Logins> logins_;
     /// Kept here, because a reply holds its connection, which other threads must not destroy.
     std::map<uint64_t, http::Server::Reply> replies_;
+    size_t max_requests_ = 0;  // a request outlives a connection that the server closes
     uint64_t next_id_ = 0;
 
     std::unique_ptr<http::Server> server_;

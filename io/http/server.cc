@@ -79,7 +79,9 @@ class Server::Connections : public std::enable_shared_from_this<Connections> {
 
     const Options options;
     Handler handler;
-    size_t body_bytes = 0;  // reserved by connections
+    // Reserved by connections.
+    size_t body_bytes = 0;
+    size_t response_bytes = 0;
 
   private:
     void add(std::unique_ptr<io::Stream>, identity::Certificate of_client);
@@ -104,7 +106,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         : all_(std::move(all)), stream_(std::move(stream)), of_client_(std::move(of_client)) {}
 
     void await_request() {
-        release_body();
+        release_memory();
         parser_.emplace();
         parser_->header_limit(all_->options.most_header_bytes);
         parser_->body_limit(all_->options.most_body_bytes);
@@ -120,7 +122,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         if (!std::exchange(open_, false)) return;
         const auto self = shared_from_this();
         timer_.reset();
-        release_body();
+        release_memory();
         stream_->close();
         all_->erase(self);
     }
@@ -183,7 +185,19 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         body_bytes_ = bytes;
         return true;
     }
-    void release_body() { all_->body_bytes -= std::exchange(body_bytes_, 0); }
+    /// The response to a change is always sent, as the change has been made.
+    bool reserve_response(size_t bytes) {
+        if (bytes > kSmallBodyBytes && is_read(method_of(parser_->get().method())) &&
+            all_->response_bytes + bytes > all_->options.max_total_response_bytes)
+            return false;
+        all_->response_bytes += bytes;
+        response_bytes_ = bytes;
+        return true;
+    }
+    void release_memory() {
+        all_->body_bytes -= std::exchange(body_bytes_, 0);
+        all_->response_bytes -= std::exchange(response_bytes_, 0);
+    }
 
     bool expects_continue() const {
         return boost::beast::iequals(parser_->get()[beast::field::expect], "100-continue");
@@ -236,7 +250,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
                             .body = std::move(parser_->get().body()),
                             .raw_target = {request.target().data(), request.target().size()}};
         all_->handler(asked, [self = shared_from_this()](Response response) {
-            self->answer(std::move(response));
+            if (!self->open_) return;
+            if (self->reserve_response(response.body.size())) self->answer(std::move(response));
+            else self->reject({503, "too many responses are in memory; try again\n"});
         });
     }
 
@@ -285,7 +301,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     std::array<std::byte, 4096> received_;
     std::string text_;  // received, not parsed yet
     std::optional<base::InstantMs> idle_since_;
-    size_t body_bytes_ = 0;  // its part of Connections::body_bytes
+    // Its parts of the totals in Connections.
+    size_t body_bytes_ = 0;
+    size_t response_bytes_ = 0;
     bool head_only_ = false;
     bool stays_ = false;
     bool open_ = true;

@@ -61,6 +61,9 @@ class Server {
         /// Of all requests that are being read or handled. Beyond it, a request whose body is
         /// larger than 64 KiB gets 503. A chunked body counts as `most_body_bytes`.
         size_t max_total_body_bytes = size_t{64} << 20;
+        /// Of all responses that clients have yet to read. Beyond it, a response to a GET that is
+        /// larger than 64 KiB is replaced by 503.
+        size_t max_total_response_bytes = SIZE_MAX;
         bool accepts_chunked_bodies = false;
         /// Changes the server's own rejections, whose body is a line of text.
         std::function<Response(Response)> format_rejection = nullptr;

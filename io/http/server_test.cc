@@ -35,6 +35,7 @@ class HttpServerTest : public testing::Test {
                     return reply({200, request.certificate != nullptr
                                            ? identity::subject_of(*request.certificate)
                                            : request.authorization});
+                if (target.path == "/large") return reply({200, std::string(32 << 20, 'a')});
                 if (target.path == "/item")
                     return reply({200, std::string(name(request.method)) + " " + request.body});
                 if (request.method == Method::post)
@@ -153,6 +154,19 @@ TEST_F(HttpServerTest, LimitsLargeBodiesOfAllConnectionsTogether) {
     EXPECT_EQ(body_of(answer(head + "Content-Length: 1\r\n\r\na")), "PUT a");
     first.send(std::string(100'000, 'a'));
     EXPECT_THAT(first.receive(1 << 20), StartsWith("HTTP/1.1 200"));
+}
+
+TEST_F(HttpServerTest, LimitsLargeResponsesThatClientsHaveYetToRead) {
+    start({.max_total_response_bytes = 40 << 20});
+    const std::string large = "GET /large HTTP/1.1\r\n\r\n", ok = "HTTP/1.1 200";
+    auto first = client();
+    first.send(large);
+    ASSERT_EQ(first.receive(ok.size()), ok);
+    EXPECT_THAT(answer("GET /large HTTP/1.0\r\n\r\n"), HasSubstr(" 503 "));
+    EXPECT_EQ(body_of(answer("GET / HTTP/1.0\r\n\r\n")), "hello\n");
+
+    first.send("GET /large HTTP/1.0\r\n\r\n");
+    EXPECT_GT(first.receive(80 << 20).size(), 64 << 20) << "a response that was read is released";
 }
 
 TEST_F(HttpServerTest, AcceptsPutAndDeleteOnlyWhereARouteHasThem) {
