@@ -6,6 +6,7 @@
 #include "base/status.h"
 #include "broker/access/principal.h"
 #include "registry/core/state.h"
+#include "registry/formats/schema.h"
 
 namespace http {
 struct Request;
@@ -37,6 +38,9 @@ class SchemaRegistry {
     virtual uint64_t version() const = 0;
     /// Delivers a state with every change that was acknowledged before this call.
     virtual void catch_up(base::Function<void(base::Result<registry::Snapshot>)> done) = 0;
+    /// Parses a version of the snapshot on the registry's worker, which has a cache.
+    virtual void parse(registry::Snapshot, const registry::Version&,
+                       base::Function<void(base::Result<registry::SchemaPtr>)> done) = 0;
 
     virtual metrics::RegistryFigures figures() const = 0;
 };

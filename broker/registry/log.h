@@ -19,15 +19,18 @@ class Log {
     struct Chunk {
         base::Bytes batches;  // committed; the first may begin before the requested offset
         base::Offset high_watermark = 0;
-        /// Changes with an election that may have lost records.
-        int32_t generation = 0;
+        /// The epoch of the last election that may have lost records; -1 if there was none.
+        base::LeaderEpoch generation = -1;
     };
-    /// Waits for records, but may deliver none. kOutOfRange if the log ends before `from`.
-    virtual void read(base::Offset from, base::Function<void(base::Result<Chunk>)> done) = 0;
+    /// Waits for records, but may deliver none. kOutOfRange if the records below `from`, which were
+    /// read in `generation`, may have been lost.
+    virtual void read(base::Offset from, base::LeaderEpoch generation,
+                      base::Function<void(base::Result<Chunk>)> done) = 0;
     /// Delivers an offset past all records that were committed before this call.
     virtual void find_end(base::Function<void(base::Result<base::Offset>)> done) = 0;
-    /// Appends the batch if the log ends at its base offset, and succeeds once it is committed.
-    /// kAborted if the log ends elsewhere. After kUnavailable, the batch may be in the log.
+    /// Appends the batch if the log ends at its base offset and, unless that is 0, its leader epoch
+    /// is the log's generation. Succeeds once it is committed; kAborted if the condition fails.
+    /// After kUnavailable, the batch may be in the log.
     virtual void append(base::Bytes batch, base::Function<void(base::Status)> done) = 0;
 };
 

@@ -56,18 +56,17 @@ void Replayer::stop() {
 
 void Replayer::read() {
     read_timer_.reset();
-    log_.read(view_.end, [this](base::Result<Log::Chunk> chunk) { on_read(std::move(chunk)); });
+    log_.read(view_.end, view_.generation,
+              [this](base::Result<Log::Chunk> chunk) { on_read(std::move(chunk)); });
 }
 
 void Replayer::on_read(base::Result<Log::Chunk> chunk) {
-    const bool lost = chunk.ok()
-                          ? std::exchange(generation_, chunk->generation) != chunk->generation
-                          : absl::IsOutOfRange(chunk.status());
-    if (lost && view_.end > 0) {
+    if (absl::IsOutOfRange(chunk.status()) && view_.end > 0) {
         reset();
         return read();
     }
     if (!chunk.ok()) return read_later(chunk.status());
+    view_.generation = chunk->generation;
     if (chunk->batches.empty()) return on_replayed({view_.state, view_.end}, chunk->high_watermark);
     offload_([this, chunk = *std::move(chunk), from = view_.end] {
         shard_.post([this, replayed = replay(chunk.batches, from),

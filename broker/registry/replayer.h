@@ -16,7 +16,8 @@ namespace broker::schemas {
 struct View {
     registry::Snapshot state;
     base::Offset end = 0;
-    bool loaded = false;  // it has reached the end of the log at least once
+    base::LeaderEpoch generation = -1;  // of the log when they were read
+    bool loaded = false;                // it has reached the end of the log at least once
     uint64_t resets = 0;  // how often replay has started over, because the log had lost records
 };
 
@@ -83,7 +84,6 @@ class Replayer {
     const Observer observer_;
     registry::State state_;  // belongs to the other thread while a chunk is replayed
     View view_;
-    int32_t generation_ = 0;
     int64_t read_failures_ = 0;  // in a row
     bool warned_ = false;
     std::optional<base::InstantMs> failing_since_;

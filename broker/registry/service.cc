@@ -103,6 +103,17 @@ void Service::catch_up(base::Function<void(base::Result<registry::Snapshot>)> do
     home_.post([this, done = std::move(done)]() mutable { replayer_.catch_up(std::move(done)); });
 }
 
+void Service::parse(registry::Snapshot state, const registry::Version& version,
+                    base::Function<void(base::Result<registry::SchemaPtr>)> done) {
+    worker_.run([state = std::move(state), version,
+                 done = std::move(done)](registry::SchemaCache* cache) mutable {
+        if (cache == nullptr) return done(worker_busy());
+        const auto parsed = cache->parse(*state, version);
+        if (parsed.ok()) done(parsed->schema);
+        else done(parsed.status());
+    });
+}
+
 void Service::handle(const http::Request& http, std::shared_ptr<const Principal> principal,
                      base::Function<void(http::Response)> done) {
     auto request = std::make_shared<Request>(
@@ -114,25 +125,27 @@ void Service::handle(const http::Request& http, std::shared_ptr<const Principal>
     request->operation = *std::move(routed);
     if (!serving_) return respond(*request, store_error(not_serving()));
 
-    registry::Snapshot state;
+    View view;
     {
         const std::lock_guard lock(mutex_);
         request->caller.rules = rules_;
-        state = view_.state;
+        view = view_;
     }
     const api::Operation& operation = request->operation;
     if (const auto denial = request->caller.denial(operation)) return deny(*request, *denial);
     if (operation.consistency == api::Consistency::none)
-        return respond(*request, run(*request, *state, nullptr).response);
-    if (operation.consistency != api::Consistency::cached) return run_when_current(request);
+        return respond(*request, run(*request, *view.state, nullptr).response);
+    // Halfway through the first replay, an id may still have a schema that an import has replaced.
+    if (operation.consistency != api::Consistency::cached || !view.loaded)
+        return run_when_current(request);
 
     auto on_outcome = [this, request](base::Result<api::Outcome> outcome) {
         if (!outcome.ok()) return respond(*request, store_error(outcome.status()));
         if (outcome->response.status != 200) return run_when_current(request);
         respond(*request, std::move(outcome->response));
     };
-    if (operation.slow) run_on_worker(request, std::move(state), std::move(on_outcome));
-    else on_outcome(run(*request, *state, nullptr));
+    if (operation.slow) run_on_worker(request, std::move(view.state), std::move(on_outcome));
+    else on_outcome(run(*request, *view.state, nullptr));
 }
 
 void Service::deny(Request& request, const Caller::Denial& denial) {

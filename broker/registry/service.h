@@ -41,6 +41,8 @@ class Service final : public SchemaRegistry {
     registry::Snapshot snapshot() const override;
     uint64_t version() const override { return version_; }
     void catch_up(base::Function<void(base::Result<registry::Snapshot>)> done) override;
+    void parse(registry::Snapshot, const registry::Version&,
+               base::Function<void(base::Result<registry::SchemaPtr>)> done) override;
     metrics::RegistryFigures figures() const override;
 
   private:

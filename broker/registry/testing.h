@@ -14,10 +14,13 @@ namespace broker::schemas {
 /// The partition at its leader. Everything in it is committed.
 struct FakePartition {
     std::vector<base::Bytes> batches;
-    int32_t generation = 0;
+    base::LeaderEpoch generation = -1;
 
     base::Offset end() const {
         return batches.empty() ? 0 : kafka::BatchView(batches.back()).next_offset();
+    }
+    bool continues(base::Offset from, base::LeaderEpoch read_in) const {
+        return from == 0 || read_in == generation;
     }
 };
 
@@ -31,10 +34,12 @@ class FakeLog final : public Log {
     bool loses_acks = false;                           // an append takes effect, but fails
     int end_queries = 0;
 
-    void read(base::Offset from, base::Function<void(base::Result<Chunk>)> done) override {
-        call(read_, std::move(done), [this, from]() -> base::Result<Chunk> {
+    void read(base::Offset from, base::LeaderEpoch generation,
+              base::Function<void(base::Result<Chunk>)> done) override {
+        call(read_, std::move(done), [this, from, generation]() -> base::Result<Chunk> {
             RETURN_IF_ERROR(read_error);
-            if (from > partition_.end()) return absl::OutOfRangeError("past the end");
+            if (!partition_.continues(from, generation) || from > partition_.end())
+                return absl::OutOfRangeError("lost");
             Chunk chunk{{}, partition_.end(), partition_.generation};
             for (const base::Bytes& batch : partition_.batches)
                 if (kafka::BatchView(batch).next_offset() > from)
@@ -52,7 +57,9 @@ class FakeLog final : public Log {
     void append(base::Bytes batch, base::Function<void(base::Status)> done) override {
         call(append_, std::move(done), [this, batch = std::move(batch)]() -> base::Status {
             RETURN_IF_ERROR(append_error);
-            if (kafka::BatchView(batch).base_offset() != partition_.end())
+            const kafka::BatchView header(batch);
+            if (header.base_offset() != partition_.end() ||
+                !partition_.continues(header.base_offset(), header.leader_epoch()))
                 return absl::AbortedError("conflict");
             partition_.batches.push_back(batch);
             return loses_acks ? base::unavailable("connection lost") : base::ok();

@@ -63,24 +63,29 @@ void TopicLog::complete(Slot<Result>& slot, uint64_t id, std::type_identity_t<Re
     });
 }
 
-void TopicLog::read(base::Offset from, base::Function<void(base::Result<Chunk>)> done) {
+void TopicLog::read(base::Offset from, base::LeaderEpoch generation,
+                    base::Function<void(base::Result<Chunk>)> done) {
+    if (stopped_) return;
     read_.done = std::move(done);
     const auto topic = local_.image->registry_topic();
     if (!topic) return;  // on_image() ends the wait
+    const base::LeaderEpoch current = topic->partitions.front()->last_recovery.epoch;
+    if (from > 0 && generation != current)
+        return complete(read_, read_.id, absl::OutOfRangeError("its topic was recovered"));
     auto request = fetch_request(*topic, from);
     request.max_bytes = kReadBytes;
     request.max_wait = kReadWait;
-    const int32_t generation = topic->partitions.front()->last_recovery.epoch;
     rpc::fetch_as_broker(
         host_, std::move(request), read_.fetch,
-        [this, id = read_.id, generation](kafka::Outcome<rpc::Fetched> fetched) {
+        [this, id = read_.id, current](kafka::Outcome<rpc::Fetched> fetched) {
             if (!fetched.ok()) return complete(read_, id, status_of(fetched.error()));
             complete(read_, id,
-                     Chunk{std::move(fetched->batches), fetched->high_watermark, generation});
+                     Chunk{std::move(fetched->batches), fetched->high_watermark, current});
         });
 }
 
 void TopicLog::find_end(base::Function<void(base::Result<base::Offset>)> done) {
+    if (stopped_) return;
     end_.done = std::move(done);
     if (const auto topic = local_.image->registry_topic()) return fetch_end(*topic, end_.id);
     // Another broker may have just created it.
@@ -105,6 +110,7 @@ void TopicLog::fetch_end(const metadata::Topic& topic, uint64_t id) {
 }
 
 void TopicLog::append(base::Bytes batch, base::Function<void(base::Status)> done) {
+    if (stopped_) return;
     append_.done = std::move(done);
     if (const auto topic = local_.image->registry_topic())
         return produce(*topic, std::move(batch), append_.id);
@@ -152,9 +158,9 @@ base::Status TopicLog::check_creatable() const {
     if (!local_.image->topic(name)) return base::ok();
     return base::precondition(
         "the topic " + name +
-        " was not created by the brokers' registry, which leaves it alone. Set "
-        "schema.registry.topic to another name on all brokers; `moldau schema import` then copies "
-        "the schemas of the other registry");
+        " was not created by the brokers' registry, which leaves it alone. Delete it if it is "
+        "unused, or set schema.registry.topic to another name on all brokers; `moldau schema "
+        "import` then copies the schemas of the other registry");
 }
 
 void TopicLog::on_image() {

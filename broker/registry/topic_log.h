@@ -16,14 +16,15 @@ class TopicLog final : public Log {
   public:
     TopicLog(Services&, Local& local);
 
-    void read(base::Offset from, base::Function<void(base::Result<Chunk>)> done) override;
+    void read(base::Offset from, base::LeaderEpoch generation,
+              base::Function<void(base::Result<Chunk>)> done) override;
     void find_end(base::Function<void(base::Result<base::Offset>)> done) override;
     void append(base::Bytes batch, base::Function<void(base::Status)> done) override;
 
     /// Call after the shard has a new image. If the leader has changed, the calls in flight fail:
     /// the previous leader may never respond.
     void on_image();
-    /// No callback runs afterwards.
+    /// No callback runs afterwards, and later calls start nothing.
     void stop();
 
   private:

@@ -14,9 +14,9 @@ constexpr std::chrono::milliseconds kGiveWayPause{25};
 constexpr base::Offset kGiveWayEvery = 32;
 constexpr base::InstantMs kStarvingMs = 100;
 
-base::Bytes batch_at(base::Offset offset, const std::vector<registry::Record>& records,
-                     base::TimestampMs now) {
-    kafka::BatchBuilder builder({.base_offset = offset});
+base::Bytes batch_after(const View& view, const std::vector<registry::Record>& records,
+                        base::TimestampMs now) {
+    kafka::BatchBuilder builder({.base_offset = view.end, .leader_epoch = view.generation});
     for (const registry::Record& record : records) {
         std::optional<base::View> value;
         if (record.value) value = base::as_bytes(*record.value);
@@ -88,7 +88,7 @@ void Writer::propose(registry::api::Outcome outcome, const View& decided_on) {
         ++conflicts_;
         return;
     }
-    base::Bytes batch = batch_at(view_.end, outcome.records, clock_());
+    base::Bytes batch = batch_after(view_, outcome.records, clock_());
     const BatchId id{view_.end, kafka::BatchView(batch).crc()};
     proposal_ = {std::move(outcome), std::move(batch), id};
 }

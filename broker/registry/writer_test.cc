@@ -53,6 +53,26 @@ TEST_F(WriterTest, AConflictWithItsOwnEarlierAttemptIsNoLoss) {
     EXPECT_EQ((*deleted)->status, 200);
 }
 
+TEST_F(WriterTest, ALogThatHasLostRecordsAndGrownBackIsAConflict) {
+    a.add(1);
+    pass(100);
+    b.log.read_error = base::unavailable("cut");
+    pass(10);
+    partition = {.batches = {}, .generation = 1};
+    pass(100);
+    a.add(2);
+    pass(100);
+    const auto stale = b.add(3);  // b's state ends where the log does, but has other records
+    pass(100);
+    EXPECT_EQ(partition.batches.size(), 1);
+    b.log.read_error = base::ok();
+    pass(1100);
+    EXPECT_TRUE(absl::IsDeadlineExceeded(stale->status()));
+    const auto again = b.add(3);
+    pass(100);
+    EXPECT_EQ(id_in(again), 2);
+}
+
 TEST_F(WriterTest, OnlyAChangeThatWasSentHasAnUnknownOutcome) {
     a.log.append_error = base::unavailable("NOT_ENOUGH_REPLICAS");
     const auto sent = a.add(1), waiting = a.add(2);

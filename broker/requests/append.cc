@@ -18,6 +18,18 @@ namespace broker {
 
 namespace {
 
+/// The log that a broker's schema registry has read. See AppendRequest::from_broker.
+struct AppendCondition {
+    base::Offset end = 0;
+    /// After an unclean election, the log may grow back to the same end with other records.
+    base::LeaderEpoch recovery_epoch = -1;
+
+    bool holds(const replication::Partition& partition) const {
+        return partition.log().end() == end &&
+               (end == 0 || partition.replica().row().recovery_epoch == recovery_epoch);
+    }
+};
+
 using kafka::ErrorCode;
 
 /// Identifies the partition as the client named it, because a batch may be rejected before this
@@ -73,7 +85,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             return reject(error->code, error->message);
         if (batch_.front().data() == nullptr)
             return reject(ErrorCode::invalid_record, "no record batch");
-        if (policy.writer == metadata::TopicPolicy::Writer::schema_registry) take_expected_end();
+        if (policy.writer == metadata::TopicPolicy::Writer::schema_registry) take_condition();
         if (has_header() && header().transactional()) {
             if (const auto error = check_transaction(request); error.code != ErrorCode::none)
                 return reject(error.code, error.message);
@@ -129,9 +141,9 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     }
     bool has_header() const { return batch_.size() >= kafka::batch_header_size; }
     kafka::BatchView header() const { return kafka::BatchView(batch_.front()); }
-    void take_expected_end() {
+    void take_condition() {
         if (!has_header()) return;
-        expected_end_ = header().base_offset();
+        condition_ = AppendCondition{header().base_offset(), header().leader_epoch()};
         kafka::BatchEditor(batch_.front()).set_base_offset(0);
     }
     kafka::Error check_transaction(const AppendRequest& request) const {
@@ -171,7 +183,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         const auto found = services_.partitions.find(id_);
         if (!found.ok()) return finish(found.error(), true, -1);
         auto* partition = *found;
-        if (expected_end_ && partition->serving() && *expected_end_ != partition->log().end())
+        if (condition_ && partition->serving() && !condition_->holds(*partition))
             return finish(kafka::Error{ErrorCode::offset_out_of_range,
                                        "the log does not end at the batch's base offset"},
                           true, -1);
@@ -284,7 +296,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     std::optional<VerificationRequest> verification_;  // of a transactional batch, until sent
     storage::Sequences sequences_ = storage::Sequences::checked;
     bool guards_order_ = false;
-    std::optional<base::Offset> expected_end_;  // see AppendRequest::from_broker
+    std::optional<AppendCondition> condition_;
     AppendOutcome outcome_;
     bool in_append_call_ = false;  // inside Partition::append; used on its shard
 };

@@ -43,8 +43,8 @@ struct AppendRequest {
     /// Whether the client may write to a topic that this broker has heard of only while the request
     /// has waited for it. Null: it may write to any.
     std::function<std::optional<kafka::Error>(const std::string& topic)> why_refused = nullptr;
-    /// A broker has built the batch. In the schema registry's topic, it is appended only if the log
-    /// ends at its base offset, and is otherwise rejected with OFFSET_OUT_OF_RANGE.
+    /// A broker has built the batch. In the schema registry's topic, it is appended on the
+    /// condition of schemas::Log::append(), and is otherwise rejected with OFFSET_OUT_OF_RANGE.
     bool from_broker = false;
 };
 

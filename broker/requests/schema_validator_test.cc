@@ -29,6 +29,8 @@ class ScriptedRegistry : public SchemaRegistry {
     void catch_up(base::Function<void(base::Result<registry::Snapshot>)> done) override {
         catch_ups.push_back(std::move(done));
     }
+    void parse(registry::Snapshot, const registry::Version&,
+               base::Function<void(base::Result<registry::SchemaPtr>)>) override {}
     metrics::RegistryFigures figures() const override { return {}; }
 
     /// An Avro record with one string. It is unknown to the validator until publish().
