@@ -24,5 +24,5 @@ endforeach()
 add_custom_target(moldau_process_programs)
 add_dependencies(moldau_process_programs moldau moldau_disk_shim moldau_clock_shim moldau_sleep_shim grpc_example
                  moldau_client moldau_load moldau_pipeline moldau_small_pipeline records_bench rights_bench
-                 lab_report_of avro_verdicts)
+                 registry_bench lab_report_of avro_verdicts)
 include(Install)

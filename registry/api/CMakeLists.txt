@@ -8,3 +8,4 @@ moldau_test(registry_api_test
 
 add_executable(registry_bench registry_bench.cc)
 target_link_libraries(registry_bench PRIVATE moldau_registry_api benchmark::benchmark)
+moldau_link_optimized_first(registry_bench)

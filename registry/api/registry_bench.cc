@@ -33,17 +33,23 @@ State load(const std::vector<Record>& records) {
     return state;
 }
 
+double allocated_bytes() {
+    const auto heap = mallinfo2();
+    return static_cast<double>(heap.uordblks + heap.hblkhd);
+}
+
 void Load(benchmark::State& run) {
     const std::vector<Record> records = make_records(run.range(0));
-    for ([[maybe_unused]] auto iteration : run) {
-        const size_t before = mallinfo2().uordblks;
-        const State state = load(records);
-        const auto text = static_cast<double>(state.counts().bytes);
-        run.counters["text_bytes_each"] = text / kSchemas;
-        run.counters["memory_per_text"] = static_cast<double>(mallinfo2().uordblks - before) / text;
-    }
+    const double before = allocated_bytes();
+    State state;  // freed outside the measured time
+    for ([[maybe_unused]] auto iteration : run) state = load(records);
+    const double memory = allocated_bytes() - before;
+    const auto text = static_cast<double>(state.counts().bytes);
+    run.counters["text_bytes"] = text;
+    run.counters["memory_bytes"] = memory;
+    run.counters["memory_per_text"] = memory / text;
 }
-BENCHMARK(Load)->Arg(5)->Arg(20)->Unit(benchmark::kMillisecond);
+BENCHMARK(Load)->ArgName("fields")->Arg(5)->Arg(20)->Iterations(1)->Unit(benchmark::kMillisecond);
 
 void LookUpById(benchmark::State& run) {
     const State state = load(make_records(20));
@@ -55,6 +61,7 @@ void LookUpById(benchmark::State& run) {
             http::Method::get, fmt::format("/schemas/ids/{}?fetchMaxId=false", id + 1), "");
         CHECK(api::run(*operation, {state, options}).response.status == 200);
     }
+    run.SetItemsProcessed(run.iterations());
 }
 BENCHMARK(LookUpById)->Iterations(200'000);
 
