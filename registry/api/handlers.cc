@@ -3,22 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "absl/strings/match.h"
 #include "registry/core/candidate.h"
 #include "registry/core/guid.h"
+#include "registry/core/json_reader.h"
 #include "registry/core/records.h"
 #include "registry/core/subject.h"
 
 namespace registry::api {
-
-std::optional<int32_t> parse_number(std::string_view text) {
-    int32_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-    return number;
-}
 
 std::string_view Call::parameter(const std::string& name) const {
     const auto found = operation.query.find(name);
@@ -86,12 +79,10 @@ void write_schema(const Call& call, ObjectWriter& out, const Version& version,
     out.text("schema", text);
 }
 
-Checked<std::string> version_json(const Call& call, const Version& version) {
-    const auto text = formatted_text(call, version);
-    if (!text) return text.error();
+std::string version_json(const Call& call, const Version& version, std::string_view text) {
     ObjectWriter out;
     out.text("subject", version.subject).number("version", version.number).number("id", version.id);
-    write_schema(call, out, version, *text);
+    write_schema(call, out, version, text);
     if (version.deleted) out.boolean("deleted", true);
     return out.finish();
 }

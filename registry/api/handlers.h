@@ -51,9 +51,6 @@ class Page {
     ArrayWriter items_;
 };
 
-/// The whole text as a decimal number.
-std::optional<int32_t> parse_number(std::string_view);
-
 using Result = Checked<Outcome>;
 inline Result respond(std::string body, std::vector<Record> records = {}) {
     return Outcome{{.body = std::move(body)}, std::move(records)};
@@ -64,7 +61,7 @@ Checked<std::string> formatted_text(const Call&, const Version&);
 /// `guid`, the attributes and `schema`.
 void write_schema(const Call&, ObjectWriter&, const Version&, std::string_view text);
 /// `subject`, `version`, `id`, the schema, and `deleted` if it is.
-Checked<std::string> version_json(const Call&, const Version&);
+std::string version_json(const Call&, const Version&, std::string_view text);
 
 // ids.cc
 Result get_schema_by_id(const Call&);

@@ -4,6 +4,7 @@
 
 #include "registry/api/handlers.h"
 #include "registry/core/guid.h"
+#include "registry/core/json_reader.h"
 #include "registry/core/subject.h"
 
 namespace registry::api {

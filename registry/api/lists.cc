@@ -73,21 +73,18 @@ Result list_subjects(const Call& call) {
 Result list_schemas(const Call& call) {
     const bool latest_only = call.flag("latestOnly");
     Page page(call, kMaxSchemasPerPage);
-    std::optional<Error> error;
     std::string_view previous;
     const auto add = [&](const Version& version) {
         if (latest_only && version.subject == previous) return false;
         previous = version.subject;
         if (!page.next()) return page.full();
-        const auto json = version_json(
-            call,
-            latest_only ? *select_versions(call.state, previous, call.deleted()).back() : version);
-        if (json) page.items().json(*json);
-        else error = json.error();
-        return error.has_value() || page.items().bytes() > kMaxPageBytes;
+        const Version& row =
+            latest_only ? *select_versions(call.state, previous, call.deleted()).back() : version;
+        // Without `format`: it would parse a thousand schemas, each with all its references.
+        page.items().json(version_json(call, row, row.schema->text));
+        return page.items().bytes() > kMaxPageBytes;
     };
     visit_versions(call, call.parameter("subjectPrefix"), rights::Operation::read, add);
-    if (error) return *error;
     return respond(page.items().finish());
 }
 

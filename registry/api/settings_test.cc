@@ -101,6 +101,13 @@ TEST_F(ApiTest, KeepsAnImportedTextAndFindsItInAnyLayout) {
     EXPECT_EQ(add("a", ' ' + bad_default), "id 5 version 1");
 }
 
+TEST_F(ApiTest, SharesTheIdOfAnImportedTextThatIsNotCanonical) {
+    put("/mode", R"({"mode":"IMPORT"})");
+    add("a", R"({"type": "int"})", R"("id":5,"version":1)");
+    del("/mode");
+    EXPECT_EQ(add("b", R"({"type": "int"})"), "id 5 version 1");
+}
+
 TEST_F(ApiTest, KeepsVersionsDeletedWhenCompactionDropsAnEarlierDeletionOfTheSubject) {
     put("/mode", R"({"mode":"IMPORT"})");
     add("a", order(1), R"("id":1,"version":5)");

@@ -60,14 +60,18 @@ Checked<Submission> read_submission(const Call& call) {
 Checked<const Version*> version_in_path(const Call& call) {
     const auto number = call.version();
     if (!number) return number.error();
-    return find_version(call.state, call.operation.subject, *number, call.deleted());
+    // Java's client resolves a reference to version -1 with deleted=true. It must get the version
+    // that a registration pins.
+    auto live = find_version(call.state, call.operation.subject, *number, Deleted::excluded);
+    if (live || call.deleted() == Deleted::excluded) return live;
+    return find_version(call.state, call.operation.subject, *number, Deleted::included);
 }
 
 Result respond_with_version(const Call& call, const Version& version,
                             std::vector<Record> records = {}) {
-    auto json = version_json(call, version);
-    if (!json) return json.error();
-    return respond(*std::move(json), std::move(records));
+    const auto text = formatted_text(call, version);
+    if (!text) return text.error();
+    return respond(version_json(call, version, *text), std::move(records));
 }
 
 }  // namespace

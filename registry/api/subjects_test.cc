@@ -70,6 +70,34 @@ TEST_F(ApiTest, KeepsMetadataAndRulesAsPartOfASchema) {
     EXPECT_EQ(find("a", order(1), R"("metadata":{"properties":{"a":"3"}})"), "40403");
 }
 
+TEST_F(ApiTest, StoresNoNumbersInMetadataOrRules) {
+    for (const char* more : {R"("metadata":{"properties":{"a":1e999}})",
+                             R"("ruleSet":{"domainRules":[{"params":{"a":0e999}}]})"})
+        EXPECT_EQ(add("a", order(1), more), "400") << more;
+    add("a", order(1), R"("metadata":{"properties":{"major":2}})");
+    EXPECT_THAT(get("/schemas/ids/1"), HasSubstr(R"("metadata":{"properties":{"major":"2"}})"));
+}
+
+TEST_F(ApiTest, AcceptsNumbersInQuotes) {
+    EXPECT_EQ(add("item", kItem, R"("version":"1")"), "id 1 version 1");
+    add("cart", kCart, R"("references":[{"name":"Item","subject":"item","version":"1"}])");
+    EXPECT_THAT(get("/subjects/cart/versions/1"), HasSubstr(kItemReference));
+    EXPECT_EQ(add("a", order(1), R"("version":"one")"), "400");
+}
+
+TEST_F(ApiTest, FindsProtobufInAnyOrderOfFieldsButNotOfMessages) {
+    const std::string type = R"("schemaType":"PROTOBUF")";
+    const std::string syntax = R"(syntax = "proto3"; package shop; )";
+    add("a", syntax + "message A { B b = 1; int32 n = 2; } message B {}", type);
+    const std::string generated = syntax + "message A { int32 n = 2; .shop.B b = 1; } message B {}";
+    EXPECT_EQ(find("a", generated, type), "id 1 version 1");
+    EXPECT_EQ(add("a", generated, type), "id 1 version 1");
+    EXPECT_EQ(find("a", get("/schemas/ids/1/schema?format=serialized"), type), "id 1 version 1");
+    // Records name their message by its position.
+    EXPECT_EQ(find("a", syntax + "message B {} message A { B b = 1; int32 n = 2; }", type),
+              "40403");
+}
+
 TEST_F(ApiTest, ExplainsAnIncompatibility) {
     const std::string changed =
         R"({"type":"record","name":"Order","fields":[{"name":"note","type":"int"}]})";
@@ -115,6 +143,7 @@ TEST_F(ApiTest, DeletesAVersionSoftlyThenPermanently) {
     EXPECT_EQ(del("/subjects/a/versions/latest"), "2");
     EXPECT_EQ(del("/subjects/a/versions/2"), "40406");
     EXPECT_EQ(id_and_version(get("/subjects/a/versions/latest")), "id 1 version 1");
+    EXPECT_EQ(id_and_version(get("/subjects/a/versions/-1?deleted=true")), "id 1 version 1");
     EXPECT_EQ(get("/subjects/a/versions/2"), "40402");
     EXPECT_THAT(get("/subjects/a/versions/2?deleted=true"), HasSubstr(R"("deleted":true)"));
     EXPECT_EQ(find("a", order(2)), "40403");
@@ -132,6 +161,7 @@ TEST_F(ApiTest, NeverReusesAnIdOrAVersionOfADeletedSubject) {
     EXPECT_EQ(del("/subjects/a?permanent=true"), "40405");
     EXPECT_EQ(del("/subjects/a"), "[1]");
     EXPECT_EQ(del("/subjects/a"), "40404");
+    EXPECT_EQ(id_and_version(get("/subjects/a/versions/latest?deleted=true")), "id 1 version 1");
     EXPECT_EQ(add("a", order(1)), "id 1 version 2");
     EXPECT_EQ(del("/subjects/a"), "[2]");
     EXPECT_EQ(del("/subjects/a?permanent=true"), "[1,2]");
@@ -165,6 +195,15 @@ TEST_F(ApiTest, FindsASchemaWhoseReferencesAreWrittenInline) {
     add("item", kItem);
     add("cart", kCart, kItemReference);
     EXPECT_EQ(add("cart", get("/schemas/ids/2/schema?format=resolved")), "id 2 version 1");
+}
+
+TEST_F(ApiTest, DistinguishesEqualTextsByTheirReferences) {
+    put("/config", R"({"compatibility":"NONE"})");
+    add("item", kItem);
+    add("item", R"({"type":"fixed","name":"Item","size":1})");
+    add("cart", kCart, kItemReference);
+    EXPECT_EQ(add("cart", kCart, R"("references":[{"name":"Item","subject":"item","version":2}])"),
+              "id 4 version 2");
 }
 
 TEST_F(ApiTest, NeedsTheRightToReadAReferencedSubject) {

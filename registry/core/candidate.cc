@@ -54,20 +54,47 @@ bool same_annotations(const StoredSchema& a, const StoredSchema& b) {
            compute_guid({.metadata = b.metadata, .rule_set = b.rule_set});
 }
 
-bool is_equivalent(const Candidate& candidate, const StoredSchema& stored, const Schema& parsed) {
-    const StoredSchema& wanted = candidate.canonical;
-    if (wanted.references.empty() && !stored.references.empty())
-        return parsed.resolved_text() == candidate.parsed->canonical_text();
-    if (candidate.normalize)
-        return normalized(stored.references) == wanted.references &&
-               parsed.normalized_text() == wanted.text;
-    return stored.references == wanted.references && parsed.canonical_text() == wanted.text;
+/// People register a .proto file, and serializers then send its descriptor, or a text printed from
+/// that. These are equal only when normalized.
+bool ignores_order(const Candidate& candidate) {
+    return candidate.normalize || candidate.canonical.type == SchemaType::Protobuf;
 }
+
+/// Recognizes the candidate in stored schemas whose text differs.
+class Equivalence {
+  public:
+    explicit Equivalence(const Candidate& candidate)
+        : candidate_(candidate),
+          normalize_(ignores_order(candidate)),
+          text_(normalize_ ? candidate.parsed->normalized_text() : candidate.canonical.text),
+          references_(ordered(candidate.canonical.references)) {}
+
+    bool matches(const StoredSchema& stored, const Schema& parsed) const {
+        if (!same_annotations(stored, candidate_.canonical)) return false;
+        // Without references, the candidate has them inline (Avro) or built in (Protobuf).
+        if (!references_.empty() && ordered(stored.references) != references_) return false;
+        if (references_.empty() && !stored.references.empty() && stored.type == SchemaType::Avro)
+            return parsed.resolved_text() == candidate_.parsed->canonical_text();
+        return (normalize_ ? parsed.normalized_text() : parsed.canonical_text()) == text_;
+    }
+
+  private:
+    std::vector<Reference> ordered(const std::vector<Reference>& references) const {
+        return normalize_ ? normalized(references) : references;
+    }
+
+    const Candidate& candidate_;
+    bool normalize_;
+    std::string text_;
+    std::vector<Reference> references_;
+};
 
 /// `versions` is in descending order.
 const Version* find_equivalent(const Workspace& work, const Candidate& candidate,
                                std::vector<const Version*> versions) {
+    if (versions.empty()) return nullptr;
     versions.resize(std::min(versions.size(), kMaxEquivalenceVersions));
+    const Equivalence equivalence(candidate);
     size_t bytes = 0;
     for (const Version* version : versions) {
         if (bytes > kMaxEquivalenceBytes) break;
@@ -75,9 +102,7 @@ const Version* find_equivalent(const Workspace& work, const Candidate& candidate
         if (stored.type != candidate.canonical.type) continue;
         const auto parsed = work.cache.parse(work.state, *version);
         bytes += parsed.ok() ? parsed->bytes : stored.text.size();
-        if (parsed.ok() && is_equivalent(candidate, stored, *parsed->schema) &&
-            same_annotations(stored, candidate.canonical))
-            return version;
+        if (parsed.ok() && equivalence.matches(stored, *parsed->schema)) return version;
     }
     return nullptr;
 }
@@ -151,11 +176,11 @@ Checked<const Version*> look_up(const Workspace& work, const Submission& submiss
     if (!version && deleted != Deleted::excluded)
         version = find_registered(work, *candidate, Deleted::only);
     if (version) return version;
+    const char* hint =
+        ignores_order(*candidate) ? "" : ", or add normalize=true if it differs only in its order";
     return Error{
         ErrorCode::schema_not_found,
-        fmt::format(
-            "Schema not found in subject '{}'. Register it{}.", submission.subject,
-            candidate->normalize ? "" : ", or add normalize=true if it differs only in its order")};
+        fmt::format("Schema not found in subject '{}'. Register it{}.", submission.subject, hint)};
 }
 
 }  // namespace registry

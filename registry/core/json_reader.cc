@@ -1,7 +1,9 @@
 #include "registry/core/json_reader.h"
 
+#include <algorithm>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <charconv>
 #include <utility>
 
 namespace registry {
@@ -19,7 +21,9 @@ bj::value parse_object(std::string_view text, bj::storage_ptr storage, std::stri
     return root;
 }
 
+/// Confluent's registry also accepts "1" for 1, and scripts rely on that.
 std::optional<int32_t> as_int32(const bj::value& value) {
+    if (const bj::string* text = value.if_string()) return parse_number(*text);
     const int64_t* number = value.if_int64();
     if (!number || !std::in_range<int32_t>(*number)) return std::nullopt;
     return static_cast<int32_t>(*number);
@@ -35,7 +39,26 @@ std::optional<Reference> as_reference(const bj::value& value) {
     return Reference{std::string(name->get_string()), std::string(subject->get_string()), *number};
 }
 
+/// False if there is a number that is no integer. Boost.JSON would write 1e999 as `Infinity`, which
+/// is not JSON.
+bool quote_integers(bj::value& value) {
+    if (value.is_double()) return false;
+    if (value.is_number()) value = bj::serialize(value);
+    if (bj::array* items = value.if_array()) return std::ranges::all_of(*items, quote_integers);
+    bj::object* members = value.if_object();
+    return !members || std::ranges::all_of(*members, [](bj::key_value_pair& member) {
+        return quote_integers(member.value());
+    });
+}
+
 }  // namespace
+
+std::optional<int32_t> parse_number(std::string_view text) {
+    int32_t number = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+    return number;
+}
 
 const bj::value* find_member(const bj::value& object, std::string_view key) {
     const bj::value* value = object.is_object() ? object.get_object().if_contains(key) : nullptr;
@@ -63,10 +86,10 @@ std::optional<std::string_view> ObjectReader::text(std::string_view key) {
 }
 
 std::optional<int32_t> ObjectReader::number(std::string_view key) {
-    const bj::value* value = member(key, bj::kind::int64, "an integer");
+    const bj::value* value = find_member(root_, key);
     if (!value) return std::nullopt;
     const std::optional<int32_t> result = as_int32(*value);
-    if (!result) fail('"' + std::string(key) + "\" must fit 32 bits");
+    if (!result) fail('"' + std::string(key) + "\" must be an integer of 32 bits");
     return result;
 }
 
@@ -89,7 +112,11 @@ std::vector<int32_t> ObjectReader::numbers(std::string_view key) {
 
 std::string ObjectReader::object_text(std::string_view key) {
     const bj::value* value = member(key, bj::kind::object, "an object");
-    return value ? bj::serialize(*value) : std::string();
+    if (!value) return "";
+    bj::value copy = *value;
+    if (quote_integers(copy)) return bj::serialize(copy);
+    fail("a number in \"" + std::string(key) + "\" must be written as a string");
+    return "";
 }
 
 bool ObjectReader::is_set(std::string_view key) const {

@@ -28,7 +28,8 @@ class ObjectReader {
     std::optional<int32_t> number(std::string_view key);
     std::optional<bool> boolean(std::string_view key);
     std::vector<int32_t> numbers(std::string_view key);
-    /// A nested object as minified text; empty if it is absent.
+    /// Metadata or a rule set as minified text; empty if it is absent. Clients read their values as
+    /// strings, so integers become strings, and other numbers are an error.
     std::string object_text(std::string_view key);
     /// Whether the member is there, and is neither false nor empty.
     bool is_set(std::string_view key) const;
@@ -42,6 +43,9 @@ class ObjectReader {
     std::string error_;
     boost::json::value root_;
 };
+
+/// The whole text as a decimal number.
+std::optional<int32_t> parse_number(std::string_view);
 
 /// Null if `object` is no object, or if the member is absent or null.
 const boost::json::value* find_member(const boost::json::value& object, std::string_view key);

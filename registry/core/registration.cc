@@ -77,10 +77,14 @@ const Version* find_twin(const Workspace& work, const Candidate& candidate) {
     const Version* deleted = find_registered(work, candidate, Deleted::only);
     // Only the candidate's own references are known not to be deleted.
     if (deleted && deleted->schema->references == candidate.canonical.references) return deleted;
-    return work.state.find_by_guid(candidate.canonical.guid, [&](const Version& version) {
-        return context_of(version.subject) == context &&
-               same_content(*version.schema, candidate.canonical);
-    });
+    const auto find = [&](const StoredSchema& wanted) {
+        return work.state.find_by_guid(wanted.guid, [&](const Version& version) {
+            return context_of(version.subject) == context && same_content(*version.schema, wanted);
+        });
+    };
+    const Version* twin = find(candidate.canonical);
+    // An imported text is stored as it was sent.
+    return twin || candidate.normalize ? twin : find(candidate.as_sent);
 }
 
 Error incompatible(const Workspace& work, std::string_view subject, const Findings& findings) {
