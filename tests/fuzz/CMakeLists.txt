@@ -15,6 +15,7 @@ fuzz_target(metadata_records INSTRUMENT metadata)
 fuzz_target(properties INSTRUMENT config)
 fuzz_target(identity INSTRUMENT identity)
 fuzz_target(schema INSTRUMENT schema schema_avro schema_formats schema_json schema_protobuf)
+fuzz_target(registry INSTRUMENT http_routes registry_api registry_core)
 fuzz_target(group_records SOURCES groups/records.cc DEPS groups)
 fuzz_target(meta_properties
     SOURCES broker/membership/directories.cc io/disk.cc io/memory_disk.cc io/memory_tree.cc io/volatile_bytes.cc
@@ -26,7 +27,7 @@ fuzz_target(replication_message SOURCES base/protobuf.cc replication/streams/wir
 
 # Every test run replays the corpus, with any compiler.
 foreach(pair broker_request=broker metadata_rows=quorum group_records=groups identity=identity
-             metadata_records=metadata properties=config schema=schema_formats
+             metadata_records=metadata properties=config registry=registry_api schema=schema_formats
              meta_properties=broker raft_message=quorum replication_message=replication_streams)
     string(REGEX MATCH "(.*)=(.*)" _ ${pair})
     set(name ${CMAKE_MATCH_1})
