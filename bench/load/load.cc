@@ -118,6 +118,9 @@ void add_options(CLI::App& app, Options& options) {
                    "Produce: keys of 8 bytes, so many, each as often as any other; 0: none")
         ->check(CLI::Range(uint64_t{0}, uint64_t{1} << 32))
         ->capture_default_str();
+    app.add_option("--schema-id", options.schema_id,
+                   "Produce: each value begins with the frame of this schema id; 0: none")
+        ->check(CLI::NonNegativeNumber);
     app.add_option("--per-partition", options.per_partition, "Records each second of a steady load")
         ->capture_default_str();
     app.add_option("--set", options.set, "A librdkafka option, KEY=VALUE")->expected(1)->take_all();

@@ -27,6 +27,7 @@ struct Options {
     double linger_ms = 5;
     int64_t most_records = 0;      // consume and produce: stop after so many; 0: no limit
     uint64_t keys = 0;             // produce: each record has one of so many, in turn; 0: none
+    int32_t schema_id = 0;         // produce: a value begins with the frame of this id; 0: none
     bool stamped = false;          // a value begins with when its record was due, in Clock's ticks
     double per_partition = 200;    // steady: records each second
     std::vector<std::string> set;  // librdkafka options, key=value

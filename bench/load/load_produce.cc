@@ -9,6 +9,7 @@
 #include <random>
 #include <thread>
 
+#include "base/endian.h"
 #include "bench/load/producer.h"
 
 namespace bench {
@@ -139,6 +140,10 @@ bool Producer::send(Payloads& payloads, int64_t record, Clock::time_point due) {
     char* const value = payloads.next();
     const int64_t ticks = due.time_since_epoch().count();
     if (options_.stamped) std::memcpy(value, &ticks, sizeof ticks);
+    if (options_.schema_id != 0 && payloads.size() >= 1 + sizeof options_.schema_id) {
+        value[0] = 0;
+        base::store_be(reinterpret_cast<std::byte*>(value + 1), options_.schema_id);
+    }
     const uint64_t number = options_.keys > 0 ? key_of(record, options_.keys) : 0;
     std::string_view key;
     if (options_.keys > 0) key = {reinterpret_cast<const char*>(&number), sizeof number};
