@@ -27,8 +27,10 @@ class Moldau:
 
     def start(self, *settings):
         self.cluster.start(*(f"--set={setting}" for setting in (*SETTINGS, *settings)), seconds=TIMEOUT_SECONDS)
+        os.environ["MOLDAU_TEST_REGISTRY"] = self.cluster.broker()["schema_registry"]
 
     def stop(self):
+        os.environ.pop("MOLDAU_TEST_REGISTRY", None)
         self.cluster.local("stop", seconds=TIMEOUT_SECONDS)
 
 
@@ -62,7 +64,8 @@ class Secured(Moldau):
         super().start()
         password = "of the suites"
         self.cluster("user", "create", "suite", stdin=f"{password}\n")
-        for resource in (["--topic", "*"], ["--group", "*"], ["--transactional-id", "*"], ["--cluster"]):
+        for resource in (["--topic", "*"], ["--group", "*"], ["--transactional-id", "*"], ["--subject", "*"],
+                         ["--cluster"]):
             self.cluster("acl", "allow", "suite", "--operation", "all", *resource)
         admin_file, suite_file = (self.cluster.folder / f"{name}.properties" for name in ("client", "suite"))
         admin, text = Login(admin_file), admin_file.read_text(encoding="utf-8")

@@ -135,7 +135,7 @@ CLIENTS = {
     "kafka-go-0.4.51": Go("kafka-go"),
     # Nothing here runs for long enough to be worth a better compiler.
     "java-4.3.1": Java(["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp",
-                        f"{Java.folder}/classes:{Java.folder}/lib/*", "moldau.Suite"]),
+                        f"{Java.folder}/classes:{Java.folder}/lib/*:{Java.folder}/serializers/*", "moldau.Suite"]),
     "kafka-tools-4.3.1": Java(["/usr/bin/python3", *suite_module("kafka_tools")]),
 }
 

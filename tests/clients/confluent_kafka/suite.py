@@ -6,11 +6,13 @@ import confluent_kafka
 from confluent_kafka import OFFSET_BEGINNING, OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
-from tests.clients import groups, scenarios, security, transactions
+from tests.clients import groups, scenarios, security, serializers, transactions
 from tests.clients.scenarios import Record
 
 if not confluent_kafka.version()[0].startswith("1."):
     from confluent_kafka.admin import AlterConfigOpType, ConfigEntry
+
+    from tests.clients.confluent_kafka import schemas
 
 VERSION = confluent_kafka.version()[0]
 OLD = VERSION.startswith("1.")
@@ -250,6 +252,8 @@ class Api:
 
 
 CASES = {**CLASSIC_CASES, **groups.cases(CLASSIC_CASES)}
+if serializers.URL and not OLD:
+    CASES |= schemas.CASES
 
 if __name__ == "__main__":
     scenarios.main(Api, CASES)

@@ -9,10 +9,10 @@ import json
 import os
 import subprocess
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any
 
-from tests.clients import groups, scenarios, security, transactions
+from tests.clients import groups, scenarios, security, serializers, transactions
 from tests.clients.scenarios import Record, Run, expect, make_topic, read, until
 from tests.harness.children import spawn
 
@@ -262,12 +262,54 @@ def compacted_topic_with_gaps(api: Api, run: Run) -> None:
         client.close()
 
 
+def refusal(call: Callable[[], object]) -> str:
+    try:
+        call()
+    except ClientError as error:
+        return str(error)
+    raise AssertionError("the registry has accepted the request")
+
+
+def schema_with_references(form: serializers.Format, api: Api, run: Run) -> None:
+    topic = run.name(f"schema-{form.extension}")
+    subject, address = f"{topic}-value", f"{topic}-address"
+    make_topic(api, topic, 1, serializers.STRICT)
+    registry = Driver("registry", str(serializers.URL))
+    registry.call("Register", address, {"schema": form.text("address"), "schemaType": form.type})
+    order = {"schema": form.text("order"), "schemaType": form.type,
+             "references": [{"name": form.reference, "subject": address, "version": 1}]}
+    registered = registry.call("Register", subject, order)
+    expect((registered["subject"], registered["version"]), (subject, 1), "the registered version")
+    expect([row["id"] for row in registry.call("Referrers", address)], [registered["id"]], "referrers")
+
+    payload = encode(bytes.fromhex(form.payload))
+    producer, consumer = api.producer(codec="lz4"), api.consumer()
+    producer.send(topic, decode(registry.call("Encode", registered["id"], form.indexes, payload)))
+    producer.flush()
+    consumer.assign(topic, [0])
+    decoded = registry.call("Decode", encode(read(consumer, 1)[0].value))
+    expect((decoded["Schema"]["references"], decoded["Indexes"] or [], decoded["Payload"]),
+           (order["references"], form.indexes, payload), "the decoded record")
+
+    changed = order | {"schema": form.incompatible_order()}
+    verdict = registry.call("Check", subject, changed)
+    expect((verdict["is_compatible"], "cents" in verdict["messages"][0]), (False, True), str(verdict))
+    expect(refusal(lambda: registry.call("Register", subject, changed))[:3], "409", "status of an incompatible change")
+    expect(refusal(lambda: registry.call("Delete", address))[:3], "422", "status of deleting a referenced schema")
+    expect(registry.call("Delete", subject), [1], "deleted versions")
+    for client in (consumer, producer, registry):
+        client.close()
+
+
 CASES = {**scenarios.CASES, **transactions.CASES, "compacted_topic_with_gaps": compacted_topic_with_gaps}
 if LIBRARY == "kafka-go":
     CASES["keys_and_headers"] = functools.partial(scenarios.keys_and_headers, empty_is_read_as=None)
 if LIBRARY == "franz-go":
     CASES["transaction_offsets"] = offsets_of_a_transact_session
     CASES |= groups.cases(CASES)
+if LIBRARY == "franz-go" and serializers.URL:
+    CASES |= {f"schema_{name}": functools.partial(schema_with_references, form)
+              for name, form in serializers.FORMATS.items()}
 
 if __name__ == "__main__":
     scenarios.main(Api, CASES)

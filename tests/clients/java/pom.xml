@@ -9,6 +9,7 @@
   <packaging>jar</packaging>
   <properties>
     <kafka.version>4.3.1</kafka.version>
+    <flink.version>2.3.0</flink.version>
     <out>${project.basedir}/target</out>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -28,6 +29,22 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
+    </dependency>
+    <!-- For SchemaCases. They go to a folder of their own, because the first has copies of libraries
+         that must not replace Kafka's. -->
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-sql-avro-confluent-registry</artifactId>
+      <version>${flink.version}</version>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-core</artifactId>
+      <version>${flink.version}</version>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
   <build>
@@ -50,6 +67,15 @@
             <configuration>
               <outputDirectory>${out}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+            </configuration>
+          </execution>
+          <execution>
+            <id>serializers</id>
+            <phase>process-resources</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <outputDirectory>${out}/serializers</outputDirectory>
+              <includeScope>provided</includeScope>
             </configuration>
           </execution>
         </executions>

@@ -10,6 +10,7 @@ const {
 const snappy = require('kafkajs-snappy');
 const lz4 = require('lz4-napi');
 const { ZstdCodec } = require('zstd-codec');
+const schemaCases = require('./schemas');
 
 const CASE_SECONDS = 60;
 const bootstrap = process.argv[2];
@@ -400,6 +401,18 @@ const cases = {
     await member.leave();
   },
 };
+
+async function readValues(topic, count) {
+  const member = await Member.join(`${topic}-group`, topic);
+  const records = await member.read(count);
+  await member.leave();
+  return records.map((record) => record.value);
+}
+
+if (process.env.MOLDAU_TEST_REGISTRY) {
+  const { MOLDAU_TEST_REGISTRY: url, MOLDAU_TEST_SECURITY: properties } = process.env;
+  Object.assign(cases, schemaCases(url, security(properties), { makeTopic, withProducer, readValues }));
+}
 
 async function main() {
   const only = process.argv.slice(3);

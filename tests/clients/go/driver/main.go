@@ -1,6 +1,6 @@
 // One producer, consumer or admin client of a Go library, driven by ../suite.py:
 //
-//	driver LIBRARY producer|consumer|share-consumer|admin OPTIONS
+//	driver LIBRARY producer|consumer|share-consumer|admin|registry OPTIONS
 //
 // OPTIONS is an Options in JSON. Each line of standard input is a call, ["Method", argument...], and its response is
 // one line of standard output. The first line of output, before any call, reports whether the client was created.
@@ -57,6 +57,8 @@ func create(library Library, role string, options Options) (any, error) {
 		return &franzShareConsumer{options: options}, nil
 	case "admin":
 		return library.NewAdmin(options)
+	case "registry":
+		return newFranzRegistry(options)
 	}
 	return nil, fmt.Errorf("unknown role %q", role)
 }

@@ -26,6 +26,7 @@ public final class Suite {
         TransactionCases.addTo(cases);
         AdminCases.addTo(cases);
         ShareCases.addTo(cases);
+        SchemaCases.addTo(cases);
         for (String name : List.of("commit_and_resume", "static_member_returns_to_its_partitions",
                                    "transaction_offsets")) {
             cases.put("consumer_protocol_" + name, Broker.withConsumerProtocol(cases.get(name)));
