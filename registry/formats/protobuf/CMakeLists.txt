@@ -3,3 +3,7 @@ moldau_library(schema_protobuf
     COLD bounds.cc builtins.cc compatibility.cc from_json.cc linker.cc normalize.cc options.cc parser.cc printer.cc
          protobuf.cc to_json.cc
     DEPS schema protobuf::libprotobuf absl::strings)
+
+moldau_test(schema_protobuf_test
+    SOURCES compatibility_test.cc parser_test.cc printer_test.cc record_test.cc
+    DEPS schema_protobuf)

@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+
 namespace registry::protobuf {
 namespace {
 
@@ -37,6 +39,13 @@ Field::Type encoding_of(const Field& field) {
 std::string local_name(const pb::Descriptor& type) {
     const std::string& package = type.file()->package();
     return type.full_name().substr(package.empty() ? 0 : package.size() + 1);
+}
+
+/// Whether a map or group field declares this nested type. It is then compared with that field.
+bool is_implied(const pb::Descriptor& type) {
+    const Field* field =
+        type.containing_type()->FindFieldByName(absl::AsciiStrToLower(type.name()));
+    return type.options().map_entry() || (field != nullptr && field->type() == Field::TYPE_GROUP);
 }
 
 std::string field_path(const Field& field) {
@@ -115,8 +124,7 @@ class FileComparison {
         }
         for (int i = 0; i < writer.nested_type_count() && proceed(); ++i) {
             const pb::Descriptor& type = *writer.nested_type(i);
-            if (!type.options().map_entry())
-                pair_messages(reader.FindNestedTypeByName(type.name()), type);
+            if (!is_implied(type)) pair_messages(reader.FindNestedTypeByName(type.name()), type);
         }
     }
 

@@ -4,8 +4,6 @@
 #include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
-#include <optional>
-
 #include "absl/strings/escaping.h"
 #include "registry/formats/protobuf/bounds.h"
 #include "registry/formats/protobuf/options.h"
@@ -57,34 +55,38 @@ base::Result<pb::FileDescriptorProto> parse_text(std::string_view text, const Li
     return file;
 }
 
-/// A .proto text is never base64, as each statement has a semicolon or a brace.
-std::optional<pb::FileDescriptorProto> decode_descriptor(std::string_view text) {
-    std::string bytes;
+base::Result<pb::FileDescriptorProto> parse_descriptor(const std::string& bytes,
+                                                       const Limits& limits, Budget budget) {
     pb::FileDescriptorProto file;
-    if (!absl::Base64Unescape({text.data(), text.size()}, &bytes) || !file.ParseFromString(bytes))
-        return std::nullopt;
-    return file;
-}
-
-base::Result<std::string> descriptor_text(pb::FileDescriptorProto file, Budget budget) {
+    if (!file.ParseFromString(bytes))
+        return base::invalid(
+            "the schema is neither a .proto text nor a FileDescriptorProto in base64");
     if (file.syntax() == "editions")
         return base::invalid("editions are not supported; use syntax proto2 or proto3");
     RETURN_IF_ERROR(check_declarations(file, budget));
     file.clear_source_code_info();
-    for_each_options(file, uninterpret_options);
-    return print_file(file, KeyOrder::AsParsed);
+    for_each_options(file, [](pb::Message& options) {
+        // protoc leaves none, and nothing has checked their names or bounded their values.
+        written_options(options).Clear();
+        uninterpret_options(options);
+    });
+    ASSIGN_OR_RETURN(const std::string text, print_file(file, KeyOrder::AsParsed));
+    auto parsed = parse_text(text, limits);
+    if (parsed.ok()) return parsed;
+    return base::Status(parsed.status().code(),
+                        "in the text of the descriptor, " + base::message(parsed.status()));
 }
 
 }  // namespace
 
 base::Result<pb::FileDescriptorProto> parse_file(std::string_view text, const Limits& limits,
                                                  Budget& budget) {
-    std::string printed;
-    if (auto descriptor = decode_descriptor(text)) {
-        ASSIGN_OR_RETURN(printed, descriptor_text(*std::move(descriptor), budget));
-        text = printed;
-    }
-    ASSIGN_OR_RETURN(pb::FileDescriptorProto file, parse_text(text, limits));
+    // A .proto text is never base64, as each statement has a semicolon or a brace.
+    std::string bytes;
+    const bool is_descriptor = absl::Base64Unescape({text.data(), text.size()}, &bytes);
+    ASSIGN_OR_RETURN(pb::FileDescriptorProto file, is_descriptor
+                                                       ? parse_descriptor(bytes, limits, budget)
+                                                       : parse_text(text, limits));
     RETURN_IF_ERROR(check_declarations(file, budget));
     return file;
 }

@@ -190,6 +190,9 @@ class FilePrinter {
 
     std::string type_text(const FieldProto& field) {
         if (!field.type_name().empty()) return word(field.type_name());
+        if (!field.has_type() || field.type() == FieldProto::TYPE_MESSAGE ||
+            field.type() == FieldProto::TYPE_ENUM)
+            fail(field.name(), "the field has no type");
         return pb::FieldDescriptor::TypeName(static_cast<pb::FieldDescriptor::Type>(field.type()));
     }
 
@@ -283,7 +286,7 @@ class FilePrinter {
             if (value.ok()) texts.push_back(name + " = " + *value);
             else
                 error_.Update({value.status().code(), fmt::format("option {}: {}", excerpt(name),
-                                                                   base::message(value.status()))});
+                                                                  base::message(value.status()))});
         }
         return texts;
     }

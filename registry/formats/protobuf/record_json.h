@@ -14,7 +14,8 @@ namespace registry::protobuf {
 /// output or on the nesting of `Any`, and misreads groups and fields that occur twice.
 base::Result<std::string> message_to_json(const pb::Descriptor& type, base::View message);
 
-/// Accepts a field's declared name as well as its name in JSON.
+/// Accepts a field's declared name as well as its name in JSON. Only for the user's own input: each
+/// message takes memory for all of its declared fields.
 base::Result<std::string> message_from_json(const pb::Descriptor& type, std::string_view json);
 
 }  // namespace registry::protobuf
