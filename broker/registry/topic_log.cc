@@ -18,8 +18,8 @@ constexpr std::chrono::milliseconds kCallTimeout{5000};
 constexpr uint32_t kReadBytes = 4 << 20;
 
 base::Status status_of(const kafka::Error& error) {
-    const std::string text =
-        std::string(kafka::name(error.code)) + (error.message.empty() ? "" : ": " + error.message);
+    std::string text(kafka::name(error.code));
+    if (!error.message.empty() && error.message != text) text += ": " + error.message;
     switch (error.code) {
         case kafka::ErrorCode::none:
             return base::ok();

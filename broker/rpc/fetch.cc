@@ -132,6 +132,10 @@ void Fetch::run(Done done) {
 void Fetch::begin() {
     const RequestTime time(call_);
     const auto topic = find_topic(*host_.local.image, ask_.topic.ref());
+    // Every broker follows the schema registry's topic, also where it can't prove that it is one.
+    if (ask_.forwarded && topic && metadata::is_registry_topic(*topic) &&
+        may_be_node(host_, *call_->principal))
+        call_->principal = std::make_shared<const Principal>(Principal{.node = true});
     if (const auto why = why_refused(topic.get())) return fail(why->code, why->message);
     if (!topic)
         return ask_.topic.by_id()
@@ -148,10 +152,6 @@ void Fetch::begin() {
 std::optional<kafka::Error> Fetch::why_refused(const metadata::Topic* topic) const {
     constexpr auto to_read =
         kafka::right(kafka::ApiKey::fetch, rights::Operation::read, rights::ResourceType::topic);
-    // Every broker follows the schema registry's topic.
-    if (ask_.forwarded && topic != nullptr && metadata::is_registry_topic(*topic) &&
-        may_be_node(host_, *call_->principal))
-        return std::nullopt;
     if (ask_.forwarded) return broker::authorization_error(*call_, to_forward);
     if (topic == nullptr && ask_.topic.by_id()) return std::nullopt;
     return broker::authorization_error(*call_, to_read,

@@ -148,7 +148,7 @@ def test_an_authorizer_with_an_open_controller_listener(tmp_path: pathlib.Path) 
     users.write_text(f"root={PASSWORD}\n", encoding="utf-8")
     with contextlib.closing(Cluster(tmp_path / "cluster", brokers=2)) as cluster:
         cluster.start(f"--set={AUTHORIZER}", "--set=super.users=User:root", f"--set=initial.users.file={users}")
-        for broker in (0, 1):
-            api = SchemaApi(cluster, broker, basic("root", PASSWORD))
-            wait_until(lambda api=api: api("GET", "/")[0] == 200, "the first user exists")
-            assert api.register(f"s{broker}", broker + 1) == broker + 1
+        apis = [SchemaApi(cluster, broker, basic("root", PASSWORD)) for broker in (0, 1)]
+        wait_until(lambda: all(api("GET", "/")[0] == 200 for api in apis), "the first user exists")
+        assert [api("GET", "/subjects") for api in apis] == [(200, [])] * 2
+        assert [api.register(f"s{n}", n) for n, api in enumerate(apis, 1)] == [1, 2]
