@@ -42,6 +42,8 @@ std::optional<kafka::Error> registry_configs_error(const config::Configs& before
                                                " of the schema registry's topic can't be changed"};
     if (has_schema_validation(after))
         return kafka::Error{violation, "the schema registry's own records have no schema ids"};
+    if (own_value(after, "errors.deadletterqueue.group.enable") == "true")
+        return kafka::Error{violation, "the schema registry's topic can't hold dead letters"};
     return std::nullopt;
 }
 

@@ -97,6 +97,8 @@ TEST_F(RegistryTopicTest, KeepsTheConfigsThatItsRecordsDependOn) {
     EXPECT_EQ(set("_schemas", "cleanup.policy", "delete"), Code::policy_violation);
     EXPECT_EQ(set("_schemas", "schema.registry.store", "false"), Code::policy_violation);
     EXPECT_EQ(set("_schemas", "value.schema.validation.strict", "TRUE"), Code::policy_violation);
+    EXPECT_EQ(set("_schemas", "errors.deadletterqueue.group.enable", "true"),
+              Code::policy_violation);
     EXPECT_EQ(set("_schemas", "min.insync.replicas", "1"), Code::none);
 }
 
