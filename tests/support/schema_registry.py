@@ -39,13 +39,19 @@ class Registry:
     def __call__(self, method: str, path: str, body: object = None, **headers: str) -> tuple[int, Any]:
         """Returns the status and the parsed body."""
         try:
-            self.connection.request(method, path, None if body is None else json.dumps(body).encode(),
-                                    self.headers | headers)
-            response = self.connection.getresponse()
-            return response.status, json.loads(response.read())
+            self.send(method, path, body, **headers)
+            return self.receive()
         except (OSError, http.client.HTTPException) as error:
             self.connection.close()
             raise ConnectionError(f"{method} {path}: {error!r}") from error
+
+    def send(self, method: str, path: str, body: object = None, **headers: str) -> None:
+        self.connection.request(method, path, None if body is None else json.dumps(body).encode(),
+                                self.headers | headers)
+
+    def receive(self) -> tuple[int, Any]:
+        response = self.connection.getresponse()
+        return response.status, json.loads(response.read())
 
     def call(self, method: str, path: str, body: object = None) -> Any:
         """Returns the parsed body, or raises a RegistryError."""

@@ -62,14 +62,14 @@ def test_concurrent_registrations_at_all_brokers(trio: Cluster) -> None:
     assert SchemaApi(trio)("GET", "/subjects/shared-0/versions") == (200, [1])
 
 
-def test_clients_can_only_read_its_topic(trio: Cluster, moldau_pb: Any) -> None:
+def test_clients_can_only_read_its_topic(trio: Cluster, moldau_pb: Any, connect: Any) -> None:
     with trio.connect(leader_of(trio)) as connection:
         assert calls.produce(connection, TOPIC, batch(b"forged"))[0] == INVALID_TOPIC
         assert sorted(calls.in_sync(connection, TOPIC)[0]) == ALL
     for broker in ALL:
         forged = test_grpc.record(moldau_pb, TOPIC, b"forged", partition=0)
         assert connect(trio, broker).Produce(forged, timeout=TIMEOUT_SECONDS).error_code == INVALID_TOPIC
-    assert "internal topics" in trio.run("topic", "delete", TOPIC, "--yes").err
+    assert "internal topics" in trio.run("topic", "delete", TOPIC).err
     assert "can't be changed" in trio.run("topic", "alter", TOPIC, "-c", "cleanup.policy=delete").err
     assert "only brokers" in trio.run("topic", "create", "mine", "-c", "schema.registry.store=true").err
     assert "has schemas" in trio("cluster", "features", "downgrade", "-f", "metadata.version=10", code=ERROR).err
@@ -135,14 +135,14 @@ def test_a_topic_of_another_registry_is_left_alone(cluster: Cluster) -> None:
     cluster.start("--set", "schema.registry.topic=_ours")
     assert SchemaApi(cluster).register("a", 1) == 1
     assert cluster.consume(TOPIC) == ["theirs"]
-    cluster("topic", "delete", TOPIC, "--yes")
+    cluster("topic", "delete", TOPIC)
     cluster.local("stop")
 
     cluster.start()
     assert SchemaApi(cluster)("GET", "/subjects") == (200, ["a"]), "the option only names a new topic"
 
 
-def test_it_needs_its_metadata_version_and_grows_with_the_cluster(cluster: Cluster) -> None:
+def test_it_needs_its_metadata_version_and_no_replica_of_its_topic(cluster: Cluster) -> None:
     cluster.start()
     cluster("cluster", "features", "downgrade", "-f", "metadata.version=10")
     api = SchemaApi(cluster)
@@ -154,7 +154,7 @@ def test_it_needs_its_metadata_version_and_grows_with_the_cluster(cluster: Clust
     cluster.local("add")
     assert SchemaApi(cluster, 1).register("b", 2) == 2
     with cluster.connect() as connection:
-        wait_until(lambda: sorted(calls.in_sync(connection, TOPIC)[0]) == [0, 1], "the topic has a second replica")
+        assert calls.in_sync(connection, TOPIC)[0] == [0]
 
 
 def test_the_ports_of_a_local_cluster(cluster: Cluster) -> None:
