@@ -39,7 +39,7 @@ TEST_F(ReplayerTest, CatchingUpWaitsForChangesOfOtherBrokers) {
 TEST_F(ReplayerTest, CallsDuringAQueryShareTheNextOne) {
     b.log.delay = std::chrono::milliseconds(100);
     const auto first = catch_up(b);
-    pass(110);  // the leader has answered that the log is empty
+    pass(110);  // the leader has responded that the log is empty
     a.add(1);
     pass(30);
     const auto second = catch_up(b), third = catch_up(b);

@@ -86,7 +86,7 @@ class FakeLog final : public Log {
 class FakeBroker {
   public:
     /// kUnknown until there is one.
-    using Answer = std::shared_ptr<base::Result<registry::api::Response>>;
+    using Pending = std::shared_ptr<base::Result<registry::api::Response>>;
 
     FakeBroker(io::FakeShards& shards, FakePartition& partition)
         : log(shards.at(0), partition),
@@ -98,8 +98,8 @@ class FakeBroker {
         replayer.start();
     }
 
-    Answer change(http::Method method, const std::string& path, const std::string& body = {}) {
-        auto answer = std::make_shared<Answer::element_type>();
+    Pending change(http::Method method, const std::string& path, const std::string& body = {}) {
+        auto result = std::make_shared<Pending::element_type>();
         auto decide = [this, operation = *registry::api::route(method, path, body)](
                           registry::Snapshot state, Writer::Done done) {
             shards_.block(
@@ -107,20 +107,20 @@ class FakeBroker {
                     done(registry::api::run(operation, {*state, options_, &cache_}));
                 });
         };
-        replayer.catch_up([this, answer, decide](const base::Result<registry::Snapshot>& state) {
+        replayer.catch_up([this, result, decide](const base::Result<registry::Snapshot>& state) {
             if (!state.ok()) {
-                *answer = state.status();
+                *result = state.status();
                 return;
             }
-            writer.write(decide, [answer](const base::Result<registry::api::Outcome>& outcome) {
-                if (outcome.ok()) *answer = outcome->response;
-                else *answer = outcome.status();
+            writer.write(decide, [result](const base::Result<registry::api::Outcome>& outcome) {
+                if (outcome.ok()) *result = outcome->response;
+                else *result = outcome.status();
             });
         });
-        return answer;
+        return result;
     }
     /// Registers a schema that no other `n` yields, under the subject "s<n>".
-    Answer add(int n) {
+    Pending add(int n) {
         const std::string number = std::to_string(n);
         return change(
             http::Method::post, "/subjects/s" + number + "/versions",

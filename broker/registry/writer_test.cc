@@ -12,9 +12,9 @@ namespace broker::schemas {
 namespace {
 
 /// 0 unless it has succeeded.
-int id_in(const FakeBroker::Answer& answer) {
-    if (!answer->ok() || (*answer)->status != 200) return 0;
-    const std::string& body = (*answer)->body;
+int id_in(const FakeBroker::Pending& result) {
+    if (!result->ok() || (*result)->status != 200) return 0;
+    const std::string& body = (*result)->body;
     const std::string field = "\"id\":";
     return std::stoi(body.substr(body.find(field) + field.size()));
 }
@@ -97,7 +97,7 @@ TEST_F(WriterTest, TheQueueIsBounded) {
     a.log.append_error = base::unavailable("NOT_ENOUGH_REPLICAS");
     a.add(1);
     pass(10);
-    FakeBroker::Answer last, beyond;
+    FakeBroker::Pending last, beyond;
     for (size_t i = 1; i < Writer::kMaxWaiting; ++i) last = a.add(2);
     beyond = a.add(2);
     pass(10);
@@ -107,7 +107,7 @@ TEST_F(WriterTest, TheQueueIsBounded) {
 
 TEST_F(WriterTest, ADistantBrokerIsNotStarvedByABusyLeader) {
     b.log.delay = std::chrono::milliseconds(4);
-    FakeBroker::Answer last;
+    FakeBroker::Pending last;
     for (int n = 1; n <= 100; ++n) last = a.add(n);
     const auto distant = b.add(1000);
     pass(3000);
@@ -123,7 +123,7 @@ TEST(WriterUnderFaults, EveryAcknowledgedIdIsStoredAndUnique) {
         const auto fault = [&] {
             return random() % 4 == 0 ? base::unavailable("cut") : base::ok();
         };
-        std::map<int, FakeBroker::Answer> answers;
+        std::map<int, FakeBroker::Pending> results;
         for (int n = 1; n <= 40; ++n) {
             FakeLog& log = brokers.at(random() % 3)->log;
             log.delay = std::chrono::milliseconds(1 + random() % 8);
@@ -131,20 +131,20 @@ TEST(WriterUnderFaults, EveryAcknowledgedIdIsStoredAndUnique) {
             log.end_error = fault();
             log.append_error = fault();
             log.loses_acks = random() % 3 == 0;
-            answers[n] = brokers.at(random() % 3)->add(n);
+            results[n] = brokers.at(random() % 3)->add(n);
             cluster.pass(static_cast<int64_t>(random() % 10));
         }
         for (FakeBroker* broker : brokers)
             broker->log.read_error = broker->log.end_error = broker->log.append_error = base::ok();
         cluster.pass(4000);
         std::set<int> ids;
-        for (const auto& [n, answer] : answers) {
+        for (const auto& [n, result] : results) {
             const auto* stored = cluster.c.replayer.view().state->find("s" + std::to_string(n), 1);
-            ASSERT_NE(stored, nullptr) << "seed " << seed << ": " << answer->status();
-            EXPECT_EQ(stored->id, id_in(answer)) << "seed " << seed;
+            ASSERT_NE(stored, nullptr) << "seed " << seed << ": " << result->status();
+            EXPECT_EQ(stored->id, id_in(result)) << "seed " << seed;
             ids.insert(stored->id);
         }
-        EXPECT_EQ(ids.size(), answers.size()) << "seed " << seed;
+        EXPECT_EQ(ids.size(), results.size()) << "seed " << seed;
     }
 }
 

@@ -18,9 +18,9 @@ void fetch_as_broker(Host& host, FetchAsk request, std::shared_ptr<Operation>& o
     const auto fetch =
         std::make_shared<Fetch>(host, self, std::move(request), std::chrono::milliseconds(0));
     operation = fetch;
-    fetch->run([done = std::move(done)](const Answer& answer) mutable {
-        if (answer.status.ok()) return done(parse_fetched(*answer.reply));
-        done(kafka::Error{kafka::ErrorCode::network_exception, base::message(answer.status)});
+    fetch->run([done = std::move(done)](const Answer& result) mutable {
+        if (result.status.ok()) return done(parse_fetched(*result.reply));
+        done(kafka::Error{kafka::ErrorCode::network_exception, base::message(result.status)});
     });
 }
 
