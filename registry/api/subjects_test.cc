@@ -98,6 +98,22 @@ TEST_F(ApiTest, FindsProtobufInAnyOrderOfFieldsButNotOfMessages) {
               "40403");
 }
 
+TEST_F(ApiTest, AddsAVersionIfAMapEntryShiftsTheIndexOfANestedMessage) {
+    const std::string type = R"("schemaType":"PROTOBUF")";
+    const std::string start = R"(syntax = "proto3"; message A { )";
+    const std::string field = "repeated .A.TagsEntry tags = 1; ";
+    const std::string entry =
+        "message TagsEntry { option map_entry = true; string key = 1; string value = 2; } ";
+    const std::string text = start + "map<string, string> tags = 1; message B {} }";
+    add("a", text, type);
+    EXPECT_EQ(add("a", start + field + "message B {} " + entry + "}", type), "id 1 version 1");
+    const std::string shifted = start + field + entry + "message B {} }";
+    EXPECT_EQ(find("a", shifted, type), "id 1 version 1");
+    EXPECT_EQ(add("a", shifted, type), "id 2 version 2");
+    EXPECT_EQ(find("a", shifted, type), "id 2 version 2");
+    EXPECT_EQ(find("a", text, type), "id 1 version 1");
+}
+
 TEST_F(ApiTest, ExplainsAnIncompatibility) {
     const std::string changed =
         R"({"type":"record","name":"Order","fields":[{"name":"note","type":"int"}]})";

@@ -75,6 +75,8 @@ class Equivalence {
         if (!references_.empty() && ordered(stored.references) != references_) return false;
         if (references_.empty() && !stored.references.empty() && stored.type == SchemaType::Avro)
             return parsed.resolved_text() == candidate_.parsed->canonical_text();
+        if (!candidate_.any_message_indexes && !parsed.has_message_indexes_of(*candidate_.parsed))
+            return false;
         return (normalize_ ? parsed.normalized_text() : parsed.canonical_text()) == text_;
     }
 
@@ -134,6 +136,7 @@ Checked<Candidate> parse_candidate(const Workspace& work, const Submission& subm
 
     const Config config = effective_config(work.state, work.options, candidate.subject);
     candidate.normalize = submission.normalize || config.normalize.value_or(false);
+    candidate.any_message_indexes = candidate.normalize;
     StoredSchema& canonical = candidate.canonical = sent;
     canonical.text = candidate.normalize ? candidate.parsed->normalized_text()
                                          : candidate.parsed->canonical_text();
@@ -170,9 +173,14 @@ Checked<const Version*> look_up(const Workspace& work, const Submission& submiss
                                 Deleted deleted) {
     if (select_versions(work.state, submission.subject, deleted).empty())
         return subject_not_found(submission.subject);
-    const auto candidate = parse_candidate(work, submission);
+    auto candidate = parse_candidate(work, submission);
     if (!candidate) return candidate.error();
     const Version* version = find_registered(work, *candidate, Deleted::excluded);
+    if (!version && !candidate->any_message_indexes &&
+        submission.content.type == SchemaType::Protobuf) {
+        candidate->any_message_indexes = true;
+        version = find_registered(work, *candidate, Deleted::excluded);
+    }
     if (!version && deleted != Deleted::excluded)
         version = find_registered(work, *candidate, Deleted::only);
     if (version) return version;

@@ -34,6 +34,10 @@ struct Candidate {
     StoredSchema as_sent;    // with the numbers of its references' versions
     StoredSchema canonical;  // normalized, if `normalize`
     bool normalize = false;  // by the request or the subject's config
+    /// Whether it equals a schema that numbers its nested Protobuf messages differently. That
+    /// misreads only the records of such a message, so it is allowed where the alternative is a
+    /// miss, but not where a new version can be added.
+    bool any_message_indexes = false;
     std::vector<ResolvedReference> references;
     SchemaPtr parsed;  // as Strictness::Stored
 };

@@ -105,6 +105,10 @@ class Schema {
     virtual std::string resolved_text() const { return canonical_text(); }
     /// `format=serialized`: Protobuf's FileDescriptorProto in base64.
     virtual std::string serialized_text() const { return canonical_text(); }
+    /// Whether a schema with the same normalized text also selects each message by the same
+    /// indexes. Protobuf's descriptors count the entry types of maps, and texts with `map<K, V>`
+    /// don't.
+    virtual bool has_message_indexes_of(const Schema&) const { return true; }
 
     /// Empty if this schema can read everything that `writer` can write. Schemas of different
     /// types are incompatible.

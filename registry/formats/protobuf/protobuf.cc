@@ -15,6 +15,17 @@ namespace registry {
 namespace protobuf {
 namespace {
 
+bool same_nested_indexes(const pb::Descriptor& type, const pb::Descriptor& other) {
+    for (int i = 0; i < type.nested_type_count(); ++i) {
+        const pb::Descriptor& nested = *type.nested_type(i);
+        if (nested.options().map_entry()) continue;
+        const pb::Descriptor* twin = other.FindNestedTypeByName(nested.name());
+        if (twin == nullptr || twin->index() != i || !same_nested_indexes(nested, *twin))
+            return false;
+    }
+    return true;
+}
+
 /// libprotobuf logs what it dislikes in its input, so its calls are made under a LogSilencer.
 class ProtobufSchema final : public Schema {
   public:
@@ -38,6 +49,16 @@ class ProtobufSchema final : public Schema {
             written_options(options).Clear();
         });
         return absl::Base64Escape(file.SerializeAsString());
+    }
+
+    bool has_message_indexes_of(const Schema& other) const override {
+        if (other.type() != type()) return false;
+        const pb::FileDescriptor& other_file = static_cast<const ProtobufSchema&>(other).file();
+        if (other_file.message_type_count() != file().message_type_count()) return false;
+        for (int i = 0; i < file().message_type_count(); ++i)
+            if (!same_nested_indexes(*file().message_type(i), *other_file.message_type(i)))
+                return false;
+        return true;
     }
 
     base::Status validate(base::View payload) const override {
