@@ -93,10 +93,13 @@ base::Result<std::optional<std::string>> part_field(std::string_view line, const
     const bool is_json = has_tag || (is_encoded && found != object.end() && !found->is_string() &&
                                      !found->is_null());
     if (!is_json) return bytes_field(object, name);
-    // Parsed again with a limit on nesting, because printing is recursive, and in the order of
-    // keys.
-    ASSIGN_OR_RETURN(const auto ordered,
-                     registry::parse_json(line, {registry::kMaxRecordDepth + 1, line.size()}));
+    // Parsed again to keep the order of keys and all digits of numbers, and with a limit on
+    // nesting, because printing is recursive.
+    const registry::JsonOptions options{
+        .max_depth = registry::kMaxRecordDepth + 1,
+        .max_nodes = line.size(),
+        .real_as_text = [](std::string_view literal) { return std::string(literal); }};
+    ASSIGN_OR_RETURN(const auto ordered, registry::parse_json(line, options));
     std::string text;
     registry::append_json(text, ordered.at(name));
     return std::optional(std::move(text));

@@ -50,7 +50,7 @@ TEST(ParseRecordJson, RejectsMalformedOrLossyInput) {
 
 TEST(ParseRecordJson, ReadsDecodedKeysAndValuesAsTheyWereWritten) {
     const RecordView written{.key = "null",
-                             .value = R"({"z":9007199254740993,"a":"x"})",
+                             .value = R"({"z":9007199254740993,"a":12345678901234567.80})",
                              .key_schema = SchemaTag{1},
                              .value_schema = SchemaTag{2, "shop.Order"}};
     const auto read = parse_record_json(record_json(written));

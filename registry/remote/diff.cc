@@ -115,7 +115,11 @@ std::string readable_text(const RegisteredSchema& schema) {
     std::string out;
     if (schema.type != SchemaType::Protobuf) {
         const Limits limits;
-        const auto json = parse_json(schema.text, {limits.max_depth, limits.max_nodes});
+        const JsonOptions options{
+            .max_depth = limits.max_depth,
+            .max_nodes = limits.max_nodes,
+            .real_as_text = [](std::string_view literal) { return std::string(literal); }};
+        const auto json = parse_json(schema.text, options);
         if (json.ok()) append_indented(out, *json, 0);
     }
     if (out.empty()) out = schema.text;

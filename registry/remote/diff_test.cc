@@ -32,6 +32,11 @@ TEST(SchemaDiff, PrintsOneFieldALine) {
     EXPECT_EQ(readable_text({.text = "{broken"}), "{broken\n");
 }
 
+TEST(SchemaDiff, KeepsAllDigitsOfANumber) {
+    EXPECT_EQ(readable_text({.text = R"({"maximum":99999999999999999999.99})"}),
+              "{\n  \"maximum\": 99999999999999999999.99\n}\n");
+}
+
 TEST(SchemaDiff, AnAppendedFieldIsOneLine) {
     const auto lines =
         diff_schemas(record_with(R"({"name":"a"})"), record_with(R"({"name":"a"},{"name":"b"})"));
