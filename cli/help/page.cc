@@ -40,7 +40,10 @@ Row row_of(const Argument& argument) {
     if (!argument.value.empty())
         row.left += (row.left.empty() ? "" : " ") + with_count(argument, argument.value);
     const auto note = [&row](const std::string& label, const std::string& text) {
-        if (!text.empty()) row.words.push_back("[" + label + text + "]");
+        if (text.empty()) return;
+        const std::string whole = "[" + label + text + "]";
+        if (whole.size() <= kPageWidth - kMaxLeftWidth) return row.words.push_back(whole);
+        for (std::string& word : words_of(whole)) row.words.push_back(std::move(word));
     };
     note("", argument.required ? "required" : "");
     note("one of: ", absl::StrJoin(argument.choices, ", "));

@@ -56,7 +56,7 @@ def argument(syntax: str, about: str) -> tuple[list[str], list[str]]:
     names = [word for word in words if word.startswith("-")] or words[:1]
     items = [] if "[required]" in about else [OPTIONAL]
     if choices := re.search(r"\[one of: (.+?)\]", about):
-        items += choices[1].split(", ")
+        items += re.split(", +", choices[1])
     elif limits := re.search(r"\[(-?\d+) to (-?\d+)\]", about):
         items.append(f"{limits[1]}..{limits[2]}")
     elif least := re.search(r"\[at least (-?\d+)\]", about):
