@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "cli/schemas/schema_file.h"
+#include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
 #include "registry/core/subject.h"
 #include "registry/remote/diff.h"
@@ -50,6 +51,10 @@ struct SchemaList : SchemaCommand {
             json.push_back(std::move(row));
         }
         print_table_or_json(common.format, table, json);
+        if (latest.size() < live.size())
+            print_note(
+                "the registry did not list the versions of all subjects; moldau schema show "
+                "SUBJECT shows one, or the cause");
         return base::ok();
     }
 

@@ -41,6 +41,7 @@ struct SchemaFileOptions {
 
     /// --type and --reference.
     void add_to(CLI::App& command);
+    std::string name() const { return path == "-" ? "standard input" : path; }
     base::Result<RegisteredSchema> read(const std::string& subject) const;
 };
 /// Replaces each "latest" by its number, and fails if a reference names nothing.

@@ -29,8 +29,13 @@ struct SchemaUpload : SchemaCommand {
     base::Result<Json> post(RegistryClient& client, const std::string& path,
                             const RegisteredSchema& schema, const std::string& query = "") const {
         // normalize=false would override the subject's configuration in some registries.
-        return client.call({"POST", path + "?" + query + (normalize ? "normalize=true" : ""),
-                            remote::request_body(schema).dump()});
+        auto response =
+            client.call({"POST", path + "?" + query + (normalize ? "normalize=true" : ""),
+                         remote::request_body(schema).dump()});
+        const std::string error = base::message(response.status());
+        if (!error.starts_with("Invalid schema") || error.find("reference") == std::string::npos)
+            return response;
+        return base::precondition(error + "\nTo add a reference: --reference NAME=SUBJECT");
     }
 };
 
@@ -87,11 +92,12 @@ struct SchemaCheck : SchemaUpload {
         if (common.format == Format::json)
             print_json({{"subject", name}, {"compatible", compatible}, {"problems", problems}});
         if (!compatible) {
-            problems.insert(problems.begin(), file.path + " is not compatible with " + name);
+            problems.insert(problems.begin(), file.name() + " is not compatible with " + name);
             return with_exit_code(Exit::unmet, base::precondition(absl::StrJoin(problems, "\n")));
         }
         if (common.format == Format::table)
-            std::printf("%s is compatible with %s\n", displayable(file.path).c_str(), name.c_str());
+            std::printf("%s is compatible with %s\n", displayable(file.name()).c_str(),
+                        name.c_str());
         warn_if_unchecked(client, name);
         return base::ok();
     }

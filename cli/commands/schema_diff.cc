@@ -77,7 +77,7 @@ struct SchemaDiff : SchemaCommand {
         if (file.references.empty() && out.type == older.type) out.references = older.references;
         const auto parsed = client.parse(out);
         if (!parsed.ok())
-            return base::precondition(file.path + ": " + base::message(parsed.status()));
+            return base::precondition(file.name() + ": " + base::message(parsed.status()));
         out.text = (*parsed)->canonical_text();
         return out;
     }
@@ -97,7 +97,7 @@ struct SchemaDiff : SchemaCommand {
         }
         const std::string first = displayable(remote::version_text(older.name));
         const std::string second =
-            displayable(file.path.empty() ? remote::version_text(newer.name) : file.path);
+            displayable(file.path.empty() ? remote::version_text(newer.name) : file.name());
         std::printf(same ? "%s and %s are the same\n" : "--- %s\n+++ %s\n", first.c_str(),
                     second.c_str());
         if (!same) print_changed_lines(lines);

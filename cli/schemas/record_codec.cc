@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "cli/schemas/schema_file.h"
@@ -104,7 +105,10 @@ base::Result<FieldEncoder> FieldEncoder::open(RegistryClient client, const Schem
     SchemasById schemas(std::move(client), std::string(registry::context_of(subject)));
     if (chosen.id > 0) {
         RETURN_IF_ERROR(schemas.load(chosen.id));
-        RETURN_IF_ERROR(schemas.at(chosen.id).status());
+        ASSIGN_OR_RETURN(const registry::SchemaPtr schema, schemas.at(chosen.id));
+        if (!choice.message.empty() && schema->type() != registry::SchemaType::Protobuf)
+            return base::invalid(fmt::format("--{}-message is for Protobuf, but schema {} is {}",
+                                             part, chosen.id, registry::type_name(schema->type())));
     }
     return FieldEncoder(std::move(schemas), part, std::move(chosen));
 }
@@ -118,10 +122,12 @@ base::Result<std::string> FieldEncoder::encode(std::string_view json,
     RETURN_IF_ERROR(schemas_.load(used.id));
     const auto& schema = schemas_.at(used.id);
     const auto payload = schema.ok() ? (*schema)->from_json(json, used.message) : schema.status();
-    if (!payload.ok())
-        return base::precondition(fmt::format("can't encode the {} with schema {}: {}", part_,
-                                              used.id, base::message(payload.status())));
-    return std::string(base::as_text(registry::with_frame(used.id, *payload)));
+    if (payload.ok()) return std::string(base::as_text(registry::with_frame(used.id, *payload)));
+    const char* remedy =
+        Json::accept(json) ? ""
+                           : "\nWrite JSON on one line, as jq -c does. A string needs its quotes.";
+    return base::precondition(fmt::format("can't encode the {} with schema {}: {}{}", part_,
+                                          used.id, base::message(payload.status()), remedy));
 }
 
 }  // namespace cli

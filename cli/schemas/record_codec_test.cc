@@ -40,6 +40,12 @@ TEST_F(RecordCodecTest, RejectsWrongChoicesAndValues) {
     EXPECT_TRUE(absl::IsNotFound(encode({"3"}, "{}").status()));
     EXPECT_TRUE(absl::IsNotFound(encode({"id:9"}, "{}").status()));
     EXPECT_EQ(exit_code(encode({"1"}, R"({"n":"x"})").status()), Exit::error);
+    EXPECT_EQ(exit_code(encode({"latest", "", "R"}, "{}").status()), Exit::usage);
+}
+
+TEST_F(RecordCodecTest, SuggestsOneLineOnlyForInputThatIsNotJson) {
+    EXPECT_NE(base::message(encode({"1"}, "{").status()).find("jq -c"), std::string::npos);
+    EXPECT_EQ(base::message(encode({"1"}, "{}").status()).find("jq -c"), std::string::npos);
 }
 
 TEST_F(RecordCodecTest, DecodesOnlyTheSelectedPartAndFetchesEachIdOnce) {

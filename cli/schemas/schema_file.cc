@@ -87,7 +87,7 @@ base::Result<SchemaType> detect_schema_type(std::string_view text) {
     const std::string_view start = first_token_on(text);
     const auto json = parse_schema_json(text);
     if (!json.ok()) {
-        if (start.find_first_of("{[\"") != 0) return SchemaType::Protobuf;
+        if (!start.empty() && absl::ascii_isalpha(start.front())) return SchemaType::Protobuf;
         return base::invalid(base::message(json.status()));
     }
     if (const auto type = type_of_json(*json)) return *type;

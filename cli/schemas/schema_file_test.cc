@@ -41,6 +41,7 @@ TEST(SchemaFile, ExplainsFilesThatHaveNoSchema) {
              {"Obj\x01", "Avro data file"},
              {R"({"schema": "\"int\""})", "jq -r .schema"},
              {R"({"type": "string"})", "--type"},
+             {"```json\n{}\n```", "invalid JSON"},
              {"// comment\n{\"type\": ", "line"}}) {
         const std::string message = base::message(read_saved(".json", bytes).status());
         EXPECT_NE(message.find(part), std::string::npos) << message;

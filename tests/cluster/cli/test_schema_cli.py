@@ -108,6 +108,7 @@ def test_avro_keys_and_values(broker: Cluster) -> None:
 def test_protobuf_with_a_reference_and_json_schema(broker: Cluster) -> None:
     broker("topic", "create", "mixed", "mixed-copy", "-p", 1)
     register(broker, "customer", CUSTOMER_PROTO)
+    assert "--reference" in broker("schema", "check", "orders-proto", "-", stdin=ORDER_PROTO, code=ERROR).err
     proto_id = register(broker, "orders-proto", ORDER_PROTO, "--reference", "customer.proto=customer")["id"]
     assert "are the same" in broker("schema", "diff", "orders-proto", "--file", "-", stdin=ORDER_PROTO).out
     json_id = register(broker, "mixed-value", '{"type": "object", "required": ["n"]}')["id"]
