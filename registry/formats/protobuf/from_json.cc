@@ -39,10 +39,17 @@ base::Result<std::string> convert_json(const pb::Descriptor& type, std::string_v
         pb::util::NewTypeResolverForDescriptorPool(std::string(kTypeUrlPrefix),
                                                    type.file()->pool()));
     std::string message;
-    // Its parser limits the nesting to 100 levels.
-    const pb::util::Status status = pb::util::JsonToBinaryString(
-        resolver.get(), fmt::format("{}/{}", kTypeUrlPrefix, type.full_name()),
-        {json.data(), json.size()}, &message);
+    pb::util::Status status;
+    try {
+        // Its parser limits the nesting to 100 levels.
+        status = pb::util::JsonToBinaryString(
+            resolver.get(), fmt::format("{}/{}", kTypeUrlPrefix, type.full_name()),
+            {json.data(), json.size()}, &message);
+    } catch (const pb::FatalException&) {
+        // After reporting this error, it goes on and fails one of its own checks.
+        status = pb::util::InvalidArgumentError(
+            R"(an Any of a well-known type can have only "@type" and one "value")");
+    }
     if (status.ok()) return message;
     // The error starts with a path that may be empty, and may go on with lines of the input.
     const std::string error = status.message().ToString();

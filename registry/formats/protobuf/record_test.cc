@@ -169,6 +169,13 @@ TEST(ProtobufRecords, ValidationNamesTheField) {
     EXPECT_EQ(violation(proto2_schema, "0a00"), "B.a: the required field is missing");
 }
 
+TEST(ProtobufRecords, RejectsASecondValueInAnAny) {
+    EXPECT_THAT(round_trip(with_fields("google.protobuf.Any a = 1;"),
+                           R"({"a":{"@type":"type.googleapis.com/google.protobuf.Struct",
+                                    "value":{"k":1},"more":{"k":2}}})"),
+                HasSubstr("can have only"));
+}
+
 TEST(ProtobufRecords, RejectsJsonThatDoesNotFit) {
     const SchemaPtr schema = with_fields("int32 n = 1; E e = 2; oneof o { B b = 3; A a = 4; }");
     for (const char* json :
